@@ -10,7 +10,7 @@
 #include "agent/client/fingerprint/container_runtimes.hpp"
 #include "agent/client/fingerprint/node.hpp"
 #include "agent/client/fingerprint/parallel_probes.hpp"
-#include "agent/client/identity/node_identity.hpp"
+#include "agent/client/identity/introduction.hpp"
 #include "agent/client/prestart.hpp"
 #include "agent/client/task_dir/crash_log.hpp"
 #include "agent/client/unclaimed_folders.hpp"
@@ -64,7 +64,6 @@ ClientHost::~ClientHost() {
         door_->open = false;
     }
     disk_watch_.reset();
-    if (identity_) identity_->stop();
     if (setups_) setups_->stop();
     commands_.reset();
     if (engine_) engine_->stop();
@@ -131,8 +130,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
         rules.isolations[name] = drivers_.find(name)->capabilities().isolation;
     setups_ = std::make_unique<Prestart>(
         std::move(rules), [this] { return this->node(); }, config_.region,
-        [this](const client::TaskKey& key, const ChangeAction& action) { act(key, action); },
-        calls_as_node(ask_own_cluster(), *node_, config_.region));
+        [this](const client::TaskKey& key, const ChangeAction& action) { act(key, action); });
     return {};
 }
 
@@ -149,10 +147,8 @@ Result<void> ClientHost::restore() {
         if (const auto id = client::records::allocation_of(key)) allocations.insert(id->text());
     }
     end_abandoned_tasks(durable, config_.alloc_dir(), work_);
-    end_forgotten_networks(allocations);
     // An agent that has lost its state cannot tell which folders are still wanted: it removes none.
     if (durable.empty()) mark_unclaimed_folders(config_.alloc_dir());
-    if (!durable.empty()) end_forgotten_directories(allocations);
     const auto seed = io::entropy_seed();
     if (!seed) return tl::unexpected{seed.error()};
     client::Config engine;
@@ -173,7 +169,9 @@ Result<void> ClientHost::restore() {
     engine.disk_percent_max = config_.client.gc_disk_usage_threshold;
     engine.inodes_percent_max = config_.client.gc_inode_usage_threshold;
     engine.removed_at_once = config_.client.gc_parallel_destroys;
-    engine.runs_checks = true;
+    engine.runs_checks = engine.confirms_cleanups = engine.runs_setup_steps = true;
+    find_leftovers(engine);
+    if (durable.empty()) engine.found_directories.clear();
     engine.zones = io::time_zones();
     engine.kill_timeout_max = config_.client.max_kill_timeout;
     engine.registration_retry = config_.client.join.retry_interval;
@@ -197,8 +195,6 @@ Result<void> ClientHost::restore() {
         DiskWatch::Space{{config_.client_dir(), config_.alloc_dir()}, on_space_measured()});
     engine_->start();
     engine_->deliver(client::TimePassed{});
-    identity_ = std::make_unique<NodeIdentity>(config_.client_dir() + "/node_identity.jwt",
-                                               calls_as_node(ask_, *node(), config_.region));
     return {};
 }
 
@@ -330,6 +326,9 @@ void ClientHost::carry_out(client::Effect& effect) {
                      [&](client::PrepareGround& one) { prepare_ground(one); },
                      [&](client::EndNetwork& one) { end_network(one); },
                      [&](client::DestroyGround& one) { destroy_ground(one); },
+                     [&](client::RunSetupStep& one) { run_setup_step(std::move(one)); },
+                     [&](client::CancelSetup& one) { cancel_setup(one); },
+                     [&](client::FetchIdentity& one) { fetch_identity(one); },
                      [&](client::StartTask& one) { start_task(std::move(one)); },
                      [&](client::RecoverTask& one) { recover_task(one); },
                      [&](client::StopTask& one) { stop_task(one); },

@@ -43,11 +43,11 @@ class Node;
 namespace drover::agent {
 
 class ConsulVault;
-class NodeIdentity;
 class Prober;
 class Prestart;
 struct PreparedTask;
 struct ChangeAction;
+struct StoredJwt;
 
 class ClientHost {
 public:
@@ -88,7 +88,10 @@ public:
     // As NodeMeta::change(); the node is then registered anew.
     [[nodiscard]] Result<void> change_meta(const std::string& changes);
     [[nodiscard]] const NodeMeta& meta() const { return meta_; }
-    [[nodiscard]] NodeIdentity& identity() const { return *identity_; }
+    // Reads or renews the node's identity. `then` is called once, from any thread, unless the agent
+    // stops first.
+    using OnIdentity = std::function<void(const Result<StoredJwt>&)>;
+    void ask_identity(bool renews, OnIdentity then);
     // Where the allocation's files are; empty where this node does not hold it.
     [[nodiscard]] std::string allocation_directory(const Uuid& allocation) const;
     [[nodiscard]] HasEnded watch_end(const Uuid& allocation, const std::string& task);
@@ -128,10 +131,15 @@ private:
     void retry_network_plugins();
     // Adds what a new node left out at first.
     void complete_node();
-    // What an earlier process of the agent had begun to end, or never got to know of.
-    void end_forgotten_networks(const std::set<std::string>& known);
-    void end_forgotten_directories(const std::set<std::string>& known);
+    void find_leftovers(client::Config& engine) const;
     void destroy_ground(const client::DestroyGround& effect);
+    // Runs a step of the start on a thread that may block.
+    void run_for_start(const client::StartTask& start, std::stop_token given_up,
+                       ElasticPool::Work work);
+    void run_setup_step(client::RunSetupStep&& effect);
+    void begin_setup(const client::StartTask& start, StartingTask& task);
+    void cancel_setup(const client::CancelSetup& effect);
+    void fetch_identity(const client::FetchIdentity& effect);
     void start_task(client::StartTask&& effect);
     [[nodiscard]] std::function<void(std::string)> progress_of(const client::TaskKey& key,
                                                                const std::string& event_type);
@@ -144,6 +152,7 @@ private:
     void stop_task(const client::StopTask& effect);
     void destroy_task(const client::DestroyTask& effect);
     void signal_tasks(const client::SignalTasks& effect);
+    [[nodiscard]] client::AskId register_request(OnDone on_done);
     void answer(client::AskId ask, std::optional<Error> error);
     void exited(const client::TaskKey& key, const drivers::TaskExit& exit);
     // What a template that has changed wants of its task.
@@ -177,7 +186,6 @@ private:
     drivers::DriverRegistry drivers_;
     std::unique_ptr<ConsulVault> external_;
     std::unique_ptr<Prestart> setups_;
-    std::unique_ptr<NodeIdentity> identity_;
     network::Networks networks_;
     std::atomic<bool> firewall_failed_{false};  // so that a lasting failure is logged once
     std::mutex running_mutex_;

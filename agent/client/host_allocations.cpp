@@ -74,7 +74,10 @@ void ClientHost::end_network(const std::string& allocation) {
 }
 
 void ClientHost::end_network(const client::EndNetwork& effect) {
-    work_.deliver([this, allocation = effect.allocation.text()] { end_network(allocation); });
+    work_.deliver([this, effect] {
+        end_network(effect.allocation.text());
+        engine_->deliver(client::NetworkEnded{effect.allocation});
+    });
 }
 
 void ClientHost::destroy_ground(const client::DestroyGround& effect) {
@@ -86,29 +89,18 @@ void ClientHost::destroy_ground(const client::DestroyGround& effect) {
         if (auto destroyed = directory.destroy(); !destroyed) {
             log(LogLevel::warn, "client.alloc_dir", destroyed.error().message);
         }
+        engine_->deliver(client::GroundDestroyed{effect.allocation});
     });
 }
 
-void ClientHost::end_forgotten_networks(const std::set<std::string>& known) {
-    for (const std::string& allocation : networks_.left_behind(known))
-        work_.deliver([this, allocation] { end_network(allocation); });
-}
-
-// Removes orphaned allocation directories. A killed agent may have deleted an allocation's record
-// before its directory.
-void ClientHost::end_forgotten_directories(const std::set<std::string>& known) {
+void ClientHost::find_leftovers(client::Config& engine) const {
+    for (const std::string& name : networks_.left_behind({})) {
+        if (const auto id = Uuid::from_text(name)) engine.found_networks.push_back(*id);
+    }
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator{config_.alloc_dir(), error}) {
-        const std::string name = entry.path().filename().string();
-        if (!Uuid::from_text(name) || known.contains(name)) continue;
-        if (is_unclaimed_folder(entry.path())) continue;
-        log(LogLevel::info, "client.alloc_dir",
-            "removing " + entry.path().string() + ", whose allocation was collected");
-        setups_->remove_allocation(name);
-        work_.deliver([directory = drivers::AllocDir{config_.alloc_dir(), name}] {
-            if (auto destroyed = directory.destroy(); !destroyed)
-                log(LogLevel::warn, "client.alloc_dir", destroyed.error().message);
-        });
+        const auto id = Uuid::from_text(entry.path().filename().string());
+        if (id && !is_unclaimed_folder(entry.path())) engine.found_directories.push_back(*id);
     }
 }
 

@@ -18,13 +18,15 @@ client::HoursAsked::Wish override_for(TaskRequest::ScheduleOverride hours) {
 
 }  // namespace
 
+client::AskId ClientHost::register_request(OnDone on_done) {
+    const std::lock_guard lock{asked_mutex_};
+    const client::AskId ask{++asks_};
+    asked_.emplace(ask, std::move(on_done));
+    return ask;
+}
+
 void ClientHost::execute(const TaskRequest& request, OnDone on_done) {
-    client::AskId ask{};
-    {
-        const std::lock_guard lock{asked_mutex_};
-        ask = client::AskId{++asks_};
-        asked_.emplace(ask, std::move(on_done));
-    }
+    const client::AskId ask = register_request(std::move(on_done));
     if (request.kind == TaskRequest::Kind::collect_node) {
         engine_->deliver(client::GarbageAsked{ask});
     } else if (request.kind == TaskRequest::Kind::abandon_cluster) {
@@ -54,7 +56,7 @@ void ClientHost::act(const client::TaskKey& key, const ChangeAction& action) {
                                               action.restart,
                                               {action.signals.begin(), action.signals.end()},
                                               action.scripts,
-                                              action.is_of_identity,
+                                              false,
                                               action.rolling,
                                               action.reason});
 }

@@ -198,43 +198,71 @@ bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& d
     return true;
 }
 
+void ClientHost::run_for_start(const client::StartTask& start, std::stop_token given_up,
+                               ElasticPool::Work work) {
+    auto attributed = [allocation = start.key.allocation, work = std::move(work)] {
+        const CrashScope working{allocation};
+        work();
+    };
+    work_.deliver(ElasticPool::Lane::starts, owner_of_start(start), std::move(attributed),
+                  std::move(given_up));
+}
+
+void ClientHost::begin_setup(const client::StartTask& start, StartingTask& task) {
+    const std::string& name = start.task->driver();
+    drivers::Driver* const driver = drivers_.find(name);
+    if (driver == nullptr)
+        return start_failed(start.key, "this node has no driver \"" + name + "\"", false);
+    if (attach_task(start, *driver)) return;
+    if (!drivers_.is_offered(name)) {
+        return start_failed(start.key,
+                            "the options of this node's client exclude the driver " + name, false);
+    }
+    task.prepared = setups_->begin(start);
+    if (config_.client.denies_user(name, start.task->user())) {
+        return start_failed(
+            start.key, task.prepared->redaction.apply(denied_user_message(*start.task)), false);
+    }
+    engine_->deliver(client::SetupStepEnded{start.key, client::SetupStep::attach});
+}
+
+void ClientHost::run_setup_step(client::RunSetupStep&& effect) {
+    const client::TaskKey key = effect.start->key;
+    const auto task = starting_.at(key);
+    const auto run = [this, start = effect.start, task](ElasticPool::Work work) {
+        run_for_start(*start, task->cancellation.get_token(), std::move(work));
+    };
+    if (effect.step == client::SetupStep::attach)
+        return run([this, start = effect.start, task] { begin_setup(*start, *task); });
+    const auto then = [this, key, step = effect.step](const Prestart::Step& done) {
+        if (done) return engine_->deliver(client::SetupStepEnded{key, step});
+        setups_->ended(key);
+        start_failed(key, done.error().reason, done.error().recoverable);
+    };
+    const auto request = std::make_shared<Prestart::Request>(
+        Prestart::Request{std::move(effect), task->prepared, task->cancellation.get_token(), run,
+                          progress_of(key, ""), progress_of(key, "Template"), then});
+    run([this, request] { setups_->run_step(request); });
+}
+
+void ClientHost::cancel_setup(const client::CancelSetup& effect) {
+    starting_.end(effect.key);
+    work_.deliver([this, effect] { setups_->ended(effect.key); });
+}
+
 void ClientHost::start_task(client::StartTask&& asked) {
-    const auto given_up = starting_.begin(asked.key);
+    const auto task = starting_.at(asked.key);
     // The effect is shared rather than copied, because its environment may be large.
     const auto start = std::make_shared<const client::StartTask>(std::move(asked));
-    const auto run = [this, given_up, owner = owner_of_start(*start),
-                      allocation = start->key.allocation](ElasticPool::Work work) {
-        auto attributed = [allocation, work = std::move(work)] {
-            const CrashScope working{allocation};
-            work();
-        };
-        work_.deliver(ElasticPool::Lane::starts, owner, std::move(attributed), given_up);
-    };
-    const auto begin = [this, start, given_up, run] {
-        const client::StartTask& effect = *start;
-        const std::string& name = effect.task->driver();
-        drivers::Driver* const driver = drivers_.find(name);
-        if (driver == nullptr)
-            return start_failed(effect.key, "this node has no driver \"" + name + "\"", false);
-        if (attach_task(effect, *driver)) return;
-        if (!drivers_.is_offered(name)) {
-            return start_failed(
-                effect.key, "the options of this node's client exclude the driver " + name, false);
+    const std::stop_token given_up = task->cancellation.get_token();
+    run_for_start(*start, given_up, [this, start, task, given_up] {
+        if (!given_up.stop_requested()) {
+            return launch_task(*start, *task->prepared, *drivers_.find(start->task->driver()),
+                               given_up);
         }
-        if (config_.client.denies_user(name, effect.task->user())) {
-            return start_failed(
-                effect.key, setups_->redaction_of(effect).apply(denied_user_message(*effect.task)),
-                false);
-        }
-        const auto launch = [this, start, driver, given_up](const Prestart::Outcome& prepared) {
-            if (prepared) return launch_task(*start, *prepared, *driver, given_up);
-            setups_->ended(start->key);
-            start_failed(start->key, prepared.error().reason, prepared.error().recoverable);
-        };
-        setups_->prepare({start, given_up, run, progress_of(effect.key, ""),
-                          progress_of(effect.key, "Template"), launch});
-    };
-    starting_.after_cleanup(start->key, [run, begin] { run(begin); });
+        setups_->ended(start->key);
+        start_failed(start->key, "", true);
+    });
 }
 
 std::function<void(std::string)> ClientHost::progress_of(const client::TaskKey& key,
@@ -312,10 +340,9 @@ void ClientHost::stop_task(const client::StopTask& effect) {
 }
 
 void ClientHost::destroy_task(const client::DestroyTask& effect) {
-    starting_.begin_cleanup(effect.key);
     work_.deliver(ElasticPool::Lane::general, effect.handle.driver, [this, effect] {
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
-        if (driver == nullptr) return starting_.end_cleanup(effect.key);
+        if (driver == nullptr) return engine_->deliver(client::TaskDestroyed{effect.key});
         {
             const std::lock_guard lock{running_mutex_};
             running_.erase(effect.key);
@@ -324,7 +351,7 @@ void ClientHost::destroy_task(const client::DestroyTask& effect) {
         if (auto destroyed = driver->destroy(to_driver(effect.handle)); !destroyed) {
             log(LogLevel::warn, "client.task", effect.key.task + ": " + destroyed.error().message);
         }
-        starting_.end_cleanup(effect.key);
+        engine_->deliver(client::TaskDestroyed{effect.key});
     });
 }
 

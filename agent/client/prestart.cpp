@@ -42,44 +42,40 @@ std::shared_ptr<const lookups::ClusterAccess> cluster_access(const PrestartConfi
                                rules.templates.block_query_wait, rules.templates.nomad_retry});
 }
 
+std::function<void(std::string)> redacting(const Prestart::Request& request,
+                                           const std::function<void(std::string)>& report) {
+    return [report, redaction = request.prepared->redaction](const std::string& message) {
+        report(redaction.apply(message));
+    };
+}
+
+// Fails the start and returns true if `step` failed or the start was cancelled.
+bool fails_with(const Prestart::Request& request, const Prestart::Step& step) {
+    if (step && !request.given_up.stop_requested()) return false;
+    SetupFailure failure = step ? SetupFailure{"the start was given up", true} : step.error();
+    // The engine recognizes a failed download by the prefix "artifact ". The prefix is exempt from
+    // redaction, because a redacted URL may contain the same word.
+    const std::string kind = failure.reason.starts_with("artifact ") ? "artifact " : "";
+    failure.reason = kind + request.prepared->redaction.apply(failure.reason.substr(kind.size()));
+    request.then(tl::unexpected{std::move(failure)});
+    return true;
+}
+
+void finish_step(const Prestart::Request& request, const Prestart::Step& step) {
+    if (!fails_with(request, step)) request.then({});
+}
+
 }  // namespace
 
-Prestart::Prestart(PrestartConfig rules, CurrentNode node, std::string region, OnChange act,
-                   CallServer call)
+Prestart::Prestart(PrestartConfig rules, CurrentNode node, std::string region, OnChange act)
     : rules_{std::move(rules)},
       node_{std::move(node)},
       region_{std::move(region)},
       cluster_{cluster_access(rules_, *node_(), region_)},
       origins_{rules_.client_dir},
       artifacts_{rules_.artifacts, rules_.fetch_dir},
-      watch_{act},
-      identities_{rules_.alloc_dir, rules_.client_dir, std::move(call), std::move(act)} {}
-
-// The state of one task start. Only one thread uses it at a time.
-struct Prestart::Preparing {
-    Request request;
-    PreparedTask prepared;
-    ArtifactProgress artifacts{};
-    bool has_downloaded{};
-
-    [[nodiscard]] std::function<void(std::string)> redacted(
-        const std::function<void(std::string)>& report) const {
-        return [report, redaction = prepared.redaction](const std::string& message) {
-            report(redaction.apply(message));
-        };
-    }
-    // Fails the start and returns true if `step` failed or the start was cancelled.
-    [[nodiscard]] bool ends_with(const Step& step) const {
-        if (step && !request.given_up.stop_requested()) return false;
-        SetupFailure failure = step ? SetupFailure{"the start was given up", true} : step.error();
-        // The engine recognizes a failed download by the prefix "artifact ". The prefix is exempt
-        // from redaction, because a redacted URL may contain the same word.
-        const std::string kind = failure.reason.starts_with("artifact ") ? "artifact " : "";
-        failure.reason = kind + prepared.redaction.apply(failure.reason.substr(kind.size()));
-        request.then(tl::unexpected{std::move(failure)});
-        return true;
-    }
-};
+      watch_{std::move(act)},
+      identities_{rules_.alloc_dir, rules_.client_dir} {}
 
 Redaction Prestart::redaction_of(const client::StartTask& start) const {
     Redaction redaction;
@@ -99,61 +95,73 @@ Redaction Prestart::redaction_of(const client::StartTask& start) const {
     return redaction;
 }
 
-void Prestart::prepare(Request request) {
-    const auto start = request.start;
-    const schema::Task& task = *start->task;
-    const auto one = std::make_shared<Preparing>(
-        Preparing{std::move(request),
-                  {task,
-                   {start->environment.begin(), start->environment.end()},
-                   {},
-                   {},
-                   redaction_of(*start)}});
-    if (one->ends_with({})) return;
-    Step done;
-    if (const auto usable = refuse_secrets_in_artifacts(task); !usable)
-        done = tl::unexpected{SetupFailure{usable.error().message, false}};
-    if (done) done = mount_secrets(task, {rules_.alloc_dir, start->key.allocation.text()});
-    if (done) done = put_payload(*start);
-    if (done) done = find_volumes(*start, one->prepared);
-    if (!one->ends_with(done)) download(one);
+std::shared_ptr<PreparedTask> Prestart::begin(const client::StartTask& start) const {
+    return std::make_shared<PreparedTask>(
+        PreparedTask{*start.task,
+                     {start.environment.begin(), start.environment.end()},
+                     {},
+                     {},
+                     redaction_of(start)});
 }
 
-void Prestart::download(const PreparingPtr& one) {
-    if (one->ends_with({})) return;
-    const client::StartTask& start = *one->request.start;
-    auto next_download = advance_artifacts(
-        *start.task, {rules_.alloc_dir, start.key.allocation.text()},
-        isolation_of(*start.task) == "chroot", artifacts_.rules(), one->artifacts);
-    if (!next_download) return (void)one->ends_with(tl::unexpected{next_download.error()});
-    if (!*next_download) return log_in(one);
-    if (!std::exchange(one->has_downloaded, true))
-        one->request.on_progress("Downloading Artifacts");
-    artifacts_.fetch(std::move(**next_download), one->request.given_up,
-                     [this, one](Fetched fetched) {
-                         one->artifacts.arrived = std::move(fetched);
-                         one->request.run([this, one] { download(one); });
-                     });
+void Prestart::run_step(const RequestPtr& request) {
+    if (fails_with(*request, {})) return;
+    const client::StartTask& start = *request->effect.start;
+    Step done;
+    switch (request->effect.step) {
+        case client::SetupStep::attach:
+            break;
+        case client::SetupStep::directory:
+            done = mount_secrets(*start.task, {rules_.alloc_dir, start.key.allocation.text()});
+            if (done) done = put_payload(start);
+            break;
+        case client::SetupStep::volumes:
+            done = find_volumes(start, *request->prepared);
+            break;
+        case client::SetupStep::artifacts:
+            if (const auto usable = refuse_secrets_in_artifacts(*start.task); !usable) {
+                done = tl::unexpected{SetupFailure{usable.error().message, false}};
+                break;
+            }
+            return download(request);
+        case client::SetupStep::identities:
+            done = give_identities(*request);
+            break;
+        case client::SetupStep::tokens:
+            return log_in(request);
+        case client::SetupStep::templates:
+            return render_templates(request);
+    }
+    finish_step(*request, done);
+}
+
+void Prestart::download(const RequestPtr& request) {
+    if (fails_with(*request, {})) return;
+    const client::StartTask& start = *request->effect.start;
+    auto next = advance_artifacts(*start.task, {rules_.alloc_dir, start.key.allocation.text()},
+                                  has_own_root(start.task->driver()), artifacts_.rules(),
+                                  request->artifacts);
+    if (!next) return finish_step(*request, tl::unexpected{next.error()});
+    if (!*next) return finish_step(*request, {});
+    if (!std::exchange(request->has_downloaded, true))
+        request->on_progress("Downloading Artifacts");
+    artifacts_.fetch(std::move(**next), request->given_up, [this, request](Fetched fetched) {
+        request->artifacts.arrived = std::move(fetched);
+        request->run([this, request] { download(request); });
+    });
     artifacts_.tend();
 }
 
-// Identities are fetched after the downloads, which may take longer than an identity's TTL, and
-// before the templates, which may use them.
-void Prestart::log_in(const PreparingPtr& one) {
-    const Request& request = one->request;
-    const client::StartTask& start = *request.start;
-    const auto on_progress = one->redacted(request.on_progress);
-    if (one->ends_with(give_identities(start, one->prepared, on_progress, request.given_up)))
-        return;
+void Prestart::log_in(const RequestPtr& request) {
+    const client::StartTask& start = *request->effect.start;
     if (rules_.external == nullptr || !rules_.external->needs_tokens(start))
-        return render_templates(one);
+        return finish_step(*request, {});
     rules_.external->log_in(
-        start, on_progress, request.given_up,
-        [this, one](const std::optional<SetupFailure>& failure) {
-            one->request.run([this, one, failure] {
-                if (failure) return (void)one->ends_with(tl::unexpected{*failure});
-                if (!one->ends_with(give_tokens(*one->request.start, one->prepared)))
-                    render_templates(one);
+        start, redacting(*request, request->on_progress), request->given_up,
+        [this, request](const std::optional<SetupFailure>& failure) {
+            request->run([this, request, failure] {
+                if (failure) return finish_step(*request, tl::unexpected{*failure});
+                finish_step(*request, give_tokens(*request->effect.start, *request->prepared));
             });
         });
 }
@@ -173,8 +181,8 @@ Prestart::Step Prestart::mount_secrets(const schema::Task& task,
             "task secrets are stored on disk, not in a tmpfs: " + mounted.error().message);
     }
     if (!mounted || !*mounted) return {};
-    const auto forgotten = forget_artifacts_in_secrets(
-        task, directory, isolation_of(task) == "chroot", artifacts_.rules());
+    const auto forgotten = forget_artifacts_in_secrets(task, directory, has_own_root(task.driver()),
+                                                       artifacts_.rules());
     if (forgotten) return {};
     return tl::unexpected{SetupFailure{forgotten.error().message, true}};
 }
@@ -195,29 +203,32 @@ Prestart::Step Prestart::find_volumes(const client::StartTask& start,
     const auto index = prepared.environment.find("NOMAD_ALLOC_INDEX");
     auto mounts = mounts_of(*start.task, group.value_or(schema::TaskGroup{}),
                             index == prepared.environment.end() ? "0" : index->second,
-                            rules_.host_volumes, isolation_of(*start.task) != "none");
+                            rules_.host_volumes, isolation_of(start.task->driver()) != "none");
     if (!mounts) return tl::unexpected{SetupFailure{mounts.error().message, false}};
     prepared.mounts = std::move(*mounts);
     return {};
 }
 
-Prestart::Step Prestart::give_identities(const client::StartTask& start, PreparedTask& prepared,
-                                         const std::function<void(std::string)>& on_progress,
-                                         const std::stop_token& given_up) {
-    auto added = identities_.prepare(
-        {start.key, *start.task, isolation_of(*start.task) == "chroot"}, on_progress, given_up);
+Prestart::Step Prestart::give_identities(const Request& request) {
+    const client::StartTask& start = *request.effect.start;
+    auto added =
+        identities_.hand_over(start, request.effect.identities, has_own_root(start.task->driver()));
     if (!added) return tl::unexpected{added.error()};
-    return add_variables(start, std::move(*added), prepared);
+    return add_variables(start, std::move(*added), *request.prepared);
 }
 
 Prestart::Step Prestart::give_tokens(const client::StartTask& start, PreparedTask& prepared) {
-    auto added = rules_.external->give_tokens(start, isolation_of(*start.task) == "chroot");
+    auto added = rules_.external->give_tokens(start, has_own_root(start.task->driver()));
     if (!added) return tl::unexpected{SetupFailure{added.error().message, true}};
     return add_variables(start, std::move(*added), prepared);
 }
 
-std::string_view Prestart::isolation_of(const schema::Task& task) const {
-    const auto found = rules_.isolations.find(task.driver());
+bool Prestart::has_own_root(const std::string& driver) const {
+    return isolation_of(driver) == "chroot";
+}
+
+std::string_view Prestart::isolation_of(const std::string& driver) const {
+    const auto found = rules_.isolations.find(driver);
     if (found == rules_.isolations.end()) return "none";
     return found->second;
 }
@@ -263,7 +274,7 @@ TemplateTask Prestart::templates_of(const client::TaskKey& key, const schema::Ta
                       std::move(environment),
                       of_node,
                       rules_.templates,
-                      isolation_of(task) == "chroot",
+                      has_own_root(task.driver()),
                       sources_of(key, task, origin)};
     return {key,
             std::move(view),
@@ -273,28 +284,25 @@ TemplateTask Prestart::templates_of(const client::TaskKey& key, const schema::Ta
             node_()->secret_id()};
 }
 
-void Prestart::render_templates(const PreparingPtr& one) {
-    const Request& request = one->request;
-    const client::StartTask& start = *request.start;
-    if (start.task->templates().empty() && start.task->secrets().empty())
-        return request.then(std::move(one->prepared));
+void Prestart::render_templates(const RequestPtr& request) {
+    const client::StartTask& start = *request->effect.start;
     TemplateTask task =
-        templates_of(start.key, *start.task, one->prepared.environment, origin_of(start));
+        templates_of(start.key, *start.task, request->prepared->environment, origin_of(start));
     task.keeps = start.keeps_templates;
     if (!task.templates.empty()) origins_.save(start.key, task.origin);
-    auto on_rendered = [this, one](RenderOutcome outcome) {
-        one->request.run([this, one, filled = std::move(outcome)]() mutable {
-            if (one->ends_with(filled ? Step{} : tl::unexpected{filled.error()})) return;
-            one->prepared.scripts = std::move(filled->scripts);
-            one->prepared.variables = keep_variables(*one->request.start, *filled);
-            if (one->ends_with(add_variables(*one->request.start, std::move(filled->variables),
-                                             one->prepared, filled->secrets)))
-                return;
-            one->request.then(std::move(one->prepared));
+    auto on_rendered = [this, request](RenderOutcome outcome) {
+        request->run([this, request, filled = std::move(outcome)]() mutable {
+            if (fails_with(*request, filled ? Step{} : tl::unexpected{filled.error()})) return;
+            PreparedTask& prepared = *request->prepared;
+            prepared.scripts = std::move(filled->scripts);
+            prepared.variables = keep_variables(*request->effect.start, *filled);
+            prepared.secrets = std::move(filled->secrets);
+            finish_step(*request, add_variables(*request->effect.start,
+                                                std::move(filled->variables), prepared));
         });
     };
-    watch_.render(std::move(task),
-                  {one->redacted(request.on_missing), request.given_up, std::move(on_rendered)});
+    watch_.render(std::move(task), {redacting(*request, request->on_missing), request->given_up,
+                                    std::move(on_rendered)});
 }
 
 SavedValuesFile Prestart::kept_file_of(const client::TaskKey& key) const {
@@ -323,7 +331,8 @@ client::VariablesPtr Prestart::keep_variables(const client::StartTask& start,
 // twice.
 Prestart::Step Prestart::add_variables(const client::StartTask& start,
                                        std::map<std::string, std::string> added,
-                                       PreparedTask& prepared, const SecretValues& secrets) const {
+                                       PreparedTask& prepared) const {
+    const SecretValues& secrets = prepared.secrets;
     if (added.empty() && secrets.empty()) return {};
     for (const auto& [name, value] : secrets) prepared.redaction.hide_variable(name, value);
     for (const auto& [name, value] : added) prepared.redaction.hide_variable(name, value);
@@ -355,14 +364,13 @@ Prestart::Step Prestart::add_variables(const client::StartTask& start,
 }
 
 void Prestart::started(const client::StartTask& start) {
-    const bool is_root = isolation_of(*start.task) == "chroot";
-    identities_.runs({start.key, *start.task, is_root});
-    if (rules_.external != nullptr) rules_.external->runs(start.key, *start.task, is_root);
+    if (rules_.external != nullptr)
+        rules_.external->runs(start.key, *start.task, has_own_root(start.task->driver()));
 }
 
 client::VariablesPtr Prestart::recovered(const client::RecoverTask& task) {
-    const bool is_root = isolation_of(*task.task) == "chroot";
-    auto environment = identities_.runs({task.key, *task.task, is_root});
+    const bool is_root = has_own_root(task.task->driver());
+    auto environment = identities_.variables(task.key, *task.task);
     if (rules_.external != nullptr)
         environment.merge(rules_.external->runs(task.key, *task.task, is_root));
     if (task.task->templates().empty() && task.task->secrets().empty()) return nullptr;
@@ -383,7 +391,6 @@ void Prestart::follow(const client::TaskKey& key) {
 void Prestart::ended(const client::TaskKey& key) {
     if (rules_.external != nullptr) rules_.external->ended(key);
     watch_.forget(key);
-    identities_.forget(key);
 }
 
 void Prestart::remove_allocation(const std::string& allocation) {
@@ -394,7 +401,6 @@ void Prestart::remove_allocation(const std::string& allocation) {
 
 void Prestart::stop() {
     watch_.stop();
-    identities_.stop();
     artifacts_.stop();
 }
 

@@ -1,6 +1,6 @@
-// Prepares a task before its driver starts it. The steps are: secrets tmpfs, dispatch payload,
-// volumes, artifacts, identities, Consul and Vault tokens, secrets, and templates. While the task
-// runs, templates are rendered again when their data changes, and identities are renewed.
+// Carries out the setup steps before a task's start (client::SetupStep). The engine decides which
+// steps run, and in which order. While the task runs, its templates are rendered again when their
+// data changes.
 #pragma once
 
 #include <atomic>
@@ -12,7 +12,7 @@
 #include <string>
 
 #include "agent/client/artifacts/artifacts.hpp"
-#include "agent/client/identity/task_identities.hpp"
+#include "agent/client/identity/identity_files.hpp"
 #include "agent/client/templates/cluster_reader.hpp"
 #include "agent/client/templates/redaction.hpp"
 #include "agent/client/templates/saved_values.hpp"
@@ -37,6 +37,7 @@ struct PreparedTask {
     std::vector<client::ScriptPtr> scripts{};  // to run after the task has started
     Redaction redaction{};                     // applied to every message of the driver
     client::VariablesPtr variables{};          // the variables from templates and secrets
+    SecretValues secrets{};
 };
 
 struct PrestartConfig {
@@ -56,28 +57,32 @@ class Prestart {
 public:
     using CurrentNode = std::function<std::shared_ptr<const schema::Node>()>;
 
-    // `act` is called on a background thread when a changed template or identity requires a
-    // restart, signal or script.
-    Prestart(PrestartConfig rules, CurrentNode node, std::string region, OnChange act,
-             CallServer call);
+    // `act` is called on a background thread when a changed template requires a restart, signal or
+    // script.
+    Prestart(PrestartConfig rules, CurrentNode node, std::string region, OnChange act);
 
-    using Outcome = tl::expected<PreparedTask, SetupFailure>;
+    using Step = tl::expected<void, SetupFailure>;
+    // One step of one start. Only one thread uses it at a time.
     struct Request {
-        std::shared_ptr<const client::StartTask> start;
+        client::RunSetupStep effect;
+        std::shared_ptr<PreparedTask> prepared;
         std::stop_token given_up;
-        // Runs the next step on a thread that may block.
+        // Continues the step on a thread that may block.
         std::function<void(std::function<void()>)> run;
         std::function<void(std::string)> on_progress;
         std::function<void(std::string)> on_missing;  // reports the missing dependencies
-        std::function<void(const Outcome&)> then;     // called once, unless the agent stops first
+        std::function<void(const Step&)> then;        // called once, unless the agent stops first
+        ArtifactProgress artifacts{};
+        bool has_downloaded{};
     };
-    // Call this from a thread that may block. `then` is called on such a thread too. A start
+    using RequestPtr = std::shared_ptr<Request>;
+
+    // Returns the task as it is before any step has changed it.
+    [[nodiscard]] std::shared_ptr<PreparedTask> begin(const client::StartTask& start) const;
+    // Call this from a thread that may block. `then` is called on such a thread too. A step
     // occupies no thread while it waits for downloads, tokens or template data.
-    void prepare(Request request);
-    // Returns the redaction for messages that arise before templates and secrets have added
-    // variables.
-    [[nodiscard]] Redaction redaction_of(const client::StartTask& start) const;
-    // Call this when the task has started. Its identities are renewed from then on.
+    void run_step(const RequestPtr& request);
+    // Call this when the task has started.
     void started(const client::StartTask& start);
     // Call this for a task that was already running when the agent started. Returns the
     // PreparedTask::variables of the task's original start.
@@ -89,23 +94,21 @@ public:
     void remove_allocation(const std::string& allocation);
     void stop();
 
-private:
-    using Step = tl::expected<void, SetupFailure>;
-    struct Preparing;
-    using PreparingPtr = std::shared_ptr<Preparing>;
+    [[nodiscard]] const IdentityFiles& identities() const { return identities_; }
+    // Whether the driver's tasks see their task directory as the root of the file system.
+    [[nodiscard]] bool has_own_root(const std::string& driver) const;
 
-    // These are the stages of a start, in order.
-    void download(const PreparingPtr& one);
-    void log_in(const PreparingPtr& one);
-    void render_templates(const PreparingPtr& one);
+private:
+    [[nodiscard]] Redaction redaction_of(const client::StartTask& start) const;
+    void download(const RequestPtr& request);
+    void log_in(const RequestPtr& request);
+    void render_templates(const RequestPtr& request);
 
     [[nodiscard]] Step give_tokens(const client::StartTask& start, PreparedTask& prepared);
     [[nodiscard]] Step mount_secrets(const schema::Task& task, const drivers::AllocDir& directory);
     [[nodiscard]] Step put_payload(const client::StartTask& start);
     [[nodiscard]] Step find_volumes(const client::StartTask& start, PreparedTask& prepared) const;
-    [[nodiscard]] Step give_identities(const client::StartTask& start, PreparedTask& prepared,
-                                       const std::function<void(std::string)>& on_progress,
-                                       const std::stop_token& given_up);
+    [[nodiscard]] Step give_identities(const Request& request);
     [[nodiscard]] TemplateSources sources_of(const client::TaskKey& key, const schema::Task& task,
                                              const TaskOrigin& origin);
     [[nodiscard]] TemplateTask templates_of(const client::TaskKey& key, const schema::Task& task,
@@ -113,12 +116,11 @@ private:
                                             TaskOrigin origin);
     [[nodiscard]] Step add_variables(const client::StartTask& start,
                                      std::map<std::string, std::string> added,
-                                     PreparedTask& prepared,
-                                     const SecretValues& secrets = {}) const;
+                                     PreparedTask& prepared) const;
     [[nodiscard]] SavedValuesFile kept_file_of(const client::TaskKey& key) const;
     [[nodiscard]] client::VariablesPtr keep_variables(const client::StartTask& start,
                                                       const RenderedTask& filled) const;
-    [[nodiscard]] std::string_view isolation_of(const schema::Task& task) const;
+    [[nodiscard]] std::string_view isolation_of(const std::string& driver) const;
 
     PrestartConfig rules_;
     CurrentNode node_;
@@ -127,7 +129,7 @@ private:
     OriginNotes origins_;
     ArtifactStore artifacts_;
     TemplateWatch watch_;
-    TaskIdentities identities_;
+    IdentityFiles identities_;
     std::atomic<bool> has_warned_of_disk_{false};
 };
 

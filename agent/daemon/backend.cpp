@@ -5,7 +5,7 @@
 #include "agent/api/json/checks.hpp"
 #include "agent/api/json/members.hpp"
 #include "agent/api/json/stats.hpp"
-#include "agent/client/identity/node_identity.hpp"
+#include "agent/client/identity/stored_jwt.hpp"
 #include "agent/daemon/agent_impl.hpp"
 #include "agent/log/log.hpp"
 #include "agent/streams/authorizer.hpp"
@@ -243,7 +243,7 @@ void Agent::Impl::execute_locally(const TaskRequest& task_request, FileReceiver 
     }
     const bool renews = task_request.kind == TaskRequest::Kind::renew_identity;
     if (renews || task_request.kind == TaskRequest::Kind::tell_identity) {
-        return client->identity().ask(renews, [receiver, renews](const Result<StoredJwt>& held) {
+        return client->ask_identity(renews, [receiver, renews](const Result<StoredJwt>& held) {
             if (!held) return receiver.on_end(held.error());
             schema::JsonValue json{schema::JsonValue::Object{}};
             if (!renews) json.set("Claims", held->claims);

@@ -105,9 +105,14 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
         if (runners_.contains(id) || refused_.contains(id)) continue;
         // The servers know that this allocation has ended, and the node holds nothing of it.
         if (is_terminal_client_status(allocation->client_status())) continue;
+        if (collected_.contains(id)) {
+            watch_.forget_index();  // the complete list shows whether it is wanted again
+            continue;
+        }
         const CrashScope scope{*config_, id};
         add(*allocation, jobs.of(*allocation), turn);
     }
+    collected_.clear();
     bound_ended(turn);
     for (const auto& [id, allocation] : received) {
         const CrashScope scope{*config_, id};

@@ -315,7 +315,12 @@ void AllocationRunner::end_network(Turn& turn) {
     const bool asked = ground_ == Ground::building || ground_ == Ground::renewing;
     if (network_ended_ || asked || !all_tasks_dead()) return;
     network_ended_ = true;
-    if (is_quarantined() || has_own_network(assignment_)) turn.ask(EndNetwork{assignment_.id()});
+    if (is_quarantined() || has_own_network(assignment_))
+        turn.cleanups.end_network(assignment_.id(), turn);
+}
+
+bool AllocationRunner::is_ending() const {
+    return all_tasks_dead() ? !network_ended_ && has_own_network(assignment_) : stopping_;
 }
 
 // Every change of one task may concern the others, so everything is looked at until nothing moves.
@@ -468,7 +473,8 @@ void AllocationRunner::dismantle(Turn& turn) {
     const bool finished = std::all_of(tasks_.begin(), tasks_.end(),
                                       [](const auto& task) { return task.second.finished(); });
     if (!finished || ground_ == Ground::building || ground_ == Ground::renewing) return;
-    turn.ask(DestroyGround{assignment_.id()});
+    if (turn.cleanups.in_progress(assignment_.id())) return;
+    turn.cleanups.destroy_directory(assignment_.id(), turn);
     for (const auto& [name, task] : tasks_) {
         turn.journal.erase(records::task_key(assignment_.id(), name));
     }

@@ -96,7 +96,10 @@ public:
 
     [[nodiscard]] const Assignment& assignment() const { return assignment_; }
     [[nodiscard]] bool all_tasks_dead() const;
-    // It goes on when a write is answered, or when another allocation has ended for good.
+    // Its tasks are being stopped, or the removal of its network has not been requested yet.
+    [[nodiscard]] bool is_ending() const;
+    // It goes on when a write is answered or a cleanup has ended, or when another allocation has
+    // ended for good.
     [[nodiscard]] bool awaits_disk() const;
     [[nodiscard]] bool is_stopping() const { return stopping_; }
     [[nodiscard]] bool is_removed() const { return removed_; }

@@ -31,6 +31,7 @@ class Node;
 class Request;
 class Response;
 class Task;
+class WorkloadIdentity;
 }  // namespace drover::schema
 
 namespace drover::client {
@@ -42,6 +43,7 @@ struct ServiceInstance;  // service_instance.hpp
 using RequestPtr = std::shared_ptr<const schema::Request>;
 using ResponsePtr = std::shared_ptr<const schema::Response>;
 using ScriptPtr = std::shared_ptr<const schema::ChangeScript>;
+using IdentityPtr = std::shared_ptr<const schema::WorkloadIdentity>;
 using DriverNetworkPtr = std::shared_ptr<const schema::DriverNetwork>;
 using VariablesPtr = std::shared_ptr<const std::map<std::string, std::string>>;
 using CheckTargetPtr = std::shared_ptr<const CheckTarget>;
@@ -91,6 +93,17 @@ struct ProbeResult {
     Outcome outcome{};
     int status_code{};     // of HTTP
     std::string output{};  // at most 3 KiB
+};
+
+// The steps before a task's start, in their order. A task runs only the steps that it needs.
+enum class SetupStep : std::uint8_t {
+    attach,      // finds a process that an earlier agent has started for this key
+    directory,   // the secrets tmpfs and the dispatch payload
+    volumes,     // resolves the volume mounts
+    artifacts,   // downloads and unpacks
+    identities,  // gives the task the identities that FetchIdentity has stored
+    tokens,      // logs in to Consul and Vault
+    templates,   // reads the `secret` blocks and renders the templates
 };
 
 // ---- inputs
@@ -249,13 +262,49 @@ struct DiskSpaceMeasured {
 struct AbandonClusterAsked {
     AskId ask;
 };
+// The next three inputs complete DestroyTask, EndNetwork and DestroyGround, also after a failure.
+// See Config::confirms_cleanups.
+struct TaskDestroyed {
+    TaskKey key;
+};
+struct NetworkEnded {
+    Uuid allocation;
+};
+struct GroundDestroyed {
+    Uuid allocation;
+};
+// RunSetupStep has succeeded.
+struct SetupStepEnded {
+    TaskKey key;
+    SetupStep step{};
+};
+// FetchIdentity has succeeded. The token itself stays with the host.
+struct IdentityFetched {
+    TaskKey key;
+    std::string name;
+    WallTime received;                 // by this machine's clock
+    std::optional<Duration> lifetime;  // none: the token never expires
+};
+struct IdentityFetchFailed {
+    TaskKey key;
+    std::string name;
+    Error error;  // as the server gave it; the host's own failures are Errc::internal
+};
+// Somebody wants the node's identity. An Answer without a refusal means that the host's stored
+// identity is valid, or has been renewed.
+struct NodeIdentityAsked {
+    AskId ask;
+    bool renews{};
+};
 using Input =
     std::variant<TimePassed, ResponseReceived, RequestFailed, GroundPrepared, GroundFailed,
                  TaskStarted, TaskStartFailed, TaskExited, TaskRecovered, TaskRecoveryFailed,
                  StateWritten, StateWriteFailed, NodeChanged, TaskProgress, RestartAsked,
                  SignalAsked, TaskFilesChanged, DisksMeasured, GarbageAsked, HoursAsked,
                  DataFetched, DataFetchFailed, DataProgress, ScriptEnded, ProbeEnded,
-                 DiskSpaceMeasured, AbandonClusterAsked>;
+                 DiskSpaceMeasured, AbandonClusterAsked, TaskDestroyed, NetworkEnded,
+                 GroundDestroyed, SetupStepEnded, IdentityFetched, IdentityFetchFailed,
+                 NodeIdentityAsked>;
 
 // ---- effects
 
@@ -315,6 +364,30 @@ struct StartTask {
     // The task has run before, and its restart policy does not ask to fill in its templates again.
     bool keeps_templates{};
 };
+// One step before StartTask; see Config::runs_setup_steps. The host answers with SetupStepEnded or
+// TaskStartFailed, or with TaskStarted if `attach` finds the process. It keeps what the steps add
+// to the task until StartTask, CancelSetup or a failure.
+struct RunSetupStep {
+    SetupStep step{};
+    std::shared_ptr<const StartTask> start;
+    std::vector<std::string> identities{};  // their names, for the step `identities`
+};
+// No further step and no start follows for this key. No step is running.
+struct CancelSetup {
+    TaskKey key;
+};
+// Makes one attempt, without a retry. IdentityFetched or IdentityFetchFailed answers.
+struct FetchIdentity {
+    enum class Kind : std::uint8_t {
+        load,   // reads the stored token
+        sign,   // asks a server, and stores the token
+        renew,  // as `sign`, and also replaces the running task's file
+    };
+    Kind kind{};
+    TaskKey key{};  // empty for the node's own identity, as are the next two
+    IdentityPtr identity{};
+    std::string driver{};
+};
 struct RecoverTask {
     TaskKey key;
     TaskHandle handle;
@@ -368,6 +441,7 @@ using drover::Report;
 using drover::Severity;
 using Effect = std::variant<SendRequest, WriteState, PrepareGround, EndNetwork, DestroyGround,
                             StartTask, RecoverTask, StopTask, DestroyTask, SignalTasks, Answer,
-                            Report, FetchData, AbandonData, RunScripts, RunProbe, AnnounceServices>;
+                            Report, FetchData, AbandonData, RunScripts, RunProbe, AnnounceServices,
+                            RunSetupStep, CancelSetup, FetchIdentity>;
 
 }  // namespace drover::client

@@ -78,6 +78,15 @@ struct Config {
     std::uint32_t task_events_max = 10;  // newest kept, per task
     // The host answers RunProbe. Without that, services are taken to have no checks.
     bool runs_checks{};
+    // The host answers DestroyTask, EndNetwork and DestroyGround. Without that, each counts as done
+    // at once, and the host must order them itself.
+    bool confirms_cleanups{};
+    // The host carries out RunSetupStep and FetchIdentity. Without that, StartTask includes the
+    // whole setup, and the host renews identities itself.
+    bool runs_setup_steps{};
+    // The allocations whose directory or network exists at the start. Those without a record are
+    // removed.
+    std::vector<Uuid> found_directories, found_networks;
     // One entry for each time that the agent crashed while it worked on that allocation.
     std::vector<Uuid> crashes;
     // Called with the allocation that the engine begins to work on, and with null after it, so that

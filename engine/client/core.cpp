@@ -83,6 +83,7 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
               *config_,
               prng_,
               journal_,
+              cleanups_,
               effects,
               starting_bytes_,
               jobs_apart_,
@@ -102,10 +103,13 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     }
     data_moves_.advance(registration_.registered(), post_, turn);
     tell_of_data_moves(turn);
+    if (config_->runs_setup_steps) identity_.advance(turn);
+    collect_requested(turn);
     touch_due(turn);
     settle(turn);
     probe_due(turn);
     settle(turn);
+    answer_garbage_requests(turn);
     if (registration_.registered()) reports_.advance(post_, turn);
     store_last_contact(turn);
     journal_.flush(effects);
@@ -159,6 +163,7 @@ void Client::Core::begin(Turn& turn) {
             runner.await_servers(*limit, registration_.last_contact(), turn);
         if (runner.is_orphaned()) orphaned_.insert(id);
     }
+    remove_leftovers(turn);
     touch_all();
 }
 
@@ -171,6 +176,8 @@ std::optional<Instant> Client::Core::next_deadline() const {
     next = earlier(next, data_moves_.deadline(registration_.registered()));
     next = earlier(next, deadlines_.next());
     next = earlier(next, probes_.next());
+    next = earlier(next, identity_.deadline());
+    if (!garbage_requests_.empty()) next = earlier(next, garbage_requests_.front().deadline);
     for (const Uuid& id : bounded_) {
         const AllocationRunner& runner = runners_.at(id);
         next = earlier(next, runner.end_of_run(now_, wall_));
@@ -292,6 +299,25 @@ void Client::Core::on(const TaskRecoveryFailed& news, Turn& turn) {
     watch_.ask_anew(turn.now);
 }
 
+void Client::Core::on(const TaskDestroyed& input, Turn& turn) { on_task(input, turn); }
+void Client::Core::on(const SetupStepEnded& input, Turn& turn) { on_task(input, turn); }
+void Client::Core::on(const IdentityFetched& input, Turn& turn) {
+    input.key.task.empty() ? identity_.on(input, turn) : on_task(input, turn);
+}
+void Client::Core::on(const IdentityFetchFailed& input, Turn& turn) {
+    input.key.task.empty() ? identity_.on(input, turn) : on_task(input, turn);
+}
+
+// Allocations that wait for a cleanup are among those that await the disk.
+void Client::Core::on(const NetworkEnded& input, Turn&) {
+    cleanups_.on(input);
+    touched_.insert(awaiting_disk_.begin(), awaiting_disk_.end());
+}
+void Client::Core::on(const GroundDestroyed& input, Turn&) {
+    cleanups_.on(input);
+    touched_.insert(awaiting_disk_.begin(), awaiting_disk_.end());
+}
+
 void Client::Core::on(const RestartAsked& news, Turn& turn) {
     auto* runner = touch(news.allocation);
     const Result<void> done =
@@ -404,13 +430,16 @@ void Client::Core::store_last_contact(Turn& turn) {
     if (std::exchange(stored_contact_, contact) != contact) store_agent(turn);
 }
 
-// An allocation that replaces another on the same node waits until that one has ended.
+// An allocation that replaces another on the same node waits until that one has ended, and has
+// released its network.
 bool Client::Core::is_clear(const AllocationRunner& runner) const {
+    if (runner.may_have_files()) return true;
+    if (cleanups_.in_progress(runner.assignment().id())) return false;
     const auto blocks = [this](const std::string& raw) {
         const auto id = Uuid::from_raw(raw);
-        const auto found = id ? runners_.find(*id) : runners_.end();
-        return found != runners_.end() && found->second.is_stopping() &&
-               !found->second.all_tasks_dead();
+        if (!id) return false;
+        const auto found = runners_.find(*id);
+        return cleanups_.in_progress(*id) || (found != runners_.end() && found->second.is_ending());
     };
     const auto& allocation = *runner.assignment().allocation();
     if (blocks(allocation.previous_allocation())) return false;
@@ -461,6 +490,7 @@ void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
         runner->second.rest_if_idle();
         return;
     }
+    if (listed_.contains(runner->first)) collected_.insert(runner->first);
     data_moves_.forget(runner->first, turn);
     reports_.withdraw(runner->first);
     jobs_.release(runner->second.assignment().job(), turn);

@@ -16,6 +16,7 @@
 #include "engine/client/deadlines.hpp"
 #include "engine/client/feature_level_watch.hpp"
 #include "engine/client/job_store.hpp"
+#include "engine/client/node_identity.hpp"
 #include "engine/client/node_registration.hpp"
 #include "engine/client/ownership.hpp"
 #include "engine/client/report_batch.hpp"
@@ -40,6 +41,12 @@ public:
 
 private:
     using Runners = std::map<Uuid, AllocationRunner>;
+    // A GarbageAsked that waits for the removal of its allocations.
+    struct GarbageRequest {
+        AskId ask;
+        std::vector<Uuid> allocations;
+        Instant deadline;
+    };
 
     void take_over(const NodeChanged& news);
     void begin(Turn& turn);
@@ -68,6 +75,13 @@ private:
     void on(const HoursAsked& news, Turn& turn);
     void on(const DiskSpaceMeasured& news, Turn& turn);
     void on(const AbandonClusterAsked& news, Turn& turn);
+    void on(const TaskDestroyed& input, Turn& turn);
+    void on(const NetworkEnded& input, Turn& turn);
+    void on(const GroundDestroyed& input, Turn& turn);
+    void on(const SetupStepEnded& input, Turn& turn);
+    void on(const IdentityFetched& input, Turn& turn);
+    void on(const IdentityFetchFailed& input, Turn& turn);
+    void on(const NodeIdentityAsked& input, Turn& turn) { identity_.on(input, turn); }
     void on(const DataFetched& news, Turn& turn) { data_moves_.on(news, turn); }
     void on(const DataFetchFailed& news, Turn& turn) { data_moves_.on(news, turn); }
     void on(const DataProgress& news, Turn& turn) { data_moves_.on(news, turn); }
@@ -78,6 +92,10 @@ private:
     [[nodiscard]] std::vector<Uuid> ended() const;
     void remove_ended(std::size_t count, Turn& turn);
     void bound_ended(Turn& turn);
+    void remove_leftovers(Turn& turn);
+    [[nodiscard]] bool may_collect(const AllocationRunner& runner) const;
+    void collect_requested(Turn& turn);
+    void answer_garbage_requests(Turn& turn);
 
     void node_unknown(Turn& turn);
     bool on_registration(const ResponseReceived& news, Turn& turn);
@@ -127,6 +145,9 @@ private:
     AllocationWatch watch_;
     ReportBatch reports_;
     DataMigrations data_moves_;
+    Cleanups cleanups_;
+    NodeIdentity identity_;
+    std::vector<GarbageRequest> garbage_requests_;  // the oldest first
     Runners runners_;
     JobStore jobs_;
     bool jobs_apart_;  // on disk
@@ -136,6 +157,8 @@ private:
     std::set<Uuid> bounded_;  // runners that are to end also by the clock, or for want of servers
     std::set<Uuid> refused_;  // told to have failed; never tried again
     std::set<Uuid> listed_;   // what the servers have for this node
+    // Removed since the last list. The next list may predate their end, and must not start them.
+    std::set<Uuid> collected_;
     std::set<Uuid> awaiting_disk_;
     std::set<Uuid> awaiting_registration_;  // of their groups' services
     std::set<Uuid> orphaned_, quarantined_;  // runners, as of when each was last settled

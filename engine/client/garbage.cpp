@@ -4,9 +4,16 @@
 #include <utility>
 
 #include "engine/client/core.hpp"
+#include "engine/client/instants.hpp"
 #include "engine/client/task_events.hpp"
 
 namespace drover::client {
+namespace {
+
+// A request is answered after this time even if its removals are still in progress.
+constexpr Duration garbage_request_timeout = std::chrono::seconds{5};
+
+}  // namespace
 
 std::int64_t AllocationRunner::finished_at() const {
     std::int64_t latest = 0;
@@ -65,25 +72,78 @@ void Client::Core::on(const DisksMeasured& event, Turn& turn) {
     }
     const bool full = event.used_percent > config_->disk_percent_max ||
                       event.inodes_percent > config_->inodes_percent_max;
-    if (full) remove_ended(config_->removed_at_once, turn);
+    const std::size_t in_progress = std::min(cleanups_.directory_count(), config_->removed_at_once);
+    if (full) remove_ended(config_->removed_at_once - in_progress, turn);
     bound_ended(turn);
 }
 
-void Client::Core::on(const GarbageAsked& event, Turn& turn) {
-    std::optional<Error> rejection;
-    if (!event.allocation) {
-        remove_ended(runners_.size(), turn);
-        for (const Uuid& id : orphaned_) touch(id)->remove(turn);
-    } else if (auto* runner = touch(*event.allocation); runner == nullptr) {
-        rejection = Error{Errc::not_found,
-                          "allocation " + event.allocation->text() + " is not on this node"};
-    } else if (!runner->all_tasks_dead()) {
-        rejection = Error{Errc::conflict,
-                          "allocation " + event.allocation->text() + " still runs; stop it first"};
-    } else {
-        runner->remove(turn);
+// A killed agent may have erased an allocation's record before its directory or network was gone.
+void Client::Core::remove_leftovers(Turn& turn) {
+    for (const Uuid& id : config_->found_networks) {
+        if (!runners_.contains(id)) cleanups_.end_network(id, turn);
     }
-    turn.ask(Answer{event.ask, std::move(rejection)});
+    for (const Uuid& id : config_->found_directories) {
+        if (runners_.contains(id)) continue;
+        turn.report(Severity::info, "removing " + config_->alloc_dir + "/" + id.text() +
+                                        ", whose allocation was collected");
+        cleanups_.destroy_directory(id, turn);
+    }
+}
+
+void Client::Core::on(const GarbageAsked& event, Turn& turn) {
+    GarbageRequest request{event.ask, {}, after(turn.now, garbage_request_timeout)};
+    if (!event.allocation) {
+        request.allocations = ended();
+        request.allocations.insert(request.allocations.end(), orphaned_.begin(), orphaned_.end());
+        return garbage_requests_.push_back(std::move(request));
+    }
+    const std::string name = "allocation " + event.allocation->text();
+    const auto found = runners_.find(*event.allocation);
+    if (found == runners_.end())
+        return turn.ask(Answer{event.ask, Error{Errc::not_found, name + " is not on this node"}});
+    if (!found->second.all_tasks_dead()) {
+        return turn.ask(
+            Answer{event.ask, Error{Errc::conflict, name + " still runs; stop it first"}});
+    }
+    request.allocations = {*event.allocation};
+    garbage_requests_.push_back(std::move(request));
+}
+
+// Servers that do not know of an allocation's end would have this node run it again.
+bool Client::Core::may_collect(const AllocationRunner& runner) const {
+    return runner.is_orphaned() || reports_.is_told(runner.assignment().id());
+}
+
+void Client::Core::collect_requested(Turn& turn) {
+    for (const GarbageRequest& request : garbage_requests_) {
+        for (const Uuid& id : request.allocations) {
+            const auto found = runners_.find(id);
+            if (found == runners_.end() || found->second.is_removed()) continue;
+            if (may_collect(found->second)) touch(id)->remove(turn);
+        }
+    }
+}
+
+void Client::Core::answer_garbage_requests(Turn& turn) {
+    const auto is_gone = [this](const Uuid& id) {
+        return !runners_.contains(id) && !cleanups_.in_progress(id);
+    };
+    for (GarbageRequest& request : std::exchange(garbage_requests_, {})) {
+        std::erase_if(request.allocations, is_gone);
+        if (!request.allocations.empty() && turn.now < request.deadline) {
+            garbage_requests_.push_back(std::move(request));
+            continue;
+        }
+        Answer answer{request.ask, std::nullopt};
+        for (const Uuid& id : request.allocations) {
+            const auto found = runners_.find(id);
+            if (found == runners_.end() || found->second.is_removed()) continue;
+            answer.refusal = {Errc::conflict,
+                              "the servers do not know yet that allocation " + id.text() +
+                                  " has ended; try again when the node reaches them"};
+        }
+        turn.ask(std::move(answer));
+    }
 }
 
 }  // namespace drover::client

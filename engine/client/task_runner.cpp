@@ -113,7 +113,7 @@ bool TaskRunner::awaits_disk() const { return is<Announcing>() || (is<Dead>() &&
 
 bool TaskRunner::finished() const {
     const auto* dead = std::get_if<Dead>(&phase_);
-    return dead != nullptr && dead->forgotten;
+    return dead != nullptr && dead->is_durable && !handle_ && !identities_.is_fetching();
 }
 
 void TaskRunner::recover(const Assignment& assignment, Turn& turn) {
@@ -133,6 +133,7 @@ void TaskRunner::recover(const Assignment& assignment, Turn& turn) {
             }
             asked.task = std::move(task);
         }
+        if (turn.config.runs_setup_steps) identities_.begin(key(), *asked.task);
         turn.ask(std::move(asked));
     } else if (stage_ == Record::ANNOUNCED) {
         // Whether it was started nobody knows. Asking for the same attempt again attaches to it
@@ -161,9 +162,6 @@ void TaskRunner::announce(const Assignment& assignment, Turn& turn) {
 }
 
 void TaskRunner::start(const Assignment& assignment, Turn& turn) {
-    if (handle_) turn.ask(DestroyTask{{allocation_, name_, *handle_attempt_}, *handle_});
-    handle_.reset();
-    handle_attempt_.reset();
     const auto environment = task_environment(turn.config, assignment, name_);
     auto task = std::make_shared<schema::Task>(*assignment.task(name_));
     environment.interpolation.apply(*task);
@@ -182,13 +180,20 @@ void TaskRunner::start(const Assignment& assignment, Turn& turn) {
     phase_ = Starting{std::nullopt, bytes};
     const bool keeps_templates =
         state().started_at() != 0 && !restart_policy_of(assignment, *task).render_templates();
-    turn.ask(StartTask{key(),
-                       assignment.allocation(),
-                       assignment.job(),
-                       std::move(task),
-                       {environment.variables.begin(), environment.variables.end()},
-                       std::move(payload),
-                       keeps_templates});
+    StartTask effect{key(),
+                     assignment.allocation(),
+                     assignment.job(),
+                     std::move(task),
+                     {environment.variables.begin(), environment.variables.end()},
+                     std::move(payload),
+                     keeps_templates};
+    if (turn.config.runs_setup_steps) {
+        identities_.begin(key(), *effect.task);
+        std::get<Starting>(phase_).setup.emplace(std::move(effect), assignment.group());
+        continue_setup(assignment, turn);
+    } else {
+        turn.ask(std::move(effect));
+    }
     if (kill_) turn.ask(StopTask{key(), {}, {}, {}});
 }
 
@@ -321,6 +326,7 @@ void TaskRunner::on(const TaskStartFailed& news, const Assignment& assignment, T
     const auto* starting = std::get_if<Starting>(&phase_);
     if (starting == nullptr || !is_latest(news.key)) return;
     turn.starting_bytes -= starting->environment_bytes;
+    identities_.end();
     if (!news.reason.empty()) note(events::driver_failed(news.reason), turn);
     if (kill_) {
         note(events::killed(), turn);
@@ -370,6 +376,7 @@ void TaskRunner::finish_attempt(const ExitStatus& status, const Assignment& assi
                                 Turn& turn) {
     events::append(edit(), events::terminated(status), turn.wall, turn.config.task_events_max);
     file_news_.clear();
+    identities_.end();
     const bool was_unhealthy = std::exchange(is_unhealthy_, false);
     if (kill_) {
         events::append(edit(), events::killed(), turn.wall, turn.config.task_events_max);
@@ -503,11 +510,18 @@ void TaskRunner::fail_setup(const std::string& reason, const Assignment& assignm
     kill(ShutdownDelay::skip, assignment, turn);
 }
 
-void TaskRunner::forget(Turn& turn) {
-    auto* dead = std::get_if<Dead>(&phase_);
-    if (dead == nullptr || dead->forgotten) return;
-    dead->forgotten = true;
-    if (handle_) turn.ask(DestroyTask{{allocation_, name_, *handle_attempt_}, *handle_});
+bool TaskRunner::destroy_attempt(Turn& turn) {
+    if (handle_ && !std::exchange(is_destroying_, true)) {
+        const TaskKey ended{allocation_, name_, *handle_attempt_};
+        turn.ask(DestroyTask{ended, *handle_});
+        if (!turn.config.confirms_cleanups) on(TaskDestroyed{ended}, turn);
+    }
+    return !handle_;
+}
+
+void TaskRunner::on(const TaskDestroyed& input, Turn&) {
+    if (!is_destroying_ || input.key.attempt != handle_attempt_) return;
+    is_destroying_ = false;
     handle_.reset();
     handle_attempt_.reset();
 }
@@ -525,14 +539,18 @@ void TaskRunner::advance(bool admitted, const Assignment& assignment, Turn& turn
     if (is<Waiting>() && admitted && !kill_ && !paused_) announce(assignment, turn);
     if (const auto* announcing = std::get_if<Announcing>(&phase_)) {
         if (turn.journal.is_durable(announcing->write)) {
-            // Who must wait looks again whenever a write is answered: each start ends in one.
-            if (turn.starting_bytes < starting_bytes_max) start(assignment, turn);
+            // Who must wait looks again whenever a write is answered: each start ends in one. The
+            // cleanup of the previous attempt would kill the new processes.
+            if (destroy_attempt(turn) && turn.starting_bytes < starting_bytes_max)
+                start(assignment, turn);
         } else if (turn.journal.failure()) {
             fail_setup(
                 "the agent could not store that it starts the task: " + *turn.journal.failure(),
                 assignment, turn);
         }
     }
+    continue_setup(assignment, turn);
+    if (is_running()) identities_.renew_due(turn);
     follow_files(assignment, turn);
     if (const auto* delaying = std::get_if<DelayingStop>(&phase_)) {
         if (turn.now >= delaying->until) send_stop(assignment, turn);
@@ -540,13 +558,15 @@ void TaskRunner::advance(bool admitted, const Assignment& assignment, Turn& turn
         if (turn.now >= stopping->again_at) send_stop(assignment, turn);
     }
     // The driver keeps how the task ended until our own record of it is on disk.
-    if (const auto* dead = std::get_if<Dead>(&phase_)) {
-        if (turn.journal.is_durable(dead->write)) forget(turn);
+    auto* const dead = std::get_if<Dead>(&phase_);
+    if (dead != nullptr && turn.journal.is_durable(dead->write)) {
+        dead->is_durable = true;
+        destroy_attempt(turn);
     }
 }
 
 std::optional<Instant> TaskRunner::deadline() const {
-    return earlier(own_deadline(), look_at_hours_);
+    return earlier(earlier(own_deadline(), look_at_hours_), identities_.deadline());
 }
 
 std::optional<Instant> TaskRunner::own_deadline() const {

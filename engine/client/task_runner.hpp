@@ -15,6 +15,8 @@
 #include "engine/client/lifecycle.hpp"
 #include "engine/client/packed.hpp"
 #include "engine/client/restart_tracker.hpp"
+#include "engine/client/task_identities.hpp"
+#include "engine/client/task_setup.hpp"
 #include "engine/client/turn.hpp"
 #include "engine/schema/client_state.pb.h"
 
@@ -44,7 +46,7 @@ public:
     void rest() { state_.pack(); }
     // Something of it goes on when a write is answered.
     [[nodiscard]] bool awaits_disk() const;
-    // Dead, its end is on disk, and its driver has been told to forget it.
+    // Dead, its end is on disk, and the host is done with it.
     [[nodiscard]] bool finished() const;
     // It ran before the agent was restarted, and is gone.
     [[nodiscard]] bool is_lost() const { return is<Lost>(); }
@@ -73,6 +75,11 @@ public:
     void on(const TaskExited& news, const Assignment& assignment, Turn& turn);
     void on(const TaskRecovered& news, const Assignment& assignment, Turn& turn);
     void on(const TaskRecoveryFailed& news, Turn& turn);
+    void on(const SetupStepEnded& input, Turn& turn);
+    void on(const IdentityFetched& input, Turn& turn);
+    void on(const IdentityFetchFailed& input, const Assignment& assignment, Turn& turn);
+    // This one is about the attempt that has the handle.
+    void on(const TaskDestroyed& input, Turn& turn);
 
     // Ends the task for good, politely; asking again changes at most the delay.
     void kill(ShutdownDelay delay, const Assignment& assignment, Turn& turn);
@@ -117,6 +124,7 @@ private:
     struct Starting {
         std::optional<ExitStatus> early_exit;  // told before the start was
         std::size_t environment_bytes{};
+        std::optional<TaskSetup> setup{};  // until StartTask
     };
     struct Recovering {};
     struct Lost {  // until the servers say whether it is still wanted
@@ -135,7 +143,7 @@ private:
     };
     struct Dead {
         StateWriteId write;
-        bool forgotten{};
+        bool is_durable{};
     };
     using Phase = std::variant<Waiting, Announcing, Starting, Recovering, Lost, Running,
                                DelayingStop, Stopping, BackingOff, Dead>;
@@ -163,7 +171,11 @@ private:
     void decide(Ending ending, const Assignment& assignment, Turn& turn);
     void start_again(Duration delay, const std::string& reason, Turn& turn);
     void die(bool failed, Turn& turn);
-    void forget(Turn& turn);
+    // Has the driver free the latest attempt that has run. Returns true once that is done.
+    bool destroy_attempt(Turn& turn);
+    // task_setup.cpp
+    void continue_setup(const Assignment& assignment, Turn& turn);
+    void abort_setup(const std::string& reason, const Assignment& assignment, Turn& turn);
     StateWriteId save(schema::ClientTaskRecord::Stage stage, Turn& turn);
     schema::TaskState& edit() {
         ++revision_;
@@ -201,6 +213,8 @@ private:
     bool restart_asked_{};  // by somebody: the end of the latest attempt is no failure
     bool is_unhealthy_{};   // the latest attempt has failed, however it ends
     bool is_leaving_{};
+    bool is_destroying_{};  // the attempt that has the handle
+    TaskIdentities identities_;
     Phase phase_;
 };
 

@@ -9,6 +9,7 @@
 #include "engine/base/prng.hpp"
 #include "engine/base/time.hpp"
 #include "engine/client/boundary.hpp"
+#include "engine/client/cleanups.hpp"
 #include "engine/client/client.hpp"
 #include "engine/client/state_journal.hpp"
 
@@ -20,6 +21,7 @@ struct Turn {
     const Config& config;
     Prng& prng;
     StateJournal& journal;
+    Cleanups& cleanups;
     std::vector<Effect>& effects;
     std::size_t& starting_bytes;  // of the environments of tasks that are being started
     bool jobs_apart{};            // in records of their own, not in those of their allocations

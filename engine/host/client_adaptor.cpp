@@ -147,6 +147,41 @@ std::optional<client::Input> to_operator_request(const wire::ClientInput& from) 
             return to_garbage_request(from.garbage_asked());
         case Kind::kPauseAsked:
             return to_pause_request(from.pause_asked());
+        case Kind::kNodeIdentityAsked:
+            return client::NodeIdentityAsked{client::AskId{from.node_identity_asked().ask()},
+                                             from.node_identity_asked().renews()};
+        default:
+            return std::nullopt;
+    }
+}
+
+client::IdentityFetched to_identity(const wire::ClientInput::IdentityFetched& from) {
+    return {to_key(from.key()), from.name(), WallTime{std::max<std::int64_t>(from.received(), 0)},
+            from.has_lifetime() ? std::optional{Duration{from.lifetime()}} : std::nullopt};
+}
+
+// The completions of cleanups and of a task's setup.
+std::optional<client::Input> to_completion(const wire::ClientInput& from) {
+    using Kind = wire::ClientInput;
+    switch (from.kind_case()) {
+        case Kind::kTaskDestroyed:
+            return client::TaskDestroyed{to_key(from.task_destroyed())};
+        case Kind::kNetworkEnded:
+            return client::NetworkEnded{to_uuid(from.network_ended())};
+        case Kind::kAllocationDirectoryDestroyed:
+            return client::GroundDestroyed{to_uuid(from.allocation_directory_destroyed())};
+        case Kind::kSetupStepEnded:
+            return client::SetupStepEnded{
+                to_key(from.setup_step_ended().key()),
+                static_cast<client::SetupStep>(std::min(from.setup_step_ended().step(), 255U))};
+        case Kind::kIdentityFetched:
+            return to_identity(from.identity_fetched());
+        case Kind::kIdentityFetchFailed: {
+            const auto& failed = from.identity_fetch_failed();
+            return client::IdentityFetchFailed{to_key(failed.key()),
+                                               failed.name(),
+                                               {static_cast<Errc>(failed.code()), failed.reason()}};
+        }
         default:
             return std::nullopt;
     }
@@ -211,16 +246,10 @@ std::optional<client::Input> to_input(const wire::ClientInput& from) {
             return to_disk_use(from.disks_measured());
         case Kind::kDiskSpaceMeasured:
             return to_disk_space(from.disk_space_measured());
-        case Kind::kRestartAsked:
-        case Kind::kSignalAsked:
-        case Kind::kAbandonClusterAsked:
-        case Kind::kGarbageAsked:
-        case Kind::kPauseAsked:
-            return to_operator_request(from);
-        case Kind::KIND_NOT_SET:
-            break;
+        default:
+            if (auto request = to_operator_request(from)) return request;
+            return to_completion(from);
     }
-    return std::nullopt;
 }
 
 void fill(wire::ClientEffect::WriteState& out, const client::WriteState& write) {
@@ -291,6 +320,29 @@ void fill(wire::ClientEffect::AnnounceServices& out, const client::AnnounceServi
     }
 }
 
+void fill(wire::ClientEffect::RunSetupStep& out, const client::RunSetupStep& run) {
+    out.set_step(static_cast<std::uint32_t>(run.step));
+    fill(*out.mutable_start(), *run.start);
+    for (const std::string& name : run.identities) out.add_identities(name);
+}
+
+void fill(wire::ClientEffect::FetchIdentity& out, const client::FetchIdentity& fetch) {
+    out.set_kind(static_cast<std::uint32_t>(fetch.kind));
+    fill(*out.mutable_key(), fetch.key);
+    if (fetch.identity) *out.mutable_identity() = *fetch.identity;
+    out.set_driver(fetch.driver);
+}
+
+void fill(wire::ClientEffect::SignalTasks& out, const client::SignalTasks& signal) {
+    out.set_ask(signal.ask.value());
+    out.set_signal(signal.signal);
+    for (const auto& [key, handle] : signal.tasks) {
+        auto& task = *out.add_tasks();
+        fill(*task.mutable_key(), key);
+        fill(*task.mutable_handle(), handle);
+    }
+}
+
 void fill(wire::ClientEffect& out, const client::Effect& effect) {
     std::visit(
         Match{[&](const client::SendRequest& one) {
@@ -332,16 +384,10 @@ void fill(wire::ClientEffect& out, const client::Effect& effect) {
                   fill(*out.mutable_destroy_task()->mutable_key(), one.key);
                   fill(*out.mutable_destroy_task()->mutable_handle(), one.handle);
               },
-              [&](const client::SignalTasks& one) {
-                  auto& signal = *out.mutable_signal_tasks();
-                  signal.set_ask(one.ask.value());
-                  signal.set_signal(one.signal);
-                  for (const auto& [key, handle] : one.tasks) {
-                      auto& task = *signal.add_tasks();
-                      fill(*task.mutable_key(), key);
-                      fill(*task.mutable_handle(), handle);
-                  }
-              },
+              [&](const client::SignalTasks& one) { fill(*out.mutable_signal_tasks(), one); },
+              [&](const client::RunSetupStep& one) { fill(*out.mutable_run_setup_step(), one); },
+              [&](const client::CancelSetup& one) { fill(*out.mutable_cancel_setup(), one.key); },
+              [&](const client::FetchIdentity& one) { fill(*out.mutable_fetch_identity(), one); },
               [&](const client::RunScripts& one) { fill(*out.mutable_run_scripts(), one); },
               [&](const client::AnnounceServices& one) {
                   fill(*out.mutable_announce_services(), one);

@@ -186,6 +186,14 @@ Result<void> read_settings(const wire::ClientConfig& from, client::Config& confi
     config.own_root_drivers = {from.own_root_drivers().begin(), from.own_root_drivers().end()};
     for (const std::string& raw : from.crashes())
         config.crashes.push_back(Uuid::from_raw(raw).value_or(Uuid{}));
+    config.confirms_cleanups = from.confirms_cleanups();
+    config.runs_setup_steps = from.runs_setup_steps();
+    for (const std::string& raw : from.found_directories()) {
+        if (const auto id = Uuid::from_raw(raw)) config.found_directories.push_back(*id);
+    }
+    for (const std::string& raw : from.found_networks()) {
+        if (const auto id = Uuid::from_raw(raw)) config.found_networks.push_back(*id);
+    }
     if (auto done = read_all(from.settings(), config); !done) return done;
     return read_zones(from.time_zones(), config.zones);
 }
@@ -202,6 +210,10 @@ void write_settings(const server::Config& config, wire::ServerConfig& out) {
 void write_settings(const client::Config& config, wire::ClientConfig& out) {
     for (const std::string& driver : config.own_root_drivers) out.add_own_root_drivers(driver);
     for (const Uuid& allocation : config.crashes) out.add_crashes(allocation.raw());
+    out.set_confirms_cleanups(config.confirms_cleanups);
+    out.set_runs_setup_steps(config.runs_setup_steps);
+    for (const Uuid& id : config.found_directories) out.add_found_directories(id.raw());
+    for (const Uuid& id : config.found_networks) out.add_found_networks(id.raw());
     write_changed(config, *out.mutable_settings());
     write_zones(config.zones.get(), *out.mutable_time_zones());
 }

@@ -1,4 +1,4 @@
-// A JWT that a client agent stores in a file, with its claims and its renewal time. The signature
+// A JWT that a client agent stores in a file, with its claims and its lifetime. The signature
 // is not verified, because the agent received the token from a server.
 #pragma once
 
@@ -22,13 +22,6 @@ struct StoredJwt {
     [[nodiscard]] static Result<StoredJwt> of(std::string token, WallTime received);
     [[nodiscard]] static Result<StoredJwt> load(const std::filesystem::path& file);
     [[nodiscard]] Result<void> save(const std::filesystem::path& file) const;
-
-    [[nodiscard]] bool has_expired(WallTime now) const {
-        return lifetime && now - received >= *lifetime;
-    }
-    [[nodiscard]] bool is_due(WallTime now) const {
-        return lifetime && now - received >= *lifetime / 2;
-    }
 };
 
 }  // namespace drover::agent

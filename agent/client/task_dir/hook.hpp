@@ -19,10 +19,9 @@ struct ChangeAction {
     bool restart{};
     std::set<std::string> signals{};
     std::vector<client::ScriptPtr> scripts{};
-    Duration splay{};  // the longest splay of the changed templates
-    bool is_of_identity{};
+    Duration splay{};      // the longest splay of the changed templates
     bool rolling{};        // a changed template requests a rolling restart
-    std::string reason{};  // set if neither a template nor an identity caused the restart
+    std::string reason{};  // set if no template caused the restart
 
     [[nodiscard]] bool empty() const { return !restart && signals.empty() && scripts.empty(); }
 };

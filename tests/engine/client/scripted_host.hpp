@@ -561,6 +561,10 @@ private:
         if (probes) happened.emplace_back(ProbeEnded{effect.key, {*probes}});
     }
     void carry_out(const AnnounceServices& effect, int&) { log.emplace_back(effect); }
+    // A test that enables Config::runs_setup_steps answers these three itself.
+    void carry_out(const RunSetupStep& effect, int&) { log.emplace_back(effect); }
+    void carry_out(const CancelSetup& effect, int&) { log.emplace_back(effect); }
+    void carry_out(const FetchIdentity& effect, int&) { log.emplace_back(effect); }
     void carry_out(const Answer& effect, int&) { log.emplace_back(effect); }
     void carry_out(const Report& effect, int&) { log.emplace_back(effect); }
 };

@@ -1,6 +1,5 @@
 // Tests that hung work in an ElasticPool does not block other work.
 #include "io/runtime/elastic_pool.hpp"
-#include "agent/client/starting_tasks.hpp"
 
 #include <gtest/gtest.h>
 
@@ -71,17 +70,6 @@ TEST(ElasticPool, starts_that_hang_take_few_threads_and_hold_up_no_other_lane_or
     EXPECT_LE(threads.threads(), 8U);
     answer.set_value();
     EXPECT_TRUE(eventually([&] { return hanging == 200; }));
-}
-
-TEST(StartingTasks, a_start_waits_for_the_cleanup_of_its_own_task_only) {
-    StartingTasks tasks;
-    std::string started;
-    tasks.begin_cleanup({Uuid{}, "a", 1});
-    tasks.after_cleanup({Uuid{}, "a", 2}, [&] { started += 'a'; });
-    tasks.after_cleanup({Uuid{}, "b", 2}, [&] { started += 'b'; });
-    EXPECT_EQ(started, "b");
-    tasks.end_cleanup({Uuid{}, "a", 1});
-    EXPECT_EQ(started, "ba");
 }
 
 TEST(ElasticPool, stop_finishes_running_work_and_drops_queued_work) {
