@@ -50,6 +50,7 @@ void Checkers::server_stepped(World& world, const ServerProcess& server,
     if (unchanged) return;
     if (world.scenario.checks.digest) state_.server_stepped(world, server);
     placement_.server_stepped(world, server);
+    variable_keys_.server_stepped(world, server);
 }
 
 void Checkers::log_written(World& world, const ServerProcess& server, const raft::WriteLog& write) {

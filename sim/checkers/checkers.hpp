@@ -19,6 +19,7 @@
 #include "sim/checkers/rolling_restarts.hpp"
 #include "sim/checkers/state_checker.hpp"
 #include "sim/checkers/summaries.hpp"
+#include "sim/checkers/variable_keys.hpp"
 #include "sim/cluster/observer.hpp"
 
 namespace drover::schema {
@@ -71,6 +72,7 @@ private:
     DrainChecker drains_;
     RollingRestartChecker rolling_restarts_;
     LivenessChecker liveness_;
+    VariableKeyChecker variable_keys_;
     std::map<raft::RaftId, std::uint64_t> snapshot_rounds_;  // the last that was seen, by receiver
 };
 

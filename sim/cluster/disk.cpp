@@ -7,8 +7,14 @@
 #include "engine/base/match.hpp"
 #include "engine/storage/layout.hpp"
 #include "engine/storage/recovery.hpp"
+#include "engine/storage/snapshot_choice.hpp"
 
 namespace drover::sim {
+namespace {
+
+constexpr std::size_t snapshots_kept = 2;
+
+}  // namespace
 
 void Disk::begin(const raft::WriteLog& write) {
     unsynced_.push_back(Batch{write.write, storage::encode(write), write.snapshot});
@@ -68,8 +74,21 @@ void Disk::apply(storage::KvBatch changes) {
 void Disk::compact(raft::Index through) { apply(storage::encode_compaction(through)); }
 
 void Disk::save_snapshot(raft::Snapshot snapshot) {
-    if (snapshot_ && snapshot_->meta.index >= snapshot.meta.index) return;
-    snapshot_ = std::make_shared<const raft::Snapshot>(std::move(snapshot));
+    if (!snapshots_.empty() && snapshots_.front().content->meta.index >= snapshot.meta.index) return;
+    snapshots_.insert(snapshots_.begin(),
+                      {std::make_shared<const raft::Snapshot>(std::move(snapshot))});
+    if (snapshots_.size() > snapshots_kept) snapshots_.pop_back();
+}
+
+bool Disk::damage_snapshot() {
+    if (!snapshots_.empty()) snapshots_.front().is_damaged = true;
+    return !snapshots_.empty();
+}
+
+bool Disk::repair_snapshots() {
+    bool was_damaged = false;
+    for (SnapshotFile& file : snapshots_) was_damaged |= std::exchange(file.is_damaged, false);
+    return was_damaged;
 }
 
 void Disk::crash(Persist persist, Prng& prng) {
@@ -80,7 +99,7 @@ void Disk::crash(Persist persist, Prng& prng) {
     unsynced_.clear();
 }
 
-Result<server::DurableState> Disk::recover() {
+Result<server::DurableState> Disk::recover(std::size_t& set_aside) {
     storage::Recovery recovery;
     for (const auto& [key, value] : durable_) {
         if (auto fed = recovery.feed(key, value); !fed) return tl::unexpected{fed.error()};
@@ -90,9 +109,23 @@ Result<server::DurableState> Disk::recover() {
     apply(recovered->repair);
     server::DurableState durable;
     durable.raft = std::move(recovered->raft);
-    if (snapshot_) {
-        durable.raft.snapshot = snapshot_->meta;
-        durable.snapshot_bytes = snapshot_->data;
+    storage::SnapshotChoice choice{"snapshots"};
+    for (const SnapshotFile& file : snapshots_) {
+        raft::SharedBytes bytes = file.content->data;
+        if (file.is_damaged) {
+            std::string damaged = *bytes;
+            damaged[damaged.size() / 2] ^= 1;
+            bytes = std::make_shared<const std::string>(std::move(damaged));
+        }
+        if (choice.offer(std::to_string(file.content->meta.index.value()), bytes)) break;
+    }
+    const auto chosen = choice.finish(durable.raft.base.index);
+    if (!chosen) return tl::unexpected{chosen.error()};
+    set_aside = chosen->damaged;
+    snapshots_.erase(snapshots_.begin(), snapshots_.begin() + static_cast<std::ptrdiff_t>(set_aside));
+    if (const auto& snapshot = chosen->snapshot) {
+        durable.raft.snapshot = snapshot->meta;
+        durable.snapshot_bytes = snapshot->data;
     }
     return durable;
 }

@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "engine/base/prng.hpp"
 #include "engine/raft/types.hpp"
@@ -41,14 +42,22 @@ public:
     [[nodiscard]] const std::map<std::string, std::string, std::less<>>& records() const {
         return durable_;
     }
-    [[nodiscard]] const std::shared_ptr<const raft::Snapshot>& snapshot() const {
-        return snapshot_;
+    // The newest one, as it was saved; null if there is none.
+    [[nodiscard]] std::shared_ptr<const raft::Snapshot> snapshot() const {
+        return snapshots_.empty() ? nullptr : snapshots_.front().content;
     }
+    // Changes a byte of the newest snapshot file. Returns false if there is none.
+    bool damage_snapshot();
+    // An operator restores the damaged files from a copy. Returns false if none was damaged.
+    bool repair_snapshots();
+    [[nodiscard]] bool is_empty() const { return durable_.empty() && snapshots_.empty(); }
 
+    [[nodiscard]] raft::WriteId oldest_write() const { return unsynced_.front().write; }
     [[nodiscard]] bool write_in_flight() const { return !unsynced_.empty(); }
     // What a starting server reads back, after the repairs that recovery asks for. An error is a
-    // bug of layout or recovery: this disk never damages what was synced.
-    [[nodiscard]] Result<server::DurableState> recover();
+    // bug of layout or recovery, unless a snapshot was damaged. `set_aside` counts the damaged files
+    // that the server does without.
+    [[nodiscard]] Result<server::DurableState> recover(std::size_t& set_aside);
 
 private:
     struct Batch {
@@ -56,11 +65,15 @@ private:
         storage::KvBatch changes;
         std::optional<raft::Snapshot> snapshot;
     };
+    struct SnapshotFile {
+        std::shared_ptr<const raft::Snapshot> content;
+        bool is_damaged{};
+    };
     void apply(Batch batch);
     void apply(storage::KvBatch changes);
 
     std::map<std::string, std::string, std::less<>> durable_;
-    std::shared_ptr<const raft::Snapshot> snapshot_;
+    std::vector<SnapshotFile> snapshots_;  // the newest first
     std::deque<Batch> unsynced_;
 };
 

@@ -4,14 +4,20 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/match.hpp"
 #include "engine/base/uuid.hpp"
+#include "engine/membership/admission.hpp"
+#include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
+#include "engine/state/features.hpp"
+#include "engine/state/view.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
 namespace {
 
 constexpr std::string_view join_port = ":4648";
+constexpr Duration admission_timeout = std::chrono::seconds{10};
 
 // Returns the join address of the server that has this RPC address.
 std::string join_address(const std::string& address) {
@@ -24,18 +30,12 @@ std::string name_of(std::uint32_t server) {
 }
 
 membership::Card card_of(const World& world, const ServerProcess& server) {
-    const schema::ServerInfo info = server.info();
-    membership::Card card;
-    card.id = *Uuid::from_raw(info.id());
-    card.raft_id = info.raft_id();
-    card.name = info.name();
-    card.region = info.region();
-    card.join_address = join_address(info.address());
-    card.peer_address = info.address();
-    card.bootstrap_expect = world.scenario.cluster.servers;
-    card.raft_protocol = info.raft_protocol();
-    card.release = info.release();
-    card.has_state = true;
+    schema::ServerInfo info = server.info();
+    info.set_serf_address(join_address(info.address()));
+    const Cluster& cluster = world.scenario.cluster;
+    membership::Card card = membership::card_of(
+        info, cluster.bootstrap_expect != 0 ? cluster.bootstrap_expect : cluster.servers,
+        server.runs(), state::oldest_level, server.supported_level());
     card.told_at_ns = world.wall().value();
     return card;
 }
@@ -43,7 +43,7 @@ membership::Card card_of(const World& world, const ServerProcess& server) {
 }  // namespace
 
 JoinHandshakes::Participant JoinHandshakes::participant_of(const World& world,
-                                                           const ServerProcess& server) {
+                                                           const ServerProcess& server) const {
     membership::Config config;
     config.self = card_of(world, server);
     for (std::uint32_t other = 0; other < world.servers.size(); ++other) {
@@ -53,23 +53,39 @@ JoinHandshakes::Participant JoinHandshakes::participant_of(const World& world,
                                             : join_address(first_address(other)));
     }
     const Prng prng = world.stream("greetings", server.number());
-    return {server.incarnation(),
-            server.address(),
-            {std::move(config), {}, world.now(), prng.stream("process", server.incarnation())}};
+    const auto saved = promises_.find(server.raft_id());
+    return {
+        server.process(),
+        server.address(),
+        {std::move(config), saved == promises_.end() ? membership::SavedPromise{} : saved->second,
+         world.now(), prng.stream("process", server.process())}};
+}
+
+bool JoinHandshakes::listens(const World& world, std::uint32_t server) const {
+    const ServerProcess& process = world.servers[server];
+    const auto participant = participants_.find(server);
+    return participant != participants_.end() && participant->second.process == process.process() &&
+           !process.paused(world.now());
 }
 
 void JoinHandshakes::poll(World& world) {
     for (const ServerProcess& server : world.servers) {
         const std::uint32_t number = server.number();
-        if (!server.runs() || server.paused(world.now())) continue;
-        auto existing = participants_.find(number);
-        if (existing == participants_.end() ||
-            existing->second.incarnation != server.incarnation()) {
-            existing = participants_.insert_or_assign(number, participant_of(world, server)).first;
-        }
-        Participant& participant = existing->second;
+        if (!(server.runs() || server.is_forming()) || server.paused(world.now())) continue;
+        if (!listens(world, number))
+            participants_.insert_or_assign(number, participant_of(world, server));
+        Participant& participant = participants_.at(number);
         if (std::exchange(participant.address, server.address()) != server.address()) {
             step(world, number, membership::SelfChanged{card_of(world, server)});
+        }
+        const auto is_member = server.runs()
+                                   ? membership::is_member(server.conf().contains(server.raft_id()),
+                                                           server.wants_to_return())
+                                   : std::nullopt;
+        if (is_member && std::exchange(participant.is_member, is_member) != is_member) {
+            step(world, number,
+                 *is_member ? membership::Input{membership::BecameMember{}}
+                            : membership::Input{membership::LostMembership{}});
         }
         if (participant.handshake.next_deadline() <= world.now())
             step(world, number, membership::TimePassed{});
@@ -79,15 +95,52 @@ void JoinHandshakes::poll(World& world) {
 void JoinHandshakes::step(World& world, std::uint32_t server, const membership::Input& input) {
     std::vector<membership::Effect> effects;
     participants_.at(server).handshake.step(world.now(), input, effects);
-    for (const membership::Effect& effect : effects) {
-        if (const auto* said = std::get_if<membership::SendMessage>(&effect)) {
-            send(world, server, *said);
-        } else if (const auto* heard = std::get_if<membership::ServerHeardOf>(&effect)) {
-            const membership::Card& card = heard->card;
-            world.servers[server].book().said(world.now(), card.raft_id, card.peer_address,
-                                              card.told_at_ns);
-        }
-    }
+    ServerProcess& process = world.servers[server];
+    const Match carry_out{
+        [&](const membership::SendMessage& one) { send(world, server, one); },
+        [&](const membership::SavePromise& one) { save_promise(world, server, one.saved); },
+        [&](const membership::FormCluster& one) {
+            world.marks.add("cluster.formed");
+            process.begin_with(world, membership::first_voters(one.servers));
+        },
+        [&](const membership::AwaitCluster&) { process.begin_with(world, {}); },
+        [&](const membership::AdmitServer& one) { admit(world, server, one.newcomer); },
+        [&](const membership::ServerHeardOf& one) {
+            process.book().said(world.now(), one.card.raft_id, one.card.peer_address,
+                                one.card.told_at_ns);
+        },
+        [&](const membership::Report& one) {
+            world.trace.remark(world.now(), "server.report", server + 1, one.text);
+        }};
+    for (const membership::Effect& effect : effects) std::visit(carry_out, effect);
+}
+
+// The promise is lost if the process ends before the sync.
+void JoinHandshakes::save_promise(World& world, std::uint32_t server,
+                                  const membership::SavedPromise& saved) {
+    Prng prng = world.stream("promises", server).stream("event", world.trace.count());
+    world.after(world.scenario.world.disk.fsync.draw(prng),
+                [server, process = world.servers[server].process(), saved](World& later) {
+                    if (later.servers[server].process() != process) return;
+                    later.join_handshakes.promises_[later.servers[server].raft_id()] = saved;
+                    later.join_handshakes.step(later, server, membership::PromiseSaved{});
+                });
+}
+
+// The newcomer asks again until it is a member.
+void JoinHandshakes::admit(World& world, std::uint32_t server, const membership::Card& newcomer) {
+    if (!world.servers[server].runs()) return;
+    membership::ServerInfos known;
+    for (const auto& info : world.servers[server].view().tables().of<state::Servers>().all())
+        known.push_back(info);
+    auto request = membership::admission_request(newcomer, known);
+    if (!request) return;
+    world.requests.ask(world, std::nullopt, server,
+                       std::make_shared<const schema::Request>(std::move(*request)),
+                       admission_timeout, [](World& later, const Answer& answer) {
+                           if (answer.response && !answer.response->has_failure())
+                               later.marks.add("server.admitted");
+                       });
 }
 
 void JoinHandshakes::send(World& world, std::uint32_t from, const membership::SendMessage& effect) {
@@ -99,13 +152,8 @@ void JoinHandshakes::send(World& world, std::uint32_t from, const membership::Se
     for (const Duration delay : world.network.send(from, there->number())) {
         world.after(delay, [to = there->number(), address = there->address(),
                             message = effect.message](World& later) {
-            const ServerProcess& server = later.servers[to];
-            const auto participant = later.join_handshakes.participants_.find(to);
-            const bool hears = participant != later.join_handshakes.participants_.end() &&
-                               server.runs() &&
-                               participant->second.incarnation == server.incarnation() &&
-                               server.address() == address && !server.paused(later.now());
-            if (!hears) return;
+            if (!later.join_handshakes.listens(later, to) || later.servers[to].address() != address)
+                return;
             later.marks.add("server.greeted");
             later.join_handshakes.step(later, to, membership::MessageReceived{message});
         });

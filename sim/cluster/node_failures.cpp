@@ -1,5 +1,4 @@
-// Simulates a node's response to a full disk, to a job that crashes the agent, and to the loss of
-// all servers.
+// Simulates a node's response to a full disk, and to a job that crashes the agent.
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/task.pb.h"
 #include "sim/cluster/node_process.hpp"
@@ -35,10 +34,6 @@ bool NodeProcess::crashes_on(World& world, const client::StartTask& effect) {
     world.marks.add("node.agent.crashed");
     world.part<FaultInjector>().kill_agent(world, number_, restart_delay);
     return true;
-}
-
-void NodeProcess::abandon_cluster(World& world) {
-    tell(world, client::AbandonClusterAsked{client::AskId{1}});
 }
 
 }  // namespace drover::sim

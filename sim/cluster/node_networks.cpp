@@ -24,4 +24,11 @@ std::shared_ptr<const schema::AllocNetworkStatus> NodeNetworks::make(const Uuid&
     return status;
 }
 
+std::vector<Uuid> NodeNetworks::allocations() const {
+    std::vector<Uuid> all;
+    all.reserve(hosts_.size());
+    for (const auto& [allocation, host] : hosts_) all.push_back(allocation);
+    return all;
+}
+
 }  // namespace drover::sim

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <vector>
 
 #include "engine/base/uuid.hpp"
 
@@ -21,6 +22,7 @@ public:
     bool end(const Uuid& allocation) { return hosts_.erase(allocation) != 0; }
     void clear() { hosts_.clear(); }
     [[nodiscard]] bool exists(const Uuid& allocation) const { return hosts_.contains(allocation); }
+    [[nodiscard]] std::vector<Uuid> allocations() const;
 
 private:
     std::map<Uuid, std::uint32_t> hosts_;  // each allocation's host number in the bridge subnet

@@ -17,12 +17,8 @@ namespace drover::sim {
 namespace {
 
 constexpr Duration directory_time = std::chrono::milliseconds{1};
-
-// A server without one may be cut off from the others, or removed.
-bool knows_leader(const schema::Response& response) {
-    return !response.has_failure() ||
-           response.failure().code() != static_cast<std::uint32_t>(Errc::no_leader);
-}
+constexpr std::uint32_t gc_disk_percent = 80;   // the agent's default
+constexpr std::uint32_t completions_level = 4;  // of the first release that has them
 
 }  // namespace
 
@@ -32,7 +28,12 @@ NodeProcess::NodeProcess(std::uint32_t number, std::shared_ptr<const schema::Nod
       node_{std::move(node)},
       id_{state::to_uuid(node_->id())},
       pool_{node_->node_pool()},
-      prng_{root.stream("node", number)} {}
+      prng_{root.stream("node", number)},
+      link_{number} {}
+
+bool NodeProcess::is_current() const {
+    return release_.empty() || level_of_release(release_) >= completions_level;
+}
 
 const std::string& NodeProcess::datacenter() const { return node_->datacenter(); }
 
@@ -49,6 +50,10 @@ Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
     config.alloc_dir = "/var/lib/drover/alloc";
     config.runs_checks = true;
     config.crashes = crashes_;
+    config.disk_percent_max = gc_disk_percent;
+    config.confirms_cleanups = config.runs_setup_steps = is_current();
+    config.found_directories.assign(directories_.begin(), directories_.end());
+    config.found_networks = networks_.allocations();
     has_services_ = std::ranges::any_of(world.scenario.jobs,
                                         [](const JobLoad& job) { return job.service.has_value(); });
     std::vector<std::pair<std::string, std::string>> durable;
@@ -78,9 +83,10 @@ void NodeProcess::start(World& world) {
     ++agent_incarnation_;
     world.census.add_agents(release_, 1);
     wake_at_.reset();
-    server_ = static_cast<std::uint32_t>(prng_.below(world.servers.size()));
+    link_.start(world, static_cast<std::uint32_t>(prng_.below(world.servers.size())));
     world.trace.event(world.now(), "node.started", number_ + 1, agent_incarnation_);
     step(world, {});
+    resume_tasks(world);
 }
 
 void NodeProcess::kill_agent(World& world) {
@@ -88,11 +94,12 @@ void NodeProcess::kill_agent(World& world) {
     engine_.reset();
     world.census.add_agents(release_, -1);
     data_.fetching.clear();
+    in_progress_ = {};
     waiting_.clear();
     ++agent_incarnation_;
     world.marks.add("node.agent.killed");
     world.trace.event(world.now(), "node.agent.killed", number_ + 1, agent_incarnation_);
-    world.requests.asker_crashed(world, world.endpoint_of_node(number_));
+    link_.stop(world);
 }
 
 void NodeProcess::move(World& world) {
@@ -116,6 +123,7 @@ void NodeProcess::lose(World& world) {
         if (task.running) world.census.add_tasks(task.job, -1);
     }
     tasks_.clear();
+    launching_.clear();
     networks_.clear();
     running_ = 0;
     world.marks.add("node.lost");
@@ -145,6 +153,15 @@ std::optional<client::TaskKey> NodeProcess::other_attempt_at(const client::TaskK
     return std::nullopt;
 }
 
+void NodeProcess::after(World& world, Duration delay,
+                        std::function<void(World&, NodeProcess&)> work) const {
+    world.after(delay, [number = number_, agent = agent_incarnation_,
+                        work = std::move(work)](World& later) {
+        NodeProcess& node = later.nodes[number];
+        if (node.agent_incarnation_ == agent) work(later, node);
+    });
+}
+
 void NodeProcess::tell_later(World& world, Duration delay, client::Input input) {
     world.after(delay, [number = number_, agent = agent_incarnation_,
                         input = std::move(input)](World& later) {
@@ -155,6 +172,7 @@ void NodeProcess::tell_later(World& world, Duration delay, client::Input input) 
 
 void NodeProcess::tell(World& world, client::Input input) {
     if (!agent_runs()) return;
+    world.coverage.client_inputs.set(input.index());
     waiting_.push_back(std::move(input));
     if (!engine_.in_step()) step(world, std::exchange(waiting_, {}));
 }
@@ -195,37 +213,33 @@ void NodeProcess::wake_later(World& world) {
 }
 
 void NodeProcess::carry_out(World& world, client::Effect& effect) {
+    world.coverage.client_effects.set(effect.index());
     std::visit(
         Match{[&](client::SendRequest& one) { send_request(world, one); },
               [&](client::WriteState& one) { write_state(world, one); },
               [&](client::PrepareGround& one) { prepare_ground(world, one); },
               [&](client::EndNetwork& one) { end_network(world, one.allocation); },
-              [&](client::DestroyGround& one) {
-                  world.notify(&Observer::allocation_files_deleted, one.allocation);
-                  end_network(world, one.allocation);
-                  forget_data(one.allocation);
-              },
+              [&](client::DestroyGround& one) { destroy_directory(world, one.allocation); },
               [&](client::FetchData& one) { fetch_data(world, one); },
               [&](client::AbandonData& one) { data_.fetching.erase(one.allocation); },
               [&](client::StartTask& one) {
+                  finish_setup(world, one);
                   if (!crashes_on(world, one)) start_task(world, one);
               },
+              [&](client::RunSetupStep& one) { run_setup_step(world, one); },
+              [&](client::CancelSetup& one) {
+                  world.marks.add("task.setup_cancelled");
+                  in_progress_.setups.erase(one.key);
+              },
+              [&](client::FetchIdentity& one) { fetch_identity(world, one); },
               [&](client::RecoverTask& one) { recover_task(world, one); },
               [&](client::StopTask& one) { stop_task(world, one); },
-              [&](client::DestroyTask& one) {
-                  destroyed_at_[one.key] = world.now();
-                  const auto task = tasks_.find(one.key);
-                  if (task == tasks_.end()) return;
-                  if (task->second.running) {
-                      --running_;
-                      world.census.add_tasks(task->second.job, -1);
-                  }
-                  tasks_.erase(task);
-              },
+              [&](client::DestroyTask& one) { destroy_task(world, one.key); },
               [&](client::RunProbe& one) { run_probe(world, one); },
               [](client::AnnounceServices&) {},  // no Consul is simulated
-              // Nobody in a scenario asks for these.
-              [](client::SignalTasks&) {}, [](client::RunScripts&) {}, [](client::Answer&) {},
+              [&](client::SignalTasks& one) { signal_tasks(world, one); },
+              [&](client::RunScripts& one) { run_scripts(world, one); },
+              [&](client::Answer& one) { answer(world, one.ask, one.refusal.has_value()); },
               [&](client::Report& one) {
                   world.trace.remark(world.now(), "node.report", number_ + 1, one.text);
               }},
@@ -234,17 +248,11 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
 
 void NodeProcess::send_request(World& world, const client::SendRequest& effect) {
     const bool has_owner = effect.request->register_node().has_owner();
-    world.requests.ask(
-        world, world.endpoint_of_node(number_), server_, effect.request,
-        Duration{effect.request->timeout_ns()},
-        [number = number_, agent = agent_incarnation_, ticket = effect.ticket, asked = server_,
-         known = known_with(*effect.request), has_owner](World& later, const Answer& answer) {
+    link_.ask(
+        world, effect.request,
+        [number = number_, ticket = effect.ticket, known = known_with(*effect.request), has_owner](
+            World& later, const Answer& answer) {
             NodeProcess& node = later.nodes[number];
-            if (node.agent_incarnation_ != agent) return;
-            // The next question goes to another server.
-            if (node.server_ == asked && !(answer.response && knows_leader(*answer.response))) {
-                node.server_ = static_cast<std::uint32_t>((asked + 1) % later.servers.size());
-            }
             if (answer.response) {
                 const auto code = static_cast<Errc>(answer.response->failure().code());
                 if (has_owner && code == Errc::conflict) later.marks.add("node.unknown_cluster");
@@ -292,6 +300,8 @@ void NodeProcess::die_within(World& world, Duration span) {
 }
 
 void NodeProcess::prepare_ground(World& world, const client::PrepareGround& effect) {
+    check_may_build(world, effect);
+    directories_.insert(effect.allocation);
     take_over_data(world, effect);
     client::GroundPrepared done{effect.allocation};
     if (effect.network && effect.network->mode() == "bridge") {
@@ -305,10 +315,6 @@ void NodeProcess::prepare_ground(World& world, const client::PrepareGround& effe
         done.network = networks_.make(effect.allocation);
     }
     tell_later(world, directory_time, std::move(done));
-}
-
-void NodeProcess::end_network(World& world, const Uuid& allocation) {
-    if (networks_.end(allocation)) world.marks.add("task.network.ended");
 }
 
 }  // namespace drover::sim

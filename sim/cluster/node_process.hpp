@@ -10,11 +10,13 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "engine/base/prng.hpp"
 #include "engine/client/client.hpp"
+#include "sim/cluster/node_link.hpp"
 #include "sim/cluster/node_networks.hpp"
 #include "sim/cluster/requests.hpp"
 #include "sim/kernel/engine_slot.hpp"
@@ -48,10 +50,16 @@ public:
     void restart_engine(World& world, Duration away);
     // For so long nothing can be written.
     void fill_disk(World& world, Duration lasting);
-    // Restarts the job's tasks here, each after a random part of the splay or in its turn. After a
+    // For so long the disk is fuller than the agent's threshold for garbage collection.
+    void press_disk(World& world, Duration lasting);
+    // The job's tasks here react each after a random part of the splay, or in their turn. After a
     // `broken` change, and until the next one, the job's tasks that start here fail their checks.
-    void change_templates(World& world, const std::string& job, Duration splay,
+    void change_templates(World& world, const std::string& job, Duration splay, ChangeMode mode,
                           bool broken = false);
+    // An operator's request to the agent, about each of its allocations: restart_tasks,
+    // signal_tasks, pause_tasks (for so long), collect_allocations or renew_identity. Returns false
+    // if there was nothing to ask about.
+    bool operate(World& world, Verb verb, Duration lasting);
     // For so long every probe fails.
     void fail_checks(World& world, Duration lasting);
     void abandon_cluster(World& world);
@@ -66,6 +74,10 @@ public:
     [[nodiscard]] const std::string& datacenter() const;
     [[nodiscard]] std::string rack() const;  // empty: it does not say
     [[nodiscard]] const Uuid& id() const { return id_; }
+    [[nodiscard]] NodeLink& link() { return link_; }
+    // Names something that a healthy agent would have done by now; empty if there is nothing.
+    [[nodiscard]] std::string overdue_work(WallTime wall) const;
+    [[nodiscard]] std::string leftover() const;
     // Of an agent that runs.
     [[nodiscard]] std::vector<client::AllocationSummary> allocations() const;
 
@@ -99,6 +111,10 @@ public:
 private:
     using Engine = EitherEngine<client::Client, ReleasedClient>;
     [[nodiscard]] Result<Engine> make_engine(World& world);
+    // Whether its release knows the completions of cleanups and the steps of a task's setup.
+    [[nodiscard]] bool is_current() const;
+    // Runs the work after the delay, if the same agent process still lives then.
+    void after(World& world, Duration delay, std::function<void(World&, NodeProcess&)> work) const;
     struct Task {
         std::string job;
         bool running{true};
@@ -149,7 +165,46 @@ private:
     void keep_data(World& world, const schema::Allocation& allocation, const Uuid& id);
     void forget_data(const Uuid& allocation);
     void prepare_ground(World& world, const client::PrepareGround& effect);
+
+    // ---- node_cleanups.cpp
+    void destroy_task(World& world, const client::TaskKey& key);
     void end_network(World& world, const Uuid& allocation);
+    void destroy_directory(World& world, const Uuid& allocation);
+    void clean_up(World& world, std::function<void(World&, NodeProcess&)> work, client::Input done);
+    void check_may_build(World& world, const client::PrepareGround& effect) const;
+    void check_may_start(World& world, const client::TaskKey& key) const;
+    void report_disk_use(World& world);
+
+    // ---- node_setup.cpp
+    struct Setup {
+        std::set<client::SetupStep> done;
+        std::optional<client::SetupStep> running;
+        std::vector<std::string> identities;  // that the task was given
+    };
+    struct Token {
+        WallTime received;
+        std::optional<Duration> lifetime;
+        [[nodiscard]] bool is_expired(WallTime wall) const {
+            return lifetime && received + *lifetime <= wall;
+        }
+    };
+    using TokenKey = std::tuple<Uuid, std::string, std::string>;  // allocation, task, name
+    void run_setup_step(World& world, const client::RunSetupStep& effect);
+    void end_setup_step(World& world, const client::TaskKey& key, client::SetupStep step);
+    void interrupt_setup(World& world, const client::TaskKey& key);
+    void finish_setup(World& world, const client::StartTask& effect);
+    void fetch_identity(World& world, const client::FetchIdentity& effect);
+    void store_identity(World& world, const client::FetchIdentity& effect, const Answer& answer);
+
+    // ---- node_requests.cpp
+    [[nodiscard]] client::AskId new_ask();
+    void answer(World& world, client::AskId ask, bool is_refused);
+    void resume_tasks(World& world);
+    void signal_tasks(World& world, const client::SignalTasks& effect);
+    void run_scripts(World& world, const client::RunScripts& effect);
+
+    // ---- node_tasks.cpp
+    bool attach_task(World& world, const client::StartTask& effect);
     void start_task(World& world, const client::StartTask& effect);
     [[nodiscard]] Duration time_to_pull(World& world, const client::StartTask& effect);
     void start_pulled_task(World& world, const client::StartTask& effect);
@@ -180,7 +235,7 @@ private:
     bool lost_{};
     std::optional<Duration> killed_in_write_;  // and how much later it comes back
     std::optional<Instant> wake_at_;
-    std::uint32_t server_{0};  // the one that it turns to
+    NodeLink link_;
     std::map<client::TaskKey, Task> tasks_;
     std::map<client::TaskKey, Instant> destroyed_at_;
     std::set<client::TaskKey> failed_starts_;
@@ -198,6 +253,22 @@ private:
     bool has_services_{};                     // some job of the scenario
     Confirmed confirmed_;
     NodeNetworks networks_;
+    std::set<Uuid> directories_;
+    std::set<Uuid> collected_;                 // their directories were removed after a task ran
+    std::set<Uuid> has_run_;                   // allocations of which a task has started here
+    std::set<client::TaskKey> launching_;      // the driver is starting them
+    std::map<TokenKey, Token> tokens_;         // on the disk
+    Instant disk_pressed_until_{};
+    std::set<Uuid> paused_;  // ever, by an operator
+    Instant paused_until_{};
+    std::uint64_t last_ask_{};
+    // What is lost with the agent's process.
+    struct InProgress {
+        std::set<client::TaskKey> destroyed_tasks;
+        std::multiset<Uuid> ended_networks, destroyed_directories;
+        std::map<client::TaskKey, Setup> setups;
+        std::set<client::AskId> asks;
+    } in_progress_;
     // By allocation.
     struct {
         std::map<Uuid, std::uint64_t> kept;

@@ -39,9 +39,27 @@ std::string handle_text(const client::TaskKey& key) {
     return key.allocation.text() + "/" + key.task + "/" + std::to_string(key.attempt);
 }
 
+client::ScriptPtr reload_script() {
+    auto script = std::make_shared<schema::ChangeScript>();
+    script->set_command("local/reload");
+    return script;
+}
+
 }  // namespace
 
+// A start that an earlier agent has begun is reported when it ends.
+bool NodeProcess::attach_task(World& world, const client::StartTask& effect) {
+    const client::TaskKey& key = effect.key;
+    const auto task = tasks_.find(key);
+    if (task == tasks_.end()) return launching_.contains(key);
+    const auto exit = task->second.running ? std::nullopt : std::optional{task->second.status};
+    tell(world, client::TaskStarted{key, {effect.task->driver(), handle_text(key)}});
+    if (exit) tell(world, client::TaskExited{key, *exit});
+    return true;
+}
+
 void NodeProcess::start_task(World& world, const client::StartTask& effect) {
+    check_may_start(world, effect.key);
     if (environment_number(effect, "SIM_BRIDGE") && !networks_.exists(effect.key.allocation)) {
         world.fail("network", "task \"" + effect.key.task + "\" of " + effect.allocation->name() +
                                   " is started without its network");
@@ -108,6 +126,7 @@ void NodeProcess::start_pulled_task(World& world, const client::StartTask& effec
         order.hangs_after = Duration{*hangs};
     }
     if (broken_templates_.contains(effect.allocation->job_id())) order.hangs_after = Duration{};
+    launching_.insert(effect.key);
     world.after(delay, [number = number_, machine = machine_incarnation_,
                         order = std::move(order)](World& later) {
         NodeProcess& node = later.nodes[number];
@@ -117,6 +136,8 @@ void NodeProcess::start_pulled_task(World& world, const client::StartTask& effec
 
 void NodeProcess::task_starts(World& world, const Order& order) {
     const client::TaskKey& key = order.key;
+    launching_.erase(key);
+    in_progress_.setups.erase(key);
     // Skip the start if the agent that requested it has died and the restarted agent has destroyed
     // the task.
     const auto destroyed = destroyed_at_.find(key);
@@ -129,6 +150,7 @@ void NodeProcess::task_starts(World& world, const Order& order) {
     if (fresh) {
         ++next_task_;
         ++running_;
+        has_run_.insert(key.allocation);
         world.census.add_tasks(task->second.job, 1);
         task->second.ready_at = world.now() + order.ready_after;
         if (order.hangs_after) task->second.hangs_at = world.now() + *order.hangs_after;
@@ -239,7 +261,7 @@ void NodeProcess::fill_disk(World& world, Duration lasting) {
 }
 
 void NodeProcess::change_templates(World& world, const std::string& job, Duration splay,
-                                   bool broken) {
+                                   ChangeMode mode, bool broken) {
     if (broken) {
         broken_templates_.insert(job);
     } else {
@@ -250,8 +272,11 @@ void NodeProcess::change_templates(World& world, const std::string& job, Duratio
     for (const auto& [key, task] : tasks_) {
         if (!task.running || task.job != job) continue;
         world.marks.add("task.changed");
-        tell_later(world, Duration{},
-                   client::TaskFilesChanged{key, splay, true, {}, {}, false, rolls});
+        client::TaskFilesChanged change{key, splay, mode == ChangeMode::restart};
+        change.rolling = rolls && change.restart;
+        if (mode == ChangeMode::signal) change.signals = {"SIGHUP"};
+        if (mode == ChangeMode::script) change.scripts = {reload_script()};
+        tell_later(world, Duration{}, std::move(change));
     }
 }
 
@@ -273,7 +298,7 @@ void NodeProcess::recover_task(World& world, const client::RecoverTask& effect) 
 }
 
 void NodeProcess::stop_task(World& world, const client::StopTask& effect) {
-    if (effect.handle.driver.empty()) return;  // a start in progress runs to its end
+    if (effect.handle.driver.empty()) return interrupt_setup(world, effect.key);
     const auto again = [effect](World& later, NodeProcess& node) { node.stop_task(later, effect); };
     if (ask_again_later(world, again)) return;
     const auto task = tasks_.find(effect.key);

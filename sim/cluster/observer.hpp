@@ -80,7 +80,8 @@ public:
     // Returns the scenario's knobs with this run's random choices applied.
     [[nodiscard]] virtual Knobs knobs(Knobs base) const = 0;
     [[nodiscard]] virtual Chance task_exit_chance() const = 0;
-    // These return the extra time that one disk sync, one plan or one engine step takes.
+    // These return the extra time that one disk sync, cleanup, plan or engine step takes.
+    [[nodiscard]] virtual Duration cleanup_delay(Prng& prng) const = 0;
     [[nodiscard]] virtual Duration disk_delay(Prng& prng) const = 0;
     [[nodiscard]] virtual Duration plan_delay(Prng& prng) const = 0;
     [[nodiscard]] virtual Duration step_delay(Prng& prng) const = 0;

@@ -43,25 +43,27 @@ server::RequestPtr vouched(schema::Request request) {
 
 }  // namespace
 
-void Requests::ask(World& world, std::optional<Endpoint> from, std::uint32_t server,
-                   server::RequestPtr request, Duration timeout, OnAnswer on_answer) {
+std::uint64_t Requests::ask(World& world, std::optional<Endpoint> from, std::uint32_t server,
+                            server::RequestPtr request, Duration timeout, OnAnswer on_answer) {
     const std::uint64_t id = next_++;
     open_.emplace(id, Open{from, server, std::move(on_answer), false, false});
     world.trace.event(world.now(), "request.sent", from ? *from + 1 : 0, id, server + 1,
                       kind_of(*request));
     world.after(timeout, [id](World& later) { later.requests.time_out(later, id); });
-    if (!from) {
-        world.after(Duration{},
-                    [id, request](World& later) { later.requests.arrive(later, id, request); });
-        return;
-    }
-    const auto delays = world.network.send(*from, server);
+    const auto delays = from ? world.network.send(*from, server) : Arrivals{Duration{}};
     if (delays.empty()) {
         connection_breaks(world, id);
-        return;
+        return id;
     }
     world.after(delays.front(),
                 [id, request](World& later) { later.requests.arrive(later, id, request); });
+    return id;
+}
+
+void Requests::cancel(World& world, std::uint64_t id) {
+    const auto open = open_.extract(id);
+    if (open.empty() || !open.mapped().delivered) return;
+    world.servers[open.mapped().server].tell(world, server::RequestAbandoned{server::Ticket{id}});
 }
 
 void Requests::arrive(World& world, std::uint64_t id, server::RequestPtr request) {
@@ -73,6 +75,8 @@ void Requests::arrive(World& world, std::uint64_t id, server::RequestPtr request
         return;
     }
     open->second.delivered = true;
+    world.coverage.requests.insert(request->body_case());
+    if (request->has_query()) world.coverage.queries.insert(request->query().kind_case());
     if (!request->has_authentication() && has_access_control(world)) request = vouched(*request);
     server.tell(world, server::RequestReceived{server::Ticket{id}, std::move(request)});
 }
@@ -157,14 +161,7 @@ void Requests::asker_crashed(World& world, Endpoint from) {
     for (const auto& [id, open] : open_) {
         if (open.from == from) gone.push_back(id);
     }
-    for (const std::uint64_t id : gone) {
-        const Open open = open_.at(id);
-        open_.erase(id);
-        ServerProcess& server = world.servers[open.server];
-        if (open.delivered && server.runs()) {
-            server.tell(world, server::RequestAbandoned{server::Ticket{id}});
-        }
-    }
+    for (const std::uint64_t id : gone) cancel(world, id);
 }
 
 }  // namespace drover::sim

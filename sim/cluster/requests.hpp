@@ -24,9 +24,11 @@ using OnAnswer = std::function<void(World&, const Answer&)>;
 class Requests {
 public:
     // `from` is absent for clients at the server's own side: they add no latency, because latency
-    // hides anomalies.
-    void ask(World& world, std::optional<Endpoint> from, std::uint32_t server,
-             server::RequestPtr request, Duration timeout, OnAnswer on_answer);
+    // hides anomalies. Returns the request's id.
+    std::uint64_t ask(World& world, std::optional<Endpoint> from, std::uint32_t server,
+                      server::RequestPtr request, Duration timeout, OnAnswer on_answer);
+    // The asker no longer waits, and gets no answer.
+    void cancel(World& world, std::uint64_t id);
     // The server answered. What it said is asked for when it arrives.
     void respond(World& world, std::uint32_t server, server::Ticket ticket,
                  const std::function<server::ResponsePtr()>& response);

@@ -5,6 +5,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/match.hpp"
+#include "engine/membership/admission.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/request.pb.h"
@@ -47,14 +48,15 @@ ServerProcess::ServerProcess(std::uint32_t number, server::ServerInfoPtr self,
       prng_{root.stream("server", number)},
       raft_protocol_{self_->raft_protocol()},
       level_{state::newest_level_of(*self_)},
-      book_{self_} {}
+      book_{self_},
+      keys_{number} {}
 
 server::Config ServerProcess::configuration(const World& world) const {
     const Scenario& scenario = world.scenario;
     const Knobs knobs = world.part<Perturbations>().knobs(scenario.cluster.knobs);
     server::Config config;
     config.self = std::make_shared<const schema::ServerInfo>(info());
-    config.bootstrap = all_;
+    config.bootstrap = first_voters_;
     config.supported_level = level_;
     config.acl.enabled = checks_access(world);
     if (knobs.tick) config.raft.tick = *knobs.tick;
@@ -127,7 +129,13 @@ bool ServerProcess::version_allows(World& world) {
 
 std::optional<ServerProcess::Engine> ServerProcess::todays_engine(World& world) {
     if (!version_allows(world)) return std::nullopt;
-    auto durable = disk_.recover();
+    std::size_t set_aside = 0;
+    auto durable = disk_.recover(set_aside);
+    if (!durable && disk_.repair_snapshots()) {
+        world.marks.add("server.refused.snapshot");
+        durable = disk_.recover(set_aside);
+    }
+    if (set_aside > 0) world.marks.add("server.snapshot.fell_back");
     if (!durable) {
         refuse_start(world, durable.error());
         return std::nullopt;
@@ -149,7 +157,29 @@ void ServerProcess::refuse_start(World& world, const Error& error) {
 }
 
 void ServerProcess::start(World& world) {
+    if (runs() || is_forming_) return;
+    ++process_;
+    const std::uint32_t expect = world.scenario.cluster.bootstrap_expect;
+    if (expect == 0) return begin_with(world, all_);
+    world.connections.begin(world);
+    switch (membership::first_step(!disk_.is_empty(), expect, all_.size() > 1)) {
+        case membership::FirstStep::resume:
+            return begin_with(world, {});
+        case membership::FirstStep::bootstrap:
+            return begin_with(world, {self_});
+        case membership::FirstStep::handshake:
+            is_forming_ = true;
+    }
+}
+
+void ServerProcess::begin_with(World& world, std::vector<server::ServerInfoPtr> voters) {
     if (runs()) return;
+    is_forming_ = false;
+    first_voters_ = std::move(voters);
+    start_engine(world);
+}
+
+void ServerProcess::start_engine(World& world) {
     auto engine = release_.empty() ? todays_engine(world) : released_engine(world);
     if (!engine) return;
     engine_.emplace(std::move(*engine));
@@ -164,12 +194,17 @@ void ServerProcess::start(World& world) {
     wake_at_.reset();
     if (incarnation_ > 1) world.marks.add("server.restarted");
     world.trace.event(world.now(), "server.started", number_ + 1, incarnation_, raft_protocol_);
+    keys_.start(world);
     world.notify(&Observer::server_started, *this);
     step(world, {});
 }
 
 void ServerProcess::crash(World& world, Persist persist) {
+    ++process_;
+    is_forming_ = false;
     if (!runs()) return;
+    keys_.stop();
+    failed_write_.reset();
     if (disk_.write_in_flight()) world.marks.add("server.crashed.writing");
     disk_.crash(persist, prng_);
     engine_.reset();
@@ -235,6 +270,7 @@ void ServerProcess::tell_later(World& world, Duration delay, server::Input input
 
 void ServerProcess::tell(World& world, server::Input&& input) {
     if (!runs()) return;
+    world.coverage.server_inputs.set(input.index());
     if (engine_.in_step() || paused(world.now())) return waiting_.push_back(std::move(input));
     world.notify(&Observer::step_begins, *this, std::span{&input, 1});
     if (step_takes_time(world)) {
@@ -273,11 +309,13 @@ void ServerProcess::finish_step(World& world, std::vector<server::Effect> effect
     world.notify(&Observer::server_stepped, *this, effects);
     const std::uint64_t process = incarnation_;
     for (auto& effect : effects) {
+        world.coverage.server_effects.set(effect.index());
         carry_out(world, effect);
         if (incarnation_ != process) return;  // it crashed in the middle of its effects
     }
     effects.clear();
     spare_effects_.swap(effects);
+    keys_.step(world);
     if (waiting_.empty()) return wake_later(world);
     resume(world);
 }
@@ -338,6 +376,10 @@ bool ServerProcess::left_behind(const World& world) const {
 }
 
 void ServerProcess::halt(World& world, const std::string& reason) {
+    if (failed_write_) {
+        world.marks.add("server.halted");
+        return world.part<FaultInjector>().crash(world, number_, Persist::any, failed_write_);
+    }
     if (!left_behind(world)) {
         return world.fail("halt", "server " + std::to_string(number_ + 1) + " halted: " + reason);
     }
@@ -391,12 +433,19 @@ void ServerProcess::begin_sync_when_free(World& world) {
 }
 
 void ServerProcess::finish_write(World& world) {
+    if (failed_write_) return;
+    failed_write_ = std::exchange(failing_write_, std::nullopt);
+    if (failed_write_) return tell(world, server::WriteFailed{disk_.oldest_write(), "I/O error"});
     const raft::WriteId write = disk_.finish();
     world.trace.event(world.now(), "disk.synced", number_ + 1, write.value());
     tell(world, server::WriteCompleted{write});
 }
 
 void ServerProcess::save_snapshot(World& world, const server::SaveSnapshot& effect) {
+    if (world.now() < snapshots_fail_until_) {
+        world.marks.add("server.snapshot.failed");
+        return tell_later(world, snapshot_time, server::SnapshotFailed{effect.work, "disk full"});
+    }
     const ReleasedServer* const other = engine_->released();
     auto bytes = std::make_shared<const std::string>(
         other != nullptr ? other->snapshot_file(effect.work) : server::snapshot_file(effect));

@@ -12,6 +12,7 @@
 #include "engine/membership/address_book.hpp"
 #include "engine/server/server.hpp"
 #include "sim/cluster/disk.hpp"
+#include "sim/cluster/server_keys.hpp"
 #include "sim/kernel/engine_slot.hpp"
 #include "sim/kernel/slot_pool.hpp"
 #include "sim/releases/either_engine.hpp"
@@ -33,6 +34,8 @@ public:
                   std::vector<server::ServerInfoPtr> all, const Prng& root);
 
     void start(World& world);
+    // The join handshake has decided. Without voters, the server waits for an existing cluster.
+    void begin_with(World& world, std::vector<server::ServerInfoPtr> voters);
     // The process ends at once; the disk keeps what was synced, and perhaps more.
     void crash(World& world, Persist persist);
     // Nothing is heard, done or said until then; what arrives meanwhile waits.
@@ -55,12 +58,20 @@ public:
     // From its next start on; empty: today's, whose engine is linked in.
     void configure_release(const std::string& release);
     [[nodiscard]] const std::string& release() const { return release_; }
+    // The next sync of the log fails. The server must halt, and is restarted after that time.
+    void fail_next_write(Duration restart_after) { failing_write_ = restart_after; }
+    void fail_snapshots(Instant until) { snapshots_fail_until_ = until; }
+    bool damage_snapshot() { return disk_.damage_snapshot(); }
     void corrupt_version_file(std::string content) { version_file_ = std::move(content); }
 
     // One input for the engine, now, or when the pause ends. Dropped where no process runs.
     void tell(World& world, server::Input&& input);
 
     [[nodiscard]] bool runs() const { return engine_.has_value(); }
+    // Its process runs the join handshake, and has not started the engine yet.
+    [[nodiscard]] bool is_forming() const { return is_forming_; }
+    // Changes whenever the process begins or ends, with or without the engine.
+    [[nodiscard]] std::uint64_t process() const { return process_; }
     [[nodiscard]] bool paused(Instant now) const { return now < paused_until_; }
     [[nodiscard]] std::uint32_t number() const { return number_; }
     [[nodiscard]] raft::RaftId raft_id() const { return raft::RaftId{self_->raft_id()}; }
@@ -72,6 +83,8 @@ public:
     [[nodiscard]] const std::string& address() const { return self_->address(); }
     // Where it believes the others to be.
     [[nodiscard]] membership::AddressBook& book() { return book_; }
+    [[nodiscard]] ServerKeys& keys() { return keys_; }
+    [[nodiscard]] const ServerKeys& keys() const { return keys_; }
     // What it tells the others of itself.
     [[nodiscard]] schema::ServerInfo info() const;
     // Its group has let it know that it does not belong to it any more.
@@ -82,6 +95,7 @@ public:
     // It leads and has caught up with its own term.
     [[nodiscard]] bool leads() const;
     [[nodiscard]] bool is_elected() const;
+    [[nodiscard]] bool wants_to_return() const;
     [[nodiscard]] raft::Term term() const;
     [[nodiscard]] raft::Index commit_index() const;
     [[nodiscard]] raft::Index first_index() const;
@@ -102,6 +116,7 @@ private:
     using Engine = EitherEngine<server::Server, ReleasedServer>;
     [[nodiscard]] std::optional<Engine> todays_engine(World& world);
     [[nodiscard]] std::optional<Engine> released_engine(World& world);
+    void start_engine(World& world);
     void refuse_start(World& world, const Error& error);
     // What an engine of another release has applied, today's must understand.
     void follow_released(World& world, const ReleasedServer& engine);
@@ -150,6 +165,10 @@ private:
         CopyablePlanner& operator=(CopyablePlanner&&) noexcept = default;
     };
     CopyablePlanner planner_;
+    ServerKeys keys_;
+    bool is_forming_{};
+    std::vector<server::ServerInfoPtr> first_voters_;
+    std::uint64_t process_{0};
     std::uint64_t incarnation_{0};
     std::uint32_t moves_{0};
     Instant step_ends_at_{};
@@ -166,6 +185,8 @@ private:
         bool of_entries{};
     };
     std::optional<CrashInWrite> crash_in_write_;
+    std::optional<Duration> failing_write_, failed_write_;  // each holds the downtime
+    Instant snapshots_fail_until_{};
 };
 
 }  // namespace drover::sim

@@ -98,6 +98,11 @@ bool ServerProcess::is_elected() const {
                             : engine_->released()->raft().role() == "leader";
 }
 
+bool ServerProcess::wants_to_return() const {
+    const server::Server* const today = engine_->today();
+    return today != nullptr && today->wants_to_return();
+}
+
 raft::Term ServerProcess::term() const {
     const server::Server* const today = engine_->today();
     return today != nullptr ? today->raft().term() : raft::Term{engine_->released()->raft().term()};

@@ -21,6 +21,7 @@
 #include "sim/cluster/requests.hpp"
 #include "sim/cluster/server_process.hpp"
 #include "sim/kernel/background.hpp"
+#include "sim/kernel/coverage.hpp"
 #include "sim/kernel/event_queue.hpp"
 #include "sim/kernel/marks.hpp"
 #include "sim/kernel/trace.hpp"
@@ -122,6 +123,7 @@ public:
     Background& background;
     Trace trace;
     Marks marks;
+    Coverage coverage;
     Census census;
     Network network;
     Requests requests;

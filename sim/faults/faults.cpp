@@ -14,6 +14,7 @@
 #include "sim/workloads/job_builder.hpp"
 #include "sim/workloads/members.hpp"
 #include "sim/workloads/rollouts.hpp"
+#include "sim/workloads/variables.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
@@ -33,14 +34,26 @@ DrainWish wish_of(const Step& step) {
 // False if the change cannot matter: no task runs, and those that start later stay healthy.
 bool change_all_templates(World& world, const Step& step) {
     for (NodeProcess& node : world.nodes)
-        node.change_templates(world, step.job, step.lasting.value_or(Duration{}), step.broken);
+        node.change_templates(world, step.job, step.lasting.value_or(Duration{}), step.mode,
+                              step.broken);
     return step.broken || world.census.tasks_of(step.job) > 0;
+}
+
+// Returns false if there is no snapshot to damage.
+bool harm_disk(const World& world, ServerProcess& server, const Step& step) {
+    if (step.verb == Verb::corrupt_version_file) server.corrupt_version_file(step.content);
+    if (step.verb == Verb::fail_write)
+        server.fail_next_write(step.restart.value_or(std::chrono::seconds{1}));
+    if (step.verb == Verb::fail_snapshots)
+        server.fail_snapshots(world.now() + step.lasting.value_or(default_absence));
+    return step.verb != Verb::damage_snapshot || server.damage_snapshot();
 }
 
 // These verbs do nothing to a server that is down.
 bool needs_running_server(Verb verb) {
     return verb == Verb::pause || verb == Verb::finalize || verb == Verb::rehearse ||
-           verb == Verb::pause_evaluations || verb == Verb::resume_evaluations;
+           verb == Verb::pause_evaluations || verb == Verb::resume_evaluations ||
+           verb == Verb::rotate_key;
 }
 
 }  // namespace
@@ -219,7 +232,7 @@ void Faults::perform_on_target(World& world, const Target& target) {
 void Faults::perform_on_server(World& world, const Step& step, const Target& target) {
     const std::uint32_t server = target.number;
     ServerProcess& process = world.servers[server];
-    const bool affected = process.runs() || !needs_running_server(step.verb);
+    bool affected = process.runs() || !needs_running_server(step.verb);
     switch (step.verb) {
         case Verb::crash:
         case Verb::kill:
@@ -253,7 +266,17 @@ void Faults::perform_on_server(World& world, const Step& step, const Target& tar
             ask_about_level(world, server, pause_request(false), "evaluations.resumed");
             break;
         case Verb::corrupt_version_file:
-            process.corrupt_version_file(step.content);
+        case Verb::damage_snapshot:
+        case Verb::fail_write:
+        case Verb::fail_snapshots:
+            affected = harm_disk(world, process, step);
+            break;
+        case Verb::rotate_key:
+            world.part<VariableWriters>().rotate_key(world, server, step.full);
+            break;
+        case Verb::add_key_file:
+            affected = process.keys().add_key_file();
+            crash_for(world, server, Persist::all, step.restart.value_or(std::chrono::seconds{1}));
             break;
         case Verb::remove_server:
             world.part<Members>().remove(world, server);
@@ -310,7 +333,7 @@ std::optional<Duration> Faults::take_append_crash(std::uint32_t server) {
 
 void Faults::perform_on_node(World& world, const Step& step, const Target& target) {
     const std::uint32_t node = target.number;
-    const bool affected = world.nodes[node].agent_runs() || step.verb != Verb::abandon_cluster;
+    bool affected = world.nodes[node].agent_runs() || step.verb != Verb::abandon_cluster;
     switch (step.verb) {
         case Verb::lose:
         case Verb::crash:
@@ -351,6 +374,17 @@ void Faults::perform_on_node(World& world, const Step& step, const Target& targe
             break;
         case Verb::fill_disk:
             world.nodes[node].fill_disk(world, step.lasting.value_or(default_absence));
+            break;
+        case Verb::disk_pressure:
+            world.nodes[node].press_disk(world, step.lasting.value_or(default_absence));
+            break;
+        case Verb::restart_tasks:
+        case Verb::signal_tasks:
+        case Verb::pause_tasks:
+        case Verb::collect_allocations:
+        case Verb::renew_identity:
+            affected =
+                world.nodes[node].operate(world, step.verb, step.lasting.value_or(default_absence));
             break;
         case Verb::move:
             if (step.restart) kill_agent_for(world, node, *step.restart);

@@ -40,6 +40,12 @@ bool strikes_at_moments(Family family) {
         case Family::template_change:
         case Family::rack_loss:
         case Family::datacenter_loss:
+        case Family::task_requests:
+        case Family::node_garbage:
+        case Family::snapshot_damage:
+        case Family::disk_errors:
+        case Family::key_rotation:
+        case Family::key_file:
             return true;
         default:
             return false;
@@ -200,6 +206,18 @@ void SwarmFaults::strike(World& world, Family family) {
         case Family::full_disk:
             strike_node(world, family, lasting);
             break;
+        case Family::task_requests:
+        case Family::node_garbage:
+            strike_tasks(world, family, lasting);
+            break;
+        case Family::snapshot_damage:
+        case Family::disk_errors:
+            strike_disk(world, family, server, lasting);
+            break;
+        case Family::key_rotation:
+        case Family::key_file:
+            strike_keys(world, family, server, lasting);
+            break;
         default:
             break;
     }
@@ -215,6 +233,17 @@ void SwarmFaults::strike_agent(World& world) {
         world.part<Faults>().kill_agent(world, node, back_after);
     } else {
         world.nodes[node].kill_agent_in_next_write(back_after);
+    }
+}
+
+void SwarmFaults::strike_disk(World& world, Family family, std::uint32_t server, Duration lasting) {
+    ServerProcess& process = world.servers[server];
+    if (family == Family::snapshot_damage) {
+        (void)process.damage_snapshot();
+    } else if (prng_.chance(1, 2)) {
+        process.fail_next_write(lasting);
+    } else {
+        process.fail_snapshots(world.now() + lasting);
     }
 }
 

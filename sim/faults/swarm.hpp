@@ -26,6 +26,10 @@ public:
 
     [[nodiscard]] Knobs knobs(Knobs base) const override;
     [[nodiscard]] Chance task_exit_chance() const override;
+    // Up to 8 s: long enough for a restart, a replacement or a crash to come between.
+    [[nodiscard]] Duration cleanup_delay(Prng& prng) const override {
+        return delay(Family::slow_cleanups, prng) * 32;
+    }
     [[nodiscard]] Duration disk_delay(Prng& prng) const override {
         return delay(Family::slow_disk, prng);
     }
@@ -52,6 +56,7 @@ private:
     void strike_later(World& world, Family family);
     void strike(World& world, Family family);
     void strike_agent(World& world);
+    void strike_disk(World& world, Family family, std::uint32_t server, Duration lasting);
     void strike_membership(World& world, std::uint32_t server, Duration lasting);
     void make_one_server_distant(World& world);
     void strike_partition(World& world, Duration lasting);
@@ -59,6 +64,8 @@ private:
     void strike_place(World& world, Family family, Duration lasting);
     // What people do to nodes and jobs, and what befalls the machines under them.
     void strike_node(World& world, Family family, Duration lasting);
+    void strike_tasks(World& world, Family family, Duration lasting);
+    void strike_keys(World& world, Family family, std::uint32_t server, Duration lasting);
     void strike_job(World& world, Family family);
     void return_nodes(World& world);
     Duration stable_time();

@@ -1,5 +1,6 @@
 // The random faults that affect jobs and nodes: operator actions, full disks and restarts of the
 // container runtime. See swarm.hpp.
+#include <array>
 #include <vector>
 
 #include "engine/schema/job.pb.h"
@@ -8,6 +9,7 @@
 #include "sim/faults/swarm.hpp"
 #include "sim/workloads/drains.hpp"
 #include "sim/workloads/rollouts.hpp"
+#include "sim/workloads/variables.hpp"
 
 namespace drover::sim {
 namespace {
@@ -64,7 +66,8 @@ void SwarmFaults::strike_job(World& world, Family family) {
     const std::uint64_t draw = prng_.next();
     if (family == Family::template_change) {
         const Duration splay{std::chrono::milliseconds{draw % 5000}};
-        for (NodeProcess& node : world.nodes) node.change_templates(world, load.id, splay);
+        for (NodeProcess& node : world.nodes)
+            node.change_templates(world, load.id, splay, ChangeMode::restart);
         return;
     }
     const ServerProcess* const server = world.most_advanced();
@@ -105,6 +108,31 @@ void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
             later.part<Rollouts>().wish_eligibility(later, node, true);
         }
     });
+}
+
+void SwarmFaults::strike_tasks(World& world, Family family, Duration lasting) {
+    if (world.nodes.empty()) return;
+    NodeProcess& node = world.nodes[prng_.below(world.nodes.size())];
+    if (family == Family::node_garbage) {
+        if (prng_.chance(1, 3)) return node.press_disk(world, lasting);
+        (void)node.operate(world, Verb::collect_allocations, lasting);
+        return;
+    }
+    if (!world.scenario.jobs.empty() && prng_.chance(1, 4)) {
+        const JobLoad& load = world.scenario.jobs[prng_.below(world.scenario.jobs.size())];
+        const ChangeMode mode = prng_.chance(1, 2) ? ChangeMode::signal : ChangeMode::script;
+        return node.change_templates(world, load.id, lasting, mode);
+    }
+    constexpr std::array verbs{Verb::restart_tasks, Verb::signal_tasks, Verb::pause_tasks,
+                               Verb::renew_identity};
+    (void)node.operate(world, verbs.at(prng_.below(verbs.size())), lasting);
+}
+
+void SwarmFaults::strike_keys(World& world, Family family, std::uint32_t server, Duration lasting) {
+    if (family == Family::key_rotation)
+        return world.part<VariableWriters>().rotate_key(world, server, prng_.chance(1, 2));
+    if (world.servers[server].keys().add_key_file())
+        world.part<Faults>().crash(world, server, Persist::all, lasting);
 }
 
 void SwarmFaults::return_nodes(World& world) {

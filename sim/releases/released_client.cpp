@@ -49,6 +49,78 @@ void fill(wire::ClientInput::DataNews& out, const Uuid& allocation, std::uint64_
     out.set_reason(reason);
 }
 
+void fill(wire::ClientInput::IdentityFetched& out, const client::IdentityFetched& token) {
+    fill(*out.mutable_key(), token.key);
+    out.set_name(token.name);
+    out.set_received(token.received.value());
+    if (token.lifetime) out.set_lifetime(token.lifetime->count());
+}
+
+void fill(wire::ClientInput::IdentityFetchFailed& out, const client::IdentityFetchFailed& failure) {
+    fill(*out.mutable_key(), failure.key);
+    out.set_name(failure.name);
+    out.set_code(static_cast<std::uint32_t>(failure.error.code));
+    out.set_reason(failure.error.message);
+}
+
+void fill_completion(wire::ClientInput& out, const client::Input& input) {
+    std::visit(
+        Match{
+            [&](const client::TaskDestroyed& one) { fill(*out.mutable_task_destroyed(), one.key); },
+            [&](const client::NetworkEnded& one) { out.set_network_ended(one.allocation.raw()); },
+            [&](const client::GroundDestroyed& one) {
+                out.set_allocation_directory_destroyed(one.allocation.raw());
+            },
+            [&](const client::SetupStepEnded& one) {
+                fill(*out.mutable_setup_step_ended()->mutable_key(), one.key);
+                out.mutable_setup_step_ended()->set_step(static_cast<std::uint32_t>(one.step));
+            },
+            [&](const client::IdentityFetched& one) { fill(*out.mutable_identity_fetched(), one); },
+            [&](const client::IdentityFetchFailed& one) {
+                fill(*out.mutable_identity_fetch_failed(), one);
+            },
+            [&](const client::ScriptEnded& one) {
+                fill(*out.mutable_script_ended()->mutable_key(), one.key);
+                *out.mutable_script_ended()->mutable_script() = *one.script;
+                out.mutable_script_ended()->set_failure(one.failure);
+            },
+            [](const auto&) {}},
+        input);
+}
+
+void fill_operator_request(wire::ClientInput& out, const client::Input& input) {
+    std::visit(
+        Match{[&](const client::RestartAsked& one) {
+                  fill(*out.mutable_restart_asked(), one.ask.value(), one.allocation, one.task);
+                  out.mutable_restart_asked()->set_all_tasks(one.all_tasks);
+              },
+              [&](const client::SignalAsked& one) {
+                  fill(*out.mutable_signal_asked(), one.ask.value(), one.allocation, one.task);
+                  out.mutable_signal_asked()->set_signal(one.signal);
+              },
+              [&](const client::GarbageAsked& one) {
+                  out.mutable_garbage_asked()->set_ask(one.ask.value());
+                  if (one.allocation)
+                      out.mutable_garbage_asked()->set_allocation(one.allocation->raw());
+              },
+              [&](const client::HoursAsked& one) {
+                  auto& pause = *out.mutable_pause_asked();
+                  pause.set_ask(one.ask.value());
+                  pause.set_allocation(one.allocation.raw());
+                  pause.set_task(one.task);
+                  pause.set_state(static_cast<std::uint32_t>(one.wish));
+              },
+              [&](const client::NodeIdentityAsked& one) {
+                  out.mutable_node_identity_asked()->set_ask(one.ask.value());
+                  out.mutable_node_identity_asked()->set_renews(one.renews);
+              },
+              [&](const client::AbandonClusterAsked& one) {
+                  out.set_abandon_cluster_asked(one.ask.value());
+              },
+              [](const auto&) {}},
+        input);
+}
+
 void fill_migration_event(wire::ClientInput& out, const client::Input& input) {
     if (const auto* one = std::get_if<client::DataFetched>(&input)) {
         fill(*out.mutable_data_fetched(), one->allocation, one->bytes, one->remark);
@@ -154,14 +226,6 @@ void fill(wire::ClientInput& out, const client::Input& input) {
             [&](const client::TaskProgress& one) {
                 fill_failure(*out.mutable_task_progress(), one.key, one.message);
             },
-            [&](const client::RestartAsked& one) {
-                fill(*out.mutable_restart_asked(), one.ask.value(), one.allocation, one.task);
-                out.mutable_restart_asked()->set_all_tasks(one.all_tasks);
-            },
-            [&](const client::SignalAsked& one) {
-                fill(*out.mutable_signal_asked(), one.ask.value(), one.allocation, one.task);
-                out.mutable_signal_asked()->set_signal(one.signal);
-            },
             [&](const client::TaskFilesChanged& one) {
                 fill(*out.mutable_task_files_changed(), one);
             },
@@ -170,10 +234,11 @@ void fill(wire::ClientInput& out, const client::Input& input) {
             [&](const client::DiskSpaceMeasured& one) {
                 fill(*out.mutable_disk_space_measured(), one);
             },
-            [&](const client::AbandonClusterAsked& one) {
-                out.set_abandon_cluster_asked(one.ask.value());
-            },
-            [&](const auto&) { fill_migration_event(out, input); }},
+            [&](const auto&) {
+                fill_migration_event(out, input);
+                fill_completion(out, input);
+                fill_operator_request(out, input);
+            }},
         input);
 }
 
@@ -223,6 +288,60 @@ client::RunProbe probe_of(const wire::ClientEffect::RunProbe& from) {
     return {key, std::make_shared<const client::CheckTarget>(client::CheckTarget{
                      key.allocation, key.check, from.instance_id(), from.service(), from.group(),
                      from.owner(), from.task(), from.check(), from.address(), from.port()})};
+}
+
+client::RunSetupStep setup_step_of(const wire::ClientEffect::RunSetupStep& from) {
+    return {static_cast<client::SetupStep>(from.step()),
+            std::make_shared<const client::StartTask>(start_of(from.start())),
+            {from.identities().begin(), from.identities().end()}};
+}
+
+client::FetchIdentity identity_fetch_of(const wire::ClientEffect::FetchIdentity& from) {
+    client::FetchIdentity fetch{static_cast<client::FetchIdentity::Kind>(from.kind()),
+                                key_of(from.key()), nullptr, from.driver()};
+    if (from.has_identity())
+        fetch.identity = std::make_shared<const schema::WorkloadIdentity>(from.identity());
+    return fetch;
+}
+
+client::SignalTasks signal_of(const wire::ClientEffect::SignalTasks& from) {
+    client::SignalTasks signal{client::AskId{from.ask()}, from.signal(), {}};
+    for (const auto& task : from.tasks())
+        signal.tasks.emplace_back(key_of(task.key()), handle_of(task.handle()));
+    return signal;
+}
+
+client::RunScripts scripts_of(const wire::ClientEffect::RunScripts& from) {
+    client::RunScripts run{key_of(from.key()), handle_of(from.handle()), {}};
+    for (const auto& script : from.scripts())
+        run.scripts.push_back(std::make_shared<const schema::ChangeScript>(script));
+    return run;
+}
+
+client::Answer answer_of(const wire::ClientEffect::Answer& from) {
+    if (from.code() == 0) return {client::AskId{from.ask()}, std::nullopt};
+    return {client::AskId{from.ask()}, Error{static_cast<Errc>(from.code()), from.refusal()}};
+}
+
+// Returns the effects that concern one task's setup, or an operator's request.
+std::optional<client::Effect> task_effect_of(const wire::ClientEffect& effect) {
+    using Kind = wire::ClientEffect;
+    switch (effect.kind_case()) {
+        case Kind::kRunSetupStep:
+            return setup_step_of(effect.run_setup_step());
+        case Kind::kCancelSetup:
+            return client::CancelSetup{key_of(effect.cancel_setup())};
+        case Kind::kFetchIdentity:
+            return identity_fetch_of(effect.fetch_identity());
+        case Kind::kSignalTasks:
+            return signal_of(effect.signal_tasks());
+        case Kind::kRunScripts:
+            return scripts_of(effect.run_scripts());
+        case Kind::kAnswer:
+            return answer_of(effect.answer());
+        default:
+            return std::nullopt;
+    }
 }
 
 void take(const wire::ClientEffect& effect, std::vector<client::Effect>& effects) {
@@ -278,13 +397,8 @@ void take(const wire::ClientEffect& effect, std::vector<client::Effect>& effects
         case Kind::kRunProbe:
             effects.emplace_back(probe_of(effect.run_probe()));
             break;
-        // No scenario triggers these effects.
-        case Kind::kRunScripts:
-        case Kind::kAnnounceServices:
-        case Kind::kSignalTasks:
-        case Kind::kAnswer:
-        case Kind::KIND_NOT_SET:
-            break;
+        default:
+            if (auto other = task_effect_of(effect)) effects.push_back(std::move(*other));
     }
 }
 

@@ -10,8 +10,10 @@
 #include "sim/workloads/event_subscribers.hpp"
 #include "sim/workloads/list_readers.hpp"
 #include "sim/workloads/members.hpp"
+#include "sim/workloads/operators.hpp"
 #include "sim/workloads/rollouts.hpp"
 #include "sim/workloads/variable_locks.hpp"
+#include "sim/workloads/variables.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
@@ -33,6 +35,8 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace,
     parts.add<Perturbations>(SwarmFaults{scenario, root});
     parts.add(Checkers{});
     parts.add(Backups{});
+    parts.add(VariableWriters{scenario, root});
+    parts.add(Operators{scenario, root});
     return World{scenario, seed, trace, background, std::move(parts)};
 }
 

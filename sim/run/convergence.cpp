@@ -15,6 +15,7 @@
 #include "engine/state/view.hpp"
 #include "sim/checkers/service_catalog.hpp"
 #include "sim/checkers/stored_job.hpp"
+#include "sim/checkers/variable_keys.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/run/job_report.hpp"
 #include "sim/workloads/drains.hpp"
@@ -253,6 +254,10 @@ std::string Convergence::missing(const World& world, bool in_full) {
     if (!world.part<Workload>().settled()) return "a job's registration is not acknowledged yet";
     if (auto reason = nodes_ready(world, view); !reason.empty()) return reason;
     if (auto reason = catalog_difference(world, view); !reason.empty()) return reason;
+    for (const auto& node : world.nodes) {
+        if (auto reason = node.overdue_work(world.wall()); !reason.empty()) return reason;
+    }
+    if (auto reason = unfinished_key_work(world, view); !reason.empty()) return reason;
     const Standing standing = standing_of(world, view.applied_index());
     if (settled_ == standing) return {};
     if (auto reason = evaluations_done(view); !reason.empty()) return reason;
@@ -262,6 +267,9 @@ std::string Convergence::missing(const World& world, bool in_full) {
     }
     if (world.scenario.checks.orphans) {
         if (auto reason = no_orphans(sight); !reason.empty()) return reason;
+    }
+    for (const auto& node : world.nodes) {
+        if (auto reason = node.leftover(); !reason.empty()) return reason;
     }
     settled_ = standing;
     return {};

@@ -5,6 +5,8 @@
 #include "engine/state/view.hpp"
 #include "sim/cluster/world.hpp"
 
+#include <algorithm>
+
 namespace drover::sim {
 namespace {
 
@@ -21,6 +23,15 @@ std::string kind_of(const raft::Entry& entry) {
                 (one.status_description().empty() ? "" : ": " + one.status_description()) + ")";
     }
     return kind;
+}
+
+// An idle cluster still rotates its root key, and records the signal after each renewal of an
+// identity.
+bool is_periodic(const std::string& kind, const Scenario& scenario) {
+    if (kind == "change_root_key") return scenario.cluster.knobs.key_rotation.has_value();
+    return kind == "update_allocations" &&
+           std::ranges::any_of(scenario.jobs,
+                               [](const JobLoad& job) { return job.identity_change != "noop"; });
 }
 
 // Returns when the first delayed evaluation is due, such as one that checks whether a disconnected
@@ -62,7 +73,9 @@ std::string IdleCheck::work_done(const World& world) const {
     std::string work;
     for (std::uint64_t i = applied_ + 1; i <= leader->view().applied_index(); ++i) {
         const auto entry = leader->disk().entry(raft::Index{i});
-        work += (work.empty() ? "" : ", ") + (entry ? kind_of(*entry) : "an entry");
+        const std::string kind = entry ? kind_of(*entry) : "an entry";
+        if (is_periodic(kind, world.scenario)) continue;
+        work += (work.empty() ? "" : ", ") + kind;
     }
     return work;
 }

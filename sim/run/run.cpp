@@ -204,6 +204,7 @@ private:
         world_.marks.add("network.slowed", counts.slowed);
         world_.marks.add("network.dropped_by_cut", counts.cut);
         report.marks = world_.marks;
+        report.coverage = world_.coverage;
         report.sometimes = assertions_.sometimes();
         return report;
     }

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/kernel/coverage.hpp"
 #include "sim/kernel/marks.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -26,6 +27,7 @@ struct RunReport {
     Duration simulated{};
     Duration wall{};
     Marks marks;
+    Coverage coverage;
     std::vector<bool> sometimes;  // which of the scenario's "sometimes" were seen
 };
 

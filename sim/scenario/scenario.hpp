@@ -77,6 +77,7 @@ struct Knobs {
     std::optional<bool> early_apply;    // what is committed is applied before it is durable here
     std::optional<std::uint32_t> schedulers;      // scheduling workers of each server
     std::optional<std::uint64_t> nodes_per_lane;  // from so many on, followers plan too
+    std::optional<Duration> key_rotation;         // the age at which a root key is replaced
     bool operator==(const Knobs&) const = default;
 };
 
@@ -88,6 +89,9 @@ struct Cluster {
     // What their `retry_join` holds: names that lead to wherever the servers are, or the addresses
     // that they have at first.
     bool joins_names{};
+    // So many servers form the cluster through the join handshake, and admit the others. 0: all
+    // start as voters.
+    std::uint32_t bootstrap_expect{};
     std::vector<NodeClass> nodes;
     Knobs knobs;
     bool operator==(const Cluster&) const = default;
@@ -137,6 +141,12 @@ struct TaskOptions {
     // Of the data that an allocation takes over from another node.
     Distribution fetch{
         Distribution::Kind::uniform, std::chrono::seconds{1}, std::chrono::seconds{5}, {}};
+    // Of a task's artifacts, of its first rendering, and of each cleanup.
+    Distribution download{
+        Distribution::Kind::uniform, std::chrono::milliseconds{100}, std::chrono::seconds{2}, {}};
+    Chance download_failure;
+    Distribution render{Distribution::Kind::uniform, Duration{}, std::chrono::milliseconds{20}, {}};
+    Distribution destroy{Distribution::Kind::uniform, Duration{}, std::chrono::milliseconds{20}, {}};
     bool operator==(const TaskOptions&) const = default;
 };
 
@@ -193,7 +203,14 @@ enum class Family : std::uint8_t {
     full_disk,
     template_change,
     rack_loss,
-    datacenter_loss
+    datacenter_loss,
+    slow_cleanups,
+    task_requests,
+    node_garbage,
+    snapshot_damage,
+    disk_errors,
+    key_rotation,
+    key_file
 };
 
 struct Swarm {
@@ -262,6 +279,9 @@ struct JobLoad {
     bool reschedules{true};  // what failed is placed anew, at any time
     std::optional<DisconnectLoad> disconnect;
     std::optional<ServiceLoad> service{};
+    bool has_artifact{};
+    std::optional<Duration> identity_ttl{};  // absent: the task gets no identity
+    std::string identity_change{"noop"};     // its change_mode
     bool rolls{};        // its templates restart it in turns
     std::string cron{};  // not empty: periodic, in UTC; a second in front, a year behind
     bool prohibit_overlap{};
@@ -366,11 +386,25 @@ enum class Verb : std::uint8_t {
     replace_servers,
     restore_snapshot,
     abandon_cluster,
-    poison_job
+    poison_job,
+    restart_tasks,
+    signal_tasks,
+    pause_tasks,
+    collect_allocations,
+    disk_pressure,
+    renew_identity,
+    damage_snapshot,
+    fail_write,
+    fail_snapshots,
+    rotate_key,
+    add_key_file
 };
 
 // What a crash leaves of the batches that were written but not yet synced.
 enum class Persist : std::uint8_t { any, none, all };
+
+// What a task does when one of its templates has changed.
+enum class ChangeMode : std::uint8_t { restart, signal, script };
 
 // Follows the id of a step with a gap, in `after` and in its mark: its first target is meant.
 inline constexpr std::string_view step_start = ".started";
@@ -406,6 +440,8 @@ struct Step {
     std::string group;        // promote: this one alone
     std::uint64_t version{};  // revert-job
     bool broken{};            // register-job: its tasks fail; change-templates: their checks
+    ChangeMode mode{};        // change-templates
+    bool full{};              // rotate-key: re-encrypts all variables
     Chance chance;
     std::optional<Distribution> distribution;
 };

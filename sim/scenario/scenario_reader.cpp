@@ -97,6 +97,9 @@ void read_knobs(Section& section, Knobs& knobs) {
         knobs.schedulers = static_cast<std::uint32_t>(*workers);
     }
     knobs.nodes_per_lane = section.number("nodes_per_lane", 1, nodes_max);
+    knobs.key_rotation = timer(section, "key_rotation", std::chrono::hours{24});
+    if (knobs.key_rotation && *knobs.key_rotation < std::chrono::seconds{1})
+        section.refuse("key_rotation", "at least 1s");
     // The election timeout is a whole number of ticks; a tick is a tenth of it unless given.
     if (const auto timeout = timer(section, "election_timeout", std::chrono::hours{1})) {
         if (*timeout < std::chrono::milliseconds{1})
@@ -122,6 +125,14 @@ void read_cluster(Section& section, Cluster& cluster) {
             if (!cluster.release.empty() && cluster.level != 0)
                 servers.refuse("level", "a release implies its level; set either release or level");
             cluster.joins_names = servers.choice("retry_join", {"addresses", "names"}) == "names";
+            cluster.bootstrap_expect = static_cast<std::uint32_t>(
+                servers.number("bootstrap_expect", 0, 9).value_or(0));
+            if (cluster.bootstrap_expect > cluster.servers)
+                servers.refuse("bootstrap_expect", "must not exceed count");
+            if (cluster.bootstrap_expect != 0 && cluster.bootstrap_expect <= cluster.servers / 2) {
+                servers.refuse("bootstrap_expect",
+                               "must be more than half of count, or two clusters may form");
+            }
         });
     }
     std::uint64_t total = 0;
@@ -148,6 +159,11 @@ void read_tasks(Section& section, TaskOptions& tasks) {
     tasks.pull_failure = section.parsed("pull_fail", parse_chance).value_or(tasks.pull_failure);
     tasks.start_failure = section.parsed("start_fail", parse_chance).value_or(tasks.start_failure);
     tasks.fetch = section.parsed("fetch", parse_distribution).value_or(tasks.fetch);
+    tasks.download = section.parsed("download", parse_distribution).value_or(tasks.download);
+    tasks.download_failure =
+        section.parsed("download_fail", parse_chance).value_or(tasks.download_failure);
+    tasks.render = section.parsed("render", parse_distribution).value_or(tasks.render);
+    tasks.destroy = section.parsed("destroy", parse_distribution).value_or(tasks.destroy);
     tasks.network_failure =
         section.parsed("network_fail", parse_chance).value_or(tasks.network_failure);
     inside(section, "exit", [&](Section& exit) {
@@ -262,6 +278,18 @@ ServiceLoad read_service(Section& section) {
     return service;
 }
 
+void read_setup(Section& section, JobLoad& job) {
+    job.has_artifact = section.boolean("artifact").value_or(false);
+    job.identity_ttl = timer(section, "identity_ttl", std::chrono::hours{24});
+    if (job.identity_ttl && *job.identity_ttl < std::chrono::seconds{1})
+        section.refuse("identity_ttl", "at least 1s");
+    if (!job.identity_ttl && section.has("identity_change"))
+        section.refuse("identity_change", "only with identity_ttl");
+    job.identity_change = section.choice("identity_change", {"noop", "signal", "restart"})
+                              .value_or(job.identity_change);
+    job.rolls = section.boolean("rolling").value_or(false);
+}
+
 JobLoad read_job(Section& section) {
     JobLoad job;
     job.position = section.position();
@@ -297,7 +325,7 @@ JobLoad read_job(Section& section) {
     inside(section, "disconnect",
            [&](Section& disconnect) { job.disconnect = read_disconnect(disconnect); });
     inside(section, "service", [&](Section& service) { job.service = read_service(service); });
-    job.rolls = section.boolean("rolling").value_or(false);
+    read_setup(section, job);
     job.cron = section.text("cron").value_or("");
     job.prohibit_overlap = section.boolean("prohibit_overlap").value_or(false);
     job.parameterized = section.boolean("parameterized").value_or(false);
@@ -344,10 +372,10 @@ ClientLoad read_client(Section& section) {
     ClientLoad client;
     client.position = section.position();
     client.kind = section.required_text("kind");
-    (void)section.choice("kind",
-                         {"cas-register", "watcher", "subscriber", "token-holder", "lock-holder"});
-    if (client.kind != "cas-register" && section.has("keys"))
-        section.refuse("keys", "only with kind cas-register");
+    (void)section.choice("kind", {"cas-register", "watcher", "subscriber", "token-holder",
+                                  "lock-holder", "variable-writer", "operator"});
+    if (client.kind != "cas-register" && client.kind != "variable-writer" && section.has("keys"))
+        section.refuse("keys", "only with kind cas-register or variable-writer");
     client.count = static_cast<std::uint32_t>(section.number("count", 1, 1000).value_or(1));
     client.keys = static_cast<std::uint32_t>(section.number("keys", 1, 1000).value_or(1));
     if (const auto interval = section.parsed("rate", parse_rate)) {

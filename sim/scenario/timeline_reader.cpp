@@ -175,6 +175,8 @@ void read_details(Section& section, const VerbForm& form, Step& step) {
     step.group = section.text("group").value_or("");
     step.version = section.number("version", 0, 1'000'000).value_or(0);
     step.broken = section.boolean("broken").value_or(false);
+    if (section.has("mode")) step.mode = read_word(section, "mode", change_mode_words);
+    step.full = section.boolean("full").value_or(false);
     step.chance = section.parsed("p", parse_chance).value_or(Chance{});
     step.distribution = section.parsed("delay", parse_distribution);
 }

@@ -51,6 +51,19 @@ inline constexpr std::array family_words{
     Word<Family>{"template-change", Family::template_change},
     Word<Family>{"rack-loss", Family::rack_loss},
     Word<Family>{"datacenter-loss", Family::datacenter_loss},
+    Word<Family>{"slow-cleanups", Family::slow_cleanups},
+    Word<Family>{"task-requests", Family::task_requests},
+    Word<Family>{"node-garbage", Family::node_garbage},
+    Word<Family>{"snapshot-damage", Family::snapshot_damage},
+    Word<Family>{"disk-errors", Family::disk_errors},
+    Word<Family>{"key-rotation", Family::key_rotation},
+    Word<Family>{"key-file", Family::key_file},
+};
+
+inline constexpr std::array change_mode_words{
+    Word<ChangeMode>{"restart", ChangeMode::restart},
+    Word<ChangeMode>{"signal", ChangeMode::signal},
+    Word<ChangeMode>{"script", ChangeMode::script},
 };
 
 inline constexpr std::array persist_words{

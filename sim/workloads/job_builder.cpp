@@ -93,6 +93,19 @@ void add_rolling_template(schema::Task& task) {
     file.set_rolling(true);
 }
 
+void fill_setup(schema::Task& task, const JobLoad& load) {
+    if (load.rolls) add_rolling_template(task);
+    if (load.has_artifact) task.add_artifacts()->set_getter_source("https://example.com/app.tgz");
+    if (!load.identity_ttl) return;
+    schema::WorkloadIdentity& identity = *task.add_identities();
+    identity.set_name("api");
+    identity.add_audience("example.com");
+    identity.set_file(true);
+    identity.set_ttl(load.identity_ttl->count());
+    identity.set_change_mode(load.identity_change);
+    if (load.identity_change == "signal") identity.set_change_signal("SIGHUP");
+}
+
 void fill_policies(schema::Job& job, const JobLoad& load) {
     schema::TaskGroup& group = *job.mutable_task_groups(0);
     if (load.disconnect) fill_disconnect(group, *load.disconnect);
@@ -158,7 +171,7 @@ server::RequestPtr register_request(const Uuid& id, const JobLoad& load, std::ui
     // Another revision is another job version; an operator's retry of one revision is not.
     add_variable(*task, std::string{revision_key}, static_cast<std::int64_t>(revision));
     if (load.service) fill_service(*job.mutable_task_groups(0), load, broken);
-    if (load.rolls) add_rolling_template(*task);
+    fill_setup(*task, load);
     if (broken && !(load.service && load.service->check)) {
         add_variable(*task, "SIM_EXIT_CODE", 1);
         add_variable(*task, "SIM_RUN_FOR_NS", Duration{std::chrono::milliseconds{200}}.count());

@@ -1,0 +1,84 @@
+// See variable_keys.hpp.
+#include "sim/checkers/variable_keys.hpp"
+
+#include <algorithm>
+
+#include "engine/schema/variable.pb.h"
+#include "engine/state/sealed_secrets.hpp"
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+// Other workloads add keys of their own, and seal nothing with them.
+bool is_simulated_key(const schema::RootKey& key) {
+    return key.material() == plain_material || key.material() == wrapped_material;
+}
+
+}  // namespace
+
+void VariableKeyChecker::server_stepped(World& world, const ServerProcess& server) {
+    const state::StateView& view = server.view();
+    follow_keys(world, view);
+    for (const auto& variable : view.tables().of<state::Variables>().all()) {
+        if (variable->sealed().empty()) continue;
+        const std::string fault = fault_of(server, *variable);
+        if (fault.empty()) continue;
+        return world.fail("variables", "on server " + std::to_string(server.number() + 1) +
+                                           ", variable " + variable->path() + " " + fault);
+    }
+}
+
+void VariableKeyChecker::follow_keys(World& world, const state::StateView& view) {
+    const std::uint64_t index = view.table_index(state::Table::root_keys);
+    if (index <= keys_index_) return;
+    keys_index_ = index;
+    std::map<std::string, Key> before = std::exchange(keys_, {});
+    for (const auto& row : view.tables().of<state::RootKeys>().all()) {
+        auto known = before.extract(row->id());
+        if (known.empty()) world.marks.add("key.added");
+        Key key = known.empty() ? Key{row->state(), row->material()} : known.mapped();
+        const bool is_retired = key.state == "rekeying" && row->state() == "inactive";
+        if (is_retired) world.marks.add("key.retired");
+        if (key.material != row->material()) world.marks.add("key.wrapped");
+        if (key.retired_at == 0 && (is_retired || key.material != row->material()))
+            key.retired_at = view.applied_index();
+        keys_[row->id()] = {row->state(), row->material(), key.retired_at};
+    }
+    if (!before.empty()) world.marks.add("key.removed", before.size());
+}
+
+std::string VariableKeyChecker::fault_of(const ServerProcess& server,
+                                         const schema::Variable& variable) {
+    const Uuid id = state::to_uuid(variable.key_id());
+    const auto key = server.view().find<state::RootKeys>(id);
+    if (!key) return "is sealed with the missing key " + id.text();
+    if (!server.keys().can_unwrap(*key))
+        return "is sealed with key " + id.text() + ", whose key file the server lacks";
+    const auto known = keys_.find(variable.key_id());
+    if (known != keys_.end() && known->second.retired_at != 0 &&
+        known->second.retired_at <= server.view().applied_index())
+        return "is sealed with the retired key " + id.text();
+    if (!variable.sealed().starts_with(variable.key_id()))
+        return "is not sealed with the key that it names";
+    const std::string content = variable.sealed().substr(variable.key_id().size());
+    const auto first = contents_.try_emplace({variable.path(), variable.modify_index()}, content);
+    return first.first->second == content ? "" : "has changed without a write";
+}
+
+std::string unfinished_key_work(const World& world, const state::StateView& view) {
+    const bool can_protect = view.feature_level() >= state::sealed_secrets_level &&
+                             std::ranges::all_of(world.servers, [](const ServerProcess& server) {
+                                 return server.runs() && server.keys().has_key_file();
+                             });
+    for (const auto& key : view.tables().of<state::RootKeys>().all()) {
+        if (!is_simulated_key(*key)) continue;
+        const std::string name = "root key " + state::to_uuid(key->id()).text();
+        if (key->state() == "rekeying") return name + " is still rekeying";
+        if (can_protect && key->material() == plain_material)
+            return name + " is not wrapped by the key file";
+    }
+    return {};
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,165 @@
+// Carries out the steps before a task's start, and keeps the identities that the servers sign. The
+// check "setup" finds a task that starts without something that it needs.
+#include <utility>
+
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/request.pb.h"
+#include "engine/schema/task.pb.h"
+#include "sim/cluster/node_process.hpp"
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+using client::SetupStep;
+
+constexpr Duration local_step_max = std::chrono::milliseconds{1};
+constexpr Duration signing_timeout = std::chrono::seconds{10};
+constexpr Duration node_identity_ttl = std::chrono::minutes{1};
+// An engine's step may take time, and the start comes at its end.
+constexpr Duration expiry_tolerance = std::chrono::seconds{1};
+
+std::string identity_name_of(const client::FetchIdentity& effect) {
+    return effect.identity ? effect.identity->name() : std::string{};
+}
+
+// Signing needs cryptography, so a query stands in for it: both need a server with a leader.
+server::RequestPtr signing_request() {
+    auto request = std::make_shared<schema::Request>();
+    request->mutable_query()->mutable_upgrade_status();
+    request->set_timeout_ns(signing_timeout.count());
+    return request;
+}
+
+std::string missing_step(const schema::Task& task, const std::set<SetupStep>& done) {
+    if (!done.contains(SetupStep::attach)) return "a search for its earlier process";
+    if (!task.artifacts().empty() && !done.contains(SetupStep::artifacts)) return "its artifacts";
+    if (!task.identities().empty() && !done.contains(SetupStep::identities))
+        return "its identities";
+    if (!task.templates().empty() && !done.contains(SetupStep::templates)) return "its templates";
+    return {};
+}
+
+}  // namespace
+
+void NodeProcess::run_setup_step(World& world, const client::RunSetupStep& effect) {
+    const client::TaskKey key = effect.start->key;
+    check_may_start(world, key);
+    Setup& setup = in_progress_.setups[key];
+    if (std::exchange(setup.running, effect.step))
+        world.fail("setup", "task " + key.task + " runs two steps of its setup at once");
+    if (effect.step == SetupStep::identities) setup.identities = effect.identities;
+    const TaskOptions& options = world.scenario.world.tasks;
+    const Duration delay = effect.step == SetupStep::artifacts ? options.download.draw(prng_)
+                           : effect.step == SetupStep::templates
+                               ? options.render.draw(prng_)
+                               : prng_.between(Duration{}, local_step_max);
+    after(world, delay, [effect](World& later, NodeProcess& node) {
+        const client::TaskKey& started = effect.start->key;
+        if (effect.step == SetupStep::attach && node.in_progress_.setups.contains(started) &&
+            node.attach_task(later, *effect.start)) {
+            node.in_progress_.setups.erase(started);
+            return;
+        }
+        node.end_setup_step(later, started, effect.step);
+    });
+}
+
+void NodeProcess::end_setup_step(World& world, const client::TaskKey& key, SetupStep step) {
+    const auto setup = in_progress_.setups.find(key);
+    if (setup == in_progress_.setups.end()) return;
+    if (step == SetupStep::artifacts) {
+        if (world.scenario.world.tasks.download_failure.happens(prng_)) {
+            world.marks.add("task.download_failed");
+            in_progress_.setups.erase(setup);
+            return tell(world, client::TaskStartFailed{key, "the download has failed", true});
+        }
+        world.marks.add("task.downloaded");
+    }
+    setup->second.running.reset();
+    setup->second.done.insert(step);
+    tell(world, client::SetupStepEnded{key, step});
+}
+
+// The steps that wait are given up. Any other step, and the driver's start, runs to its end.
+void NodeProcess::interrupt_setup(World& world, const client::TaskKey& key) {
+    const auto setup = in_progress_.setups.find(key);
+    if (setup == in_progress_.setups.end()) return;
+    const std::optional<SetupStep> step = setup->second.running;
+    if (step != SetupStep::artifacts && step != SetupStep::templates) return;
+    in_progress_.setups.erase(setup);
+    world.marks.add("task.setup_cancelled");
+    tell_later(world, Duration{}, client::TaskStartFailed{key, "", true});
+}
+
+void NodeProcess::finish_setup(World& world, const client::StartTask& effect) {
+    if (!is_current()) return;
+    const client::TaskKey& key = effect.key;
+    const Setup setup = std::exchange(in_progress_.setups[key], {});
+    in_progress_.setups.erase(key);
+    std::string missing = missing_step(*effect.task, setup.done);
+    if (setup.running) missing = "the step that still runs";
+    for (const std::string& name : setup.identities) {
+        const auto token = tokens_.find({key.allocation, key.task, name});
+        if (token == tokens_.end() || token->second.is_expired(world.wall() + -expiry_tolerance))
+            missing = "a valid identity " + name;
+    }
+    if (missing.empty()) return;
+    world.fail("setup", "task " + key.task + " of allocation " + key.allocation.text() +
+                            " starts without " + missing);
+}
+
+void NodeProcess::fetch_identity(World& world, const client::FetchIdentity& effect) {
+    if (effect.kind != client::FetchIdentity::Kind::load) {
+        return link_.ask(world, signing_request(),
+                         [number = number_, effect](World& later, const Answer& answer) {
+                             later.nodes[number].store_identity(later, effect, answer);
+                         });
+    }
+    const std::string name = identity_name_of(effect);
+    const auto token = tokens_.find({effect.key.allocation, effect.key.task, name});
+    if (token == tokens_.end()) {
+        return tell_later(world, Duration{},
+                          client::IdentityFetchFailed{effect.key, name, {Errc::internal, "none"}});
+    }
+    const auto& [received, lifetime] = token->second;
+    tell_later(world, Duration{}, client::IdentityFetched{effect.key, name, received, lifetime});
+}
+
+void NodeProcess::store_identity(World& world, const client::FetchIdentity& effect,
+                                 const Answer& answer) {
+    const std::string name = identity_name_of(effect);
+    if (!answer.response || answer.response->has_failure()) {
+        world.marks.add("identity.unsigned");
+        return tell(world, client::IdentityFetchFailed{
+                               effect.key, name, {Errc::timed_out, "no server has signed"}});
+    }
+    if (effect.identity && !directories_.contains(effect.key.allocation)) {
+        world.fail("cleanup", "an identity is written into the removed directory of allocation " +
+                                  effect.key.allocation.text());
+    }
+    const Duration ttl = effect.identity ? Duration{effect.identity->ttl()} : node_identity_ttl;
+    const Token token{world.wall(), ttl == Duration{} ? std::nullopt : std::optional{ttl}};
+    tokens_[{effect.key.allocation, effect.key.task, name}] = token;
+    world.marks.add(effect.kind == client::FetchIdentity::Kind::renew
+                        ? MarkName{"identity.renewed"}
+                        : MarkName{"identity.signed"});
+    tell(world, client::IdentityFetched{effect.key, name, token.received, token.lifetime});
+}
+
+std::string NodeProcess::overdue_work(WallTime wall) const {
+    if (!agent_runs() || !is_current()) return {};
+    const auto name = [this] { return "node " + std::to_string(number_ + 1); };
+    if (!in_progress_.asks.empty()) return name() + " has not answered an operator's request";
+    for (const auto& [key, token] : tokens_) {
+        const auto& [allocation, task, identity] = key;
+        if (!token.is_expired(wall)) continue;
+        if (task.empty()) return "the identity of " + name() + " has expired";
+        if (runs_task_of(allocation))
+            return "allocation " + allocation.text() + " runs with the expired identity " +
+                   identity;
+    }
+    return {};
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,26 @@
+// Records which inputs, effects and requests of the two engines have occurred in a run.
+#pragma once
+
+#include <bitset>
+#include <set>
+
+namespace drover::sim {
+
+struct Coverage {
+    // Each bit stands for one alternative of an engine's Input or Effect.
+    using Alternatives = std::bitset<64>;
+    Alternatives server_inputs, server_effects, client_inputs, client_effects;
+    // These hold the field numbers of the oneofs in schema::Request and schema::Query.
+    std::set<int> requests, queries;
+
+    void add(const Coverage& other) {
+        server_inputs |= other.server_inputs;
+        server_effects |= other.server_effects;
+        client_inputs |= other.client_inputs;
+        client_effects |= other.client_effects;
+        requests.insert(other.requests.begin(), other.requests.end());
+        queries.insert(other.queries.begin(), other.queries.end());
+    }
+};
+
+}  // namespace drover::sim

@@ -1,0 +1,137 @@
+// See operators.hpp.
+#include "sim/workloads/operators.hpp"
+
+#include <array>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/request.pb.h"
+#include "engine/state/view.hpp"
+#include "sim/cluster/world.hpp"
+#include "sim/workloads/workload.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr Duration operator_timeout = std::chrono::seconds{8};
+
+// What a request is about: an allocation of the cluster, and its job.
+struct Subject {
+    std::shared_ptr<const schema::Job> job;
+    const schema::Allocation* allocation;
+};
+
+std::string id_for(const std::string& field, const schema::Allocation& allocation) {
+    if (field.starts_with("node")) return allocation.node_id();
+    if (field.starts_with("evaluation")) return allocation.eval_id();
+    const bool is_deployed = !allocation.deployment_id().empty();
+    return field.starts_with("deployment") && is_deployed ? allocation.deployment_id()
+                                                          : allocation.id();
+}
+
+// Fills the query by reflection, so that a new kind of query is asked without a change here.
+void fill_query(schema::Query& query, int turn, const Subject& subject) {
+    using Field = google::protobuf::FieldDescriptor;
+    const auto& kinds = *schema::Query::descriptor()->FindOneofByName("kind");
+    const Field& field = *kinds.field(turn % kinds.field_count());
+    const google::protobuf::Reflection& reflection = *schema::Query::GetReflection();
+    if (field.type() == Field::TYPE_BYTES)
+        return reflection.SetString(&query, &field, id_for(field.name(), *subject.allocation));
+    if (field.type() == Field::TYPE_STRING)
+        return reflection.SetString(&query, &field, subject.job->id());
+    google::protobuf::Message& body = *reflection.MutableMessage(&query, &field);
+    if (const Field* const job = body.GetDescriptor()->FindFieldByName("job_id"))
+        body.GetReflection()->SetString(&body, job, subject.job->id());
+}
+
+using FillRequest = void (*)(schema::Request&, const Subject&);
+constexpr std::array<FillRequest, 10> maintenance_requests{
+    [](schema::Request& request, const Subject& subject) {
+        request.mutable_evaluate_job()->set_job_id(subject.job->id());
+    },
+    [](schema::Request& request, const Subject& subject) {
+        request.set_evaluate_node(subject.allocation->node_id());
+    },
+    [](schema::Request& request, const Subject& subject) {
+        *request.mutable_plan_job()->mutable_job() = *subject.job;
+        request.mutable_plan_job()->set_diff(true);
+    },
+    [](schema::Request& request, const Subject& subject) {
+        request.mutable_stop_allocation()->set_allocation_id(subject.allocation->id());
+    },
+    [](schema::Request& request, const Subject& subject) {
+        request.mutable_set_job_stability()->set_job_id(subject.job->id());
+        request.mutable_set_job_stability()->set_version(subject.job->version());
+        request.mutable_set_job_stability()->set_stable(true);
+    },
+    [](schema::Request& request, const Subject& subject) {
+        request.mutable_tag_job_version()->set_job_id(subject.job->id());
+        request.mutable_tag_job_version()->set_name("v" + std::to_string(subject.job->version()));
+    },
+    [](schema::Request& request, const Subject& subject) {
+        request.set_purge_node(subject.allocation->node_id());
+    },
+    [](schema::Request& request, const Subject&) { request.mutable_reconcile_summaries(); },
+    [](schema::Request& request, const Subject&) { request.mutable_autopilot_health(); },
+    [](schema::Request& request, const Subject& subject) {
+        request.mutable_remove_service()->set_service_name(subject.job->id());
+        request.mutable_remove_service()->set_id("unknown");
+    },
+};
+
+state::AllocationPtr random_allocation(const World& world, Prng& prng) {
+    const ServerProcess* const server = world.most_advanced();
+    if (server == nullptr) return nullptr;
+    std::vector<state::AllocationPtr> rows;
+    for (const auto& row : server->view().tables().of<state::Allocations>().all()) {
+        if (row->job) rows.push_back(row);
+    }
+    return rows.empty() ? nullptr : rows[prng.below(rows.size())];
+}
+
+}  // namespace
+
+Operators::Operators(const Scenario& scenario, const Prng& root) : prng_{root.stream("operators")} {
+    for (const ClientLoad& load : scenario.clients) {
+        if (load.kind == "operator") intervals_.insert(intervals_.end(), load.count, load.interval);
+    }
+}
+
+void Operators::start(World& world) {
+    for (const Duration interval : intervals_) act_later(world, interval);
+}
+
+void Operators::act_later(World& world, Duration interval) {
+    world.after(prng_.between(interval / 2, interval * 3 / 2),
+                [interval](World& later) { later.part<Operators>().act(later, interval); });
+}
+
+void Operators::act(World& world, Duration interval) {
+    if (world.part<Workload>().stopped()) return;
+    act_later(world, interval);
+    const state::AllocationPtr row = random_allocation(world, prng_);
+    if (!row) return;
+    const schema::Allocation allocation = row->body.unpack();
+    const Subject subject{row->job, &allocation};
+    auto request = std::make_shared<schema::Request>();
+    request->set_request_id(Uuid::mint(world.wall(), prng_).raw());
+    request->set_namespace_(subject.job->namespace_());
+    if (prng_.chance(1, 8)) {
+        const auto turn = static_cast<std::size_t>(requests_++) % maintenance_requests.size();
+        maintenance_requests.at(turn)(*request, subject);
+    } else {
+        fill_query(*request->mutable_query(), queries_++, subject);
+    }
+    const auto server = static_cast<std::uint32_t>(prng_.below(world.servers.size()));
+    world.requests.ask(world, std::nullopt, server, std::move(request), operator_timeout,
+                       [](World& later, const Answer& answer) {
+                           if (!answer.response) return;
+                           later.marks.add_decision("operator.asked",
+                                                    answer.response->has_failure());
+                       });
+}
+
+}  // namespace drover::sim
