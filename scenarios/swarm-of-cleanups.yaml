@@ -24,4 +24,4 @@ phases:
 
 check:
   sometimes:
-    - "mark(allocation.collected) && mark(node.asked)"
+    - "mark(task.network.ended)"

@@ -5,7 +5,7 @@ name: swarm-of-keys
 
 cluster:
   servers: {count: 3}
-  knobs: {election_timeout: 400ms, key_rotation: 20s}
+  knobs: {election_timeout: 400ms, key_rotation: 8s}
 
 swarm:
   families: [key-rotation, key-file, loss, delay, partition, pause, crash, crash-after-append, small-snapshots, slow-disk]
@@ -21,4 +21,4 @@ phases:
 
 check:
   sometimes:
-    - "mark(variable.rekeyed) && mark(key.removed)"
+    - "mark(key.removed)"

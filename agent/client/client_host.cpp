@@ -130,7 +130,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
         rules.isolations[name] = drivers_.find(name)->capabilities().isolation;
     setups_ = std::make_unique<Prestart>(
         std::move(rules), [this] { return this->node(); }, config_.region,
-        [this](const client::TaskKey& key, const ChangeAction& action) { act(key, action); });
+        [this](client::TaskFilesChanged change) { engine_->deliver(std::move(change)); });
     return {};
 }
 

@@ -46,7 +46,6 @@ class ConsulVault;
 class Prober;
 class Prestart;
 struct PreparedTask;
-struct ChangeAction;
 struct StoredJwt;
 
 class ClientHost {
@@ -155,8 +154,6 @@ private:
     [[nodiscard]] client::AskId register_request(OnDone on_done);
     void answer(client::AskId ask, std::optional<Error> error);
     void exited(const client::TaskKey& key, const drivers::TaskExit& exit);
-    // What a template that has changed wants of its task.
-    void act(const client::TaskKey& key, const ChangeAction& action);
     void run_scripts(const client::RunScripts& effect);
     void prepare_prober();
     [[nodiscard]] Result<void> prepare_external();

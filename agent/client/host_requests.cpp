@@ -50,17 +50,6 @@ void ClientHost::tell_hours(const TaskRequest& request, OnScheduleState on_hours
     engine_->deliver(client::TimePassed{});  // triggers an engine step, which answers
 }
 
-void ClientHost::act(const client::TaskKey& key, const ChangeAction& action) {
-    engine_->deliver(client::TaskFilesChanged{key,
-                                              action.splay,
-                                              action.restart,
-                                              {action.signals.begin(), action.signals.end()},
-                                              action.scripts,
-                                              false,
-                                              action.rolling,
-                                              action.reason});
-}
-
 void ClientHost::run_scripts(const client::RunScripts& effect) {
     work_.deliver(ElasticPool::Lane::starts, "scripts of " + effect.key.task, [this, effect] {
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);

@@ -44,7 +44,7 @@ void ClientHost::begin_external(std::set<std::string> allocations) {
          [this](const Uuid& allocation, const std::string& task) {
              return watch_end(allocation, task);
          },
-         [this](const client::TaskKey& key, const ChangeAction& action) { act(key, action); }},
+         [this](client::TaskFilesChanged change) { engine_->deliver(std::move(change)); }},
         std::move(allocations));
 }
 

@@ -9,31 +9,16 @@
 #include <vector>
 
 #include "engine/base/time.hpp"
+#include "engine/templates/settings.hpp"
 
 namespace drover::agent {
 
-// After a change of its inputs, a template is rendered again once they have been stable for `min`,
-// or at the latest `max` after the first change.
-struct TemplateWait {
-    Duration min{std::chrono::seconds{5}};
-    Duration max{std::chrono::minutes{4}};
-};
+using TemplateWait = templates::Wait;
+using TemplateRetry = templates::Retry;
 
-// A failed read is retried after a delay that doubles from `backoff` up to `max_backoff`.
-struct TemplateRetry {
-    // After this many attempts, a task that is waiting to start fails. 0 means no limit.
-    std::uint32_t attempts{12};
-    Duration backoff{std::chrono::milliseconds{250}};
-    Duration max_backoff{std::chrono::minutes{1}};
-};
-
-struct TemplateRules {
+struct TemplateRules : templates::WaitRules {
     std::vector<std::string> denied{"executeTemplate", "plugin", "writeToFile"};
     bool reads_anywhere{};  // disable_file_sandbox
-    TemplateWait wait;
-    // wait_bounds: the lowest `min` and the highest `max` that a job may set. 0 means no bound.
-    Duration wait_min_least{}, wait_max_most{};
-    bool has_wait_block{};  // whether the configuration has a `wait` block
     Duration block_query_wait{std::chrono::minutes{5}};
     TemplateRetry nomad_retry{}, consul_retry{}, vault_retry{};
 };

@@ -74,7 +74,8 @@ void Disk::apply(storage::KvBatch changes) {
 void Disk::compact(raft::Index through) { apply(storage::encode_compaction(through)); }
 
 void Disk::save_snapshot(raft::Snapshot snapshot) {
-    if (!snapshots_.empty() && snapshots_.front().content->meta.index >= snapshot.meta.index) return;
+    const auto newest = this->snapshot();
+    if (newest && newest->meta.index >= snapshot.meta.index) return;
     snapshots_.insert(snapshots_.begin(),
                       {std::make_shared<const raft::Snapshot>(std::move(snapshot))});
     if (snapshots_.size() > snapshots_kept) snapshots_.pop_back();
@@ -122,7 +123,8 @@ Result<server::DurableState> Disk::recover(std::size_t& set_aside) {
     const auto chosen = choice.finish(durable.raft.base.index);
     if (!chosen) return tl::unexpected{chosen.error()};
     set_aside = chosen->damaged;
-    snapshots_.erase(snapshots_.begin(), snapshots_.begin() + static_cast<std::ptrdiff_t>(set_aside));
+    snapshots_.erase(snapshots_.begin(),
+                     snapshots_.begin() + static_cast<std::ptrdiff_t>(set_aside));
     if (const auto& snapshot = chosen->snapshot) {
         durable.raft.snapshot = snapshot->meta;
         durable.snapshot_bytes = snapshot->data;

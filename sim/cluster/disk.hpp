@@ -55,8 +55,8 @@ public:
     [[nodiscard]] raft::WriteId oldest_write() const { return unsynced_.front().write; }
     [[nodiscard]] bool write_in_flight() const { return !unsynced_.empty(); }
     // What a starting server reads back, after the repairs that recovery asks for. An error is a
-    // bug of layout or recovery, unless a snapshot was damaged. `set_aside` counts the damaged files
-    // that the server does without.
+    // bug of layout or recovery, unless a snapshot was damaged. `set_aside` counts the damaged
+    // files that the server does without.
     [[nodiscard]] Result<server::DurableState> recover(std::size_t& set_aside);
 
 private:

@@ -76,6 +76,7 @@ void NodeProcess::destroy_directory(World& world, const Uuid& allocation) {
         if (node.networks_.end(allocation)) later.marks.add("task.network.ended");
         node.forget_data(allocation);
         node.directories_.erase(allocation);
+        node.templates_.remove_files(allocation);
         std::erase_if(node.tokens_,
                       [&](const auto& token) { return std::get<Uuid>(token.first) == allocation; });
         if (node.has_run_.erase(allocation) != 0 && node.is_current())

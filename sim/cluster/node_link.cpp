@@ -42,13 +42,22 @@ void NodeLink::stop(World& world) {
     world.requests.asker_crashed(world, world.endpoint_of_node(node_));
 }
 
-void NodeLink::ask(World& world, server::RequestPtr request, OnAnswer on_answer) {
+client::Failover::RequestId NodeLink::ask(World& world, server::RequestPtr request,
+                                          OnAnswer on_answer) {
     const Failover::RequestId id = next_id_++;
     questions_.emplace(id, Question{std::move(on_answer)});
     const Duration timeout{request->timeout_ns()};
     Failover::Effects effects;
     failover_->ask(id, std::move(request), timeout, effects);
     carry_out(world, effects);
+    return id;
+}
+
+void NodeLink::abandon(World& world, Failover::RequestId id) {
+    Failover::Effects effects;
+    if (failover_) failover_->abandon(id, effects);
+    carry_out(world, effects);
+    questions_.erase(id);
 }
 
 // Connections are not simulated. The replies come last, because they step the node's engine.

@@ -21,10 +21,11 @@ public:
     void start(const World& world, std::uint32_t first_server);
     // The open requests get no answer.
     void stop(World& world);
-    void ask(World& world, server::RequestPtr request, OnAnswer on_answer);
+    using Failover = client::Failover;
+    Failover::RequestId ask(World& world, server::RequestPtr request, OnAnswer on_answer);
+    void abandon(World& world, Failover::RequestId id);
 
 private:
-    using Failover = client::Failover;
     struct Question {
         OnAnswer on_answer;
         std::optional<std::uint64_t> attempt{};  // its id in World::requests

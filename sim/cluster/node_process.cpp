@@ -29,7 +29,8 @@ NodeProcess::NodeProcess(std::uint32_t number, std::shared_ptr<const schema::Nod
       id_{state::to_uuid(node_->id())},
       pool_{node_->node_pool()},
       prng_{root.stream("node", number)},
-      link_{number} {}
+      link_{number},
+      templates_{number, root.stream("templates", number)} {}
 
 bool NodeProcess::is_current() const {
     return release_.empty() || level_of_release(release_) >= completions_level;
@@ -95,6 +96,7 @@ void NodeProcess::kill_agent(World& world) {
     world.census.add_agents(release_, -1);
     data_.fetching.clear();
     in_progress_ = {};
+    templates_.stop();
     waiting_.clear();
     ++agent_incarnation_;
     world.marks.add("node.agent.killed");
@@ -173,6 +175,7 @@ void NodeProcess::tell_later(World& world, Duration delay, client::Input input) 
 void NodeProcess::tell(World& world, client::Input input) {
     if (!agent_runs()) return;
     world.coverage.client_inputs.set(input.index());
+    note_task_input(world, input);
     waiting_.push_back(std::move(input));
     if (!engine_.in_step()) step(world, std::exchange(waiting_, {}));
 }
@@ -230,6 +233,7 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
               [&](client::CancelSetup& one) {
                   world.marks.add("task.setup_cancelled");
                   in_progress_.setups.erase(one.key);
+                  templates_.forget(world, one.key);
               },
               [&](client::FetchIdentity& one) { fetch_identity(world, one); },
               [&](client::RecoverTask& one) { recover_task(world, one); },

@@ -18,6 +18,7 @@
 #include "engine/client/client.hpp"
 #include "sim/cluster/node_link.hpp"
 #include "sim/cluster/node_networks.hpp"
+#include "sim/cluster/node_templates.hpp"
 #include "sim/cluster/requests.hpp"
 #include "sim/kernel/engine_slot.hpp"
 #include "sim/releases/either_engine.hpp"
@@ -74,9 +75,8 @@ public:
     [[nodiscard]] const std::string& datacenter() const;
     [[nodiscard]] std::string rack() const;  // empty: it does not say
     [[nodiscard]] const Uuid& id() const { return id_; }
-    [[nodiscard]] NodeLink& link() { return link_; }
     // Names something that a healthy agent would have done by now; empty if there is nothing.
-    [[nodiscard]] std::string overdue_work(WallTime wall) const;
+    [[nodiscard]] std::string overdue_work(WallTime wall, const state::StateView& view) const;
     [[nodiscard]] std::string leftover() const;
     // Of an agent that runs.
     [[nodiscard]] std::vector<client::AllocationSummary> allocations() const;
@@ -108,13 +108,22 @@ public:
     // Ever, on this machine.
     [[nodiscard]] std::uint64_t started_task_count() const { return next_task_ - 1; }
 
+    // ---- for the parts of the agent
+
+    [[nodiscard]] NodeLink& link() { return link_; }
+    [[nodiscard]] NodeTemplates& templates() { return templates_; }
+    [[nodiscard]] bool is_disk_full(Instant now) const { return now < disk_full_until_; }
+    // Both act after the delay, if the same agent process still lives then.
+    void after(World& world, Duration delay, std::function<void(World&, NodeProcess&)> work) const;
+    void tell_later(World& world, Duration delay, client::Input input);
+    void end_rendering(World& world, const client::TaskKey& key,
+                       const std::optional<templates::SetupFailure>& failure);
+
 private:
     using Engine = EitherEngine<client::Client, ReleasedClient>;
     [[nodiscard]] Result<Engine> make_engine(World& world);
     // Whether its release knows the completions of cleanups and the steps of a task's setup.
     [[nodiscard]] bool is_current() const;
-    // Runs the work after the delay, if the same agent process still lives then.
-    void after(World& world, Duration delay, std::function<void(World&, NodeProcess&)> work) const;
     struct Task {
         std::string job;
         bool running{true};
@@ -122,12 +131,12 @@ private:
         std::uint64_t number{};
         Instant ready_at{};
         Instant hangs_at{Instant::max()};
+        std::shared_ptr<const schema::Task> with_templates{};
     };
     [[nodiscard]] const Task* running_task_of(const Uuid& allocation) const;
     void run_probe(World& world, const client::RunProbe& effect);
     [[nodiscard]] std::optional<Confirmed> known_with(const schema::Request& request) const;
     void tell(World& world, client::Input input);
-    void tell_later(World& world, Duration delay, client::Input input);
     void step(World& world, std::vector<client::Input> inputs);
     void finish_step(World& world, std::vector<client::Effect> effects);
     void carry_out(World& world, client::Effect& effect);
@@ -148,6 +157,7 @@ private:
         Instant asked_at{};
         Duration ready_after{};
         std::optional<Duration> hangs_after{};
+        std::shared_ptr<const schema::Task> task{};  // only if it has a template
     };
     // Data that come from another node.
     struct Fetch {
@@ -191,6 +201,8 @@ private:
     using TokenKey = std::tuple<Uuid, std::string, std::string>;  // allocation, task, name
     void run_setup_step(World& world, const client::RunSetupStep& effect);
     void end_setup_step(World& world, const client::TaskKey& key, client::SetupStep step);
+    // Follows the task's templates for as long as the engine knows that it runs.
+    void note_task_input(World& world, const client::Input& input);
     void interrupt_setup(World& world, const client::TaskKey& key);
     void finish_setup(World& world, const client::StartTask& effect);
     void fetch_identity(World& world, const client::FetchIdentity& effect);
@@ -236,6 +248,7 @@ private:
     std::optional<Duration> killed_in_write_;  // and how much later it comes back
     std::optional<Instant> wake_at_;
     NodeLink link_;
+    NodeTemplates templates_;
     std::map<client::TaskKey, Task> tasks_;
     std::map<client::TaskKey, Instant> destroyed_at_;
     std::set<client::TaskKey> failed_starts_;
@@ -268,6 +281,7 @@ private:
         std::multiset<Uuid> ended_networks, destroyed_directories;
         std::map<client::TaskKey, Setup> setups;
         std::set<client::AskId> asks;
+        std::set<client::TaskKey> rendered;  // their templates are known to the watch
     } in_progress_;
     // By allocation.
     struct {

@@ -2,6 +2,7 @@
 // check "setup" finds a task that starts without something that it needs.
 #include <utility>
 
+#include "engine/base/match.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/task.pb.h"
@@ -49,6 +50,9 @@ void NodeProcess::run_setup_step(World& world, const client::RunSetupStep& effec
     if (std::exchange(setup.running, effect.step))
         world.fail("setup", "task " + key.task + " runs two steps of its setup at once");
     if (effect.step == SetupStep::identities) setup.identities = effect.identities;
+    if (effect.step == SetupStep::templates &&
+        templates_.add(world, key, *effect.start->task, effect.start->keeps_templates, false))
+        return;
     const TaskOptions& options = world.scenario.world.tasks;
     const Duration delay = effect.step == SetupStep::artifacts ? options.download.draw(prng_)
                            : effect.step == SetupStep::templates
@@ -81,6 +85,37 @@ void NodeProcess::end_setup_step(World& world, const client::TaskKey& key, Setup
     tell(world, client::SetupStepEnded{key, step});
 }
 
+void NodeProcess::end_rendering(World& world, const client::TaskKey& key,
+                                const std::optional<templates::SetupFailure>& failure) {
+    if (!in_progress_.setups.contains(key)) return;
+    if (failure) {
+        in_progress_.setups.erase(key);
+        return tell(world, client::TaskStartFailed{key, failure->reason, failure->recoverable});
+    }
+    in_progress_.rendered.insert(key);
+    end_setup_step(world, key, SetupStep::templates);
+}
+
+void NodeProcess::note_task_input(World& world, const client::Input& input) {
+    const auto runs = [&](const client::TaskKey& key) {
+        const auto task = tasks_.find(key);
+        if (task == tasks_.end() || !task->second.with_templates || !is_current()) return;
+        if (in_progress_.rendered.insert(key).second)
+            (void)templates_.add(world, key, *task->second.with_templates, false, true);
+        templates_.follow(world, key);
+    };
+    const auto has_ended = [&](const client::TaskKey& key) {
+        in_progress_.rendered.erase(key);
+        templates_.forget(world, key);
+    };
+    std::visit(
+        Match{[&](const client::TaskStarted& one) { runs(one.key); },
+              [&](const client::TaskRecovered& one) { runs(one.key); },
+              [&](const client::TaskExited& one) { has_ended(one.key); },
+              [&](const client::TaskStartFailed& one) { has_ended(one.key); }, [](const auto&) {}},
+        input);
+}
+
 // The steps that wait are given up. Any other step, and the driver's start, runs to its end.
 void NodeProcess::interrupt_setup(World& world, const client::TaskKey& key) {
     const auto setup = in_progress_.setups.find(key);
@@ -111,10 +146,11 @@ void NodeProcess::finish_setup(World& world, const client::StartTask& effect) {
 
 void NodeProcess::fetch_identity(World& world, const client::FetchIdentity& effect) {
     if (effect.kind != client::FetchIdentity::Kind::load) {
-        return link_.ask(world, signing_request(),
-                         [number = number_, effect](World& later, const Answer& answer) {
-                             later.nodes[number].store_identity(later, effect, answer);
-                         });
+        link_.ask(world, signing_request(),
+                  [number = number_, effect](World& later, const Answer& answer) {
+                      later.nodes[number].store_identity(later, effect, answer);
+                  });
+        return;
     }
     const std::string name = identity_name_of(effect);
     const auto token = tokens_.find({effect.key.allocation, effect.key.task, name});
@@ -147,10 +183,18 @@ void NodeProcess::store_identity(World& world, const client::FetchIdentity& effe
     tell(world, client::IdentityFetched{effect.key, name, token.received, token.lifetime});
 }
 
-std::string NodeProcess::overdue_work(WallTime wall) const {
+std::string NodeProcess::overdue_work(WallTime wall, const state::StateView& view) const {
     if (!agent_runs() || !is_current()) return {};
     const auto name = [this] { return "node " + std::to_string(number_ + 1); };
     if (!in_progress_.asks.empty()) return name() + " has not answered an operator's request";
+    if (in_progress_.rendered.empty() && in_progress_.setups.empty() &&
+        templates_.lookup_count() > 0)
+        return name() + " watches a variable that no template needs";
+    for (const auto& [key, task] : tasks_) {
+        if (!task.running || !task.with_templates) continue;
+        if (auto difference = templates_.difference(key, view); !difference.empty())
+            return difference;
+    }
     for (const auto& [key, token] : tokens_) {
         const auto& [allocation, task, identity] = key;
         if (!token.is_expired(wall)) continue;

@@ -173,12 +173,6 @@ void SwarmFaults::strike(World& world, Family family) {
             world.servers[server].crash_in_next_write(
                 std::chrono::milliseconds{log_uniform(prng_, 2, 9)});
             break;
-        case Family::node_loss:
-            if (!world.nodes.empty()) {
-                const auto node = static_cast<std::uint32_t>(prng_.below(world.nodes.size()));
-                world.part<Faults>().lose_node(world, node, lasting);
-            }
-            break;
         case Family::agent_crash:
             strike_agent(world);
             break;
@@ -200,6 +194,7 @@ void SwarmFaults::strike(World& world, Family family) {
         case Family::template_change:
             strike_job(world, family);
             break;
+        case Family::node_loss:
         case Family::drain:
         case Family::eligibility:
         case Family::engine_restart:

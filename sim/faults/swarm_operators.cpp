@@ -81,6 +81,7 @@ void SwarmFaults::strike_job(World& world, Family family) {
 void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
     if (world.nodes.empty()) return;
     const auto node = static_cast<std::uint32_t>(prng_.below(world.nodes.size()));
+    if (family == Family::node_loss) return world.part<Faults>().lose_node(world, node, lasting);
     const Duration deadline = std::chrono::milliseconds{prng_.below(deadline_max_ms)};
     if (family == Family::engine_restart) return world.nodes[node].restart_engine(world, lasting);
     if (family == Family::full_disk) {

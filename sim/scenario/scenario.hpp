@@ -146,7 +146,8 @@ struct TaskOptions {
         Distribution::Kind::uniform, std::chrono::milliseconds{100}, std::chrono::seconds{2}, {}};
     Chance download_failure;
     Distribution render{Distribution::Kind::uniform, Duration{}, std::chrono::milliseconds{20}, {}};
-    Distribution destroy{Distribution::Kind::uniform, Duration{}, std::chrono::milliseconds{20}, {}};
+    Distribution destroy{
+        Distribution::Kind::uniform, Duration{}, std::chrono::milliseconds{20}, {}};
     bool operator==(const TaskOptions&) const = default;
 };
 
@@ -279,6 +280,8 @@ struct JobLoad {
     bool reschedules{true};  // what failed is placed anew, at any time
     std::optional<DisconnectLoad> disconnect;
     std::optional<ServiceLoad> service{};
+    // The change_mode of a template that reads variables; empty: the task has none.
+    std::string template_mode{};
     bool has_artifact{};
     std::optional<Duration> identity_ttl{};  // absent: the task gets no identity
     std::string identity_change{"noop"};     // its change_mode

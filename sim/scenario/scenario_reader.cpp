@@ -279,6 +279,8 @@ ServiceLoad read_service(Section& section) {
 }
 
 void read_setup(Section& section, JobLoad& job) {
+    job.template_mode =
+        section.choice("template", {"noop", "signal", "script", "restart"}).value_or("");
     job.has_artifact = section.boolean("artifact").value_or(false);
     job.identity_ttl = timer(section, "identity_ttl", std::chrono::hours{24});
     if (job.identity_ttl && *job.identity_ttl < std::chrono::seconds{1})

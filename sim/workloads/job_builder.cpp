@@ -7,6 +7,7 @@
 #include "engine/schema/task.pb.h"
 #include "engine/schema/value.pb.h"
 #include "sim/cluster/job_revision.hpp"
+#include "sim/cluster/node_templates.hpp"
 
 namespace drover::sim {
 namespace {
@@ -93,8 +94,18 @@ void add_rolling_template(schema::Task& task) {
     file.set_rolling(true);
 }
 
+void add_variable_template(schema::Task& task, const std::string& mode) {
+    schema::Template& file = *task.add_templates();
+    file.set_embedded_tmpl("{{ nomadVar \"secret/0\" }}");
+    file.set_dest_path(std::string{watched_template});
+    file.set_change_mode(mode);
+    if (mode == "signal") file.set_change_signal("SIGHUP");
+    if (mode == "script") file.mutable_change_script()->set_command("local/reload");
+}
+
 void fill_setup(schema::Task& task, const JobLoad& load) {
     if (load.rolls) add_rolling_template(task);
+    if (!load.template_mode.empty()) add_variable_template(task, load.template_mode);
     if (load.has_artifact) task.add_artifacts()->set_getter_source("https://example.com/app.tgz");
     if (!load.identity_ttl) return;
     schema::WorkloadIdentity& identity = *task.add_identities();

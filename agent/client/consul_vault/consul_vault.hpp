@@ -10,6 +10,7 @@
 #include <stop_token>
 #include <string>
 
+#include "agent/client/task_dir/hook.hpp"
 #include "agent/config/config.hpp"
 #include "agent/rpc/ask_server.hpp"
 #include "agent/streams/file_stream.hpp"
@@ -17,9 +18,7 @@
 
 namespace drover::agent {
 
-struct SetupFailure;
 struct TemplateSources;
-struct ChangeAction;
 
 class ConsulVault {
 public:
@@ -29,7 +28,7 @@ public:
     struct Hooks {
         std::function<void(const Variables& attributes)> on_attributes;
         std::function<HasEnded(const Uuid& allocation, const std::string& task)> watch_end;
-        std::function<void(const client::TaskKey&, const ChangeAction&)> act;
+        OnChange act;
     };
 
     [[nodiscard]] static Result<std::unique_ptr<ConsulVault>> start(const Config& config,

@@ -236,10 +236,11 @@ ConsulVault::Variables ConsulVault::runs(const client::TaskKey& key, const schem
     const TokenFiles place{{parts.alloc_dir, key.allocation.text()}, key.task, is_root};
     const auto hand_over = [=, &parts](const Token& token) -> Result<void> {
         if (auto put = block.disable_file() ? Result<void>{} : place.put(token); !put) return put;
-        ChangeAction action{.restart = block.change_mode() == "restart",
-                            .reason = "Vault: new Vault token acquired"};
-        if (block.change_mode() == "signal") action.signals.insert(block.change_signal());
-        if (!action.empty()) parts.hooks.act(key, action);
+        client::TaskFilesChanged change{.key = key,
+                                        .restart = block.change_mode() == "restart",
+                                        .reason = "Vault: new Vault token acquired"};
+        if (block.change_mode() == "signal") change.signals.push_back(block.change_signal());
+        if (change.restart || !change.signals.empty()) parts.hooks.act(std::move(change));
         return {};
     };
     parts.loop.post([=, &parts] { parts.tokens.runs(key, block, hand_over); });

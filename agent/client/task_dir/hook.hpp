@@ -2,30 +2,15 @@
 #pragma once
 
 #include <functional>
-#include <set>
-#include <string>
-#include <vector>
 
 #include "engine/client/boundary.hpp"
+#include "engine/templates/boundary.hpp"
 
 namespace drover::agent {
 
-struct SetupFailure {
-    std::string reason;
-    bool recoverable{};  // the restart policy may retry the start
-};
+using templates::SetupFailure;
 
-struct ChangeAction {
-    bool restart{};
-    std::set<std::string> signals{};
-    std::vector<client::ScriptPtr> scripts{};
-    Duration splay{};      // the longest splay of the changed templates
-    bool rolling{};        // a changed template requests a rolling restart
-    std::string reason{};  // set if no template caused the restart
-
-    [[nodiscard]] bool empty() const { return !restart && signals.empty() && scripts.empty(); }
-};
-
-using OnChange = std::function<void(const client::TaskKey& key, const ChangeAction& action)>;
+// Passes a change of a task's files or tokens to the engine.
+using OnChange = std::function<void(client::TaskFilesChanged change)>;
 
 }  // namespace drover::agent

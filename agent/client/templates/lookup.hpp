@@ -1,6 +1,6 @@
 // A lookup is remote data that a template reads, such as a variable or the instances of a service.
-// A data source needs only this header. The node's LookupHub (lookup_hub.hpp) shares, repeats and
-// cancels the fetches.
+// A data source needs only this header. The engine (engine/templates/lookups.hpp) shares, repeats
+// and cancels the fetches.
 #pragma once
 
 #include <cstdint>
@@ -15,21 +15,14 @@
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "engine/schema/json_value.hpp"
+#include "engine/templates/boundary.hpp"
 
 namespace drover::agent::lookups {
 
-struct Fetched {
-    // This is nullopt if the data does not exist. A template that needs the data then waits.
-    std::optional<schema::JsonValue> value{};
-    // The hub passes this index to the next fetch as `after`.
-    std::uint64_t index{};
-    // A source without blocking queries sets the delay before the next fetch here. Duration::max()
-    // means that the value is never fetched again.
-    std::optional<Duration> again_after{};
-};
+using templates::Fetched;
 
 // A fetch calls this once, from any thread, possibly before it returns. The callback does not
-// block, and it is safe to call or drop after the fetch was cancelled or the hub was destroyed.
+// block, and it is safe to call or drop after the fetch was cancelled or the watch was destroyed.
 // Error messages reach task events and the log, so they must not contain secrets. Every error is
 // retried according to Lookup::retry.
 using OnFetched = std::function<void(Result<Fetched>)>;
@@ -39,13 +32,12 @@ using OnFetched = std::function<void(Result<Fetched>)>;
 using Fetch =
     std::function<void(std::uint64_t after, const std::stop_token& cancelled, OnFetched done)>;
 
+// See templates::Lookup.
 struct Lookup {
-    // Lookups with equal keys share one fetch and its value, so the key must include everything
-    // that determines access. The key is never shown to users.
     std::string key;
-    std::string name;  // for events and the log: "nomad.var.block(nomad/jobs/web@default)"
+    std::string name;
     TemplateRetry retry;
-    // The hub may call the fetch of any task that needs the key, and switches to another task's
+    // The engine may use the fetch of any task that needs the key, and switches to another task's
     // fetch when that task ends. The function may therefore hold its task's credentials.
     Fetch fetch;
     // If a rendering has read a secret lookup, its errors omit details that could reveal the value.

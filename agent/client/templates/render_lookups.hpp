@@ -1,51 +1,41 @@
-// Records the lookups that one rendering requests from the hub, and which of them have no value
-// yet.
+// Resolves the lookups of one rendering, and records whether all of them have a value.
 #pragma once
 
+#include <functional>
 #include <map>
-#include <set>
+#include <memory>
 #include <string>
 #include <utility>
-#include <vector>
 
-#include "agent/client/templates/lookup_hub.hpp"
+#include "agent/client/templates/lookup.hpp"
 
 namespace drover::agent::lookups {
 
-struct MissingLookup {
-    std::string name;
-    LookupState state;
-};
+// Subscribes the work in progress to a lookup, and returns its cached value, or null.
+using Subscribe = std::function<std::shared_ptr<const schema::JsonValue>(Lookup)>;
 
 class RenderLookups final : public LookupResolver {
 public:
-    RenderLookups(LookupHub& hub, Holder holder) : hub_{&hub}, holder_{holder} {}
+    explicit RenderLookups(Subscribe subscribe) : subscribe_{std::move(subscribe)} {}
 
     // A key keeps the same value for the whole rendering.
     [[nodiscard]] const schema::JsonValue* ask(Lookup lookup) override {
         const auto [at, is_new] = values_.try_emplace(lookup.key);
         if (!is_new) return at->second.get();
         has_secrets_ = has_secrets_ || lookup.is_secret;
-        std::string name = lookup.name;
-        LookupState state = hub_->ask(holder_, std::move(lookup));
-        at->second = state.value;
-        if (!state.value) gaps_.push_back({std::move(name), std::move(state)});
+        at->second = subscribe_(std::move(lookup));
+        is_complete_ = is_complete_ && at->second;
         return at->second.get();
     }
 
-    [[nodiscard]] std::set<std::string> keys() const {
-        std::set<std::string> all;
-        for (const auto& [key, value] : values_) all.insert(all.end(), key);
-        return all;
-    }
-    [[nodiscard]] const std::vector<MissingLookup>& gaps() const { return gaps_; }
+    [[nodiscard]] bool is_empty() const { return values_.empty(); }
+    [[nodiscard]] bool is_complete() const { return is_complete_; }
     [[nodiscard]] bool has_secrets() const { return has_secrets_; }
 
 private:
-    LookupHub* hub_;
-    Holder holder_;
+    Subscribe subscribe_;
     std::map<std::string, std::shared_ptr<const schema::JsonValue>> values_;
-    std::vector<MissingLookup> gaps_;
+    bool is_complete_{true};
     bool has_secrets_{};
 };
 

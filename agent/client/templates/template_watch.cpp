@@ -1,10 +1,16 @@
 // See template_watch.hpp.
 #include "agent/client/templates/template_watch.hpp"
 
-#include <algorithm>
+#include <condition_variable>
+#include <mutex>
+#include <thread>
 #include <utility>
 
-#include "agent/client/templates/task_templates.hpp"
+#include "agent/client/templates/task_renderer.hpp"
+#include "agent/log/rate_limited.hpp"
+#include "engine/templates/watch.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/runtime/elastic_pool.hpp"
 
 namespace drover::agent {
 namespace {
@@ -14,198 +20,262 @@ constexpr std::size_t template_workers = 2;
 // at most half of them. The urgent lane only completes starts that were cancelled.
 constexpr ElasticPool::Limits template_worker_limits{{{1, 1}, {4, 2}, {0, 0}}};
 constexpr Duration template_worker_timeout = std::chrono::milliseconds{200};
-// After an update, a task pauses for as long as the update took, up to this limit. A template with
-// thousands of lookups is thus not rendered once per response.
-constexpr Duration rest_between_updates_max = std::chrono::milliseconds{300};
 
 }  // namespace
 
-struct TemplateWatch::Entry {
-    enum class Stage : std::uint8_t { filling, filled, running };
+class TemplateWatch::Host : public std::enable_shared_from_this<Host> {
+public:
+    explicit Host(OnChange act) : act_{std::move(act)} {}
 
-    Entry(TemplateTask task, lookups::LookupHub& hub, std::uint64_t own_number,
-          std::shared_ptr<LastRender> last)
-        : key{task.key},
-          number{own_number},
-          job{task.origin.namespace_ + "/" + task.origin.job.substr(0, task.origin.job.find('/'))},
-          templates{std::move(task), hub, own_number, std::move(last)} {}
+    void add(TemplateTask task, Start start);
+    void follow(const client::TaskKey& key);
+    void forget(const client::TaskKey& key);
+    void remove_allocation(const std::string& allocation);
+    void stop();
 
-    const client::TaskKey key;
-    const std::uint64_t number;
-    const std::string job;  // for a child job, the id of its parent
-    TaskTemplates templates;
-    Start start;
-    std::optional<std::stop_callback<std::function<void()>>> on_given_up;
-    // TemplateWatch::mutex_ guards the members below.
-    Stage stage{};
-    TaskTemplates::ChangedParts changes;
-    std::optional<Clock::time_point> due;
-    Clock::time_point rests_until;
-    bool is_busy{}, is_wanted_again{};
+private:
+    struct Task {
+        Task(TemplateTask task, std::shared_ptr<LastRender> last)
+            : key{task.key},
+              job{task.origin.namespace_ + "/" +
+                  task.origin.job.substr(0, task.origin.job.find('/'))},
+              renderer{std::move(task), std::move(last)} {}
+
+        const client::TaskKey key;
+        const std::string job;  // for a child job, the id of its parent
+        TaskRenderer renderer;
+        Start start;  // guarded by mutex_; empty once on_rendered is due
+        std::optional<std::stop_callback<std::function<void()>>> on_given_up;
+    };
+    using TaskPtr = std::shared_ptr<Task>;
+
+    // Changes the engine under the lock, and leaves its effects to the thread.
+    template <class Change>
+    void update(Change change) {
+        const std::lock_guard lock{mutex_};
+        if (is_stopping_) return;
+        change(io::now());
+        watch_.step(io::now(), effects_);
+        woken_.notify_one();
+    }
+    [[nodiscard]] TaskPtr find(templates::TaskId id);
+    [[nodiscard]] Start take_start(Task& task);
+    void give_up(templates::TaskId id);
+    void run();
+    void carry_out(const templates::Fetch& fetch);
+    void carry_out(const templates::CancelFetch& cancel);
+    void carry_out(const templates::Work& work);
+    void carry_out(const templates::Rendered& rendered);
+    void carry_out(const templates::Released& released);
+    void carry_out(const templates::Missing& missing);
+    void carry_out(const client::TaskFilesChanged& change) { act_(change); }
+    void carry_out(const Report& report) { warnings_.warn(report.text); }
+
+    const OnChange act_;
+    RateLimitedLog warnings_{"client.template"};
+    std::mutex mutex_;  // guards the members below; never held while a Task is destroyed
+    std::condition_variable woken_;
+    templates::Watch watch_;
+    templates::Effects effects_;
+    std::map<templates::TaskId, TaskPtr> tasks_;
+    std::map<client::TaskKey, templates::TaskId> ids_;
+    std::map<templates::FetchId, std::stop_source> fetches_;
+    std::map<std::string, std::map<std::string, std::shared_ptr<LastRender>>> last_;
+    // The total size of the texts in `last_`. The counter is shared, because a LastRender may
+    // outlive its entry there.
+    const std::shared_ptr<std::atomic<std::size_t>> held_bytes_ =
+        std::make_shared<std::atomic<std::size_t>>(0);
+    bool is_stopping_{};
+    // The threads start with the first task that has a template. A slow template does not delay the
+    // others.
+    std::unique_ptr<ElasticPool> workers_;
+    std::thread thread_;
 };
 
-TemplateWatch::TemplateWatch(OnChange act)
-    : act_{std::move(act)},
-      hub_{[this](const std::set<lookups::Holder>& holders) { note_changes(holders); }} {}
-
-TemplateWatch::~TemplateWatch() { stop(); }
-
-TemplateWatch::EntryPtr TemplateWatch::add(TemplateTask task, Start start) {
+void TemplateWatch::Host::add(TemplateTask task, Start start) {
     forget(task.key);
-    const std::lock_guard lock{mutex_};
-    if (stopping_) return nullptr;
-    auto& last = last_[task.key.allocation.text()][task.key.task];
-    if (!last) last = std::make_shared<LastRender>(held_bytes_);
-    auto entry = std::make_shared<Entry>(std::move(task), hub_, ++last_number_, last);
-    entry->stage = start.on_rendered ? Entry::Stage::filling : Entry::Stage::filled;
-    entry->start = std::move(start);
-    entries_.emplace(entry->number, entry);
-    numbers_[entry->key] = entry->number;
-    if (!workers_) {
+    const std::stop_token given_up = start.given_up;
+    TaskPtr added;
+    templates::TaskId id = 0;
+    update([&](Instant now) {
+        auto& last = last_[task.key.allocation.text()][task.key.task];
+        if (!last) last = std::make_shared<LastRender>(held_bytes_);
+        added = std::make_shared<Task>(std::move(task), last);
+        id = watch_.add(now, added->renderer.spec(!start.on_rendered));
+        added->start = std::move(start);
+        tasks_.emplace(id, added);
+        ids_[added->key] = id;
+        if (workers_) return;
         workers_ = std::make_unique<ElasticPool>(template_workers, template_worker_timeout,
                                                  template_worker_limits);
         thread_ = std::thread{[this] { run(); }};
-    }
-    return entry;
-}
-
-void TemplateWatch::render(TemplateTask task, Start start) {
-    const std::stop_token given_up = start.given_up;
-    const EntryPtr entry = add(std::move(task), std::move(start));
-    if (!entry) return;
-    entry->on_given_up.emplace(given_up, [this, raw = entry.get()] {
-        raw->templates.end();
-        wake(raw->number);
     });
-    wake(entry->number);
+    if (added) added->on_given_up.emplace(given_up, [this, id] { give_up(id); });
 }
 
-void TemplateWatch::recover_templates(TemplateTask task) { add(std::move(task), {}); }
-
-void TemplateWatch::follow(const client::TaskKey& key) {
+TemplateWatch::Host::TaskPtr TemplateWatch::Host::find(templates::TaskId id) {
     const std::lock_guard lock{mutex_};
-    const auto found = numbers_.find(key);
-    if (found == numbers_.end()) return;
-    Entry& entry = *entries_.at(found->second);
-    entry.stage = Entry::Stage::running;
-    plan(entry, Clock::now());
+    const auto found = tasks_.find(id);
+    return found == tasks_.end() ? nullptr : found->second;
 }
 
-void TemplateWatch::forget(const client::TaskKey& key) {
-    EntryPtr entry;
+TemplateWatch::Start TemplateWatch::Host::take_start(Task& task) {
     const std::lock_guard lock{mutex_};
-    const auto found = numbers_.extract(key);
-    if (found.empty()) return;
-    entry = std::move(entries_.extract(found.mapped()).mapped());
-    entry->templates.end();
-    if (entry->due) timers_.erase({*entry->due, entry->number});
+    return std::exchange(task.start, {});
 }
 
-void TemplateWatch::remove_allocation(const std::string& allocation) {
+void TemplateWatch::Host::give_up(templates::TaskId id) {
+    update([&](Instant now) {
+        const auto found = tasks_.find(id);
+        if (found == tasks_.end() || !found->second->start.on_rendered) return;
+        found->second->renderer.end();
+        watch_.forget(now, id, effects_);
+        effects_.emplace_back(
+            templates::Rendered{id, SetupFailure{"the start was given up", true}});
+        effects_.emplace_back(templates::Released{id});
+    });
+}
+
+void TemplateWatch::Host::follow(const client::TaskKey& key) {
+    update([&](Instant now) {
+        if (const auto id = ids_.find(key); id != ids_.end()) watch_.follow(now, id->second);
+    });
+}
+
+void TemplateWatch::Host::forget(const client::TaskKey& key) {
+    TaskPtr task;
+    update([&](Instant now) {
+        const auto id = ids_.extract(key);
+        if (id.empty()) return;
+        task = std::move(tasks_.extract(id.mapped()).mapped());
+        task->renderer.end();
+        watch_.forget(now, id.mapped(), effects_);
+    });
+}
+
+void TemplateWatch::Host::remove_allocation(const std::string& allocation) {
     const std::lock_guard lock{mutex_};
     last_.erase(allocation);
 }
 
-void TemplateWatch::stop() {
-    std::map<std::uint64_t, EntryPtr> entries;
+void TemplateWatch::Host::stop() {
+    std::map<templates::TaskId, TaskPtr> tasks;
     {
         const std::lock_guard lock{mutex_};
-        stopping_ = true;
-        entries.swap(entries_);
-        numbers_.clear();
-        timers_.clear();
+        is_stopping_ = true;
+        tasks.swap(tasks_);
     }
-    for (const auto& [number, entry] : entries) entry->templates.end();
+    for (const auto& [id, task] : tasks) task->renderer.end();
     woken_.notify_all();
-    hub_.stop();
     if (thread_.joinable()) thread_.join();
     if (workers_) workers_->stop();
+    for (auto& [id, cancellation] : std::exchange(fetches_, {})) cancellation.request_stop();
 }
 
-void TemplateWatch::plan(Entry& entry, Clock::time_point at) {
-    if (entry.stage == Entry::Stage::filled) return;  // follow() schedules it later
-    if (entry.is_busy) {
-        entry.is_wanted_again = true;
-        return;
-    }
-    at = std::max(at, entry.rests_until);
-    if (entry.due && *entry.due <= at) return;
-    if (entry.due) timers_.erase({*entry.due, entry.number});
-    entry.due = at;
-    timers_.emplace(at, entry.number);
-    if (timers_.begin()->second == entry.number) woken_.notify_one();
-}
-
-void TemplateWatch::wake(std::uint64_t number) {
-    const std::lock_guard lock{mutex_};
-    const auto found = entries_.find(number);
-    if (found != entries_.end()) plan(*found->second, Clock::now());
-}
-
-void TemplateWatch::note_changes(const std::set<lookups::Holder>& holders) {
-    const std::lock_guard lock{mutex_};
-    for (const lookups::Holder& holder : holders) {
-        const auto found = entries_.find(holder.task);
-        if (found == entries_.end()) continue;
-        found->second->changes.insert(holder.part);
-        plan(*found->second, Clock::now());
-    }
-}
-
-void TemplateWatch::run() {
+void TemplateWatch::Host::run() {
     std::unique_lock lock{mutex_};
-    while (!stopping_) {
-        if (timers_.empty()) {
-            woken_.wait(lock);
-        } else if (const auto first = *timers_.begin(); first.first > Clock::now()) {
-            woken_.wait_until(lock, first.first);
+    while (!is_stopping_) {
+        watch_.step(io::now(), effects_);
+        if (!effects_.empty()) {
+            templates::Effects effects = std::exchange(effects_, {});
+            lock.unlock();
+            for (const auto& effect : effects)
+                std::visit([this](const auto& one) { carry_out(one); }, effect);
+            effects.clear();
+            lock.lock();
+        } else if (const auto deadline = watch_.next_deadline()) {
+            woken_.wait_for(lock, std::min<Duration>(*deadline - io::now(), std::chrono::hours{1}));
         } else {
-            timers_.erase(timers_.begin());
-            Entry& entry = *entries_.at(first.second);
-            entry.due.reset();
-            entry.is_busy = true;
-            workers_->deliver(
-                ElasticPool::Lane::general, entry.job,
-                [this, number = first.second] { look(number); }, entry.start.given_up);
+            woken_.wait(lock);
         }
     }
 }
 
-void TemplateWatch::look(std::uint64_t number) {
-    EntryPtr entry;
-    std::unique_lock lock{mutex_};
-    const auto found = entries_.find(number);
-    if (found == entries_.end()) return;
-    entry = found->second;
-    entry->is_wanted_again = false;
-    const auto changes = std::exchange(entry->changes, {});
-    const bool fills = entry->stage == Entry::Stage::filling;
-    lock.unlock();
-
-    const auto begun = Clock::now();
-    TaskTemplates::Progress progress;
-    if (fills && entry->start.given_up.stop_requested()) {
-        progress.outcome.emplace(tl::unexpected{SetupFailure{"the start was given up", true}});
-    } else {
-        progress = fills ? entry->templates.render_initial(changes, entry->start.on_missing)
-                         : entry->templates.follow(changes);
-    }
-    const bool is_over = (progress.outcome && !*progress.outcome) ||
-                         ((progress.outcome || !fills) && !entry->templates.follows_anything());
-    if (is_over) forget(entry->key);
-    if (!progress.action.empty()) act_(entry->key, progress.action);
-    // The start's callbacks hold large data, which is released once the first rendering is done.
-    const Start start = progress.outcome ? std::exchange(entry->start, {}) : Start{};
-
-    lock.lock();
-    const auto now = Clock::now();
-    entry->is_busy = false;
-    entry->rests_until = now + std::min<Duration>(now - begun, rest_between_updates_max);
-    if (progress.outcome) entry->stage = Entry::Stage::filled;
-    if (entry->is_wanted_again) progress.again = now;
-    if (progress.again && entries_.contains(number)) plan(*entry, *progress.again);
-    lock.unlock();
-    if (progress.outcome) start.on_rendered(std::move(*progress.outcome));
+void TemplateWatch::Host::carry_out(const templates::Fetch& fetch) {
+    std::stop_token cancelled;
+    update([&](Instant) { cancelled = fetches_[fetch.id].get_token(); });
+    if (!cancelled.stop_possible()) return;
+    auto done = [weak = weak_from_this(), id = fetch.id](Result<lookups::Fetched> outcome) {
+        const auto host = weak.lock();
+        if (!host) return;
+        host->update([&](Instant now) {
+            host->fetches_.erase(id);
+            host->watch_.fetched(now, id, std::move(outcome), host->effects_);
+        });
+    };
+    (*std::static_pointer_cast<const lookups::Fetch>(fetch.source))(fetch.after, cancelled,
+                                                                    std::move(done));
 }
+
+void TemplateWatch::Host::carry_out(const templates::CancelFetch& cancel) {
+    decltype(fetches_)::node_type fetch;
+    update([&](Instant) { fetch = fetches_.extract(cancel.id); });
+    if (fetch) fetch.mapped().request_stop();
+}
+
+void TemplateWatch::Host::carry_out(const templates::Work& work) {
+    const templates::TaskId id = work.holder.task;
+    const TaskPtr task = find(id);
+    if (!task) return;
+    const lookups::Subscribe subscribe = [this, id](lookups::Lookup lookup) {
+        templates::Lookup shared{std::move(lookup.key), std::move(lookup.name), lookup.retry,
+                                 std::make_shared<const lookups::Fetch>(std::move(lookup.fetch))};
+        templates::LookupState state;
+        update(
+            [&](Instant now) { state = watch_.subscribe(now, id, std::move(shared), effects_); });
+        return state.value;
+    };
+    workers_->deliver(ElasticPool::Lane::general, task->job, [this, id, task, work, subscribe] {
+        const templates::WorkDone done = task->renderer.work(work, subscribe);
+        update([&](Instant now) { watch_.work_done(now, id, done, effects_); });
+    });
+}
+
+// A start that was given up ends only after its rendering, which may still write into its
+// directory.
+void TemplateWatch::Host::carry_out(const templates::Rendered& rendered) {
+    const TaskPtr task = find(rendered.task);
+    auto then = task ? take_start(*task).on_rendered : nullptr;
+    if (!then) return;
+    const auto lane =
+        task->renderer.has_ended() ? ElasticPool::Lane::urgent : ElasticPool::Lane::general;
+    workers_->deliver(lane, task->job, [task, then = std::move(then), failure = rendered.failure] {
+        task->renderer.wait_until_idle();
+        then(failure ? tl::unexpected{*failure} : task->renderer.rendered_task());
+    });
+}
+
+void TemplateWatch::Host::carry_out(const templates::Released& released) {
+    TaskPtr task;
+    update([&](Instant) {
+        auto found = tasks_.extract(released.task);
+        if (found.empty()) return;
+        task = std::move(found.mapped());
+        ids_.erase(task->key);
+    });
+}
+
+void TemplateWatch::Host::carry_out(const templates::Missing& missing) {
+    std::function<void(std::string)> on_missing;
+    update([&](Instant) {
+        if (const auto task = tasks_.find(missing.task); task != tasks_.end())
+            on_missing = task->second->start.on_missing;
+    });
+    if (on_missing) on_missing(missing.text);
+}
+
+TemplateWatch::TemplateWatch(OnChange act) : host_{std::make_shared<Host>(std::move(act))} {}
+TemplateWatch::~TemplateWatch() { stop(); }
+
+void TemplateWatch::render(TemplateTask task, Start start) {
+    host_->add(std::move(task), std::move(start));
+}
+void TemplateWatch::recover_templates(TemplateTask task) { host_->add(std::move(task), {}); }
+void TemplateWatch::follow(const client::TaskKey& key) { host_->follow(key); }
+void TemplateWatch::forget(const client::TaskKey& key) { host_->forget(key); }
+void TemplateWatch::remove_allocation(const std::string& allocation) {
+    host_->remove_allocation(allocation);
+}
+void TemplateWatch::stop() { host_->stop(); }
 
 }  // namespace drover::agent

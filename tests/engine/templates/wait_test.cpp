@@ -1,13 +1,14 @@
 // Tests the `wait` settings of templates and the debouncing of changes.
-#include "agent/client/templates/template_wait.hpp"
+#include "engine/templates/wait.hpp"
 
 #include <gtest/gtest.h>
 
 #include "engine/schema/task.pb.h"
 
-namespace drover::agent {
+namespace drover::templates {
 namespace {
 
+using std::chrono::milliseconds;
 using std::chrono::minutes;
 using std::chrono::seconds;
 
@@ -33,37 +34,44 @@ TEST(TemplateWait, the_job_overrides_the_client_default_within_wait_bounds) {
         schema::Template block;
         if (row.min != unset) block.mutable_wait()->set_min(row.min.count());
         if (row.max != unset) block.mutable_wait()->set_max(row.max.count());
-        TemplateRules rules;
+        WaitRules rules;
         rules.wait_min_least = row.least;
         rules.wait_max_most = row.most;
-        const TemplateWait wait = wait_of(block, rules);
+        const Wait wait = wait_of(block, rules);
         EXPECT_EQ(wait.min, row.then_min);
         EXPECT_EQ(wait.max, row.then_max);
     }
 }
 
-TEST(TemplateWait, changes_apply_after_min_quiet_time_or_at_max) {
+TEST(DataWait, it_is_short_unless_the_job_or_the_node_says_otherwise) {
+    schema::Template block;
+    WaitRules rules;
+    EXPECT_EQ(data_wait_of(block, rules).min, milliseconds{100});
+    EXPECT_EQ(data_wait_of(block, rules).max, seconds{1});
+    rules.wait_min_least = seconds{2};
+    EXPECT_EQ(data_wait_of(block, rules).min, seconds{2});
+    rules.has_wait_block = true;
+    EXPECT_EQ(data_wait_of(block, rules).min, seconds{5});
+    block.mutable_wait()->set_min(Duration{seconds{3}}.count());
+    EXPECT_EQ(data_wait_of(block, rules).min, seconds{3});
+}
+
+TEST(Debouncer, changes_apply_after_min_quiet_time_or_at_max) {
     Debouncer changes{{seconds{5}, seconds{12}}};
-    const Debouncer::Clock::time_point start{};
-    const auto looks = [&](int second, const std::string& trace) {
-        return changes.settled({{"f", "old"}}, {{"f", trace}}, start + seconds{second});
-    };
-    EXPECT_FALSE(looks(0, "old"));
-    EXPECT_FALSE(changes.left(start));
-    EXPECT_FALSE(looks(1, "a"));
-    EXPECT_EQ(changes.left(start + seconds{1}), seconds{5});
-    EXPECT_FALSE(looks(5, "a"));
-    EXPECT_TRUE(looks(6, "a")) << "quiet for five seconds";
-    EXPECT_FALSE(changes.left(start + seconds{6})) << "the next change begins anew";
+    const Instant start{};
+    EXPECT_FALSE(changes.is_due(start + minutes{1}));
+    changes.note_change(start + seconds{1});
+    EXPECT_FALSE(changes.is_due(start + seconds{5}));
+    EXPECT_TRUE(changes.is_due(start + seconds{6}));
 
-    for (int second = 10; second < 22; second += 2)
-        EXPECT_FALSE(looks(second, std::to_string(second)));
-    EXPECT_TRUE(looks(22, "22")) << "it never settles";
+    changes.reset();
+    for (int second = 10; second < 22; second += 2) changes.note_change(start + seconds{second});
+    EXPECT_EQ(changes.deadline(), start + seconds{22});
 
-    EXPECT_FALSE(looks(30, "a"));
-    EXPECT_FALSE(looks(34, "old")) << "as it was before";
-    EXPECT_FALSE(looks(40, "a")) << "a change of its own";
+    Debouncer endless{{Duration::max(), Duration::max()}};
+    endless.note_change(start + seconds{1});
+    EXPECT_EQ(endless.deadline(), Instant::max());
 }
 
 }  // namespace
-}  // namespace drover::agent
+}  // namespace drover::templates

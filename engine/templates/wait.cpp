@@ -1,14 +1,15 @@
-// See template_wait.hpp.
-#include "agent/client/templates/template_wait.hpp"
+// See wait.hpp.
+#include "engine/templates/wait.hpp"
 
 #include <algorithm>
 
+#include "engine/client/instants.hpp"
 #include "engine/schema/task.pb.h"
 
-namespace drover::agent {
+namespace drover::templates {
 
-TemplateWait wait_of(const schema::Template& block, const TemplateRules& rules) {
-    TemplateWait wait = rules.wait;
+Wait wait_of(const schema::Template& block, const WaitRules& rules) {
+    Wait wait = rules.wait;
     if (block.has_wait()) {
         wait.min = std::max(Duration{block.wait().min()}, rules.wait_min_least);
         // As in Nomad, `max` defaults to four times `min`.
@@ -21,9 +22,9 @@ TemplateWait wait_of(const schema::Template& block, const TemplateRules& rules) 
     return wait;
 }
 
-TemplateWait data_wait_of(const schema::Template& block, const TemplateRules& rules) {
+Wait data_wait_of(const schema::Template& block, const WaitRules& rules) {
     if (block.has_wait() || rules.has_wait_block) return wait_of(block, rules);
-    TemplateWait wait;
+    Wait wait;
     wait.min = std::max<Duration>(std::chrono::milliseconds{100}, rules.wait_min_least);
     wait.max = std::max<Duration>(std::chrono::seconds{1}, wait.min);
     if (rules.wait_max_most > Duration{}) wait.max = std::min(wait.max, rules.wait_max_most);
@@ -31,25 +32,14 @@ TemplateWait data_wait_of(const schema::Template& block, const TemplateRules& ru
     return wait;
 }
 
-bool Debouncer::settled(const Stamps& last, const Stamps& current, Clock::time_point now) {
-    if (current == last) {
-        changes_.reset();
-        return false;
-    }
-    if (!changes_) changes_ = Changes{now, now, current};
-    if (changes_->traces != current) {
-        changes_->latest = now;
-        changes_->traces = current;
-    }
-    if (*left(now) > Duration{}) return false;
-    changes_.reset();
-    return true;
+void Debouncer::note_change(Instant now) {
+    changes_ = Changes{changes_ ? changes_->first : now, now};
 }
 
-std::optional<Duration> Debouncer::left(Clock::time_point now) const {
+std::optional<Instant> Debouncer::deadline() const {
     if (!changes_) return std::nullopt;
-    return std::min<Duration>(wait_.min - (now - changes_->latest),
-                              wait_.max - (now - changes_->first));
+    return std::min(client::after(changes_->latest, wait_.min),
+                    client::after(changes_->first, wait_.max));
 }
 
-}  // namespace drover::agent
+}  // namespace drover::templates

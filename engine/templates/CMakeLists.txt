@@ -1,0 +1,1 @@
+drover_room(engine_templates engine_client)

@@ -1,0 +1,216 @@
+// See node_templates.hpp.
+#include "sim/cluster/node_templates.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <functional>
+
+#include "engine/base/match.hpp"
+#include "engine/schema/request.pb.h"
+#include "engine/schema/task.pb.h"
+#include "engine/state/view.hpp"
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+using TemplateWork = templates::Work::Kind;
+
+constexpr Duration variable_wait = std::chrono::seconds{20};
+constexpr Duration variable_timeout = std::chrono::seconds{10};
+
+// A variable that does not exist reads as 0.
+std::int64_t number_in(const schema::Variable& variable) {
+    const std::string content = variable.sealed().substr(variable.key_id().size());
+    std::int64_t number = 0;
+    std::from_chars(content.data(), content.data() + content.size(), number);
+    return number;
+}
+
+// Returns nullopt for a variable whose value is not known yet.
+using ReadVariable = std::function<std::optional<std::int64_t>(const std::string&)>;
+
+std::optional<std::string> text_from(const ReadVariable& read) {
+    const auto first = read("secret/0");
+    const auto second = first ? read("secret/" + std::to_string(1 + *first % 2)) : std::nullopt;
+    if (!first || !second) return std::nullopt;
+    return std::to_string(*first % 3) + " " + std::to_string(*second % 3);
+}
+
+Result<templates::Fetched> fetched_from(const Answer& answer) {
+    if (!answer.response) return fail(Errc::timed_out, "no server answers");
+    const auto code = static_cast<Errc>(answer.response->failure().code());
+    if (answer.response->has_failure() && code != Errc::not_found)
+        return fail(code, answer.response->failure().message());
+    return templates::Fetched{schema::JsonValue{number_in(answer.response->variable())},
+                              answer.response->index()};
+}
+
+}  // namespace
+
+bool NodeTemplates::add(World& world, const client::TaskKey& key, const schema::Task& task,
+                        bool keeps, bool is_recovered) {
+    const auto block =
+        std::ranges::find(task.templates(), watched_template, &schema::Template::dest_path);
+    if (block == task.templates().end()) return false;
+    forget(world, key);
+    const templates::TaskId id = agent_.watch.add(
+        world.now(),
+        {key, {std::make_shared<const schema::Template>(*block)}, {}, keeps, is_recovered});
+    agent_.tasks.emplace(id, Task{key});
+    agent_.ids.emplace(key, id);
+    step(world);
+    return true;
+}
+
+void NodeTemplates::follow(World& world, const client::TaskKey& key) {
+    const auto id = agent_.ids.find(key);
+    if (id == agent_.ids.end()) return;
+    agent_.watch.follow(world.now(), id->second);
+    step(world);
+}
+
+void NodeTemplates::forget(World& world, const client::TaskKey& key) {
+    const auto id = agent_.ids.extract(key);
+    if (id.empty()) return;
+    agent_.tasks.erase(id.mapped());
+    templates::Effects effects;
+    agent_.watch.forget(world.now(), id.mapped(), effects);
+    step(world, std::move(effects));
+}
+
+void NodeTemplates::remove_files(const Uuid& allocation) {
+    std::erase_if(files_, [&](const auto& file) { return file.first.first == allocation; });
+}
+
+// No effect steps an engine before this function returns.
+void NodeTemplates::step(World& world, templates::Effects effects) {
+    agent_.watch.step(world.now(), effects);
+    for (const templates::Effect& effect : effects) carry_out(world, effect);
+    const std::optional<Instant> deadline = agent_.watch.next_deadline();
+    if (!deadline || (agent_.wake_at && *agent_.wake_at <= *deadline)) return;
+    agent_.wake_at = deadline;
+    world.nodes[node_].after(world, *deadline - world.now(),
+                             [deadline](World& later, NodeProcess& node) {
+                                 if (node.templates().agent_.wake_at != deadline) return;
+                                 node.templates().agent_.wake_at.reset();
+                                 node.templates().step(later);
+                             });
+}
+
+void NodeTemplates::carry_out(World& world, const templates::Effect& effect) {
+    NodeProcess& node = world.nodes[node_];
+    const Match handle{
+        [&](const templates::Fetch& one) { fetch(world, one); },
+        [&](const templates::CancelFetch& one) {
+            if (const auto open = agent_.fetches.extract(one.id))
+                node.link().abandon(world, open.mapped().request);
+        },
+        [&](const templates::Work& one) {
+            node.after(world, world.scenario.world.tasks.render.draw(prng_),
+                       [one](World& later, NodeProcess& same) {
+                           NodeTemplates& self = same.templates();
+                           templates::Effects effects;
+                           const templates::WorkDone done = self.work(later, one, effects);
+                           self.agent_.watch.work_done(later.now(), one.holder.task, done, effects);
+                           self.step(later, std::move(effects));
+                       });
+        },
+        [&](const templates::Rendered& one) {
+            node.after(world, Duration{},
+                       [key = agent_.tasks.at(one.task).key, one](World& later, NodeProcess& same) {
+                           same.end_rendering(later, key, one.failure);
+                       });
+        },
+        [&](const templates::Released& one) {
+            if (const auto task = agent_.tasks.extract(one.task))
+                agent_.ids.erase(task.mapped().key);
+        },
+        [&](const templates::Missing& one) {
+            node.tell_later(
+                world, Duration{},
+                client::TaskProgress{agent_.tasks.at(one.task).key, one.text, "Template"});
+        },
+        [&](const client::TaskFilesChanged& one) { report_change(world, one); },
+        [&](const Report& one) {
+            world.trace.remark(world.now(), "node.report", node_ + 1, one.text);
+        }};
+    std::visit(handle, effect);
+}
+
+void NodeTemplates::fetch(World& world, const templates::Fetch& effect) {
+    for (const auto& [id, open] : agent_.fetches) {
+        if (open.key == effect.key)
+            world.fail("templates", "a node fetches " + open.key + " twice");
+    }
+    auto request = std::make_shared<schema::Request>();
+    request->mutable_query()->set_variable(effect.key);
+    request->mutable_query()->set_min_index(effect.after);
+    const Duration wait = effect.after == 0 ? Duration{} : variable_wait;
+    request->mutable_query()->set_wait_ns(wait.count());
+    request->set_timeout_ns((wait + variable_timeout).count());
+    const auto on_answer = [node = node_, id = effect.id](World& later, const Answer& answer) {
+        NodeTemplates& self = later.nodes[node].templates();
+        self.agent_.fetches.erase(id);
+        templates::Effects effects;
+        self.agent_.watch.fetched(later.now(), id, fetched_from(answer), effects);
+        self.step(later, std::move(effects));
+    };
+    agent_.fetches[effect.id] = {
+        effect.key, world.nodes[node_].link().ask(world, std::move(request), on_answer)};
+}
+
+void NodeTemplates::report_change(World& world, const client::TaskFilesChanged& change) {
+    Task& task = agent_.tasks.at(agent_.ids.at(change.key));
+    if (!std::exchange(task.has_unreported_change, false)) {
+        world.fail("templates", "allocation " + change.key.allocation.text() +
+                                    " reacts to a template whose file has not changed");
+    }
+    world.marks.add("task.changed");
+    world.nodes[node_].tell_later(world, Duration{}, change);
+}
+
+templates::WorkDone NodeTemplates::work(World& world, const templates::Work& work,
+                                        templates::Effects& effects) {
+    const auto task = agent_.tasks.find(work.holder.task);
+    if (task == agent_.tasks.end() || work.kind == TemplateWork::read_secrets) return {};
+    if (work.kind == TemplateWork::reuse_text) {
+        world.marks.add("template.kept");
+        return {};
+    }
+    const auto text = text_from([&](const std::string& path) {
+        const auto value =
+            agent_.watch.subscribe(world.now(), task->first, {path, path}, effects).value;
+        return value ? std::optional{*value->integer()} : std::nullopt;
+    });
+    const FileKey name{task->second.key.allocation, task->second.key.task};
+    const auto file = files_.find(name);
+    if (work.kind == TemplateWork::recover) world.marks.add("template.recovered");
+    if (!text) return {.has_previous = file != files_.end()};
+    const bool has_changed = file == files_.end() || file->second != *text;
+    if (!has_changed) world.marks.add("template.unchanged");
+    if (!has_changed || work.kind == TemplateWork::recover) return {.has_changed = has_changed};
+    if (world.nodes[node_].is_disk_full(world.now())) {
+        world.marks.add("template.write_failed");
+        return {templates::SetupFailure{"no space left on device", true}};
+    }
+    files_[name] = *text;
+    world.marks.add("template.written");
+    if (work.kind == TemplateWork::render_again) task->second.has_unreported_change = true;
+    return {.has_changed = true};
+}
+
+std::string NodeTemplates::difference(const client::TaskKey& key,
+                                      const state::StateView& view) const {
+    const auto file = files_.find({key.allocation, key.task});
+    if (file == files_.end()) return {};
+    const auto expected = text_from([&](const std::string& path) {
+        const auto variable = view.find<state::Variables>({"default", path});
+        return std::optional{variable ? number_in(*variable) : 0};
+    });
+    if (expected == file->second) return {};
+    return "the template of allocation " + key.allocation.text() + " says \"" + file->second +
+           "\", but the state gives \"" + expected.value_or("") + "\"";
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,77 @@
+// Hosts the engine's templates::Watch on one simulated node. The one template that it can render
+// reads the variable secret/0, and then secret/1 or secret/2, depending on that value. Different
+// values may give the same text.
+//
+// The check "templates" finds an action without a changed file, and a lookup with two fetches.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "engine/base/prng.hpp"
+#include "engine/templates/watch.hpp"
+
+namespace drover::state {
+class StateView;
+}
+
+namespace drover::sim {
+
+class World;
+
+inline constexpr std::string_view watched_template = "local/config";
+
+class NodeTemplates {
+public:
+    NodeTemplates(std::uint32_t node, const Prng& prng) : node_{node}, prng_{prng} {}
+
+    // Returns false if the task has no watched template.
+    bool add(World& world, const client::TaskKey& key, const schema::Task& task, bool keeps,
+             bool is_recovered);
+    void follow(World& world, const client::TaskKey& key);
+    void forget(World& world, const client::TaskKey& key);
+    // The agent's process has ended. The files stay.
+    void stop() { agent_ = {}; }
+    void remove_files(const Uuid& allocation);
+
+    // Says how the file of a running task differs from the state; empty if it does not.
+    [[nodiscard]] std::string difference(const client::TaskKey& key,
+                                         const state::StateView& view) const;
+    [[nodiscard]] std::size_t lookup_count() const { return agent_.watch.lookup_count(); }
+
+private:
+    using FileKey = std::pair<Uuid, std::string>;  // allocation and task
+    struct Task {
+        client::TaskKey key;
+        bool has_unreported_change{};
+    };
+    struct OpenFetch {
+        std::string key;
+        std::uint64_t request{};
+    };
+
+    void step(World& world, templates::Effects effects = {});
+    void carry_out(World& world, const templates::Effect& effect);
+    void fetch(World& world, const templates::Fetch& effect);
+    void report_change(World& world, const client::TaskFilesChanged& change);
+    [[nodiscard]] templates::WorkDone work(World& world, const templates::Work& work,
+                                           templates::Effects& effects);
+
+    std::uint32_t node_;
+    Prng prng_;
+    std::map<FileKey, std::string> files_;
+    struct Agent {
+        templates::Watch watch{templates::LookupLimits{}};
+        std::map<templates::TaskId, Task> tasks;
+        std::map<client::TaskKey, templates::TaskId> ids;
+        std::map<templates::FetchId, OpenFetch> fetches;
+        std::optional<Instant> wake_at;
+    } agent_;
+};
+
+}  // namespace drover::sim

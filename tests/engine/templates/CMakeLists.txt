@@ -1,0 +1,1 @@
+drover_test(engine_templates_test engine_templates)
