@@ -95,7 +95,7 @@ struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
         if (is_closed) return;
         (void)servers.ask(std::move(request),
                           [self = shared_from_this(), on_denied,
-                           then = std::move(then)](const server::ResponsePtr& response) {
+                           then = std::move(then)](const ResponsePtr& response) {
                               const std::lock_guard inside{self->shutdown_guard};
                               if (self->is_closed) return;
                               if (response->has_failure())
@@ -163,10 +163,11 @@ struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
         }
         for (const RequestHandle handle : unwanted) servers.abandon(handle);
         for (auto& [id, request] : due) {
-            pending[id] = servers.ask(std::move(request), [self = shared_from_this(), watch = id](
-                                                              const server::ResponsePtr& response) {
-                self->on_response(watch, *response);
-            });
+            pending[id] =
+                servers.ask(std::move(request),
+                            [self = shared_from_this(), watch = id](const ResponsePtr& response) {
+                                self->on_response(watch, *response);
+                            });
         }
         return is_idle ? until_next_watch : watch_pause;
     }

@@ -47,7 +47,8 @@ TaskRenderer::TaskRenderer(TemplateTask task, std::shared_ptr<LastRender> last)
 }
 
 templates::TaskSpec TaskRenderer::spec(bool is_recovered) const {
-    templates::TaskSpec spec{task_.key,   {},           task_.view.rules,
+    const templates::WaitRules& rules = task_.view.rules;
+    templates::TaskSpec spec{task_.key,   {},           rules,
                              task_.keeps, is_recovered, !task_.origin.secrets_in_env.empty()};
     for (const Part& part : parts_) spec.templates.push_back(part.block);
     return spec;
