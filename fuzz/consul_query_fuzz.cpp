@@ -5,8 +5,8 @@
 #include <string>
 
 #include "agent/client/consul_vault/consul_query.hpp"
-#include "agent/client/consul_vault/http_loop.hpp"
 #include "engine/base/ensure.hpp"
+#include "engine/base/percent_encoding.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace drover::agent::external;
@@ -15,8 +15,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         const auto query = parse_consul_query(text, has_suffixes);
         if (!query) continue;
         ENSURE(text.starts_with(query->subject));
-        ENSURE(escaped_path(query->subject).find_first_of("?#& \r\n") == std::string::npos);
-        for (const auto& [name, value] : query->parameters) ENSURE(escaped(name) == name);
+        ENSURE(drover::percent_encoded(query->subject, "/").find_first_of("?#& \r\n") ==
+               std::string::npos);
+        for (const auto& [name, value] : query->parameters)
+            ENSURE(drover::percent_encoded(name) == name);
     }
     return 0;
 }

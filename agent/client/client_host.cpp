@@ -21,6 +21,7 @@
 #include "engine/base/match.hpp"
 #include "engine/client/records.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/node_attributes.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/types.hpp"
 #include "io/disk/durable_file.hpp"
@@ -223,7 +224,7 @@ void ClientHost::retry_network_plugins() {
     for (const auto& [name, version] : found.attributes)
         log(LogLevel::info, "client.network", "a retry has found " + name + " = " + version);
     auto node = std::make_shared<schema::Node>(*node_);
-    set_attributes(*node, found.attributes);
+    schema::set_attributes(*node, found.attributes);
     node_ = std::move(node);
     engine_->deliver(client::NodeChanged{node_});
 }
@@ -244,7 +245,7 @@ void ClientHost::complete_node() {
     {
         const std::lock_guard lock{node_mutex_};
         auto node = std::make_shared<schema::Node>(*node_);
-        set_attributes(*node, plugins);
+        schema::set_attributes(*node, plugins);
         unanswered_plugins_ = rest.unanswered_plugins();
         (void)update_runtimes(*node, found);
         node_ = std::move(node);

@@ -93,7 +93,8 @@ public:
     void ask_identity(bool renews, OnIdentity then);
     // Where the allocation's files are; empty where this node does not hold it.
     [[nodiscard]] std::string allocation_directory(const Uuid& allocation) const;
-    [[nodiscard]] HasEnded watch_end(const Uuid& allocation, const std::string& task);
+    [[nodiscard]] HasEnded watch_end(const Uuid& allocation, const std::string& task,
+                                     std::function<void()> on_end = {});
     // Of its running tasks, as their drivers tell them. It may wait for a container engine.
     [[nodiscard]] drivers::MainProcesses main_processes(const Uuid& allocation);
     // `on_done` is called once, from any thread, unless the agent ends before.

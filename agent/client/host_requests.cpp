@@ -74,8 +74,9 @@ void ClientHost::answer(client::AskId ask, std::optional<Error> error) {
     on_done(std::move(error));
 }
 
-HasEnded ClientHost::watch_end(const Uuid& allocation, const std::string& task) {
-    auto answer = ends_.watch(allocation, task);
+HasEnded ClientHost::watch_end(const Uuid& allocation, const std::string& task,
+                               std::function<void()> on_end) {
+    auto answer = ends_.watch(allocation, task, std::move(on_end));
     engine_->deliver(client::TimePassed{});  // the task may have ended already
     return answer;
 }

@@ -6,6 +6,7 @@
 #include "agent/client/consul_vault/consul_vault.hpp"
 #include "agent/client/fingerprint/container_runtimes.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/node_attributes.hpp"
 
 namespace drover::agent {
 
@@ -26,7 +27,7 @@ Result<void> ClientHost::prepare_external() {
     auto started = ConsulVault::start(config_, *node_, ask_);
     if (!started) return tl::unexpected{started.error()};
     external_ = std::move(*started);
-    set_attributes(*node_, external_->first_attributes());
+    schema::set_attributes(*node_, external_->first_attributes());
     return {};
 }
 
@@ -34,15 +35,15 @@ void ClientHost::begin_external(std::set<std::string> allocations) {
     const auto on_attributes = [this](const ConsulVault::Variables& attributes) {
         const std::lock_guard lock{node_mutex_};
         auto node = std::make_shared<schema::Node>(*node_);
-        set_attributes(*node, attributes);
+        schema::set_attributes(*node, attributes);
         if (node->SerializeAsString() == node_->SerializeAsString()) return;
         node_ = std::move(node);
         engine_->deliver(client::NodeChanged{node_});
     };
     external_->begin(
         {on_attributes,
-         [this](const Uuid& allocation, const std::string& task) {
-             return watch_end(allocation, task);
+         [this](const Uuid& allocation, const std::string& task, std::function<void()> on_end) {
+             return watch_end(allocation, task, std::move(on_end));
          },
          [this](client::TaskFilesChanged change) { engine_->deliver(std::move(change)); }},
         std::move(allocations));

@@ -21,8 +21,9 @@ namespace drover::agent {
 class TaskEnds {
 public:
     // The returned function yields true once look() has seen the task's end. The task is watched
-    // for as long as a copy of the function exists.
-    [[nodiscard]] HasEnded watch(const Uuid& allocation, const std::string& task);
+    // for as long as a copy of the function exists. look() calls `on_end`, which must not block.
+    [[nodiscard]] HasEnded watch(const Uuid& allocation, const std::string& task,
+                                 std::function<void()> on_end);
     // Call this on the engine's thread after each step of the engine.
     void look(const client::Client& engine);
 
@@ -30,6 +31,7 @@ private:
     struct Watched {
         Uuid allocation;
         std::string task;
+        std::function<void()> on_end;
         std::atomic<bool> has_ended = false;
     };
     std::mutex mutex_;

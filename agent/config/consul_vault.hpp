@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/config/config.hpp"
+#include "engine/consul_vault/settings.hpp"
 
 namespace drover::agent {
 
@@ -15,7 +16,7 @@ class ConfigBlock;
 
 namespace external {
 
-enum class Product : std::uint8_t { consul, vault };
+using consul_vault::Product;
 
 // The address and connection settings of a Consul or Vault server.
 struct Endpoint {

@@ -53,6 +53,11 @@ std::string difference_of_task(const World& world, const state::StateView& view,
     const schema::Service* const service =
         service_in(*group_named(*row->job, row->body.task_group()));
     if (service == nullptr) return {};
+    if (service->provider() == "consul") {
+        if (!node.integrations().is_running() || world.external.consul.has_service_of(row->id))
+            return {};
+        return name + " is running, but is not registered in Consul";
+    }
     const auto instances = state::instances_of(view.tables(), row->id);
     if (instances.empty()) return name + " is running, but is not in the service catalog";
     const bool passes = service->checks().empty() || node.answers(row->id, world.now());

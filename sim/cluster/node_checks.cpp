@@ -2,6 +2,7 @@
 // those tasks.
 #include <algorithm>
 
+#include "engine/client/service_instance.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/features.hpp"
 #include "sim/cluster/node_process.hpp"
@@ -40,6 +41,8 @@ void NodeProcess::fail_checks(World& world, Duration lasting) {
 }
 
 void NodeProcess::run_probe(World& world, const client::RunProbe& effect) {
+    if (effect.target->consul_cluster && integrations_.is_running())
+        return integrations_.read_check(world, effect);
     using Outcome = client::ProbeResult::Outcome;
     constexpr Duration round_trip = std::chrono::milliseconds{1};
     const Task* const task = running_task_of(effect.key.allocation);

@@ -26,6 +26,14 @@ std::optional<std::uint32_t> server_at(const World& world, const std::string& ad
 
 }  // namespace
 
+server::RequestPtr signing_request() {
+    constexpr Duration signing_timeout = std::chrono::seconds{10};
+    auto request = std::make_shared<schema::Request>();
+    request->mutable_query()->mutable_upgrade_status();
+    request->set_timeout_ns(signing_timeout.count());
+    return request;
+}
+
 void NodeLink::start(const World& world, std::uint32_t first_server) {
     std::vector<std::string> addresses;
     for (const ServerProcess& server : world.servers)

@@ -13,6 +13,9 @@ namespace drover::sim {
 
 class World;
 
+// Signing needs cryptography, so this query stands in for it: both need a server with a leader.
+[[nodiscard]] server::RequestPtr signing_request();
+
 class NodeLink {
 public:
     explicit NodeLink(std::uint32_t node) : node_{node} {}

@@ -7,6 +7,7 @@
 #include "engine/base/match.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/node_attributes.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/state/types.hpp"
@@ -30,7 +31,8 @@ NodeProcess::NodeProcess(std::uint32_t number, std::shared_ptr<const schema::Nod
       pool_{node_->node_pool()},
       prng_{root.stream("node", number)},
       link_{number},
-      templates_{number, root.stream("templates", number)} {}
+      templates_{number, root.stream("templates", number)},
+      integrations_{number} {}
 
 bool NodeProcess::is_current() const {
     return release_.empty() || level_of_release(release_) >= completions_level;
@@ -86,6 +88,7 @@ void NodeProcess::start(World& world) {
     wake_at_.reset();
     link_.start(world, static_cast<std::uint32_t>(prng_.below(world.servers.size())));
     world.trace.event(world.now(), "node.started", number_ + 1, agent_incarnation_);
+    if (is_current()) integrations_.start(world);
     step(world, {});
     resume_tasks(world);
 }
@@ -97,6 +100,7 @@ void NodeProcess::kill_agent(World& world) {
     data_.fetching.clear();
     in_progress_ = {};
     templates_.stop();
+    integrations_.stop(world.now());
     waiting_.clear();
     ++agent_incarnation_;
     world.marks.add("node.agent.killed");
@@ -114,6 +118,16 @@ void NodeProcess::move(World& world) {
     if (!agent_runs()) return;
     world.requests.asker_moved(world, world.endpoint_of_node(number_));
     tell(world, client::NodeChanged{node_});
+}
+
+void NodeProcess::set_attributes(World& world,
+                                 const std::map<std::string, std::string>& attributes) {
+    auto node = std::make_shared<schema::Node>(*node_);
+    schema::set_attributes(*node, attributes);
+    node_ = std::move(node);
+    after(world, Duration{}, [](World& later, NodeProcess& same) {
+        same.tell(later, client::NodeChanged{same.node_});
+    });
 }
 
 void NodeProcess::lose(World& world) {
@@ -198,6 +212,7 @@ void NodeProcess::finish_step(World& world, std::vector<client::Effect> effects)
         carry_out(world, effect);
         if (!agent_runs()) return;  // it has crashed on this one
     }
+    integrations_.look_for_ends(world);
     if (waiting_.empty()) return wake_later(world);
     step(world, std::exchange(waiting_, {}));
 }
@@ -234,13 +249,14 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
                   world.marks.add("task.setup_cancelled");
                   in_progress_.setups.erase(one.key);
                   templates_.forget(world, one.key);
+                  integrations_.forget(world, one.key);
               },
               [&](client::FetchIdentity& one) { fetch_identity(world, one); },
               [&](client::RecoverTask& one) { recover_task(world, one); },
               [&](client::StopTask& one) { stop_task(world, one); },
               [&](client::DestroyTask& one) { destroy_task(world, one.key); },
               [&](client::RunProbe& one) { run_probe(world, one); },
-              [](client::AnnounceServices&) {},  // no Consul is simulated
+              [&](client::AnnounceServices& one) { integrations_.step(world, one); },
               [&](client::SignalTasks& one) { signal_tasks(world, one); },
               [&](client::RunScripts& one) { run_scripts(world, one); },
               [&](client::Answer& one) { answer(world, one.ask, one.refusal.has_value()); },

@@ -16,6 +16,7 @@
 
 #include "engine/base/prng.hpp"
 #include "engine/client/client.hpp"
+#include "sim/cluster/node_integrations.hpp"
 #include "sim/cluster/node_link.hpp"
 #include "sim/cluster/node_networks.hpp"
 #include "sim/cluster/node_templates.hpp"
@@ -76,7 +77,7 @@ public:
     [[nodiscard]] std::string rack() const;  // empty: it does not say
     [[nodiscard]] const Uuid& id() const { return id_; }
     // Names something that a healthy agent would have done by now; empty if there is nothing.
-    [[nodiscard]] std::string overdue_work(WallTime wall, const state::StateView& view) const;
+    [[nodiscard]] std::string overdue_work(const World& world, const state::StateView& view) const;
     [[nodiscard]] std::string leftover() const;
     // Of an agent that runs.
     [[nodiscard]] std::vector<client::AllocationSummary> allocations() const;
@@ -112,12 +113,18 @@ public:
 
     [[nodiscard]] NodeLink& link() { return link_; }
     [[nodiscard]] NodeTemplates& templates() { return templates_; }
+    [[nodiscard]] const NodeTemplates& templates() const { return templates_; }
+    [[nodiscard]] NodeIntegrations& integrations() { return integrations_; }
+    [[nodiscard]] const NodeIntegrations& integrations() const { return integrations_; }
+    [[nodiscard]] std::uint64_t agent_incarnation() const { return agent_incarnation_; }
+    void set_attributes(World& world, const std::map<std::string, std::string>& attributes);
     [[nodiscard]] bool is_disk_full(Instant now) const { return now < disk_full_until_; }
     // Both act after the delay, if the same agent process still lives then.
     void after(World& world, Duration delay, std::function<void(World&, NodeProcess&)> work) const;
     void tell_later(World& world, Duration delay, client::Input input);
-    void end_rendering(World& world, const client::TaskKey& key,
-                       const std::optional<templates::SetupFailure>& failure);
+    // Ends the step `templates` or `tokens` of a task's setup.
+    void end_waiting_step(World& world, const client::TaskKey& key, client::SetupStep step,
+                          const std::optional<templates::SetupFailure>& failure);
 
 private:
     using Engine = EitherEngine<client::Client, ReleasedClient>;
@@ -131,7 +138,7 @@ private:
         std::uint64_t number{};
         Instant ready_at{};
         Instant hangs_at{Instant::max()};
-        std::shared_ptr<const schema::Task> with_templates{};
+        std::shared_ptr<const schema::Task> definition{};  // see Order::task
     };
     [[nodiscard]] const Task* running_task_of(const Uuid& allocation) const;
     void run_probe(World& world, const client::RunProbe& effect);
@@ -157,7 +164,7 @@ private:
         Instant asked_at{};
         Duration ready_after{};
         std::optional<Duration> hangs_after{};
-        std::shared_ptr<const schema::Task> task{};  // only if it has a template
+        std::shared_ptr<const schema::Task> task{};  // only if it has a template or a token
     };
     // Data that come from another node.
     struct Fetch {
@@ -201,7 +208,7 @@ private:
     using TokenKey = std::tuple<Uuid, std::string, std::string>;  // allocation, task, name
     void run_setup_step(World& world, const client::RunSetupStep& effect);
     void end_setup_step(World& world, const client::TaskKey& key, client::SetupStep step);
-    // Follows the task's templates for as long as the engine knows that it runs.
+    // Follows the task's templates and tokens for as long as the engine knows that it runs.
     void note_task_input(World& world, const client::Input& input);
     void interrupt_setup(World& world, const client::TaskKey& key);
     void finish_setup(World& world, const client::StartTask& effect);
@@ -249,6 +256,7 @@ private:
     std::optional<Instant> wake_at_;
     NodeLink link_;
     NodeTemplates templates_;
+    NodeIntegrations integrations_;
     std::map<client::TaskKey, Task> tasks_;
     std::map<client::TaskKey, Instant> destroyed_at_;
     std::set<client::TaskKey> failed_starts_;

@@ -15,7 +15,6 @@ namespace {
 using client::SetupStep;
 
 constexpr Duration local_step_max = std::chrono::milliseconds{1};
-constexpr Duration signing_timeout = std::chrono::seconds{10};
 constexpr Duration node_identity_ttl = std::chrono::minutes{1};
 // An engine's step may take time, and the start comes at its end.
 constexpr Duration expiry_tolerance = std::chrono::seconds{1};
@@ -24,19 +23,12 @@ std::string identity_name_of(const client::FetchIdentity& effect) {
     return effect.identity ? effect.identity->name() : std::string{};
 }
 
-// Signing needs cryptography, so a query stands in for it: both need a server with a leader.
-server::RequestPtr signing_request() {
-    auto request = std::make_shared<schema::Request>();
-    request->mutable_query()->mutable_upgrade_status();
-    request->set_timeout_ns(signing_timeout.count());
-    return request;
-}
-
 std::string missing_step(const schema::Task& task, const std::set<SetupStep>& done) {
     if (!done.contains(SetupStep::attach)) return "a search for its earlier process";
     if (!task.artifacts().empty() && !done.contains(SetupStep::artifacts)) return "its artifacts";
     if (!task.identities().empty() && !done.contains(SetupStep::identities))
         return "its identities";
+    if (task.has_vault() && !done.contains(SetupStep::tokens)) return "its tokens";
     if (!task.templates().empty() && !done.contains(SetupStep::templates)) return "its templates";
     return {};
 }
@@ -53,6 +45,7 @@ void NodeProcess::run_setup_step(World& world, const client::RunSetupStep& effec
     if (effect.step == SetupStep::templates &&
         templates_.add(world, key, *effect.start->task, effect.start->keeps_templates, false))
         return;
+    if (effect.step == SetupStep::tokens && integrations_.log_in(world, *effect.start)) return;
     const TaskOptions& options = world.scenario.world.tasks;
     const Duration delay = effect.step == SetupStep::artifacts ? options.download.draw(prng_)
                            : effect.step == SetupStep::templates
@@ -85,28 +78,30 @@ void NodeProcess::end_setup_step(World& world, const client::TaskKey& key, Setup
     tell(world, client::SetupStepEnded{key, step});
 }
 
-void NodeProcess::end_rendering(World& world, const client::TaskKey& key,
-                                const std::optional<templates::SetupFailure>& failure) {
+void NodeProcess::end_waiting_step(World& world, const client::TaskKey& key, SetupStep step,
+                                   const std::optional<templates::SetupFailure>& failure) {
     if (!in_progress_.setups.contains(key)) return;
     if (failure) {
         in_progress_.setups.erase(key);
         return tell(world, client::TaskStartFailed{key, failure->reason, failure->recoverable});
     }
-    in_progress_.rendered.insert(key);
-    end_setup_step(world, key, SetupStep::templates);
+    if (step == SetupStep::templates) in_progress_.rendered.insert(key);
+    end_setup_step(world, key, step);
 }
 
 void NodeProcess::note_task_input(World& world, const client::Input& input) {
     const auto runs = [&](const client::TaskKey& key) {
         const auto task = tasks_.find(key);
-        if (task == tasks_.end() || !task->second.with_templates || !is_current()) return;
+        if (task == tasks_.end() || !task->second.definition || !is_current()) return;
+        integrations_.follow(world, key, *task->second.definition);
         if (in_progress_.rendered.insert(key).second)
-            (void)templates_.add(world, key, *task->second.with_templates, false, true);
+            (void)templates_.add(world, key, *task->second.definition, false, true);
         templates_.follow(world, key);
     };
     const auto has_ended = [&](const client::TaskKey& key) {
         in_progress_.rendered.erase(key);
         templates_.forget(world, key);
+        integrations_.forget(world, key);
     };
     std::visit(
         Match{[&](const client::TaskStarted& one) { runs(one.key); },
@@ -121,7 +116,8 @@ void NodeProcess::interrupt_setup(World& world, const client::TaskKey& key) {
     const auto setup = in_progress_.setups.find(key);
     if (setup == in_progress_.setups.end()) return;
     const std::optional<SetupStep> step = setup->second.running;
-    if (step != SetupStep::artifacts && step != SetupStep::templates) return;
+    if (step != SetupStep::artifacts && step != SetupStep::tokens && step != SetupStep::templates)
+        return;
     in_progress_.setups.erase(setup);
     world.marks.add("task.setup_cancelled");
     tell_later(world, Duration{}, client::TaskStartFailed{key, "", true});
@@ -183,7 +179,7 @@ void NodeProcess::store_identity(World& world, const client::FetchIdentity& effe
     tell(world, client::IdentityFetched{effect.key, name, token.received, token.lifetime});
 }
 
-std::string NodeProcess::overdue_work(WallTime wall, const state::StateView& view) const {
+std::string NodeProcess::overdue_work(const World& world, const state::StateView& view) const {
     if (!agent_runs() || !is_current()) return {};
     const auto name = [this] { return "node " + std::to_string(number_ + 1); };
     if (!in_progress_.asks.empty()) return name() + " has not answered an operator's request";
@@ -191,19 +187,19 @@ std::string NodeProcess::overdue_work(WallTime wall, const state::StateView& vie
         templates_.lookup_count() > 0)
         return name() + " watches a variable that no template needs";
     for (const auto& [key, task] : tasks_) {
-        if (!task.running || !task.with_templates) continue;
+        if (!task.running || !task.definition || task.definition->has_vault()) continue;
         if (auto difference = templates_.difference(key, view); !difference.empty())
             return difference;
     }
     for (const auto& [key, token] : tokens_) {
         const auto& [allocation, task, identity] = key;
-        if (!token.is_expired(wall)) continue;
+        if (!token.is_expired(world.wall())) continue;
         if (task.empty()) return "the identity of " + name() + " has expired";
         if (runs_task_of(allocation))
             return "allocation " + allocation.text() + " runs with the expired identity " +
                    identity;
     }
-    return {};
+    return integrations_.overdue_work(world);
 }
 
 }  // namespace drover::sim

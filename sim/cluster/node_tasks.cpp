@@ -126,7 +126,7 @@ void NodeProcess::start_pulled_task(World& world, const client::StartTask& effec
         order.hangs_after = Duration{*hangs};
     }
     if (broken_templates_.contains(effect.allocation->job_id())) order.hangs_after = Duration{};
-    if (!effect.task->templates().empty()) order.task = effect.task;
+    if (!effect.task->templates().empty() || integrations_.is_running()) order.task = effect.task;
     launching_.insert(effect.key);
     world.after(delay, [number = number_, machine = machine_incarnation_,
                         order = std::move(order)](World& later) {
@@ -152,7 +152,7 @@ void NodeProcess::task_starts(World& world, const Order& order) {
         ++next_task_;
         ++running_;
         has_run_.insert(key.allocation);
-        task->second.with_templates = order.task;
+        task->second.definition = order.task;
         world.census.add_tasks(task->second.job, 1);
         task->second.ready_at = world.now() + order.ready_after;
         if (order.hangs_after) task->second.hangs_at = world.now() + *order.hangs_after;

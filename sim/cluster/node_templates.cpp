@@ -57,7 +57,7 @@ bool NodeTemplates::add(World& world, const client::TaskKey& key, const schema::
     const templates::TaskId id = agent_.watch.add(
         world.now(),
         {key, {std::make_shared<const schema::Template>(*block)}, {}, keeps, is_recovered});
-    agent_.tasks.emplace(id, Task{key});
+    agent_.tasks.emplace(id, Task{key, task.has_vault()});
     agent_.ids.emplace(key, id);
     step(world);
     return true;
@@ -103,8 +103,8 @@ void NodeTemplates::carry_out(World& world, const templates::Effect& effect) {
     const Match handle{
         [&](const templates::Fetch& one) { fetch(world, one); },
         [&](const templates::CancelFetch& one) {
-            if (const auto open = agent_.fetches.extract(one.id))
-                node.link().abandon(world, open.mapped().request);
+            const auto open = agent_.fetches.extract(one.id);
+            if (open && open.mapped().request) node.link().abandon(world, *open.mapped().request);
         },
         [&](const templates::Work& one) {
             node.after(world, world.scenario.world.tasks.render.draw(prng_),
@@ -119,7 +119,8 @@ void NodeTemplates::carry_out(World& world, const templates::Effect& effect) {
         [&](const templates::Rendered& one) {
             node.after(world, Duration{},
                        [key = agent_.tasks.at(one.task).key, one](World& later, NodeProcess& same) {
-                           same.end_rendering(later, key, one.failure);
+                           same.end_waiting_step(later, key, client::SetupStep::templates,
+                                                 one.failure);
                        });
         },
         [&](const templates::Released& one) {
@@ -143,6 +144,7 @@ void NodeTemplates::fetch(World& world, const templates::Fetch& effect) {
         if (open.key == effect.key)
             world.fail("templates", "a node fetches " + open.key + " twice");
     }
+    if (effect.source) return fetch_credential(world, effect);
     auto request = std::make_shared<schema::Request>();
     request->mutable_query()->set_variable(effect.key);
     request->mutable_query()->set_min_index(effect.after);
@@ -150,14 +152,55 @@ void NodeTemplates::fetch(World& world, const templates::Fetch& effect) {
     request->mutable_query()->set_wait_ns(wait.count());
     request->set_timeout_ns((wait + variable_timeout).count());
     const auto on_answer = [node = node_, id = effect.id](World& later, const Answer& answer) {
-        NodeTemplates& self = later.nodes[node].templates();
-        self.agent_.fetches.erase(id);
-        templates::Effects effects;
-        self.agent_.watch.fetched(later.now(), id, fetched_from(answer), effects);
-        self.step(later, std::move(effects));
+        later.nodes[node].templates().end_fetch(later, id, fetched_from(answer));
     };
     agent_.fetches[effect.id] = {
         effect.key, world.nodes[node_].link().ask(world, std::move(request), on_answer)};
+}
+
+void NodeTemplates::fetch_credential(World& world, const templates::Fetch& effect) {
+    agent_.fetches[effect.id] = {effect.key};
+    const auto then = [node = node_, id = effect.id](World& later,
+                                                     const Result<consul_vault::Secret>& secret) {
+        const auto fetched = secret.map([](const consul_vault::Secret& one) {
+            return templates::Fetched{consul_vault::member(one.answer, "lease_id"), 1,
+                                      one.again_after};
+        });
+        later.nodes[node].templates().end_fetch(later, id, fetched);
+    };
+    const auto key = std::static_pointer_cast<const client::TaskKey>(effect.source);
+    world.nodes[node_].integrations().fetch_secret(world, *key, effect.after == 0, then);
+}
+
+void NodeTemplates::end_fetch(World& world, templates::FetchId id,
+                              Result<templates::Fetched> fetched) {
+    if (agent_.fetches.erase(id) == 0) return;
+    templates::Effects effects;
+    agent_.watch.fetched(world.now(), id, std::move(fetched), effects);
+    step(world, std::move(effects));
+}
+
+std::optional<std::string> NodeTemplates::render(const World& world, templates::TaskId id,
+                                                 templates::Effects& effects) {
+    const auto read = [&](const templates::Lookup& lookup) {
+        return agent_.watch.subscribe(world.now(), id, lookup, effects).value;
+    };
+    if (const Task& task = agent_.tasks.at(id); task.reads_vault) {
+        const auto lease = read({task.key.allocation.text() + '/' + task.key.task,
+                                 std::string{credentials_path},
+                                 {},
+                                 std::make_shared<const client::TaskKey>(task.key)});
+        return lease ? std::optional{*lease->text()} : std::nullopt;
+    }
+    return text_from([&](const std::string& path) {
+        const auto value = read({path, path});
+        return value ? std::optional{*value->integer()} : std::nullopt;
+    });
+}
+
+std::optional<std::string> NodeTemplates::text_of(const client::TaskKey& key) const {
+    const auto file = files_.find({key.allocation, key.task});
+    return file == files_.end() ? std::nullopt : std::optional{file->second};
 }
 
 void NodeTemplates::report_change(World& world, const client::TaskFilesChanged& change) {
@@ -178,11 +221,7 @@ templates::WorkDone NodeTemplates::work(World& world, const templates::Work& wor
         world.marks.add("template.kept");
         return {};
     }
-    const auto text = text_from([&](const std::string& path) {
-        const auto value =
-            agent_.watch.subscribe(world.now(), task->first, {path, path}, effects).value;
-        return value ? std::optional{*value->integer()} : std::nullopt;
-    });
+    const auto text = render(world, task->first, effects);
     const FileKey name{task->second.key.allocation, task->second.key.task};
     const auto file = files_.find(name);
     if (work.kind == TemplateWork::recover) world.marks.add("template.recovered");

@@ -1,6 +1,7 @@
 // Hosts the engine's templates::Watch on one simulated node. The one template that it can render
 // reads the variable secret/0, and then secret/1 or secret/2, depending on that value. Different
-// values may give the same text.
+// values may give the same text. In a task with a `vault` block, the template reads a leased
+// credential instead, and its text is the lease's id.
 //
 // The check "templates" finds an action without a changed file, and a lookup with two fetches.
 #pragma once
@@ -42,22 +43,28 @@ public:
     // Says how the file of a running task differs from the state; empty if it does not.
     [[nodiscard]] std::string difference(const client::TaskKey& key,
                                          const state::StateView& view) const;
+    [[nodiscard]] std::optional<std::string> text_of(const client::TaskKey& key) const;
     [[nodiscard]] std::size_t lookup_count() const { return agent_.watch.lookup_count(); }
 
 private:
     using FileKey = std::pair<Uuid, std::string>;  // allocation and task
     struct Task {
         client::TaskKey key;
+        bool reads_vault{};
         bool has_unreported_change{};
     };
     struct OpenFetch {
         std::string key;
-        std::uint64_t request{};
+        std::optional<std::uint64_t> request{};  // to a server
     };
 
     void step(World& world, templates::Effects effects = {});
     void carry_out(World& world, const templates::Effect& effect);
     void fetch(World& world, const templates::Fetch& effect);
+    void fetch_credential(World& world, const templates::Fetch& effect);
+    void end_fetch(World& world, templates::FetchId id, Result<templates::Fetched> fetched);
+    [[nodiscard]] std::optional<std::string> render(const World& world, templates::TaskId id,
+                                                    templates::Effects& effects);
     void report_change(World& world, const client::TaskFilesChanged& change);
     [[nodiscard]] templates::WorkDone work(World& world, const templates::Work& work,
                                            templates::Effects& effects);

@@ -262,6 +262,7 @@ World::World(const Scenario& told, std::uint64_t seed, Trace written, Background
       background{threads},
       trace{written},
       network{Prng{seed}, told.world.servers, told.world.clients, told.cluster.servers},
+      external{Prng{seed}.stream("external")},
       parts_{std::move(parts)},
       root_{seed} {
     network.set_far(told.world.far);

@@ -14,6 +14,7 @@
 #include "engine/base/prng.hpp"
 #include "sim/cluster/census.hpp"
 #include "sim/cluster/connections.hpp"
+#include "sim/cluster/external_services.hpp"
 #include "sim/cluster/join_handshakes.hpp"
 #include "sim/cluster/network.hpp"
 #include "sim/cluster/node_process.hpp"
@@ -126,6 +127,7 @@ public:
     Coverage coverage;
     Census census;
     Network network;
+    ExternalServices external;
     Requests requests;
     std::vector<ServerProcess> servers;
     Connections connections;

@@ -39,6 +39,11 @@ bool change_all_templates(World& world, const Step& step) {
     return step.broken || world.census.tasks_of(step.job) > 0;
 }
 
+void fail_external(World& world, const Step& step) {
+    world.external.fail(world, step.verb == Verb::fail_vault ? Product::vault : Product::consul,
+                        step.outage, step.lasting.value_or(default_absence));
+}
+
 // Returns false if there is no snapshot to damage.
 bool harm_disk(const World& world, ServerProcess& server, const Step& step) {
     if (step.verb == Verb::corrupt_version_file) server.corrupt_version_file(step.content);
@@ -150,6 +155,10 @@ void Faults::perform(World& world, std::size_t number) {
         case Verb::replace_servers:
         case Verb::restore_snapshot:
             world.part<Backups>().perform(world, step.verb);
+            break;
+        case Verb::fail_vault:
+        case Verb::fail_consul:
+            fail_external(world, step);
             break;
         case Verb::poison_job:
             for (NodeProcess& node : world.nodes) node.poison(step.job);
@@ -523,6 +532,7 @@ void Faults::cut(World& world, std::set<Endpoint> from, std::set<Endpoint> to, b
 void Faults::heal(World& world) {
     over_ = true;
     world.network.heal();
+    world.external.heal(world.now());
     for (auto& server : world.servers) {
         if (!world.frozen(server.number()) && !server.runs()) server.start(world);
     }

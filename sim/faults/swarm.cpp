@@ -46,6 +46,8 @@ bool strikes_at_moments(Family family) {
         case Family::disk_errors:
         case Family::key_rotation:
         case Family::key_file:
+        case Family::vault_outage:
+        case Family::consul_outage:
             return true;
         default:
             return false;
@@ -180,8 +182,7 @@ void SwarmFaults::strike(World& world, Family family) {
             strike_membership(world, server, lasting);
             break;
         case Family::move:
-            world.part<Faults>().move(world, server,
-                              prng_.chance(1, 2) ? std::optional{lasting} : std::nullopt);
+            strike_address(world, server, lasting);
             break;
         case Family::rack_loss:
         case Family::datacenter_loss:
@@ -213,6 +214,10 @@ void SwarmFaults::strike(World& world, Family family) {
         case Family::key_file:
             strike_keys(world, family, server, lasting);
             break;
+        case Family::vault_outage:
+        case Family::consul_outage:
+            strike_external(world, family, lasting);
+            break;
         default:
             break;
     }
@@ -243,6 +248,11 @@ void SwarmFaults::strike_disk(World& world, Family family, std::uint32_t server,
 }
 
 // Three stay in, so that one of those may still fail.
+void SwarmFaults::strike_address(World& world, std::uint32_t server, Duration lasting) {
+    world.part<Faults>().move(world, server,
+                              prng_.chance(1, 2) ? std::optional{lasting} : std::nullopt);
+}
+
 void SwarmFaults::strike_membership(World& world, std::uint32_t server, Duration lasting) {
     if (world.part<Members>().out(server) ||
         world.servers.size() < world.part<Members>().out_count() + 4)

@@ -66,6 +66,8 @@ private:
     void strike_node(World& world, Family family, Duration lasting);
     void strike_tasks(World& world, Family family, Duration lasting);
     void strike_keys(World& world, Family family, std::uint32_t server, Duration lasting);
+    void strike_address(World& world, std::uint32_t server, Duration lasting);
+    void strike_external(World& world, Family family, Duration lasting);
     void strike_job(World& world, Family family);
     void return_nodes(World& world);
     Duration stable_time();

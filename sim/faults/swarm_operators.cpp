@@ -136,6 +136,13 @@ void SwarmFaults::strike_keys(World& world, Family family, std::uint32_t server,
         world.part<Faults>().crash(world, server, Persist::all, lasting);
 }
 
+void SwarmFaults::strike_external(World& world, Family family, Duration lasting) {
+    const bool is_vault = family == Family::vault_outage;
+    const Outage last = is_vault ? Outage::sealed : Outage::data_loss;
+    const auto outage = static_cast<Outage>(prng_.below(static_cast<std::uint64_t>(last) + 1));
+    world.external.fail(world, is_vault ? Product::vault : Product::consul, outage, lasting);
+}
+
 void SwarmFaults::return_nodes(World& world) {
     for (const std::uint32_t node : taken_out_) {
         world.part<Drains>().wish(world, node, {});

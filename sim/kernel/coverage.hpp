@@ -10,6 +10,7 @@ struct Coverage {
     // Each bit stands for one alternative of an engine's Input or Effect.
     using Alternatives = std::bitset<64>;
     Alternatives server_inputs, server_effects, client_inputs, client_effects;
+    Alternatives integration_inputs, integration_effects;  // of engine/consul_vault
     // These hold the field numbers of the oneofs in schema::Request and schema::Query.
     std::set<int> requests, queries;
 
@@ -18,6 +19,8 @@ struct Coverage {
         server_effects |= other.server_effects;
         client_inputs |= other.client_inputs;
         client_effects |= other.client_effects;
+        integration_inputs |= other.integration_inputs;
+        integration_effects |= other.integration_effects;
         requests.insert(other.requests.begin(), other.requests.end());
         queries.insert(other.queries.begin(), other.queries.end());
     }

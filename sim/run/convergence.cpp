@@ -255,7 +255,7 @@ std::string Convergence::missing(const World& world, bool in_full) {
     if (auto reason = nodes_ready(world, view); !reason.empty()) return reason;
     if (auto reason = catalog_difference(world, view); !reason.empty()) return reason;
     for (const auto& node : world.nodes) {
-        if (auto reason = node.overdue_work(world.wall(), view); !reason.empty()) return reason;
+        if (auto reason = node.overdue_work(world, view); !reason.empty()) return reason;
     }
     if (auto reason = unfinished_key_work(world, view); !reason.empty()) return reason;
     const Standing standing = standing_of(world, view.applied_index());

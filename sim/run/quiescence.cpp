@@ -25,13 +25,16 @@ std::string kind_of(const raft::Entry& entry) {
     return kind;
 }
 
-// An idle cluster still rotates its root key, and records the signal after each renewal of an
-// identity.
+bool signals_periodically(const JobLoad& job) {
+    return job.identity_change != "noop" ||
+           (job.vault && (job.vault->token_max_ttl || job.vault->lease_max_ttl));
+}
+
+// An idle cluster still rotates its root key. It also records the signal after each renewal of an
+// identity, and after a token or a lease has reached its maximum TTL.
 bool is_periodic(const std::string& kind, const Scenario& scenario) {
     if (kind == "change_root_key") return scenario.cluster.knobs.key_rotation.has_value();
-    return kind == "update_allocations" &&
-           std::ranges::any_of(scenario.jobs,
-                               [](const JobLoad& job) { return job.identity_change != "noop"; });
+    return kind == "update_allocations" && std::ranges::any_of(scenario.jobs, signals_periodically);
 }
 
 // Returns when the first delayed evaluation is due, such as one that checks whether a disconnected

@@ -211,7 +211,9 @@ enum class Family : std::uint8_t {
     snapshot_damage,
     disk_errors,
     key_rotation,
-    key_file
+    key_file,
+    vault_outage,
+    consul_outage
 };
 
 struct Swarm {
@@ -241,7 +243,17 @@ struct ServiceLoad {
     std::optional<Duration> hangs_after;  // and fails its check from then on
     std::uint32_t restart_limit{};        // of check_restart
     Duration shutdown_delay{};
+    bool is_in_consul{};
     bool operator==(const ServiceLoad&) const = default;
+};
+
+// A task's `vault` block, and the role that it logs in with.
+struct VaultLoad {
+    std::string change_mode{"restart"};
+    Duration token_ttl{std::chrono::seconds{30}};
+    Duration lease_ttl{std::chrono::seconds{20}};
+    std::optional<Duration> token_max_ttl, lease_max_ttl;
+    bool operator==(const VaultLoad&) const = default;
 };
 
 struct JobLoad {
@@ -282,6 +294,7 @@ struct JobLoad {
     std::optional<ServiceLoad> service{};
     // The change_mode of a template that reads variables; empty: the task has none.
     std::string template_mode{};
+    std::optional<VaultLoad> vault{};  // the template then reads a leased secret instead
     bool has_artifact{};
     std::optional<Duration> identity_ttl{};  // absent: the task gets no identity
     std::string identity_change{"noop"};     // its change_mode
@@ -400,8 +413,13 @@ enum class Verb : std::uint8_t {
     fail_write,
     fail_snapshots,
     rotate_key,
-    add_key_file
+    add_key_file,
+    fail_vault,
+    fail_consul
 };
+
+// How Vault or Consul fails. `sealed` applies only to Vault.
+enum class Outage : std::uint8_t { down, no_leader, flaky, data_loss, sealed };
 
 // What a crash leaves of the batches that were written but not yet synced.
 enum class Persist : std::uint8_t { any, none, all };
@@ -444,6 +462,7 @@ struct Step {
     std::uint64_t version{};  // revert-job
     bool broken{};            // register-job: its tasks fail; change-templates: their checks
     ChangeMode mode{};        // change-templates
+    Outage outage{};          // fail-vault, fail-consul
     bool full{};              // rotate-key: re-encrypts all variables
     Chance chance;
     std::optional<Distribution> distribution;

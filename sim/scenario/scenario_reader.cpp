@@ -10,6 +10,7 @@
 #include "sim/scenario/section.hpp"
 #include "sim/scenario/suggestion.hpp"
 #include "sim/scenario/timeline_reader.hpp"
+#include "sim/scenario/vault_reader.hpp"
 #include "sim/scenario/vocabulary.hpp"
 #include "sim/scenario/yaml_document.hpp"
 
@@ -275,12 +276,14 @@ ServiceLoad read_service(Section& section) {
     service.restart_limit =
         static_cast<std::uint32_t>(section.number("restart_limit", 0, 1000).value_or(0));
     service.shutdown_delay = section.parsed("shutdown_delay", parse_duration).value_or(Duration{});
+    service.is_in_consul = section.choice("provider", {"nomad", "consul"}) == "consul";
     return service;
 }
 
 void read_setup(Section& section, JobLoad& job) {
     job.template_mode =
         section.choice("template", {"noop", "signal", "script", "restart"}).value_or("");
+    inside(section, "vault", [&](Section& vault) { job.vault = read_vault(vault); });
     job.has_artifact = section.boolean("artifact").value_or(false);
     job.identity_ttl = timer(section, "identity_ttl", std::chrono::hours{24});
     if (job.identity_ttl && *job.identity_ttl < std::chrono::seconds{1})

@@ -176,6 +176,11 @@ void read_details(Section& section, const VerbForm& form, Step& step) {
     step.version = section.number("version", 0, 1'000'000).value_or(0);
     step.broken = section.boolean("broken").value_or(false);
     if (section.has("mode")) step.mode = read_word(section, "mode", change_mode_words);
+    if (section.has("outage")) step.outage = read_word(section, "outage", outage_words);
+    if (step.verb == Verb::fail_consul && step.outage == Outage::sealed)
+        section.refuse("outage", "only Vault can be sealed");
+    if (step.outage == Outage::data_loss && section.has("for"))
+        section.refuse("for", "a data loss has no duration");
     step.full = section.boolean("full").value_or(false);
     step.chance = section.parsed("p", parse_chance).value_or(Chance{});
     step.distribution = section.parsed("delay", parse_distribution);

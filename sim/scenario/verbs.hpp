@@ -104,6 +104,8 @@ inline constexpr std::array verb_forms{
     VerbForm{"fail-snapshots", Verb::fail_snapshots, Actors::servers, {"for", "gap"}},
     VerbForm{"rotate-key", Verb::rotate_key, Actors::servers, {"full", "gap"}},
     VerbForm{"add-key-file", Verb::add_key_file, Actors::servers, {"restart", "gap"}},
+    VerbForm{"fail-vault", Verb::fail_vault, Actors::nobody, {"outage", "for"}},
+    VerbForm{"fail-consul", Verb::fail_consul, Actors::nobody, {"outage", "for"}},
 };
 
 }  // namespace drover::sim

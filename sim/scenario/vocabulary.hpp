@@ -58,6 +58,14 @@ inline constexpr std::array family_words{
     Word<Family>{"disk-errors", Family::disk_errors},
     Word<Family>{"key-rotation", Family::key_rotation},
     Word<Family>{"key-file", Family::key_file},
+    Word<Family>{"vault-outage", Family::vault_outage},
+    Word<Family>{"consul-outage", Family::consul_outage},
+};
+
+inline constexpr std::array outage_words{
+    Word<Outage>{"down", Outage::down},     Word<Outage>{"no-leader", Outage::no_leader},
+    Word<Outage>{"flaky", Outage::flaky},   Word<Outage>{"data-loss", Outage::data_loss},
+    Word<Outage>{"sealed", Outage::sealed},
 };
 
 inline constexpr std::array change_mode_words{

@@ -69,7 +69,8 @@ void fill_service(schema::TaskGroup& group, const JobLoad& job, bool broken) {
     schema::Task& task = *group.mutable_tasks(0);
     schema::Service& service = load.of_group ? *group.add_services() : *task.add_services();
     service.set_name(job.id);
-    service.set_provider("nomad");
+    service.set_provider(load.is_in_consul ? "consul" : "nomad");
+    if (load.is_in_consul) task.mutable_consul();  // the task gets a Consul token too
     service.set_port_label("8080");
     task.set_shutdown_delay(load.shutdown_delay.count());
     if (!load.check) return;
@@ -103,7 +104,16 @@ void add_variable_template(schema::Task& task, const std::string& mode) {
     if (mode == "script") file.mutable_change_script()->set_command("local/reload");
 }
 
+// The simulated Vault finds the role's TTLs by the job's id.
+void add_vault_block(schema::Task& task, const JobLoad& load) {
+    schema::Vault& block = *task.mutable_vault();
+    block.set_role(load.id);
+    block.set_change_mode(load.vault->change_mode);
+    if (load.vault->change_mode == "signal") block.set_change_signal("SIGHUP");
+}
+
 void fill_setup(schema::Task& task, const JobLoad& load) {
+    if (load.vault) add_vault_block(task, load);
     if (load.rolls) add_rolling_template(task);
     if (!load.template_mode.empty()) add_variable_template(task, load.template_mode);
     if (load.has_artifact) task.add_artifacts()->set_getter_source("https://example.com/app.tgz");

@@ -10,6 +10,7 @@
 #include "agent/client/consul_vault/consul_query.hpp"
 #include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
+#include "engine/base/percent_encoding.hpp"
 
 namespace drover::agent::external {
 namespace {
@@ -186,7 +187,7 @@ lookups::Lookup lookup_in_consul(const ConsulAccess& access, const ConsulRead& r
     const auto add = [](Call& to, const std::string& name, const std::string& value) {
         to.target += (to.target.find('?') == std::string::npos ? '?' : '&') + name + '=' + value;
     };
-    for (const auto& [name, value] : read.query.parameters) add(call, name, escaped(value));
+    for (const auto& [name, value] : read.query.parameters) add(call, name, percent_encoded(value));
     const auto fetch = [=](std::uint64_t after, const std::stop_token& cancelled,
                            lookups::OnFetched done) {
         Call request = call;
@@ -234,7 +235,7 @@ void add_key_functions(const AskConsul& ask, go_template::Functions& all) {
         const ConsulQuery query = query_of(text, false);
         if (query.subject.empty()) return Json{};
         return ask({(blocks ? "kv.block(" : "kv.get(") + text + ')',
-                    "/v1/kv/" + escaped_path(query.subject), query,
+                    "/v1/kv/" + percent_encoded(query.subject, "/"), query,
                     [blocks](const Json& answer) -> std::optional<Json> {
                         if (!items_of(answer).empty()) return value_of_pair(items_of(answer)[0]);
                         return blocks ? std::nullopt : std::optional{Json{}};
@@ -262,9 +263,9 @@ void add_key_functions(const AskConsul& ask, go_template::Functions& all) {
                 return pairs;
             };
             if (text.empty()) return Json{Json::Array{}};
-            return Json{items_of(
-                ask({"kv." + name + '(' + text + ')',
-                     "/v1/kv/" + escaped_path(query.subject) + "?recurse=", query, shape}))};
+            return Json{items_of(ask(
+                {"kv." + name + '(' + text + ')',
+                 "/v1/kv/" + percent_encoded(query.subject, "/") + "?recurse=", query, shape}))};
         };
         all[name] = {1, 1, list};
     }
@@ -285,8 +286,8 @@ Json ask_for_service(const AskConsul& ask, const Arguments& arguments) {
     if (query.statuses.size() == 1 && query.statuses[0] == "passing")
         query.parameters.emplace_back("passing", "1");
     return items_of(
-        ask({"health.service(" + text + ')', "/v1/health/service/" + escaped(query.subject), query,
-             [query](const Json& answer) { return healthy_instances(answer, query); }}));
+        ask({"health.service(" + text + ')', "/v1/health/service/" + percent_encoded(query.subject),
+             query, [query](const Json& answer) { return healthy_instances(answer, query); }}));
 }
 
 Json ask_for_node(const AskConsul& ask, const Arguments& arguments) {
@@ -301,8 +302,9 @@ Json ask_for_node(const AskConsul& ask, const Arguments& arguments) {
         if (own.text() == nullptr) return {};
         query.subject = *own.text();
     }
-    return ask({"catalog.node(" + query.subject + ')', "/v1/catalog/node/" + escaped(query.subject),
-                query, node_with_services, false});
+    return ask({"catalog.node(" + query.subject + ')',
+                "/v1/catalog/node/" + percent_encoded(query.subject), query, node_with_services,
+                false});
 }
 
 Json ask_for_nodes(const AskConsul& ask, const Arguments& arguments) {

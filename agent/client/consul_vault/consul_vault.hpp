@@ -12,6 +12,7 @@
 
 #include "agent/client/task_dir/hook.hpp"
 #include "agent/config/config.hpp"
+#include "agent/config/task_files.hpp"
 #include "agent/rpc/ask_server.hpp"
 #include "agent/streams/file_stream.hpp"
 #include "engine/client/boundary.hpp"
@@ -19,6 +20,9 @@
 namespace drover::agent {
 
 struct TemplateSources;
+namespace external {
+class EngineHost;
+}
 
 class ConsulVault {
 public:
@@ -27,7 +31,8 @@ public:
     // The hooks are called on the HTTP loop's thread, until stop().
     struct Hooks {
         std::function<void(const Variables& attributes)> on_attributes;
-        std::function<HasEnded(const Uuid& allocation, const std::string& task)> watch_end;
+        // See TaskEnds::watch().
+        std::function<HasEnded(const Uuid&, const std::string&, std::function<void()>)> watch_end;
         OnChange act;
     };
 
@@ -67,10 +72,10 @@ public:
                      TemplateSources& sources) const;
 
 private:
-    struct Parts;
-    explicit ConsulVault(std::unique_ptr<Parts> parts);
+    ConsulVault(std::unique_ptr<external::EngineHost> host, TemplateRules templates);
 
-    std::unique_ptr<Parts> parts_;
+    const std::unique_ptr<external::EngineHost> host_;
+    const TemplateRules templates_;
 };
 
 }  // namespace drover::agent

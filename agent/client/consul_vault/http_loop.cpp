@@ -11,6 +11,7 @@
 #include <thread>
 #include <utility>
 
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
 #include "io/runtime/clock.hpp"
 
@@ -115,8 +116,8 @@ void set_destination(Exchange& one) {
     }
     std::string target = one.call.target;
     if (one.endpoint.product == Product::consul && !one.call.space.empty())
-        target +=
-            (target.find('?') == std::string::npos ? "?ns=" : "&ns=") + escaped(one.call.space);
+        target += (target.find('?') == std::string::npos ? "?ns=" : "&ns=") +
+                  percent_encoded(one.call.space);
     ::curl_easy_setopt(curl, CURLOPT_URL, (url.origin() + url.path + target).c_str());
     ::curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L);
     ::curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
@@ -416,69 +417,6 @@ HttpLoop::Ticket HttpLoop::after(Duration pause, Work work) {
 
 HttpLoop::Ticket HttpLoop::send(const Endpoint& endpoint, Call call, OnAnswer on_answer) {
     return parts_->send(endpoint, std::move(call), std::move(on_answer));
-}
-
-std::string escaped(std::string_view text) {
-    constexpr std::string_view digits = "0123456789ABCDEF";
-    std::string result;
-    for (const char c : text) {
-        const auto byte = static_cast<unsigned char>(c);
-        if (std::isalnum(byte) != 0 || c == '-' || c == '_' || c == '.' || c == '~') {
-            result += c;
-        } else {
-            result += {'%', digits[byte / digits.size()], digits[byte % digits.size()]};
-        }
-    }
-    return result;
-}
-
-std::string escaped_path(std::string_view text) {
-    std::string result;
-    for (std::size_t slash = text.find('/'); slash != text.npos; slash = text.find('/')) {
-        result += escaped(text.substr(0, slash)) + '/';
-        text.remove_prefix(slash + 1);
-    }
-    return result + escaped(text);
-}
-
-const Json& member(const Json& object, std::string_view name) {
-    static const Json none;
-    const Json* const found = object.find(name);
-    return found == nullptr ? none : *found;
-}
-
-std::string text_in(const Json& object, std::string_view name) {
-    const std::string* const text = member(object, name).text();
-    return text == nullptr ? std::string{} : *text;
-}
-
-std::int64_t number_in(const Json& object, std::string_view name) {
-    const std::int64_t* const number = member(object, name).integer();
-    return number == nullptr ? 0 : *number;
-}
-
-bool truth_in(const Json& object, std::string_view name) {
-    return member(object, name) == Json{true};
-}
-
-const Json::Array& items_of(const Json& array) {
-    static const Json::Array none;
-    return array.array() == nullptr ? none : *array.array();
-}
-
-const Json::Object& members_of(const Json& object) {
-    static const Json::Object none;
-    return object.object() == nullptr ? none : *object.object();
-}
-
-Duration seconds_in(const Json& object, std::string_view name) {
-    constexpr std::int64_t ten_years = std::int64_t{10} * 365 * 24 * 3600;
-    return std::chrono::seconds{std::clamp<std::int64_t>(number_in(object, name), 0, ten_years)};
-}
-
-Duration pause_after(unsigned failures, Duration most) {
-    constexpr unsigned doublings_max = 16;
-    return std::min<Duration>(milliseconds{125} * (1 << std::min(failures, doublings_max)), most);
 }
 
 }  // namespace drover::agent::external

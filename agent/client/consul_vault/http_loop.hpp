@@ -1,4 +1,4 @@
-// The event loop for all of a node's HTTP requests to Consul and Vault, and for their timers. It
+// The event loop for all of a node's HTTP requests to Consul and Vault. It
 // runs on one thread, which sleeps while nothing is due. State that only this thread uses needs no
 // lock.
 #pragma once
@@ -11,58 +11,21 @@
 #include <optional>
 #include <stop_token>
 #include <string>
-#include <string_view>
 
 #include "agent/config/consul_vault.hpp"
-#include "engine/schema/json_value.hpp"
+#include "engine/consul_vault/http.hpp"
 
 namespace drover::agent::external {
 
-using Json = schema::JsonValue;
-
-struct Call {
-    std::string method;
-    std::string target;  // path and query, escaped
-    std::string token{};
-    std::string space{};   // the namespace
-    Json body{};           // null means no body
-    Duration wait{};       // the wait of a blocking query; added to the timeout
-    std::string hidden{};  // a secret in the body, which is masked in errors
-};
-
-struct Answer {
-    int status{};                     // 0 if there was no usable response
-    Json json{};                      // null for an empty body
-    std::uint64_t index{};            // X-Consul-Index
-    std::string error{};              // a message for users; empty on success
-    std::uint64_t last_contact_ms{};  // X-Consul-LastContact: how stale the answer may be
-
-    [[nodiscard]] bool ok() const { return error.empty(); }
-    // Returns true if the server rejected the request and a retry would not help.
-    [[nodiscard]] bool is_refusal() const {
-        return status >= 400 && status < 500 && status != 408 && status != 412 && status != 429;
-    }
-    [[nodiscard]] tl::unexpected<Error> failure() const {
-        return fail(is_refusal() ? Errc::permission_denied : Errc::timed_out, error);
-    }
-};
-
-// URL-encodes one path segment or one query value.
-[[nodiscard]] std::string escaped(std::string_view text);
-// URL-encodes a path, keeping its slashes.
-[[nodiscard]] std::string escaped_path(std::string_view text);
-// Returns a JSON null if the object has no such member.
-[[nodiscard]] const Json& member(const Json& object, std::string_view name);
-// These accessors return an empty value, 0 or false if the JSON value has another type.
-[[nodiscard]] std::string text_in(const Json& object, std::string_view name);
-[[nodiscard]] std::int64_t number_in(const Json& object, std::string_view name);
-[[nodiscard]] bool truth_in(const Json& object, std::string_view name);
-[[nodiscard]] const Json::Array& items_of(const Json& array);
-[[nodiscard]] const Json::Object& members_of(const Json& object);
-// Reads a number of seconds, capped at ten years.
-[[nodiscard]] Duration seconds_in(const Json& object, std::string_view name);
-// Returns the backoff delay, which starts at 250 ms and doubles with each failure, up to `most`.
-[[nodiscard]] Duration pause_after(unsigned failures, Duration most);
+using consul_vault::Answer;
+using consul_vault::Call;
+using consul_vault::items_of;
+using consul_vault::Json;
+using consul_vault::member;
+using consul_vault::members_of;
+using consul_vault::number_in;
+using consul_vault::text_in;
+using consul_vault::truth_in;
 
 class HttpLoop {
 public:

@@ -5,7 +5,6 @@
 
 #include <array>
 
-#include "agent/log/log.hpp"
 #include "io/disk/durable_file.hpp"
 
 namespace drover::agent::external {
@@ -27,18 +26,15 @@ std::filesystem::path Records::file_of(const std::string& key) const {
     return folder_ / (name + ".json");
 }
 
-void Records::save(const std::string& key, const schema::JsonValue& record) const {
-    auto done = io::make_directories(folder_);
-    if (done) done = io::write_file_durably(file_of(key), schema::print_json(record));
-    if (!done) log(LogLevel::warn, "client.external", done.error().message);
+Result<void> Records::save(const std::string& key, const schema::JsonValue& record) const {
+    if (auto made = io::make_directories(folder_); !made) return made;
+    return io::write_file_durably(file_of(key), schema::print_json(record));
 }
 
 void Records::remove(const std::string& key) const {
     std::error_code ignored;  // the record may never have been saved
     std::filesystem::remove(file_of(key), ignored);
 }
-
-schema::JsonValue Records::load(const std::string& key) const { return record_in(file_of(key)); }
 
 std::vector<schema::JsonValue> Records::load_all() const {
     std::vector<schema::JsonValue> all;

@@ -10,16 +10,13 @@
 
 namespace drover::agent::external {
 
-// Write errors are only logged, and the agent continues with its state in memory.
 class Records {
 public:
     explicit Records(std::filesystem::path folder) : folder_{std::move(folder)} {}
 
     // `key` may be any string, because the file name is a hash of it.
-    void save(const std::string& key, const schema::JsonValue& record) const;
+    [[nodiscard]] Result<void> save(const std::string& key, const schema::JsonValue& record) const;
     void remove(const std::string& key) const;
-    // Returns a JSON null if there is no such record.
-    [[nodiscard]] schema::JsonValue load(const std::string& key) const;
     [[nodiscard]] std::vector<schema::JsonValue> load_all() const;
 
 private:

@@ -8,11 +8,13 @@
 #include "agent/client/consul_vault/consul_query.hpp"
 #include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
 
 namespace drover::agent::external {
 namespace {
 
+using consul_vault::SecretRequest;
 using ShapeSecret = Json (*)(const Json& answer);
 
 Json data_of_secret(const Json& answer) {
@@ -66,7 +68,8 @@ Json certificate_of_secret(const Json& answer) {
 SecretRequest request_for_secret(SecretRequest::Kind kind, std::string text) {
     SecretRequest request{kind, {}};
     for (const auto& [name, value] : query_pairs(cut_off(text, '?')))
-        request.query += (request.query.empty() ? "" : "&") + escaped(name) + '=' + escaped(value);
+        request.query += (request.query.empty() ? "" : "&") + percent_encoded(name) + '=' +
+                         percent_encoded(value);
     if (kind == SecretRequest::Kind::list) request.query = "list=true";
     const std::size_t first = text.find_first_not_of("/ ");
     if (first != std::string::npos)
@@ -93,6 +96,12 @@ SecretRequest request_of_arguments(const go_template::Arguments& arguments) {
     return request;
 }
 
+lookups::Fetched fetched_of(const consul_vault::Secret& secret, ShapeSecret shape) {
+    lookups::Fetched fetched{.index = 1, .again_after = secret.again_after};
+    if (!secret.answer.is_null()) fetched.value = shape(secret.answer);
+    return fetched;
+}
+
 lookups::Lookup lookup_of_secret(const VaultAccess& access, const SecretRequest& request,
                                  const char* purpose, ShapeSecret shape) {
     constexpr std::array verbs{"read", "write", "list"};
@@ -100,11 +109,11 @@ lookups::Lookup lookup_of_secret(const VaultAccess& access, const SecretRequest&
         // The request is never cancelled, so that a secret that Vault has generated is cached for
         // the next caller.
         access.post([=, done = std::move(done)] {
-            access.secrets->fetch(access.task, request, after == 0,
-                                  [=](Result<lookups::Fetched> got) {
-                                      if (got && got->value) got->value = shape(*got->value);
-                                      done(std::move(got));
-                                  });
+            access.host->fetch_secret({0, access.task, request, after == 0},
+                                      [=](const Result<consul_vault::Secret>& secret) {
+                                          if (!secret) return done(tl::unexpected{secret.error()});
+                                          done(fetched_of(*secret, shape));
+                                      });
         });
     };
     return {schema::print_json(Json::Array{"vault", access.task.first, access.task.second, purpose,

@@ -2,15 +2,15 @@
 // provider "vault".
 #pragma once
 
-#include "agent/client/consul_vault/vault_secrets.hpp"
+#include "agent/client/consul_vault/engine_host.hpp"
 #include "agent/client/templates/template_sources.hpp"
 
 namespace drover::agent::external {
 
 struct VaultAccess {
     std::function<void(HttpLoop::Work)> post;
-    VaultSecrets* secrets;  // to be used only inside posted work
-    TaskName task;
+    EngineHost* host;  // to be used only inside posted work
+    consul_vault::TaskName task;
     TemplateRetry retry;
 };
 

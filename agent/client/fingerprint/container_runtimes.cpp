@@ -4,6 +4,7 @@
 
 #include "agent/client/fingerprint/parallel_probes.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/node_attributes.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -22,21 +23,10 @@ void renew_attributes(schema::Node& node, const std::string& driver,
                                              pair.key().starts_with(name + ".");
                                   }),
                    reported.end());
-    set_attributes(node, found);
+    schema::set_attributes(node, found);
 }
 
 }  // namespace
-
-void set_attributes(schema::Node& node, const std::map<std::string, std::string>& attributes) {
-    std::map<std::string, std::string> all = attributes;
-    for (const auto& pair : node.attributes()) all.emplace(pair.key(), pair.value());
-    node.clear_attributes();
-    for (const auto& [key, value] : all) {
-        auto& pair = *node.add_attributes();
-        pair.set_key(key);
-        pair.set_value(value);
-    }
-}
 
 RuntimeFingerprints fingerprint_runtimes(const drivers::DriverRegistry& registry) {
     RuntimeFingerprints found;

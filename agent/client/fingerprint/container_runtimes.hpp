@@ -19,7 +19,5 @@ using RuntimeFingerprints = std::map<std::string, drivers::DriverFingerprint>;  
 [[nodiscard]] RuntimeFingerprints fingerprint_runtimes(const drivers::DriverRegistry& registry);
 // Updates the node's driver information. Returns false if no driver's health has changed.
 [[nodiscard]] bool update_runtimes(schema::Node& node, const RuntimeFingerprints& engines);
-// Sets these attributes on the node, and keeps all others.
-void set_attributes(schema::Node& node, const std::map<std::string, std::string>& attributes);
 
 }  // namespace drover::agent

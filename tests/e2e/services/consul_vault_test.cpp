@@ -1,6 +1,7 @@
 // Tests the Consul and Vault integration of a real agent with real tasks, against fake Consul and
 // Vault servers.
-#include "agent/client/consul_vault/logins.hpp"
+#include "agent/client/consul_vault/records.hpp"
+#include "engine/consul_vault/token.hpp"
 #include "tests/agent/client/consul_vault/stand_ins.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 
@@ -113,9 +114,10 @@ constexpr const char* checked_service = R"(
 // and deregistering its service.
 void leave_service_behind(const NodeAgent& agent, external::ConsulStandIn& consul) {
     consul.http.with([&] { consul.services.set("left", Json::Object{}); });
-    const external::Token none{external::Product::consul, "default"};
-    external::Records{agent.data() / "client/external/services"}.save(
-        "left", Json::Object{{"ID", "left"}, {"Allocation", "forgotten"}, {"Token", none.json()}});
+    const consul_vault::Token none{external::Product::consul, "default"};
+    const external::Records records{agent.data() / "client/external/services"};
+    EXPECT_TRUE(records.save(
+        "left", Json::Object{{"ID", "left"}, {"Allocation", "forgotten"}, {"Token", none.json()}}));
 }
 
 TEST(Consul, AServiceIsRegisteredOnceCheckedByConsulRepairedAndRemoved) {
@@ -365,27 +367,6 @@ TEST(Consul, AServiceInTheDefaultNamespaceIsRemovedThereThoughTheAgentHasAnother
     ASSERT_TRUE(eventually([&] { return !consul.http.seen(removal).empty(); }));
     const auto request = consul.http.seen(removal).at(0);
     EXPECT_FALSE(mentions(request.target + header_in(request, "X-Consul-Namespace"), "team"));
-}
-
-TEST(Consul, TheAgentsTokenNeverStandsInForAnIdentityThatTheJobDeclares) {
-    external::HttpLoop loop;
-    const ExternalClusters clusters;
-    const external::ConsulCluster cluster;
-    RateLimitedLog warnings{"test"};
-    const external::Context around{loop, clusters, testing::TempDir() + "drover-no-records",
-                                   warnings};
-    external::Logins logins{
-        around, [](const Json&, const auto& then) { then(fail(Errc::unsupported, "not yet")); }};
-    loop.start();
-    const auto gets_through = [&](bool is_declared) {
-        const auto log_in = [&](const external::Logins::OnToken& then) {
-            logins.log_in(cluster, "", Json::Object{{"Declared", is_declared}}, then);
-        };
-        return loop.await<Result<external::Token>>(log_in, {}).value().has_value();
-    };
-    EXPECT_TRUE(gets_through(false));
-    EXPECT_FALSE(gets_through(true));
-    loop.stop();
 }
 
 TEST(Clusters, AJobSelectsConsulAndVaultClustersByName) {

@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "engine/client/boundary.hpp"
+#include "engine/consul_vault/boundary.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/boundary.hpp"
 #include "sim/run/run.hpp"
@@ -44,6 +45,10 @@ Reached reached_in(const Coverage& seen) {
     list_alternatives(all, "node input", seen.client_inputs, std::type_identity<client::Input>{});
     list_alternatives(all, "node effect", seen.client_effects,
                       std::type_identity<client::Effect>{});
+    list_alternatives(all, "integration input", seen.integration_inputs,
+                      std::type_identity<consul_vault::Input>{});
+    list_alternatives(all, "integration effect", seen.integration_effects,
+                      std::type_identity<consul_vault::Effect>{});
     list_fields(all, "request", seen.requests,
                 *schema::Request::descriptor()->FindOneofByName("body"));
     list_fields(all, "query", seen.queries, *schema::Query::descriptor()->FindOneofByName("kind"));

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "agent/client/consul_vault/consul_query.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "tests/agent/client/consul_vault/stand_ins.hpp"
 
 namespace drover::agent::external {
@@ -93,7 +94,7 @@ TEST(ConsulQueries, HaveADatacenterANamespaceAndAFilter) {
     EXPECT_EQ(query->statuses, (std::vector<std::string>{"passing", "warning"}));
     EXPECT_FALSE(parse_consul_query("web|fine", true));
     EXPECT_FALSE(parse_consul_query("web?token=x", true));
-    EXPECT_EQ(escaped_path("a b/c?d#\r"), "a%20b/c%3Fd%23%0D");
+    EXPECT_EQ(percent_encoded("a b/c?d#\r", "/"), "a%20b/c%3Fd%23%0D");
 }
 
 Answer answer_from(const std::string& address, Product product = Product::vault,

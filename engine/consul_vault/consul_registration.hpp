@@ -1,10 +1,10 @@
 // Converts services and checks to and from the JSON of Consul's agent API.
 #pragma once
 
-#include "agent/client/consul_vault/http_loop.hpp"
 #include "engine/client/boundary.hpp"
+#include "engine/consul_vault/json.hpp"
 
-namespace drover::agent::external {
+namespace drover::consul_vault {
 
 [[nodiscard]] std::string consul_check_id(const client::CheckTarget& target);
 // Returns the request body for /v1/agent/service/register, including the service's checks.
@@ -17,4 +17,4 @@ namespace drover::agent::external {
 // Returns the request body for /v1/agent/check/update.
 [[nodiscard]] Json check_update(const client::ProbeResult& result);
 
-}  // namespace drover::agent::external
+}  // namespace drover::consul_vault

@@ -1,5 +1,5 @@
 // See consul_registration.hpp.
-#include "agent/client/consul_vault/consul_registration.hpp"
+#include "engine/consul_vault/consul_registration.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -8,7 +8,7 @@
 #include "engine/base/text.hpp"
 #include "engine/client/service_instance.hpp"
 
-namespace drover::agent::external {
+namespace drover::consul_vault {
 namespace {
 
 using Outcome = client::ProbeResult::Outcome;
@@ -164,4 +164,4 @@ Json check_update(const client::ProbeResult& result) {
     return Json::Object{{"Status", status}, {"Output", result.output}};
 }
 
-}  // namespace drover::agent::external
+}  // namespace drover::consul_vault

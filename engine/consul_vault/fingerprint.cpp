@@ -1,11 +1,13 @@
 // See fingerprint.hpp.
-#include "agent/client/consul_vault/fingerprint.hpp"
+#include "engine/consul_vault/fingerprint.hpp"
 
 #include <utility>
 
+#include "engine/base/quoted.hpp"
 #include "engine/base/text.hpp"
+#include "engine/consul_vault/parts.hpp"
 
-namespace drover::agent::external {
+namespace drover::consul_vault {
 namespace {
 
 constexpr Duration search_pause_max = std::chrono::seconds{5};
@@ -54,7 +56,7 @@ Json vault_attributes(const Json& health, const std::string& prefix) {
 }
 
 // Returns true if any attribute changed.
-bool merge_attributes(const Json& found, ClusterFingerprinter::Attributes& all) {
+bool merge_attributes(const Json& found, Attributes& all) {
     constexpr std::size_t value_size_max = 256;
     bool has_changed = false;
     for (const auto& one : members_of(found)) {
@@ -64,59 +66,57 @@ bool merge_attributes(const Json& found, ClusterFingerprinter::Attributes& all) 
     return has_changed;
 }
 
+std::string prefix_of(const Cluster& cluster) {
+    return (cluster.product == Product::vault ? "vault." : "consul.") +
+           (cluster.name == "default" ? "" : cluster.name + ".");
+}
+
 }  // namespace
 
-std::string ClusterFingerprinter::Target::key() const {
-    return (endpoint->product == Product::vault ? "vault." : "consul.") +
-           (cluster == "default" ? "" : cluster + ".");
-}
-
-ClusterFingerprinter::ClusterFingerprinter(const Context& around)
-    : context_{around}, records_{around.folder / "attributes"} {
-    const auto begin = [&](const Target& sought) {
-        if (!merge_attributes(records_.load(sought.key()), attributes_))
-            unasked_.insert(sought.key());
-        look(sought, 0);
+void Fingerprinter::begin(Turn& turn, const std::vector<Json>& records) {
+    const auto begin_with = [&](const Cluster& cluster) {
+        const std::string prefix = prefix_of(cluster);
+        bool is_known = false;
+        for (const Json& record : records) {
+            if (record.find(prefix + "version") != nullptr)
+                is_known |= merge_attributes(record, attributes_);
+        }
+        if (!is_known) unasked_.insert(prefix);
+        look(turn, cluster, 0);
     };
-    for (const auto& [name, one] : around.clusters.consul) begin({&one.endpoint, name, one.token});
-    for (const auto& [name, one] : around.clusters.vault) begin({&one.endpoint, name, ""});
+    for (const auto& one : turn.settings.consul) begin_with({Product::consul, one.first});
+    for (const auto& one : turn.settings.vault) begin_with({Product::vault, one.first});
 }
 
-void ClusterFingerprinter::when_known(Duration timeout, OnAttributes then) {
-    on_known_ = std::move(then);
-    context_.loop.after(unasked_.empty() ? Duration{} : timeout, [this] { report_initial(); });
-}
-
-void ClusterFingerprinter::report_initial() {
-    if (const auto then = std::exchange(on_known_, {})) then(attributes_);
-}
-
-void ClusterFingerprinter::follow(OnAttributes on_change) {
-    on_change_ = std::move(on_change);
-    on_change_(attributes_);
-}
-
-void ClusterFingerprinter::look(const Target& sought, unsigned failures) {
-    const bool is_vault = sought.endpoint->product == Product::vault;
-    const Call call{"GET", is_vault ? vault_health : "/v1/agent/self", sought.token};
-    context_.loop.send(*sought.endpoint, call, [=, this](const Answer& answer) {
-        const Json found = is_vault ? vault_attributes(answer.json, sought.key())
-                                    : consul_attributes(answer.json, sought.key());
-        if (merge_attributes(found, attributes_)) {
-            records_.save(sought.key(), found);
-            if (on_change_) on_change_(attributes_);
-        }
-        if (found.is_null() && failures == 0) {
-            context_.warnings.warn(
-                (answer.ok() ? sought.endpoint->address + " reports no version" : answer.error) +
-                "; retrying");
-        }
-        unasked_.erase(sought.key());
-        if (unasked_.empty()) report_initial();
-        const unsigned failed = found.is_null() ? failures + 1 : 0;
-        context_.loop.after(failed == 0 ? found_pause : pause_after(failed, search_pause_max),
-                            [=, this] { look(sought, failed); });
+void Fingerprinter::look(Turn& turn, const Cluster& cluster, unsigned failures) {
+    const Call call =
+        cluster.product == Product::vault
+            ? Call{"GET", vault_health}
+            : Call{"GET", "/v1/agent/self", turn.settings.consul.at(cluster.name).token};
+    turn.send(cluster, call, [=](Turn& later, const Answer& answer) {
+        later.parts.fingerprinter.take(later, cluster, answer, failures);
     });
 }
 
-}  // namespace drover::agent::external
+void Fingerprinter::take(Turn& turn, const Cluster& cluster, const Answer& answer,
+                         unsigned failures) {
+    const bool is_vault = cluster.product == Product::vault;
+    const std::string prefix = prefix_of(cluster);
+    const Json found =
+        is_vault ? vault_attributes(answer.json, prefix) : consul_attributes(answer.json, prefix);
+    if (merge_attributes(found, attributes_)) {
+        turn.save(RecordKind::attributes, prefix, found);
+        turn.effects.emplace_back(AttributesChanged{attributes_});
+    }
+    if (found.is_null() && failures == 0) {
+        const std::string name = (is_vault ? "the Vault cluster " : "the Consul cluster ") +
+                                 drover::quoted(cluster.name);
+        turn.warn((answer.ok() ? name + " reports no version" : answer.error) + "; retrying");
+    }
+    unasked_.erase(prefix);
+    const unsigned failed = found.is_null() ? failures + 1 : 0;
+    turn.after(failed == 0 ? found_pause : pause_after(failed, search_pause_max),
+               [=](Turn& later) { look(later, cluster, failed); });
+}
+
+}  // namespace drover::consul_vault

@@ -1,0 +1,1 @@
+drover_room(engine_consul_vault engine_client)

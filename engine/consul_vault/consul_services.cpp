@@ -1,0 +1,341 @@
+// See consul_services.hpp.
+#include "engine/consul_vault/consul_services.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/percent_encoding.hpp"
+#include "engine/client/service_instance.hpp"
+#include "engine/consul_vault/consul_registration.hpp"
+#include "engine/consul_vault/parts.hpp"
+
+namespace drover::consul_vault {
+namespace {
+
+// Services are reconciled at least this often, which repairs a Consul agent that has lost its
+// state.
+constexpr Duration audit_pause = std::chrono::seconds{10};
+constexpr Duration status_pause = std::chrono::seconds{1};
+constexpr int forbidden = 403;
+constexpr int no_such_entry = 404;
+
+// The members are copied into a map, because a lookup in a JSON object is a linear search.
+std::map<std::string, Json> by_id(const Json& listing) {
+    return {members_of(listing).begin(), members_of(listing).end()};
+}
+
+std::string listing_error(const Answer& answer) {
+    if (!answer.ok() || answer.json.is_null() || answer.json.object()) return answer.error;
+    return "Consul's list is no JSON object";
+}
+
+}  // namespace
+
+std::string ConsulServices::record_key(const std::string& id) const {
+    return place_.first + '\0' + place_.second + '\0' + id;
+}
+
+void ConsulServices::restore(const Json& record) {
+    entries_[text_in(record, "ID")] = {.allocation = text_in(record, "Allocation"),
+                                       .token = Token::of(member(record, "Token")),
+                                       .is_recorded = true};
+}
+
+void ConsulServices::withdraw(Turn& turn, Entry& entry) {
+    if (std::exchange(entry.desired, Entry::Desired::absent) == Entry::Desired::absent) return;
+    entry.is_synced = false;
+    entry.not_before = {};
+    pass_within(turn, {});
+}
+
+void ConsulServices::announce(Turn& turn, const Uuid& allocation,
+                              const std::vector<client::ServiceInstancePtr>& instances) {
+    const std::string allocation_id = allocation.text();
+    std::set<std::string> desired_ids;
+    for (const client::ServiceInstancePtr& instance : instances) {
+        if (!desired_ids.insert(instance->id).second) continue;
+        Entry& entry = entries_[instance->id];
+        Json registration = registration_of(*instance);
+        const bool is_declared = instance->service.has_identity();
+        if (is_declared && entry.token && entry.token->secret.empty()) {
+            entry.token.reset();  // a job update has added an identity
+        } else if (entry.desired == Entry::Desired::present && entry.registration == registration) {
+            continue;
+        }
+        entry.has_changed = entry.desired != Entry::Desired::undecided;
+        entry.allocation = allocation_id;
+        entry.desired = Entry::Desired::present;
+        entry.registration = std::move(registration);
+        entry.workload = Json::Object{{"Allocation", allocation_id},
+                                      {"Task", instance->owner},
+                                      {"Service", instance->service.name()},
+                                      {"Port", instance->service.port_label()},
+                                      {"Declared", is_declared}};
+        entry.is_synced = false;
+        entry.not_before = {};
+        entry.unsent_results.clear();
+        if (entry.token) pass_within(turn, {});
+        if (!entry.token) log_in(turn, instance->id, entry);
+    }
+    for (auto& [id, entry] : entries_) {
+        if (entry.allocation == allocation_id && !desired_ids.contains(id)) withdraw(turn, entry);
+    }
+}
+
+void ConsulServices::withdraw_all_but(Turn& turn, const std::set<std::string>& allocations) {
+    for (auto& [id, entry] : entries_) {
+        if (!allocations.contains(entry.allocation)) withdraw(turn, entry);
+    }
+}
+
+bool ConsulServices::wants(const std::string& instance_id) const {
+    const auto found = entries_.find(instance_id);
+    return found != entries_.end() && found->second.desired == Entry::Desired::present;
+}
+
+const std::string& ConsulServices::agent_token(const Turn& turn) const {
+    return turn.settings.consul.at(place_.first).token;
+}
+
+Call ConsulServices::call_for(const Turn& turn, const Entry& entry, std::string target,
+                              Json body) const {
+    const bool has_own = entry.token && !entry.token->secret.empty();
+    return {"PUT", std::move(target), has_own ? entry.token->secret : agent_token(turn),
+            place_.second, std::move(body)};
+}
+
+void ConsulServices::send(Turn& turn, Call call, OnOwnAnswer then, Duration timeout) const {
+    const auto resume = [place = place_, then = std::move(then)](Turn& later,
+                                                                 const Answer& answer) {
+        then(later, later.parts.services.at(place), answer);
+    };
+    turn.send({Product::consul, place_.first}, std::move(call), resume, timeout);
+}
+
+void ConsulServices::log_in(Turn& turn, const std::string& id, Entry& entry) const {
+    if (std::exchange(entry.is_logging_in, true)) return;
+    log_in_to_consul(turn, place_.first, place_.second, entry.workload,
+                     [place = place_, id](Turn& later, const Result<Token>& token) {
+                         later.parts.services.at(place).keep_token(later, id, token);
+                     });
+}
+
+// The record is saved before the service is registered, so a killed agent never leaves an untracked
+// service in Consul.
+void ConsulServices::keep_token(Turn& turn, const std::string& id, const Result<Token>& token) {
+    const auto found = entries_.find(id);
+    if (found == entries_.end() || !std::exchange(found->second.is_logging_in, false)) {
+        if (token) turn.parts.revocations.revoke(turn, *token);
+        return;
+    }
+    Entry& entry = found->second;
+    if (!token) return note_failure(turn, id, entry, token.error().message);
+    entry.token = *token;
+    entry.is_recorded = true;
+    turn.save(RecordKind::service, record_key(id),
+              Json::Object{{"ID", id}, {"Allocation", entry.allocation}, {"Token", token->json()}});
+    pass_within(turn, {});
+}
+
+void ConsulServices::note_failure(Turn& turn, const std::string& id, Entry& entry,
+                                  const std::string& error) {
+    const bool is_wanted = entry.desired == Entry::Desired::present;
+    turn.warn("service " + id + " is not " + (is_wanted ? "registered" : "removed") +
+              " yet: " + error);
+    const Duration pause = pause_after(++entry.failures, audit_pause);
+    entry.not_before = turn.now + pause;
+    entry.is_synced = false;
+    pass_within(turn, pause);
+}
+
+void ConsulServices::pass_within(Turn& turn, Duration pause) {
+    pass_due_ = std::min(pass_due_, turn.now + pause);
+    if (open_steps_ != 0) return;  // the running pass sets the timer when it ends
+    turn.cancel(pass_timer_);
+    pass_timer_ = turn.after(pass_due_ - turn.now, [place = place_](Turn& later) {
+        later.parts.services.at(place).begin_pass(later);
+    });
+}
+
+void ConsulServices::end_step(Turn& turn) {
+    if (--open_steps_ == 0 && !entries_.empty()) pass_within(turn, audit_pause);
+}
+
+// A failure ends the pass.
+void ConsulServices::list(Turn& turn, const char* target, OnListing then) const {
+    send(turn, {"GET", target, agent_token(turn), place_.second},
+         [then = std::move(then)](Turn& later, ConsulServices& self, const Answer& answer) {
+             const std::string error = listing_error(answer);
+             if (error.empty()) return then(later, self, answer.json);
+             later.warn("services are not up to date: " + error);
+             self.pass_within(later, pause_after(++self.failed_passes_, audit_pause / 2));
+             self.end_step(later);
+         });
+}
+
+void ConsulServices::begin_pass(Turn& turn) {
+    pass_due_ = Instant::max();
+    open_steps_ = 1;
+    list(turn, "/v1/agent/services", [](Turn& later, ConsulServices& self, const Json& services) {
+        self.list(later, "/v1/agent/checks",
+                  [services](Turn& last, ConsulServices& same, const Json& checks) {
+                      same.failed_passes_ = 0;
+                      same.compare(last, services, checks);
+                      same.end_step(last);
+                  });
+    });
+}
+
+void ConsulServices::compare(Turn& turn, const Json& services, const Json& checks) {
+    Listing listed = by_id(services);
+    std::map<std::string, std::set<std::string>> checks_of;
+    for (const auto& [id, check] : members_of(checks)) {
+        if (id.starts_with("_nomad-check-")) checks_of[text_in(check, "ServiceID")].insert(id);
+    }
+    const Instant now = turn.now;
+    std::erase_if(entries_, [](const auto& one) {
+        return one.second.desired == Entry::Desired::absent && !one.second.is_recorded;
+    });
+    for (auto& [id, entry] : entries_) {
+        if (entry.desired == Entry::Desired::undecided) continue;
+        if (entry.not_before > now) {
+            pass_within(turn, entry.not_before - now);
+        } else if (entry.desired == Entry::Desired::absent) {
+            remove(turn, id, entry, listed.contains(id));
+        } else if (!entry.token) {
+            log_in(turn, id, entry);
+        } else {
+            put(turn, id, entry, listed[id], std::move(checks_of[id]));
+        }
+    }
+}
+
+void ConsulServices::write(Turn& turn, const std::string& id, Call call, bool is_registration) {
+    ++open_steps_;
+    send(turn, std::move(call), [=](Turn& later, ConsulServices& self, const Answer& answer) {
+        Entry& entry = self.entries_.at(id);
+        if (answer.ok()) {
+            entry.failures = 0;
+            if (is_registration) self.note_registered(later, entry);
+        } else {
+            // "Not found" means that Consul has lost the token, or that the token has not reached
+            // every server yet. The token is therefore replaced only after repeated failures.
+            const bool is_lost =
+                answer.status == forbidden && answer.error.find("not found") != std::string::npos;
+            if (is_lost && entry.failures > 1 && entry.token)
+                later.parts.revocations.revoke(later, *std::exchange(entry.token, {}));
+            entry.has_changed = true;
+            self.note_failure(later, id, entry, answer.error);
+        }
+        self.end_step(later);
+    });
+}
+
+void ConsulServices::note_registered(Turn& turn, Entry& entry) const {
+    entry.is_synced = entry.desired == Entry::Desired::present && !entry.has_changed;
+    send_results(turn, entry);
+}
+
+void ConsulServices::put(Turn& turn, const std::string& id, Entry& entry, const Json& listed,
+                         std::set<std::string> listed_checks) {
+    std::vector<Json> missing;
+    for (const Json& check : items_of(member(entry.registration, "Checks"))) {
+        if (listed_checks.erase(text_in(check, "CheckID")) == 0) missing.push_back(check);
+    }
+    for (const std::string& check : listed_checks) {
+        const std::string target = "/v1/agent/check/deregister/" + percent_encoded(check);
+        write(turn, id, call_for(turn, entry, target), false);
+    }
+    if (std::exchange(entry.has_changed, false) || !is_registered_as(listed, entry.registration)) {
+        entry.is_synced = false;
+        const Call call = call_for(turn, entry, "/v1/agent/service/register", entry.registration);
+        return write(turn, id, call, true);
+    }
+    for (Json& check : missing) {
+        check.set("ID", text_in(check, "CheckID"));
+        check.remove("CheckID");
+        check.set("ServiceID", id);
+        write(turn, id, call_for(turn, entry, "/v1/agent/check/register", check), true);
+    }
+    if (missing.empty()) note_registered(turn, entry);
+}
+
+// The service is deregistered even if it is not listed, because the agent's token may lack
+// permission to see it.
+void ConsulServices::remove(Turn& turn, const std::string& id, const Entry& entry, bool is_listed) {
+    Call call = call_for(turn, entry, "/v1/agent/service/deregister/" + percent_encoded(id));
+    // Every second attempt uses the agent's token, because the service's token may have expired.
+    if (entry.failures % 2 == 1) call.token = agent_token(turn);
+    ++open_steps_;
+    send(turn, std::move(call), [=](Turn& later, ConsulServices& self, const Answer& answer) {
+        Entry& same = self.entries_.at(id);
+        const bool is_unknown = answer.error.find("Unknown service") != std::string::npos ||
+                                answer.status == no_such_entry || answer.is_refusal();
+        if (!answer.ok() && (is_listed || !is_unknown)) {
+            self.note_failure(later, id, same, answer.error);
+        } else if (same.desired == Entry::Desired::absent) {
+            if (same.token) later.parts.revocations.revoke(later, *same.token);
+            later.remove(RecordKind::service, self.record_key(id));
+            self.entries_.erase(id);
+        }
+        self.end_step(later);
+    });
+}
+
+void ConsulServices::take(Turn& turn, const ScriptCheckEnded& input) {
+    Entry& entry = entries_.at(input.target->instance_id);
+    entry.unsent_results[consul_check_id(*input.target)] = check_update(input.result);
+    send_results(turn, entry);
+}
+
+void ConsulServices::send_results(Turn& turn, Entry& entry) const {
+    if (!entry.is_synced) return;
+    const std::string id = text_in(entry.registration, "ID");
+    for (const auto& result : std::exchange(entry.unsent_results, {})) {
+        const std::string target = "/v1/agent/check/update/" + percent_encoded(result.first);
+        send(turn, call_for(turn, entry, target, result.second),
+             [id, result](Turn& later, ConsulServices& self, const Answer& answer) {
+                 if (answer.ok() || !self.wants(id)) return;
+                 later.warn("cannot report a script check's result yet: " + answer.error);
+                 self.entries_.at(id).unsent_results.insert(result);
+                 self.entries_.at(id).is_synced = false;
+                 self.pass_within(later, status_pause);
+             });
+    }
+}
+
+void ConsulServices::take(Turn& turn, const ReadCheck& input) {
+    status_requests_.push_back(
+        {input.target->instance_id, consul_check_id(*input.target), input.id});
+    if (std::exchange(is_reading_, true)) return;
+    turn.after(read_at_ + status_pause - turn.now, [place = place_](Turn& later) {
+        later.parts.services.at(place).read_statuses(later);
+    });
+}
+
+void ConsulServices::read_statuses(Turn& turn) {
+    // The client engine counts a probe as failed if it has no result within 30 seconds.
+    constexpr Duration status_timeout_max = std::chrono::seconds{10};
+    read_at_ = turn.now;
+    const auto then = [](Turn& later, ConsulServices& self, const Answer& answer) {
+        self.is_reading_ = false;
+        const std::string error = listing_error(answer);
+        Listing listed = by_id(answer.json);
+        for (const StatusRequest& request : std::exchange(self.status_requests_, {})) {
+            if (!error.empty()) {
+                later.effects.emplace_back(
+                    CheckRead{request.id, {client::ProbeResult::Outcome::unknown, 0, error}});
+                continue;
+            }
+            const Json& check = listed[request.check_id];
+            if (check.is_null() && self.wants(request.instance_id) &&
+                self.entries_.at(request.instance_id).is_synced)
+                self.pass_within(later, {});
+            later.effects.emplace_back(CheckRead{request.id, result_of_check(check)});
+        }
+    };
+    send(turn, {"GET", "/v1/agent/checks", agent_token(turn), place_.second}, then,
+         status_timeout_max);
+}
+
+}  // namespace drover::consul_vault

@@ -1,0 +1,30 @@
+// Obtains the tokens that a task needs before it starts, one after the other. Each login is retried
+// until it succeeds, is rejected, or the start is cancelled.
+#pragma once
+
+#include <map>
+
+#include "engine/consul_vault/agenda.hpp"
+
+namespace drover::consul_vault {
+
+class TaskStarts {
+public:
+    void take(Turn& turn, const LogIn& input);
+    void take(Turn& turn, const CancelLogin& input);
+
+private:
+    struct Start {
+        TaskName task;
+        TokenNeeds open;  // the Consul token comes first
+        unsigned failures{};
+    };
+
+    void attempt(Turn& turn, RequestId id);
+    void on_token(Turn& turn, RequestId id, const Result<Token>& token);
+    void finish(Turn& turn, LoginEnded end);
+
+    std::map<RequestId, Start> starts_;
+};
+
+}  // namespace drover::consul_vault

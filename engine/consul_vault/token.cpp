@@ -1,0 +1,33 @@
+// See token.hpp.
+#include "engine/consul_vault/token.hpp"
+
+#include <algorithm>
+
+namespace drover::consul_vault {
+
+Duration Token::margin() const {
+    return std::max<Duration>(ttl / 10, std::min<Duration>(ttl / 3, std::chrono::seconds{2}));
+}
+
+Json Token::json() const {
+    return Json::Object{{"IsOfVault", product == Product::vault},
+                        {"Cluster", cluster},
+                        {"Namespace", space},
+                        {"Secret", secret},
+                        {"TTL", std::int64_t{ttl.count()}},
+                        {"Ends", ends.value()},
+                        {"Renewable", is_renewable}};
+}
+
+std::optional<Token> Token::of(const Json& record) {
+    if (record.object() == nullptr) return std::nullopt;
+    return Token{truth_in(record, "IsOfVault") ? Product::vault : Product::consul,
+                 text_in(record, "Cluster"),
+                 text_in(record, "Namespace"),
+                 text_in(record, "Secret"),
+                 Duration{number_in(record, "TTL")},
+                 WallTime{number_in(record, "Ends")},
+                 truth_in(record, "Renewable")};
+}
+
+}  // namespace drover::consul_vault

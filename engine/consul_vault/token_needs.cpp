@@ -1,0 +1,70 @@
+// See token_needs.hpp.
+#include "engine/consul_vault/token_needs.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/quoted.hpp"
+#include "engine/client/shared_job.hpp"
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/services.hpp"
+
+namespace drover::consul_vault {
+namespace {
+
+// This heuristic prefers false positives, because an unnecessary login costs little.
+bool may_read_consul(const schema::Template& block) {
+    const std::string& text = block.embedded_tmpl();
+    return text.empty() ||
+           std::ranges::any_of(
+               std::initializer_list<const char*>{"key", "ls ", "safeLs", "tree", "safeTree",
+                                                  "service", "node", "datacenters"},
+               [&](const char* word) { return text.find(word) != std::string::npos; });
+}
+
+std::optional<ConsulUse> consul_use_of(const client::StartTask& start, const Settings& settings) {
+    if (settings.consul.empty()) return std::nullopt;
+    const schema::Task& task = *start.task;
+    const auto group =
+        start.job->group(start.allocation->task_group()).value_or(schema::TaskGroup{});
+    const auto found = settings.consul.find(schema::consul_cluster_of({}, group, &task));
+    if (found == settings.consul.end()) return std::nullopt;
+    const bool is_declared = std::ranges::count(task.identities(), "consul_" + found->first,
+                                                &schema::WorkloadIdentity::name) != 0;
+    if (!task.has_consul() && !group.has_consul() && !is_declared &&
+        std::ranges::none_of(task.templates(), may_read_consul))
+        return std::nullopt;
+    std::string space = task.consul().namespace_();
+    if (space.empty()) space = group.consul().namespace_();
+    if (space.empty()) space = start.job->head().consul_namespace();
+    if (space.empty()) space = found->second.space;
+    if (space == "default") space.clear();
+    return ConsulUse{found->first, std::move(space), is_declared};
+}
+
+}  // namespace
+
+schema::Vault vault_block_of(const schema::Task& task) {
+    schema::Vault block = task.vault();
+    if (block.cluster().empty()) block.set_cluster("default");
+    return block;
+}
+
+std::optional<std::string> missing_cluster(const TokenNeeds& needs, const Settings& settings) {
+    if (!needs.vault || settings.vault.contains(needs.vault->cluster())) return std::nullopt;
+    const std::string& name = needs.vault->cluster();
+    return "this node has no vault cluster " + drover::quoted(name) +
+           ": give its agent a vault block with enabled = true, or constrain the job to nodes "
+           "with ${attr." +
+           schema::cluster_attribute("vault", name) + "}";
+}
+
+TokenNeeds token_needs_of(const client::StartTask& start, const Settings& settings) {
+    TokenNeeds needs{consul_use_of(start, settings)};
+    if (!start.task->has_vault()) return needs;
+    schema::Vault& block = needs.vault.emplace(vault_block_of(*start.task));
+    if (block.namespace_().empty()) block.set_namespace_(start.job->head().vault_namespace());
+    return needs;
+}
+
+}  // namespace drover::consul_vault

@@ -1,0 +1,32 @@
+// Decides which tokens a task needs before it starts.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "engine/client/boundary.hpp"
+#include "engine/consul_vault/settings.hpp"
+#include "engine/schema/task.pb.h"
+
+namespace drover::consul_vault {
+
+struct ConsulUse {
+    std::string cluster, space;
+    bool is_declared{};  // the task has an `identity` block for this cluster
+};
+
+struct TokenNeeds {
+    std::optional<ConsulUse> consul{};
+    std::optional<schema::Vault> vault{};
+
+    [[nodiscard]] bool is_empty() const { return !consul && !vault; }
+};
+
+[[nodiscard]] TokenNeeds token_needs_of(const client::StartTask& start, const Settings& settings);
+// Returns the error for a task that needs a cluster which this node does not have.
+[[nodiscard]] std::optional<std::string> missing_cluster(const TokenNeeds& needs,
+                                                         const Settings& settings);
+// Returns the task's `vault` block, with the name of its cluster filled in.
+[[nodiscard]] schema::Vault vault_block_of(const schema::Task& task);
+
+}  // namespace drover::consul_vault

@@ -1,0 +1,1 @@
+drover_test(engine_consul_vault_test engine_consul_vault)
