@@ -1,5 +1,6 @@
 #include "sim/workloads/drains.hpp"
 
+#include <algorithm>
 #include <vector>
 
 #include "engine/schema/request.pb.h"
@@ -39,8 +40,19 @@ void Drains::ask(World& world, std::uint32_t node, std::uint64_t number) {
 void Drains::answered(World& world, std::uint32_t node, std::uint64_t number,
                       const Answer& answer) {
     const auto asked = asked_.find(node);
-    if (asked == asked_.end() || asked->second.number != number) return;
-    if (answer.response && !answer.response->has_failure()) {
+    const bool is_latest = asked != asked_.end() && asked->second.number == number;
+    const bool succeeded = answer.response && !answer.response->has_failure();
+    if (succeeded) {
+        Applied& applied = applied_[node];
+        auto& index = is_latest ? applied.latest_index : applied.earlier_index;
+        index = std::max(index, answer.response->index());
+        if (is_latest) applied.latest = asked->second.wish;
+        if (applied.earlier_index > applied.latest_index && (is_latest || asked == asked_.end())) {
+            return wish(world, node, applied.latest);
+        }
+    }
+    if (!is_latest) return;
+    if (succeeded) {
         world.marks.add(asked->second.wish.drains ? MarkName{"node.drained"}
                                                   : MarkName{"node.undrained"});
         asked_.erase(asked);

@@ -40,6 +40,12 @@ private:
     Prng prng_;
     std::uint64_t wishes_ = 0;
     std::map<std::uint32_t, Asked> asked_;  // not acknowledged
+    // An earlier request for a node may be applied after the latest one, which is then repeated.
+    struct Applied {
+        DrainWish latest;
+        std::uint64_t latest_index{}, earlier_index{};
+    };
+    std::map<std::uint32_t, Applied> applied_;
 };
 
 }  // namespace drover::sim
