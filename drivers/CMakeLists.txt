@@ -1,5 +1,5 @@
 add_subdirectory(shared)
-drover_room(drivers drivers_shared drivers_container)
+drover_room(drivers drivers_process drivers_container)
 
 # A program of a few hundred bytes that Docker's driver carries with it.
 set(join_network ${CMAKE_CURRENT_BINARY_DIR}/join_network)

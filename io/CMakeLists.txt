@@ -1,10 +1,12 @@
-# The real host's toolbox. Asio, Beast and RocksDB stay behind its headers: they are private, and Asio and
-# Beast are compiled once, in network_libraries.cpp, not in every file that names them.
+# The real host's toolbox. Asio, Beast and RocksDB stay behind its headers: they are private, and Beast is
+# compiled once, in network_libraries.cpp, not in every file that names it.
 find_package(Boost 1.81 REQUIRED)
 find_package(RocksDB REQUIRED)
 find_package(ZLIB REQUIRED)
 
-drover_room(io engine_base engine_storage)
+add_subdirectory(runtime)
+add_subdirectory(curl)
+drover_room(io io_runtime engine_base engine_storage)
 target_link_libraries(io PUBLIC Threads::Threads PRIVATE Boost::headers RocksDB::rocksdb-shared PkgConfig::RE2
                       OpenSSL::SSL ZLIB::ZLIB)
 target_compile_definitions(io PRIVATE BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION)

@@ -62,36 +62,26 @@ DiskWatch::DiskWatch(std::string directory, Duration interval, Notify notify, Sp
     : directory_{std::move(directory)},
       interval_{interval},
       report_{std::move(notify)},
-      space_{std::move(space)} {
+      space_{std::move(space)},
+      next_scan_{saturating_add(io::now(), interval)} {
     report_space(space_);
-    thread_ = std::thread{[this] { run(); }};
+    look_later();
 }
 
-DiskWatch::~DiskWatch() {
-    {
-        const std::lock_guard lock{mutex_};
-        stopping_ = true;
-    }
-    over_.notify_all();
-    thread_.join();
+void DiskWatch::look_later() {
+    strand_.after(std::min<Duration>(next_scan_ - io::now(), space_interval), [this] { look(); });
 }
 
-void DiskWatch::run() {
-    std::unique_lock lock{mutex_};
-    Instant next_scan = saturating_add(io::now(), interval_);
-    const auto pause = [&] { return std::min<Duration>(next_scan - io::now(), space_interval); };
-    while (!over_.wait_for(lock, pause(), [this] { return stopping_; })) {
-        lock.unlock();
-        report_space(space_);
-        if (io::now() >= next_scan) {
-            auto measured = measure();
-            const bool nearly_full = measured.used_percent >= 70 || measured.inodes_percent >= 60;
-            next_scan = saturating_add(
-                io::now(), nearly_full ? std::min(interval_, pause_when_full) : interval_);
-            report_(std::move(measured));
-        }
-        lock.lock();
+void DiskWatch::look() {
+    report_space(space_);
+    if (io::now() >= next_scan_) {
+        auto measured = measure();
+        const bool nearly_full = measured.used_percent >= 70 || measured.inodes_percent >= 60;
+        next_scan_ = saturating_add(io::now(),
+                                    nearly_full ? std::min(interval_, pause_when_full) : interval_);
+        report_(std::move(measured));
     }
+    look_later();
 }
 
 client::DisksMeasured DiskWatch::measure() {

@@ -1,16 +1,14 @@
 // Periodically measures how full the allocation disk is, and how much each allocation uses.
 #pragma once
 
-#include <condition_variable>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "engine/base/time.hpp"
 #include "engine/client/boundary.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::agent {
 
@@ -25,12 +23,10 @@ public:
 
     // `directory` holds one directory per allocation. `notify` is called on a separate thread.
     DiskWatch(std::string directory, Duration interval, Notify notify, Space space = {});
-    ~DiskWatch();
-    DiskWatch(const DiskWatch&) = delete;
-    DiskWatch& operator=(const DiskWatch&) = delete;
 
 private:
-    void run();
+    void look_later();
+    void look();
     [[nodiscard]] client::DisksMeasured measure();
 
     const std::string directory_;
@@ -39,10 +35,8 @@ private:
     const Space space_;
     std::map<Uuid, std::uint64_t> reported_;
     Uuid walked_last_;
-    std::mutex mutex_;
-    std::condition_variable over_;
-    bool stopping_ = false;
-    std::thread thread_;
+    Instant next_scan_;
+    io::Strand strand_;
 };
 
 }  // namespace drover::agent

@@ -126,7 +126,7 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     Uuid node_id;
     std::mutex prng_mutex;
     Prng prng{0};
-    io::Interfaces interfaces;         // owned by the interface watch's thread once it runs
+    io::Interfaces interfaces;         // owned by the interface watch's strand once it runs
     mutable std::mutex address_mutex;  // guards the next two members
     Addressing addressing_;
     server::ServerInfoPtr self_;

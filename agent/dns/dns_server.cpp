@@ -21,7 +21,7 @@ struct DnsServer::Parts {
         Question question;
         IpProtocol protocol;
         Listeners::Respond respond;
-        SocketLoop::Timer timer{};
+        io::Strand::Timer timer{};
     };
 
     explicit Parts(const DnsBlock& settings)
@@ -61,7 +61,7 @@ struct DnsServer::Parts {
     }
 
     const std::uint32_t ttl;
-    const std::shared_ptr<SocketLoop> loop = std::make_shared<SocketLoop>();
+    const std::shared_ptr<io::Strand> loop = std::make_shared<io::Strand>();
     Listeners listeners{*loop, [this](std::string_view bytes, IpProtocol protocol, auto respond) {
                             on_query(bytes, protocol, std::move(respond));
                         }};

@@ -2,7 +2,6 @@
 #include "agent/dns/listeners.hpp"
 
 #include <netinet/tcp.h>
-#include <sys/epoll.h>
 
 #include <algorithm>
 #include <array>
@@ -87,7 +86,8 @@ Result<void> Listeners::bind(const io::Ip& address, std::uint16_t port) {
 
 void Listeners::serve() {
     for (const auto& one : udp_)
-        loop_.watch(one.get(), EPOLLIN, [this, fd = one.get()](std::uint32_t) { receive(fd); });
+        loop_.watch(one.get(), io::Strand::readable,
+                    [this, fd = one.get()](io::Strand::Events) { receive(fd); });
     for (const auto& one : tcp_) listen(one.get());
 }
 
@@ -112,7 +112,8 @@ void Listeners::receive(int socket) {
 }
 
 void Listeners::listen(int socket) {
-    loop_.watch(socket, EPOLLIN, [this, socket](std::uint32_t) { accept(socket); });
+    loop_.watch(socket, io::Strand::readable,
+                [this, socket](io::Strand::Events) { accept(socket); });
 }
 
 void Listeners::accept(int socket) {
@@ -182,8 +183,8 @@ void Listeners::advance(std::uint64_t number) {
         in.erase(0, length_bytes + size);
     }
     if (connection.awaits_answer) return loop_.forget(socket);
-    loop_.watch(socket, out.empty() ? EPOLLIN : EPOLLOUT,
-                [this, number](std::uint32_t) { on_ready(number); });
+    loop_.watch(socket, out.empty() ? io::Strand::readable : io::Strand::writable,
+                [this, number](io::Strand::Events) { on_ready(number); });
 }
 
 void Listeners::take_answer(std::uint64_t number, const std::string& bytes) {

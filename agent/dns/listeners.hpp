@@ -10,7 +10,7 @@
 #include "agent/dns/message.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "engine/base/result.hpp"
-#include "io/net/socket_loop.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::agent::dns {
 
@@ -21,7 +21,7 @@ public:
     using Respond = std::function<void(const std::string& bytes)>;
     using OnQuery = std::function<void(std::string_view bytes, IpProtocol, Respond)>;
 
-    Listeners(SocketLoop& loop, OnQuery on_query) : loop_{loop}, on_query_{std::move(on_query)} {}
+    Listeners(io::Strand& loop, OnQuery on_query) : loop_{loop}, on_query_{std::move(on_query)} {}
 
     // Call this before serve(), on any thread. The error names the remedy.
     [[nodiscard]] Result<void> bind(const io::Ip& address, std::uint16_t port);
@@ -34,7 +34,7 @@ private:
         std::string in{}, out{};
         bool awaits_answer{};
         bool is_advancing{};
-        SocketLoop::Timer idle{};
+        io::Strand::Timer idle{};
     };
 
     void receive(int socket);
@@ -46,7 +46,7 @@ private:
     void keep_open(std::uint64_t number);
     void close(std::uint64_t number);
 
-    SocketLoop& loop_;
+    io::Strand& loop_;
     const OnQuery on_query_;
     std::vector<drivers::UniqueFd> udp_, tcp_;
     std::map<std::uint64_t, Connection> connections_;

@@ -19,7 +19,7 @@ schema::Request request_for_names() {
 
 }  // namespace
 
-ServiceCache::ServiceCache(std::shared_ptr<SocketLoop> loop, Servers servers,
+ServiceCache::ServiceCache(std::shared_ptr<io::Strand> loop, Servers servers,
                            std::function<void()> on_update)
     : loop_{std::move(loop)},
       servers_{std::move(servers)},
@@ -43,7 +43,7 @@ void ServiceCache::take_names() {
             if (entries_.contains(key)) existing.insert(key);
         }
     }
-    const auto now = SocketLoop::Clock::now();
+    const auto now = io::Strand::Clock::now();
     std::erase_if(entries_, [&](const auto& one) {
         return !existing.contains(one.first) || now - one.second.used_at > unused_time_max;
     });
@@ -56,7 +56,7 @@ const WatchedQuery& ServiceCache::follow(const Key& key) {
             entries_, {}, [](const auto& one) { return one.second.used_at; }));
     }
     Entry& entry = entries_[key];
-    entry.used_at = SocketLoop::Clock::now();
+    entry.used_at = io::Strand::Clock::now();
     if (!entry.query) {
         schema::Request request;
         request.set_namespace_(key.first);

@@ -13,7 +13,7 @@ namespace drover::agent::dns {
 class ServiceCache : public Directory {
 public:
     // After the cache has changed, `on_update` is called in a separate iteration of the loop.
-    ServiceCache(std::shared_ptr<SocketLoop> loop, Servers servers,
+    ServiceCache(std::shared_ptr<io::Strand> loop, Servers servers,
                  std::function<void()> on_update);
     ~ServiceCache() override;
 
@@ -25,17 +25,17 @@ private:
     using Key = std::pair<std::string, std::string>;  // namespace and service
     struct Entry {
         std::unique_ptr<WatchedQuery> query;
-        SocketLoop::Clock::time_point used_at;
+        io::Strand::Clock::time_point used_at;
     };
 
     void take_names();
     void schedule_update();
     [[nodiscard]] const WatchedQuery& follow(const Key& key);
 
-    const std::shared_ptr<SocketLoop> loop_;
+    const std::shared_ptr<io::Strand> loop_;
     const Servers servers_;
     const std::function<void()> on_update_;
-    SocketLoop::Timer update_timer_{};
+    io::Strand::Timer update_timer_{};
     std::multimap<Key, Key> spellings_;  // maps the lower-case name to each registered spelling
     std::map<Key, Entry> entries_;
     WatchedQuery names_;

@@ -22,7 +22,7 @@ Duration pause_between_answers(const schema::Response& response) {
 
 }  // namespace
 
-WatchedQuery::WatchedQuery(std::shared_ptr<SocketLoop> loop, const Servers& servers,
+WatchedQuery::WatchedQuery(std::shared_ptr<io::Strand> loop, const Servers& servers,
                            schema::Request request, bool expects_failure,
                            std::function<void()> on_answer)
     : loop_{std::move(loop)},
@@ -45,7 +45,7 @@ void WatchedQuery::ask(std::uint64_t after_index) {
     // A stale read is better than no data, but may be older than a cached response. So it is used
     // only while nothing is cached.
     if (!latest_ && is_failing()) request.set_consistency(schema::STALE);
-    sent_at_ = SocketLoop::Clock::now();
+    sent_at_ = io::Strand::Clock::now();
     ticket_ = servers_.ask(std::move(request), [loop = loop_, weak = std::weak_ptr{self_}](
                                                    const server::ResponsePtr& response) {
         loop->post([weak, response] {
@@ -70,7 +70,7 @@ void WatchedQuery::take(server::ResponsePtr response) {
     }
     failures_ = 0;
     latest_ = std::move(response);
-    timer_ = loop_->after(sent_at_ + pause_between_answers(*latest_) - SocketLoop::Clock::now(),
+    timer_ = loop_->after(sent_at_ + pause_between_answers(*latest_) - io::Strand::Clock::now(),
                           [this] { ask(std::max<std::uint64_t>(latest_->index(), 1)); });
     on_answer_();
 }

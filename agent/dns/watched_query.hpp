@@ -7,7 +7,7 @@
 
 #include "agent/dns/dns_server.hpp"
 #include "engine/schema/request.pb.h"
-#include "io/net/socket_loop.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::agent::dns {
 
@@ -15,7 +15,7 @@ class WatchedQuery {
 public:
     // `on_answer` must not destroy this query. If `expects_failure` is set, the first read may be
     // stale.
-    WatchedQuery(std::shared_ptr<SocketLoop> loop, const Servers& servers, schema::Request request,
+    WatchedQuery(std::shared_ptr<io::Strand> loop, const Servers& servers, schema::Request request,
                  bool expects_failure, std::function<void()> on_answer);
     ~WatchedQuery();
     WatchedQuery(const WatchedQuery&) = delete;
@@ -29,15 +29,15 @@ private:
     void ask(std::uint64_t after_index);
     void take(server::ResponsePtr response);
 
-    const std::shared_ptr<SocketLoop> loop_;  // shared, because a late response still posts to it
+    const std::shared_ptr<io::Strand> loop_;  // shared, because a late response still posts to it
     const Servers& servers_;
     const schema::Request request_;
     const std::function<void()> on_answer_;
     const std::shared_ptr<WatchedQuery*> self_ = std::make_shared<WatchedQuery*>(this);
     server::ResponsePtr latest_;
     std::optional<std::uint64_t> ticket_;
-    SocketLoop::Clock::time_point sent_at_;
-    SocketLoop::Timer timer_{};
+    io::Strand::Clock::time_point sent_at_;
+    io::Strand::Timer timer_{};
     int failures_{};
 };
 

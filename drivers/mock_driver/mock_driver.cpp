@@ -152,32 +152,13 @@ DriverKind mock_driver::kind() {
             }};
 }
 
-MockDriver::MockDriver() : thread_{[this] { run(); }} {}
-
 MockDriver::~MockDriver() {
     {
         const std::lock_guard guard{mutex_};
         stopping_ = true;
     }
     changed_.notify_all();
-    thread_.join();
-}
-
-void MockDriver::run() {
-    std::unique_lock guard{mutex_};
-    while (!stopping_) {
-        if (agenda_.empty()) {
-            changed_.wait(guard);
-        } else if (const auto next = agenda_.begin()->first; next > Clock::now()) {
-            changed_.wait_until(guard, next);
-        } else {
-            const Action action = std::move(agenda_.begin()->second);
-            agenda_.erase(agenda_.begin());
-            guard.unlock();
-            action();
-            guard.lock();
-        }
-    }
+    strand_.stop();
 }
 
 bool MockDriver::sleep(Duration duration, const std::stop_token& given_up) {
@@ -192,10 +173,9 @@ bool MockDriver::sleep(Duration duration, const std::stop_token& given_up) {
 
 void MockDriver::at(Clock::time_point when, const std::shared_ptr<Task>& task, Action action) {
     // The task is held weakly: one that was destroyed has nothing left to do.
-    agenda_.emplace(when, [weak = std::weak_ptr{task}, action = std::move(action)] {
+    strand_.after(when - Clock::now(), [weak = std::weak_ptr{task}, action = std::move(action)] {
         if (weak.lock()) action();
     });
-    changed_.notify_all();
 }
 
 void MockDriver::end(const std::shared_ptr<Task>& task, TaskExit exit) {

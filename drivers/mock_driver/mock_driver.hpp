@@ -1,5 +1,5 @@
 // A driver without processes, for rehearsing what a client does: a task runs for as long as its
-// config says, prints what it says and ends as it says. One thread keeps all their times.
+// config says, prints what it says and ends as it says. One strand keeps all their times.
 //
 // Config: run_for, exit_code, exit_signal, exit_err_msg, kill_after, start_error,
 // start_error_recoverable, start_block_for, signal_error, stdout_string, stdout_repeat,
@@ -11,16 +11,15 @@
 #include <memory>
 #include <mutex>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "drivers/shared/plugin/driver_kind.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::drivers {
 
 class MockDriver : public Driver {
 public:
-    MockDriver();
     ~MockDriver() override;
 
     Result<StartedTask> start(const TaskSpec& spec, ExitCallback on_exit) override;
@@ -39,10 +38,9 @@ public:
 private:
     struct Task;
     using Clock = std::chrono::steady_clock;
-    // What is to be done, on the driver's thread and without its lock.
+    // What is to be done, on the driver's strand and without its lock.
     using Action = std::function<void()>;
 
-    void run();
     void at(Clock::time_point when, const std::shared_ptr<Task>& task, Action action);
     void schedule_output(const std::shared_ptr<Task>& task);
     void schedule_end(const std::shared_ptr<Task>& task, Duration from_now, TaskExit exit);
@@ -57,10 +55,9 @@ private:
     std::condition_variable changed_;
     std::map<std::string, std::shared_ptr<Task>> tasks_;  // by handle
     std::map<std::string, TaskHandle> attempts_;          // of those whose attempt has a name
-    std::multimap<Clock::time_point, Action> agenda_;
     bool stopping_ = false;
     std::uint64_t started_ = 0;
-    std::thread thread_;
+    io::Strand strand_;
 };
 
 namespace mock_driver {

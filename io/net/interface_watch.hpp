@@ -4,16 +4,16 @@
 
 #include <functional>
 #include <memory>
-#include <thread>
 
 #include "engine/base/result.hpp"
 #include "io/net/interfaces.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::io {
 
 class InterfaceWatch {
 public:
-    // The callback runs on the watch's thread when the interfaces differ from the last seen state,
+    // The callback runs on the watch's strand when the interfaces differ from the last seen state,
     // initially `known`. Changes are debounced, because a replaced address disappears before its
     // successor appears.
     using OnChange = std::function<void(const Interfaces& now)>;
@@ -25,19 +25,17 @@ public:
     InterfaceWatch& operator=(const InterfaceWatch&) = delete;
 
 private:
-    InterfaceWatch(Interfaces known, OnChange on_change, int notices, int end)
-        : known_{std::move(known)},
-          on_change_{std::move(on_change)},
-          netlink_fd_{notices},
-          end_{end} {}
-    void run();
-    [[nodiscard]] bool wait_for_quiet() const;
+    InterfaceWatch(Interfaces known, OnChange on_change, int notices)
+        : known_{std::move(known)}, on_change_{std::move(on_change)}, netlink_fd_{notices} {}
+    void take_events();
+    void read();
 
     Interfaces known_;
     OnChange on_change_;
     int netlink_fd_;  // netlink socket that receives change events
-    int end_;         // eventfd that stops the thread
-    std::thread thread_;
+    int events_{};    // since the last read
+    Strand::Timer quiet_{};
+    Strand strand_;
 };
 
 }  // namespace drover::io

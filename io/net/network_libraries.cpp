@@ -1,3 +1,2 @@
-// Asio and Beast, compiled once for the whole house. Nothing of ours belongs in here.
-#include <boost/asio/impl/src.hpp>
+// Beast, compiled once for the whole house. Nothing of ours belongs in here.
 #include <boost/beast/src.hpp>

@@ -4,36 +4,39 @@
 #include <tuple>
 #include <utility>
 
+#include "io/runtime/blocking_pool.hpp"
+#include "io/runtime/shared_instance.hpp"
+
 namespace drover::agent {
 
 ElasticPool::ElasticPool(std::size_t regular, Duration moment, Limits limits)
-    : regular_{std::max<std::size_t>(regular, 1)}, stall_timeout_{moment}, limits_{limits} {
-    const std::lock_guard lock{mutex_};
-    for (std::size_t i = 0; i < regular_; ++i) add_thread();
-    monitor_ = std::thread{[this] { oversee(); }};
-}
+    : regular_{std::max<std::size_t>(regular, 1)},
+      stall_timeout_{moment},
+      limits_{limits},
+      pool_{io::shared_instance<io::BlockingPool>()} {}
 
 ElasticPool::~ElasticPool() { stop(); }
 
 void ElasticPool::add_thread() {
-    std::thread thread{[this] { run(); }};
-    const auto id = thread.get_id();
-    threads_.emplace(id, std::move(thread));
+    ++threads_;
+    pool_->run([this] { run(); });
+}
+
+// A thread that takes work adds the next one, so one thread that is not busy yet is enough.
+void ElasticPool::add_regular_thread() {
+    if (threads_ < regular_ && are_all_busy() && next_queue() != queues_.end()) add_thread();
 }
 
 void ElasticPool::deliver(Lane lane, std::string owner, Work work, std::stop_token given_up) {
-    {
-        const std::lock_guard lock{mutex_};
-        if (stopping_) return;
-        // If all threads are busy, the first urgent item gets a new thread without the usual delay.
-        const bool is_first = queues_.empty() || queues_.begin()->first.first != Lane::urgent;
-        const bool all_busy = running_[0] + running_[1] + running_[2] >= threads_.size();
-        if (lane == Lane::urgent && is_first && all_busy) add_thread();
-        queues_[{lane, std::move(owner)}].waiting.push_back(
-            {++delivered_, std::move(work), std::move(given_up)});
-    }
-    work_available_.notify_one();
-    queue_filled_.notify_one();
+    const std::lock_guard lock{mutex_};
+    if (stopping_) return;
+    // If all threads are busy, the first urgent item gets a new thread without the usual delay.
+    const bool is_first = queues_.empty() || queues_.begin()->first.first != Lane::urgent;
+    if (lane == Lane::urgent && is_first && are_all_busy()) add_thread();
+    queues_[{lane, std::move(owner)}].waiting.push_back(
+        {++delivered_, std::move(work), std::move(given_up)});
+    add_regular_thread();
+    oversee_later();
 }
 
 std::size_t& ElasticPool::running_in(Lane lane) {
@@ -73,34 +76,23 @@ void ElasticPool::promote_canceled() {
     });
     auto& urgent = queues_[{Lane::urgent, {}}].waiting;
     for (Waiting& one : hurried) urgent.push_back(std::move(one));
-    work_available_.notify_all();
+    add_regular_thread();
 }
 
 std::size_t ElasticPool::threads() const {
     const std::lock_guard lock{mutex_};
-    return threads_.size();
+    return threads_;
 }
 
 void ElasticPool::run() {
     std::unique_lock lock{mutex_};
-    while (true) {
-        auto queue = queues_.end();
-        const auto called = [&] { return stopping_ || (queue = next_queue()) != queues_.end(); };
-        if (threads_.size() <= regular_) {
-            work_available_.wait(lock, called);
-        } else if (!called()) {
-            const auto self = threads_.find(std::this_thread::get_id());
-            exited_.push_back(std::move(self->second));
-            threads_.erase(self);
-            queue_filled_.notify_one();
-            return;
-        }
-        if (stopping_) return;
+    for (auto queue = next_queue(); !stopping_ && queue != queues_.end(); queue = next_queue()) {
         Work work = std::move(queue->second.waiting.front().work);
         queue->second.waiting.pop_front();
         ++taken_;
         ++queue->second.running;
         ++running_in(queue->first.first);
+        add_regular_thread();
         lock.unlock();
         work();
         work = nullptr;  // free the captured data, which may be large, before waiting
@@ -108,50 +100,31 @@ void ElasticPool::run() {
         --running_in(queue->first.first);
         if (--queue->second.running == 0 && queue->second.waiting.empty()) queues_.erase(queue);
     }
+    --threads_;
+    left_.notify_all();
 }
 
-// Adds a thread when the pool stalls. Threads are added only for work that is within its lane's
+void ElasticPool::oversee_later() {
+    if (taken_ == delivered_ || std::exchange(is_overseen_, true)) return;
+    overseer_.after(stall_timeout_, [this, before = taken_] { oversee(before); });
+}
+
+// Adds a thread when the work stalls. Threads are added only for work that is within its lane's
 // limits, so those limits also bound the number of threads.
-void ElasticPool::oversee() {
-    std::unique_lock lock{mutex_};
-    while (!stopping_) {
-        queue_filled_.wait(
-            lock, [this] { return stopping_ || taken_ != delivered_ || !exited_.empty(); });
-        const std::uint64_t before = taken_;
-        queue_filled_.wait_for(lock, stall_timeout_, [this] { return stopping_; });
-        if (stopping_) return;
-        promote_canceled();
-        const bool all_busy = running_[0] + running_[1] + running_[2] >= threads_.size();
-        if (taken_ == before && all_busy && next_queue() != queues_.end()) add_thread();
-        auto left = std::exchange(exited_, {});
-        lock.unlock();
-        join(std::move(left));
-        lock.lock();
-    }
-}
-
-void ElasticPool::join(std::vector<std::thread> threads) const {
-    for (std::thread& thread : threads) {
-        if (thread.joinable()) thread.join();
-    }
+void ElasticPool::oversee(std::uint64_t taken_before) {
+    const std::lock_guard lock{mutex_};
+    is_overseen_ = false;
+    if (stopping_) return;
+    promote_canceled();
+    if (taken_ == taken_before && are_all_busy() && next_queue() != queues_.end()) add_thread();
+    oversee_later();
 }
 
 void ElasticPool::stop() {
-    {
-        const std::lock_guard lock{mutex_};
-        stopping_ = true;
-    }
-    work_available_.notify_all();
-    queue_filled_.notify_all();
-    if (monitor_.joinable()) monitor_.join();
-    // The set of threads no longer changes.
-    std::vector<std::thread> all;
-    {
-        const std::lock_guard lock{mutex_};
-        for (auto& [id, thread] : threads_) all.push_back(std::move(thread));
-        for (auto& thread : exited_) all.push_back(std::move(thread));
-    }
-    join(std::move(all));
+    overseer_.stop();
+    std::unique_lock lock{mutex_};
+    stopping_ = true;
+    left_.wait(lock, [this] { return threads_ == 0; });
 }
 
 }  // namespace drover::agent

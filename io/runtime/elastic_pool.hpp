@@ -1,7 +1,7 @@
-// A thread pool for blocking work on a client, such as starting and stopping processes or creating
-// and removing directories. Any item may hang, on an unresponsive process or a lost disk, and must
-// not block the others. If queued work makes no progress for a moment, the pool adds a thread,
-// which exits once it is idle.
+// A share of the BlockingPool for a client's work, such as starting and stopping processes or
+// creating and removing directories. Any item may hang, on an unresponsive process or a lost disk,
+// and must not block the others. The work gets `regular` threads at once, and another one whenever
+// it makes no progress for a moment.
 //
 // Each lane has its own concurrency limit, so hung work in one lane cannot starve another. Within a
 // lane, each owner (such as a job or a driver) also has a limit.
@@ -13,15 +13,15 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <stop_token>
 #include <string>
-#include <thread>
 #include <utility>
-#include <vector>
 
 #include "engine/base/time.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::agent {
 
@@ -52,6 +52,7 @@ public:
     void deliver(Work work) { deliver(Lane::general, {}, std::move(work)); }
     // Waits for running work and drops queued work. No work runs after this returns.
     void stop();
+    // Returns the number of threads that the work occupies now.
     [[nodiscard]] std::size_t threads() const;
 
 private:
@@ -66,28 +67,32 @@ private:
     };
     using Queues = std::map<std::pair<Lane, std::string>, Queue>;
 
-    // The next four functions require mutex_ to be held.
+    // The next seven functions require mutex_ to be held.
     void add_thread();
+    void add_regular_thread();
+    void oversee_later();
     [[nodiscard]] Queues::iterator next_queue();  // returns end() if no work may start now
     [[nodiscard]] std::size_t& running_in(Lane lane);
     void promote_canceled();
+    [[nodiscard]] bool are_all_busy() const {
+        return running_[0] + running_[1] + running_[2] >= threads_;
+    }
     void run();
-    void oversee();
-    void join(std::vector<std::thread> threads) const;
+    void oversee(std::uint64_t taken_before);
 
     const std::size_t regular_;
     const Duration stall_timeout_;
     const Limits limits_;
+    const std::shared_ptr<io::BlockingPool> pool_;
     mutable std::mutex mutex_;
-    std::condition_variable work_available_;
-    std::condition_variable queue_filled_;  // wakes the thread that runs oversee()
+    std::condition_variable left_;
     Queues queues_;                         // only queues with waiting or running work
     std::array<std::size_t, 3> running_{};  // indexed by Lane
     std::uint64_t delivered_ = 0, taken_ = 0;
     bool stopping_ = false;
-    std::map<std::thread::id, std::thread> threads_;
-    std::vector<std::thread> exited_;  // exited threads that still have to be joined
-    std::thread monitor_;
+    bool is_overseen_ = false;
+    std::size_t threads_ = 0;
+    io::Strand overseer_;
 };
 
 }  // namespace drover::agent

@@ -1,13 +1,11 @@
 // Calls functions periodically, to poll things that have no change notification, such as a growing
-// file. A few threads serve all registered functions, so the functions must not block.
+// file. One strand serves all registered functions, so the functions must not block.
 #pragma once
 
 #include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
-#include <thread>
-#include <vector>
 
 #include "engine/base/time.hpp"
 
@@ -38,7 +36,7 @@ public:
         std::shared_ptr<Item> item_;
     };
 
-    explicit Poller(unsigned threads = 2);
+    Poller();
     ~Poller();
     Poller(const Poller&) = delete;
     Poller& operator=(const Poller&) = delete;
@@ -48,7 +46,6 @@ public:
 
 private:
     std::shared_ptr<Handle::Queue> queue_;
-    std::vector<std::thread> threads_;
 };
 
 }  // namespace drover::agent

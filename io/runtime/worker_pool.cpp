@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "io/runtime/blocking_pool.hpp"
 #include "io/runtime/clock.hpp"
+#include "io/runtime/shared_instance.hpp"
 
 namespace drover::io {
 namespace {
@@ -13,23 +15,15 @@ constexpr std::size_t work_overhead = 256;
 
 }  // namespace
 
-WorkerPool::WorkerPool(WorkerPoolOptions options) : options_{options} {
-    for (unsigned i = 0; i < std::max(1U, options_.threads); ++i) {
-        threads_.emplace_back([this] { run(); });
-    }
-}
+WorkerPool::WorkerPool(WorkerPoolOptions options)
+    : options_{options}, pool_{shared_instance<BlockingPool>()} {}
 
 WorkerPool::~WorkerPool() { stop(); }
 
 void WorkerPool::stop() {
-    {
-        const std::lock_guard lock{mutex_};
-        stopping_ = true;
-    }
-    wake_.notify_all();
-    for (std::thread& thread : threads_) {
-        if (thread.joinable()) thread.join();
-    }
+    std::unique_lock lock{mutex_};
+    stopping_ = true;
+    left_.wait(lock, [this] { return workers_ == 0; });
 }
 
 bool WorkerPool::offer(Work work, std::size_t bytes) {
@@ -50,16 +44,24 @@ Duration WorkerPool::longest_wait() const {
 }
 
 bool WorkerPool::enqueue(unsigned lane, Work work, std::size_t bytes, bool always) {
-    {
-        const std::lock_guard lock{mutex_};
-        if (stopping_) return false;
-        Lane& chosen = lanes_[lane];
-        if (!always && chosen.bytes + bytes > options_.queue_bytes_max) return false;
-        chosen.bytes += bytes;
-        chosen.queue.push_back(Queued{std::move(work), bytes, now()});
-    }
-    wake_.notify_one();
+    const std::lock_guard lock{mutex_};
+    if (stopping_) return false;
+    Lane& chosen = lanes_[lane];
+    if (!always && chosen.bytes + bytes > options_.queue_bytes_max) return false;
+    chosen.bytes += bytes;
+    chosen.queue.push_back(Queued{std::move(work), bytes, now()});
+    add_worker();
     return true;
+}
+
+// A worker that takes work adds the next one, so one starting worker is enough.
+void WorkerPool::add_worker() {
+    if (is_starting_ || workers_ >= std::max(1U, options_.threads) || next_lane() == lanes_.end()) {
+        return;
+    }
+    ++workers_;
+    is_starting_ = true;
+    pool_->run([this] { run(); });
 }
 
 WorkerPool::Lanes::iterator WorkerPool::next_lane() {
@@ -72,17 +74,15 @@ WorkerPool::Lanes::iterator WorkerPool::next_lane() {
 
 void WorkerPool::run() {
     std::unique_lock lock{mutex_};
-    while (true) {
-        wake_.wait(lock, [this] { return stopping_ || next_lane() != lanes_.end(); });
-        if (stopping_) return;
+    is_starting_ = false;
+    while (!stopping_ && next_lane() != lanes_.end()) {
         const auto chosen = next_lane();
         last_lane_ = chosen->first;
         Lane& lane = chosen->second;
         Queued next = std::move(lane.queue.front());
         lane.queue.pop_front();
         ++lane.running;
-        // The lane that this thread has just left may be ready for another thread.
-        if (lanes_.size() > 1 && next_lane() != lanes_.end()) wake_.notify_one();
+        add_worker();
         lock.unlock();
         next.work();
         next.work = nullptr;  // what it holds may be large: let it go before waiting
@@ -90,6 +90,8 @@ void WorkerPool::run() {
         --lane.running;
         lane.bytes -= next.bytes;
     }
+    --workers_;
+    left_.notify_all();
 }
 
 }  // namespace drover::io

@@ -1,5 +1,6 @@
-// A few threads for what must not hold up an engine or a socket: answering queries from a view,
-// computing plans, writing snapshot files. First come, first served; the queue is bounded.
+// A share of the BlockingPool for what must not hold up an engine or a socket: answering queries
+// from a view, computing plans, writing snapshot files. First come, first served; the queue is
+// bounded.
 #pragma once
 
 #include <condition_variable>
@@ -7,16 +8,17 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
-#include <thread>
-#include <vector>
 
 #include "engine/base/time.hpp"
 
 namespace drover::io {
 
+class BlockingPool;
+
 struct WorkerPoolOptions {
-    unsigned threads = 2;
+    unsigned threads = 2;  // at most
     std::size_t queue_bytes_max = std::size_t{64} << 20;
 };
 
@@ -56,15 +58,18 @@ private:
     using Lanes = std::map<unsigned, Lane>;  // 0 holds the work outside the lanes
     bool enqueue(unsigned lane, Work work, std::size_t bytes, bool always);
     [[nodiscard]] Lanes::iterator next_lane();  // with the mutex held
+    void add_worker();                          // with the mutex held
     void run();
 
     const WorkerPoolOptions options_;
+    const std::shared_ptr<BlockingPool> pool_;
     mutable std::mutex mutex_;
-    std::condition_variable wake_;
+    std::condition_variable left_;
     Lanes lanes_;
     unsigned last_lane_ = 0;
     bool stopping_ = false;
-    std::vector<std::thread> threads_;
+    unsigned workers_ = 0;      // that the pool runs or is to run
+    bool is_starting_ = false;  // one of them has not begun yet
 };
 
 }  // namespace drover::io

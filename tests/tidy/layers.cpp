@@ -29,7 +29,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "host > server templates consul_vault > control acl client jobspec membership storage > "
          "scheduler state/query > state acl/policy > cron jobspec/hcl raft > schema > base"},
         {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
-        {"io/", "http transport store address_template > tls > net disk > runtime time_zones"},
+        {"io/", "http transport store address_template > tls > net disk curl > runtime time_zones"},
         {"sim/",
          "cli > upgrade_proof > run > faults checkers > workloads > cluster > kernel > "
          "scenario releases"},

@@ -241,6 +241,9 @@ TEST(Lint, the_arrows_of_the_house_hold) {
             const std::string header = included(file.lines[i]);
             const std::string folder = header.substr(0, header.find('/'));
             if (std::find(folders().begin(), folders().end(), folder) == folders().end()) continue;
+            const bool is_runtime =
+                header.starts_with("io/runtime/") || header.starts_with("io/curl/");
+            if (from->first == "drivers" && is_runtime) continue;
             EXPECT_TRUE(from->second.contains(folder)) << place(file, i) << ": " << header;
         }
     }

@@ -8,7 +8,7 @@
 
 #include "engine/client/service_instance.hpp"
 #include "io/net/ip.hpp"
-#include "io/net/socket_loop.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::agent {
 
@@ -42,7 +42,7 @@ struct ProbeRequest {
 // After close(), the socket sends its FIN and is released as soon as the FIN is acknowledged.
 void skip_time_wait(int socket);
 
-[[nodiscard]] std::unique_ptr<Probe> start_tcp_probe(SocketLoop& loop, const io::Ip& address,
+[[nodiscard]] std::unique_ptr<Probe> start_tcp_probe(io::Strand& loop, const io::Ip& address,
                                                      ProbeRequest request);
 
 }  // namespace drover::agent

@@ -9,7 +9,7 @@
 #include <unordered_map>
 
 #include "agent/client/checks/prober.hpp"
-#include "io/net/socket_loop.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::agent {
 
@@ -23,7 +23,7 @@ public:
         std::string lane;
         client::CheckTargetPtr target;
         Prober::OnResult on_result;
-        SocketLoop::Clock::time_point since;
+        io::Strand::Clock::time_point since;
     };
 
     explicit ProbeQueue(Limits limits) : limits_{limits} {}

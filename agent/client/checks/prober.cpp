@@ -62,7 +62,7 @@ struct Prober::Parts {
     void finish(std::uint64_t number, client::ProbeResult result);
 
     const Exec exec;
-    SocketLoop loop{rest_between_probes};
+    io::Strand loop{rest_between_probes};
     ProbeQueue connections{limits_of_connections()}, scripts{limits_of_scripts()};
     std::optional<WebProbes> web_probes;  // both are created on first use
     std::optional<ScriptProbes> script_probes;
@@ -78,7 +78,7 @@ void Prober::Parts::enqueue(client::CheckTargetPtr target, OnResult on_result) {
     std::string lane = is_script ? target->allocation.raw() + target->task : endpoint_of(*target);
     const auto overdue = (is_script ? scripts : connections)
                              .add({std::move(lane), std::move(target), std::move(on_result),
-                                   SocketLoop::Clock::now()});
+                                   io::Strand::Clock::now()});
     if (overdue) {
         overdue->on_result({client::ProbeResult::Outcome::critical, 0,
                             "the probe could not start, because too many others hang"});

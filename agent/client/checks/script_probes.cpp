@@ -35,7 +35,7 @@ struct ScriptProbes::Run {
     }
 
     const ProbeRequest request;
-    SocketLoop::Timer timer{};  // used only on the loop's thread
+    io::Strand::Timer timer{};  // used only on the loop's thread
     std::mutex mutex;           // guards the three members below
     std::string output;
     std::shared_ptr<drivers::ExecSession> session;
@@ -67,7 +67,7 @@ private:
     const std::shared_ptr<Run> run_;
 };
 
-ScriptProbes::ScriptProbes(SocketLoop& loop, Prober::Exec exec)
+ScriptProbes::ScriptProbes(io::Strand& loop, Prober::Exec exec)
     : loop_{loop}, exec_{std::move(exec)}, helpers_{{.threads = script_helper_threads}} {}
 
 std::unique_ptr<Probe> ScriptProbes::start(ProbeRequest request) {

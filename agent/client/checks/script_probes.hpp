@@ -13,7 +13,7 @@ namespace drover::agent {
 // This object must outlive its probes, and the loop must outlive this object.
 class ScriptProbes {
 public:
-    ScriptProbes(SocketLoop& loop, Prober::Exec exec);
+    ScriptProbes(io::Strand& loop, Prober::Exec exec);
 
     [[nodiscard]] std::unique_ptr<Probe> start(ProbeRequest request);
 
@@ -23,7 +23,7 @@ private:
 
     void begin(const std::shared_ptr<Run>& run);
 
-    SocketLoop& loop_;
+    io::Strand& loop_;
     const Prober::Exec exec_;
     io::WorkerPool helpers_;
 };

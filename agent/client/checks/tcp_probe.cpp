@@ -1,5 +1,4 @@
 // Probes a tcp check whose target is an IP address. The probe passes if the connection is accepted.
-#include <sys/epoll.h>
 #include <sys/socket.h>
 
 #include <cerrno>
@@ -14,7 +13,7 @@ namespace {
 
 class TcpProbe : public Probe {
 public:
-    TcpProbe(SocketLoop& loop, const io::Ip& address, ProbeRequest request)
+    TcpProbe(io::Strand& loop, const io::Ip& address, ProbeRequest request)
         : loop_{loop},
           request_{std::move(request)},
           peer_{address, static_cast<std::uint16_t>(request_.target->port)},
@@ -30,7 +29,8 @@ public:
         if (error == EINPROGRESS) error = connect();
         if (error == EALREADY) {
             timer_ = loop_.after(request_.timeout(), [this] { end(ETIMEDOUT); });
-            if (loop_.watch(socket_.get(), EPOLLOUT, [this](std::uint32_t) { end(connect()); }))
+            if (loop_.watch(socket_.get(), io::Strand::writable,
+                            [this](io::Strand::Events) { end(connect()); }))
                 return;
             error = errno;
         }
@@ -67,16 +67,16 @@ private:
         socket_.reset();
     }
 
-    SocketLoop& loop_;
+    io::Strand& loop_;
     const ProbeRequest request_;
     const SocketAddress peer_;
     drivers::UniqueFd socket_;
-    SocketLoop::Timer timer_{};
+    io::Strand::Timer timer_{};
 };
 
 }  // namespace
 
-std::unique_ptr<Probe> start_tcp_probe(SocketLoop& loop, const io::Ip& address,
+std::unique_ptr<Probe> start_tcp_probe(io::Strand& loop, const io::Ip& address,
                                        ProbeRequest request) {
     return std::make_unique<TcpProbe>(loop, address, std::move(request));
 }

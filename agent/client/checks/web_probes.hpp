@@ -4,29 +4,22 @@
 #include <memory>
 
 #include "agent/client/checks/probe.hpp"
+#include "io/curl/curl_multi.hpp"
 
 namespace drover::agent {
 
 // This object must outlive its probes.
 class WebProbes {
 public:
-    explicit WebProbes(SocketLoop& loop);
-    ~WebProbes();
-    WebProbes(const WebProbes&) = delete;
-    WebProbes& operator=(const WebProbes&) = delete;
+    explicit WebProbes(io::Strand& loop);
 
     [[nodiscard]] std::unique_ptr<Probe> start(ProbeRequest probe);
 
 private:
     class Transfer;
 
-    void follow_socket(int socket, int requested);
-    void follow_timer(long milliseconds);
-    void act(int socket, int events);
-
-    SocketLoop& loop_;
-    void* multi_;
-    SocketLoop::Timer timer_{};
+    io::Strand& loop_;
+    io::CurlMulti transfers_;
 };
 
 }  // namespace drover::agent

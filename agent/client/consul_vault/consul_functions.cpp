@@ -169,7 +169,7 @@ bool is_too_stale(const Answer& answer, Duration max_stale) {
            std::cmp_greater(answer.last_contact_ms, max_stale / std::chrono::milliseconds{1});
 }
 
-// Call this only on the HTTP loop's thread.
+// Call this only on the HTTP loop's strand.
 void send_until_cancelled(const ConsulAccess& access, const Call& call,
                           const std::stop_token& cancelled, const HttpLoop::OnAnswer& then) {
     // The response callback owns the stop callback, so both end with the request.

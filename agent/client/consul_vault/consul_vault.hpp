@@ -1,5 +1,5 @@
 // The client's interface to Consul and Vault. All methods are thread-safe. If no cluster is
-// configured, the class starts no thread and sends no request.
+// configured, the class sends no request.
 #pragma once
 
 #include <functional>
@@ -28,7 +28,7 @@ class ConsulVault {
 public:
     using Variables = std::map<std::string, std::string>;
     using OnResult = std::function<void(client::ProbeResult)>;
-    // The hooks are called on the HTTP loop's thread, until stop().
+    // The hooks are called on the HTTP loop's strand, until stop().
     struct Hooks {
         std::function<void(const Variables& attributes)> on_attributes;
         // See TaskEnds::watch().

@@ -61,8 +61,7 @@ EngineHost::EngineHost(const Config& config, ExternalClusters clusters, const sc
     }
     consul_vault::Effects effects;
     engine_.start(io::now(), io::wall_now(), std::move(saved), effects);
-    finish_step(std::move(effects));
-    if (has_clusters()) loop_.start();
+    loop_.post([this, effects = std::move(effects)] { finish_step(effects); });
 }
 
 Records EngineHost::records_of(consul_vault::RecordKind kind) const {
@@ -106,7 +105,7 @@ void EngineHost::wait_until(Condition condition, Duration time_limit) {
         });
         step(consul_vault::TimePassed{});
     };
-    (void)loop_.await<bool>(add_waiter, {}, time_limit);
+    (void)loop_.await<bool>(add_waiter, time_limit);
 }
 
 void EngineHost::begin(Hooks hooks, consul_vault::AllocationsRestored restored) {

@@ -1,4 +1,4 @@
-// Runs the engine of engine/consul_vault on the HTTP loop's thread, and carries out its effects.
+// Runs the engine of engine/consul_vault on the HTTP loop's strand, and carries out its effects.
 #pragma once
 
 #include <functional>
@@ -28,14 +28,14 @@ public:
     using OnCheck = std::function<void(client::ProbeResult)>;
     using WatchEnd = std::function<HasEnded(const Uuid& allocation, const std::string& task,
                                             std::function<void()> on_end)>;
-    // The hooks are called on the loop's thread.
+    // The hooks are called on the loop's strand.
     struct Hooks {
         std::function<void(const consul_vault::Attributes&)> on_attributes;
         WatchEnd watch_end;
         OnChange act;
     };
 
-    // Restores the engine from its records. The loop runs only if a cluster is configured.
+    // Restores the engine from its records.
     EngineHost(const Config& config, ExternalClusters clusters, const schema::Node& node,
                AskServer ask);
     ~EngineHost() { loop_.stop(); }
@@ -57,11 +57,11 @@ public:
                                                               Product product) const;
     [[nodiscard]] consul_vault::Attributes attributes() const;
     void post(consul_vault::Input input);
-    // Blocks until the condition holds or the time is up. Do not call this on the loop's thread.
+    // Blocks until the condition holds or the time is up. Do not call this on the loop's strand.
     using Condition = std::function<bool(const consul_vault::Integrations&)>;
     void wait_until(Condition condition, Duration time_limit);
 
-    // ---- for the loop's thread. The host fills in the id of each request.
+    // ---- for the loop's strand. The host fills in the id of each request.
 
     void begin(Hooks hooks, consul_vault::AllocationsRestored restored);
     void log_in(consul_vault::LogIn request, const std::stop_token& given_up,
@@ -94,11 +94,11 @@ private:
     const schema::Request signing_envelope_;
     RateLimitedLog warnings_{"client.external"};
     HttpLoop loop_;
-    // Only the loop's thread changes the engine, so that thread reads it without the mutex.
+    // Only the loop's strand changes the engine, so it reads it without the mutex.
     mutable std::mutex mutex_;
     consul_vault::Integrations engine_;
 
-    // The members below are used only on the loop's thread.
+    // The members below are used only on the loop's strand.
     Hooks hooks_;
     HttpLoop::Ticket wake_up_{};
     consul_vault::RequestId last_request_{};

@@ -8,12 +8,11 @@
 #include <charconv>
 #include <deque>
 #include <map>
-#include <thread>
 #include <utility>
 
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
-#include "io/runtime/clock.hpp"
+#include "io/curl/curl_multi.hpp"
 
 namespace drover::agent::external {
 namespace {
@@ -156,7 +155,6 @@ void set_request(Exchange& one) {
     ::curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
     ::curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep_answer);
     ::curl_easy_setopt(curl, CURLOPT_WRITEDATA, &one);
-    ::curl_easy_setopt(curl, CURLOPT_PRIVATE, &one);
 }
 
 // Extracts the error text of a response. Vault returns a JSON list of errors, and Consul a line of
@@ -209,53 +207,25 @@ Answer answer_of(const Exchange& one, CURLcode code) {
     return answer;
 }
 
-// The inbox is the only part of the loop that other threads access.
-struct Inbox {
-    std::mutex mutex;
-    std::vector<HttpLoop::Work> work;
-    CURLM* multi{};  // null while the loop is not running
-
-    void add(HttpLoop::Work one) {
-        const std::lock_guard lock{mutex};
-        if (multi == nullptr) return;
-        work.push_back(std::move(one));
-        (void)::curl_multi_wakeup(multi);
-    }
-};
-
 }  // namespace
 
 class HttpLoop::Parts {
 public:
-    const std::shared_ptr<Inbox> inbox = std::make_shared<Inbox>();
-
-    void start() {
-        static const CURLcode prepared = ::curl_global_init(CURL_GLOBAL_DEFAULT);
-        (void)prepared;  // if this failed, every request fails with its own error
-        multi_ = inbox->multi = ::curl_multi_init();
-        if (multi_ != nullptr) thread_ = std::thread{[this] { run(); }};
-    }
+    io::Strand strand;
 
     void stop() {
-        if (!thread_.joinable()) return;
-        inbox->add([this] { is_stopping_ = true; });
-        thread_.join();
-        {
-            const std::lock_guard lock{inbox->mutex};
-            inbox->multi = nullptr;
-        }
-        for (auto& [ticket, one] : exchanges_) {
-            if (one.curl) (void)::curl_multi_remove_handle(multi_, one.curl.get());
-        }
+        strand.stop();
+        for (auto& [ticket, one] : exchanges_) detach(one);
         exchanges_.clear();
-        (void)::curl_multi_cleanup(multi_);
     }
 
     Ticket after(Duration pause, Work work) {
-        const Instant at = io::now() + pause;
-        timers_.emplace(std::pair{at, ++tickets_}, std::move(work));
-        times_.emplace(tickets_, at);
-        return tickets_;
+        const Ticket ticket = ++tickets_;
+        timers_[ticket] = strand.after(pause, [this, ticket, work = std::move(work)] {
+            timers_.erase(ticket);
+            work();
+        });
+        return ticket;
     }
 
     Ticket send(const Endpoint& endpoint, Call call, OnAnswer on_answer) {
@@ -273,10 +243,11 @@ public:
     }
 
     void cancel(Ticket ticket) {
-        if (const auto time = times_.extract(ticket)) timers_.erase({time.mapped(), ticket});
+        if (const auto timer = timers_.extract(ticket)) strand.cancel(timer.mapped());
         if (auto one = exchanges_.extract(ticket)) {
             cancel(one.mapped().inquiry);
             detach(one.mapped());
+            begin_waiting();
         }
     }
 
@@ -286,11 +257,14 @@ private:
         std::deque<Ticket> waiting;
     };
 
-    void enqueue(Exchange& one) { lanes_[one.lane].waiting.push_back(one.ticket); }
+    void enqueue(Exchange& one) {
+        lanes_[one.lane].waiting.push_back(one.ticket);
+        begin_waiting();
+    }
 
     void detach(Exchange& one) {
         if (!one.curl) return;
-        (void)::curl_multi_remove_handle(multi_, one.curl.get());
+        curl_.remove(one.curl.get());
         one.curl.reset();
         --lanes_[one.lane].running;
     }
@@ -306,7 +280,7 @@ private:
                 set_destination(one);
                 set_request(one);
                 set_tls_options(one.curl.get(), one.endpoint);
-                (void)::curl_multi_add_handle(multi_, one.curl.get());
+                curl_.add(one.curl.get(), [this, &one](CURLcode code) { take_answer(one, code); });
                 ++lane.running;
             }
         }
@@ -339,77 +313,33 @@ private:
             entry->second.is_redirected = true;
     }
 
-    bool take_answers() {
-        bool has_any = false;
-        int left = 0;
-        while (const CURLMsg* const message = ::curl_multi_info_read(multi_, &left)) {
-            has_any = true;
-            Exchange* one = nullptr;
-            const char* location = nullptr;
-            ::curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &one);
-            ::curl_easy_getinfo(message->easy_handle, CURLINFO_REDIRECT_URL, &location);
-            const Url to = location == nullptr ? Url{} : split_url(location);
-            const Answer answer = answer_of(*one, message->data.result);
-            detach(*one);
-            if (answer.status == temporary_redirect && one->endpoint.product == Product::vault &&
-                !one->is_redirected) {
-                redirect(*one, to, answer);
-            } else {
-                finish(one->ticket, answer);
-            }
-        }
-        return has_any;
+    void take_answer(Exchange& one, CURLcode code) {
+        const char* location = nullptr;
+        ::curl_easy_getinfo(one.curl.get(), CURLINFO_REDIRECT_URL, &location);
+        const Url to = location == nullptr ? Url{} : split_url(location);
+        const Answer answer = answer_of(one, code);
+        detach(one);
+        begin_waiting();
+        if (answer.status == temporary_redirect && one.endpoint.product == Product::vault &&
+            !one.is_redirected)
+            return redirect(one, to, answer);
+        finish(one.ticket, answer);
     }
 
-    void run_due() {
-        std::vector<Work> posted;
-        {
-            const std::lock_guard lock{inbox->mutex};
-            posted.swap(inbox->work);
-        }
-        for (const Work& work : posted) work();
-        const Instant now = io::now();
-        while (!timers_.empty() && timers_.begin()->first.first <= now) {
-            const auto due = timers_.extract(timers_.begin());
-            times_.erase(due.key().second);
-            due.mapped()();
-        }
-    }
-
-    void run() {
-        for (run_due(); !is_stopping_; run_due()) {
-            begin_waiting();
-            int running = 0;
-            (void)::curl_multi_perform(multi_, &running);
-            if (take_answers()) continue;
-            Duration pause = std::chrono::hours{1};
-            if (!timers_.empty())
-                pause = std::clamp(timers_.begin()->first.first - io::now(), {}, pause);
-            const auto limit = static_cast<int>(std::chrono::ceil<milliseconds>(pause).count());
-            (void)::curl_multi_poll(multi_, nullptr, 0, limit, nullptr);
-        }
-    }
-
-    CURLM* multi_{};
-    bool is_stopping_{};
+    io::CurlMulti curl_{strand};
     Ticket tickets_{};
-    std::map<std::pair<Instant, Ticket>, Work> timers_;
-    std::map<Ticket, Instant> times_;
+    std::map<Ticket, io::Strand::Timer> timers_;
     std::map<Ticket, Exchange> exchanges_;
     std::map<std::string, Lane> lanes_;
-    std::thread thread_;
 };
 
 HttpLoop::HttpLoop() : parts_{std::make_unique<Parts>()} {}
 HttpLoop::~HttpLoop() { stop(); }
-void HttpLoop::start() { parts_->start(); }
 void HttpLoop::stop() { parts_->stop(); }
-void HttpLoop::post(Work work) const { parts_->inbox->add(std::move(work)); }
+void HttpLoop::post(Work work) const { parts_->strand.post(std::move(work)); }
 void HttpLoop::cancel(Ticket ticket) { parts_->cancel(ticket); }
 
-std::function<void(HttpLoop::Work)> HttpLoop::poster() const {
-    return [inbox = parts_->inbox](Work work) { inbox->add(std::move(work)); };
-}
+std::function<void(HttpLoop::Work)> HttpLoop::poster() const { return parts_->strand.poster(); }
 
 HttpLoop::Ticket HttpLoop::after(Duration pause, Work work) {
     return parts_->after(pause, std::move(work));

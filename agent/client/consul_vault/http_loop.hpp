@@ -1,15 +1,12 @@
-// The event loop for all of a node's HTTP requests to Consul and Vault. It
-// runs on one thread, which sleeps while nothing is due. State that only this thread uses needs no
-// lock.
+// The HTTP client for all of a node's requests to Consul and Vault. It has one strand, so state
+// that only its callbacks use needs no lock.
 #pragma once
 
-#include <condition_variable>
 #include <cstdint>
 #include <functional>
+#include <future>
 #include <memory>
-#include <mutex>
 #include <optional>
-#include <stop_token>
 #include <string>
 
 #include "agent/config/consul_vault.hpp"
@@ -38,7 +35,6 @@ public:
     HttpLoop(const HttpLoop&) = delete;
     HttpLoop& operator=(const HttpLoop&) = delete;
 
-    void start();
     // No callback runs after stop() returns.
     void stop();
 
@@ -47,13 +43,12 @@ public:
     // Returns a function that works like post() and may outlive the loop.
     [[nodiscard]] std::function<void(Work)> poster() const;
     // Runs `begin` on the loop, and blocks until `begin` passes a value to its callback. Do not
-    // call this on the loop's thread.
+    // call this on the loop's strand.
     template <class T>
     [[nodiscard]] std::optional<T> await(std::function<void(std::function<void(T)>)> begin,
-                                         const std::stop_token& given_up,
                                          Duration time_limit = std::chrono::hours{24}) const;
 
-    // Call after(), send() and cancel() only on the loop's thread or before start(). They never run
+    // Call after(), send() and cancel() only on the loop's strand. They never run
     // a callback before they return.
     Ticket after(Duration pause, Work work);
     Ticket send(const Endpoint& endpoint, Call call, OnAnswer on_answer);
@@ -66,24 +61,14 @@ private:
 
 template <class T>
 std::optional<T> HttpLoop::await(std::function<void(std::function<void(T)>)> begin,
-                                 const std::stop_token& given_up, Duration time_limit) const {
-    struct Awaited {
-        std::mutex mutex;
-        std::condition_variable_any came;
-        std::optional<T> value;
-    };
-    const auto awaited = std::make_shared<Awaited>();
-    post([awaited, begin = std::move(begin)] {
-        begin([awaited](T value) {
-            const std::lock_guard lock{awaited->mutex};
-            awaited->value = std::move(value);
-            awaited->came.notify_all();
-        });
+                                 Duration time_limit) const {
+    const auto promise = std::make_shared<std::promise<T>>();
+    auto value = promise->get_future();
+    post([promise, begin = std::move(begin)] {
+        begin([promise](T one) { promise->set_value(std::move(one)); });
     });
-    std::unique_lock lock{awaited->mutex};
-    (void)awaited->came.wait_for(lock, given_up, time_limit,
-                                 [&] { return awaited->value.has_value(); });
-    return awaited->value;
+    if (value.wait_for(time_limit) != std::future_status::ready) return std::nullopt;
+    return value.get();
 }
 
 }  // namespace drover::agent::external

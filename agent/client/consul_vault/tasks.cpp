@@ -58,9 +58,6 @@ void ConsulVault::log_in(const client::StartTask& start,
                          const std::stop_token& given_up, OnLoggedIn then) {
     consul_vault::LogIn request{0, name_of_task(start.key),
                                 consul_vault::token_needs_of(start, host_->settings())};
-    // The answer cannot wait for the loop, which does not run on a node without clusters.
-    if (auto error = consul_vault::missing_cluster(request.needs, host_->settings()))
-        return then(SetupFailure{std::move(*error), false});
     host_->loop().post([&host = *host_, request = std::move(request), given_up,
                         on_progress = std::move(on_progress), then = std::move(then)] {
         host.log_in(request, given_up, on_progress, then);

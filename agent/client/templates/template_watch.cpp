@@ -1,9 +1,7 @@
 // See template_watch.hpp.
 #include "agent/client/templates/template_watch.hpp"
 
-#include <condition_variable>
 #include <mutex>
-#include <thread>
 #include <utility>
 
 #include "agent/client/templates/task_renderer.hpp"
@@ -11,6 +9,7 @@
 #include "engine/templates/watch.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/runtime/elastic_pool.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::agent {
 namespace {
@@ -49,14 +48,14 @@ private:
     };
     using TaskPtr = std::shared_ptr<Task>;
 
-    // Changes the engine under the lock, and leaves its effects to the thread.
+    // Changes the engine under the lock, and leaves its effects to the strand.
     template <class Change>
     void update(Change change) {
         const std::lock_guard lock{mutex_};
         if (is_stopping_) return;
         change(io::now());
         watch_.step(io::now(), effects_);
-        woken_.notify_one();
+        if (!std::exchange(is_run_planned_, true)) strand_.post([this] { run(); });
     }
     [[nodiscard]] TaskPtr find(templates::TaskId id);
     [[nodiscard]] Start take_start(Task& task);
@@ -74,7 +73,6 @@ private:
     const OnChange act_;
     RateLimitedLog warnings_{"client.template"};
     std::mutex mutex_;  // guards the members below; never held while a Task is destroyed
-    std::condition_variable woken_;
     templates::Watch watch_;
     templates::Effects effects_;
     std::map<templates::TaskId, TaskPtr> tasks_;
@@ -86,10 +84,11 @@ private:
     const std::shared_ptr<std::atomic<std::size_t>> held_bytes_ =
         std::make_shared<std::atomic<std::size_t>>(0);
     bool is_stopping_{};
-    // The threads start with the first task that has a template. A slow template does not delay the
-    // others.
-    std::unique_ptr<ElasticPool> workers_;
-    std::thread thread_;
+    bool is_run_planned_{};
+    io::Strand::Timer wake_up_{};
+    // A slow template does not delay the others.
+    ElasticPool workers_{template_workers, template_worker_timeout, template_worker_limits};
+    io::Strand strand_;
 };
 
 void TemplateWatch::Host::add(TemplateTask task, Start start) {
@@ -105,10 +104,6 @@ void TemplateWatch::Host::add(TemplateTask task, Start start) {
         added->start = std::move(start);
         tasks_.emplace(id, added);
         ids_[added->key] = id;
-        if (workers_) return;
-        workers_ = std::make_unique<ElasticPool>(template_workers, template_worker_timeout,
-                                                 template_worker_limits);
-        thread_ = std::thread{[this] { run(); }};
     });
     if (added) added->on_given_up.emplace(given_up, [this, id] { give_up(id); });
 }
@@ -166,29 +161,25 @@ void TemplateWatch::Host::stop() {
         tasks.swap(tasks_);
     }
     for (const auto& [id, task] : tasks) task->renderer.end();
-    woken_.notify_all();
-    if (thread_.joinable()) thread_.join();
-    if (workers_) workers_->stop();
+    strand_.stop();
+    workers_.stop();
     for (auto& [id, cancellation] : std::exchange(fetches_, {})) cancellation.request_stop();
 }
 
 void TemplateWatch::Host::run() {
-    std::unique_lock lock{mutex_};
-    while (!is_stopping_) {
+    templates::Effects effects;
+    {
+        const std::lock_guard lock{mutex_};
+        if (is_stopping_) return;
+        is_run_planned_ = false;
         watch_.step(io::now(), effects_);
-        if (!effects_.empty()) {
-            templates::Effects effects = std::exchange(effects_, {});
-            lock.unlock();
-            for (const auto& effect : effects)
-                std::visit([this](const auto& one) { carry_out(one); }, effect);
-            effects.clear();
-            lock.lock();
-        } else if (const auto deadline = watch_.next_deadline()) {
-            woken_.wait_for(lock, std::min<Duration>(*deadline - io::now(), std::chrono::hours{1}));
-        } else {
-            woken_.wait(lock);
-        }
+        effects.swap(effects_);
+        strand_.cancel(wake_up_);
+        if (const auto deadline = watch_.next_deadline())
+            wake_up_ = strand_.after(*deadline - io::now(), [this] { run(); });
     }
+    for (const auto& effect : effects)
+        std::visit([this](const auto& one) { carry_out(one); }, effect);
 }
 
 void TemplateWatch::Host::carry_out(const templates::Fetch& fetch) {
@@ -225,7 +216,7 @@ void TemplateWatch::Host::carry_out(const templates::Work& work) {
             [&](Instant now) { state = watch_.subscribe(now, id, std::move(shared), effects_); });
         return state.value;
     };
-    workers_->deliver(ElasticPool::Lane::general, task->job, [this, id, task, work, subscribe] {
+    workers_.deliver(ElasticPool::Lane::general, task->job, [this, id, task, work, subscribe] {
         const templates::WorkDone done = task->renderer.work(work, subscribe);
         update([&](Instant now) { watch_.work_done(now, id, done, effects_); });
     });
@@ -239,7 +230,7 @@ void TemplateWatch::Host::carry_out(const templates::Rendered& rendered) {
     if (!then) return;
     const auto lane =
         task->renderer.has_ended() ? ElasticPool::Lane::urgent : ElasticPool::Lane::general;
-    workers_->deliver(lane, task->job, [task, then = std::move(then), failure = rendered.failure] {
+    workers_.deliver(lane, task->job, [task, then = std::move(then), failure = rendered.failure] {
         task->renderer.wait_until_idle();
         then(failure ? tl::unexpected{*failure} : task->renderer.rendered_task());
     });

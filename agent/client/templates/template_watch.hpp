@@ -1,4 +1,4 @@
-// Hosts the engine's templates::Watch. One thread fires its timers and begins its fetches, and a
+// Hosts the engine's templates::Watch. A strand fires its timers and begins its fetches, and a
 // pool renders. A task that waits for data occupies no thread.
 #pragma once
 
@@ -42,7 +42,7 @@ public:
         std::function<void(RenderOutcome)> on_rendered;
     };
 
-    // All callbacks run on the watch's own threads.
+    // All callbacks run on threads of the pool.
     explicit TemplateWatch(OnChange act);
     ~TemplateWatch();
     TemplateWatch(const TemplateWatch&) = delete;

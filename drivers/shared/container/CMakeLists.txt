@@ -1,3 +1,1 @@
-find_package(CURL REQUIRED)
-drover_room(drivers_container drivers_shared)
-target_link_libraries(drivers_container PRIVATE CURL::libcurl)
+drover_room(drivers_container drivers_shared io_curl)

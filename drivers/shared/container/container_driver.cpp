@@ -418,7 +418,7 @@ Result<void> ContainerDriver::watch(const Task& task, const ContainerProcess& pr
     auto watch = std::make_shared<ContainerWatch>(
         runtime_.loop(), task.container, wait_path(task.container), std::move(logs),
         std::move(host), [this, cores = task.cores, on_exit = std::move(on_exit)](TaskExit exit) {
-            reports_.deliver([cores, on_exit, exit = std::move(exit)] {
+            reports_.post([cores, on_exit, exit = std::move(exit)] {
                 leave_core_partition(cores);
                 if (on_exit) on_exit(exit);
             });
@@ -451,7 +451,7 @@ void ContainerDriver::report_gap(const std::string& container, const std::string
     const std::lock_guard lock{mutex_};
     const auto found = gap_callbacks_.find(container);
     if (found == gap_callbacks_.end()) return;
-    reports_.deliver([on_gap = found->second, message] { on_gap(message); });
+    reports_.post([on_gap = found->second, message] { on_gap(message); });
 }
 
 // ---- Operations on a started task

@@ -11,11 +11,11 @@
 #include <thread>
 #include <vector>
 
-#include "drivers/shared/container/callback_thread.hpp"
 #include "drivers/shared/container/container_watch.hpp"
 #include "drivers/shared/container/image_store.hpp"
 #include "drivers/shared/container/name_files.hpp"
 #include "drivers/shared/plugin/driver.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::drivers {
 
@@ -149,7 +149,9 @@ private:
     std::set<std::string> helpers_;  // IDs of the network helpers of watched containers
     std::string node_id_;            // set by serve_node() or taken from a task
     std::atomic<bool> has_answered_{false};
-    CallbackThread reports_;
+    // Exit callbacks may call back into the driver, which would deadlock on the strand of its
+    // HTTP client.
+    io::Strand reports_;
     RuntimeApi runtime_;  // declared late, because its thread uses the members above
     ImageStore images_;
 };

@@ -11,7 +11,6 @@
 namespace drover::drivers {
 namespace {
 
-constexpr int idle_ms = 60'000;
 constexpr std::size_t reply_size_max = 64U << 20U;
 
 Error failure_of(const RuntimeAddress& address, int code, const char* detail) {
@@ -116,51 +115,19 @@ void HttpLoop::Transfer::prepare_body() {
     }
 }
 
-HttpLoop::HttpLoop(RuntimeAddress address) : address_{std::move(address)} {
-    static const CURLcode prepared = ::curl_global_init(CURL_GLOBAL_DEFAULT);
-    (void)prepared;
-    multi_ = ::curl_multi_init();
-    thread_ = std::thread{[this] { run(); }};
-}
+HttpLoop::HttpLoop(RuntimeAddress address) : address_{std::move(address)} {}
 
-HttpLoop::~HttpLoop() {
-    stop();
-    ::curl_multi_cleanup(multi_);
-}
+HttpLoop::~HttpLoop() { stop(); }
 
 void HttpLoop::stop() {
-    {
-        const std::lock_guard lock{mutex_};
-        stopping_ = true;
-    }
-    ::curl_multi_wakeup(multi_);
-    if (thread_.joinable()) thread_.join();
-}
-
-void HttpLoop::post(Task task) {
-    {
-        const std::lock_guard lock{mutex_};
-        if (stopping_) return;
-        tasks_.push_back(std::move(task));
-    }
-    ::curl_multi_wakeup(multi_);
-}
-
-void HttpLoop::after(Duration delay, Task task) {
-    {
-        const std::lock_guard lock{mutex_};
-        if (stopping_) return;
-        timers_.emplace(Clock::now() + std::chrono::ceil<Clock::duration>(delay), std::move(task));
-    }
-    ::curl_multi_wakeup(multi_);
+    strand_.stop();
+    for (auto& [number, transfer] : transfers_) curl_.remove(transfer->easy);
+    transfers_.clear();
+    unsent_.clear();
 }
 
 std::uint64_t HttpLoop::start(HttpRequest request, OnData on_data, OnEnd on_end) {
-    std::uint64_t number = 0;
-    {
-        const std::lock_guard lock{mutex_};
-        number = next_number_++;
-    }
+    const std::uint64_t number = next_number_++;
     post([this, number, request = std::move(request), on_data = std::move(on_data),
           on_end = std::move(on_end)]() mutable {
         begin(number, std::make_unique<Transfer>(std::move(request), std::move(on_data),
@@ -199,8 +166,7 @@ void HttpLoop::negotiate(Duration timeout) {
 
 void HttpLoop::send(std::uint64_t number, std::unique_ptr<Transfer> transfer) {
     transfer->prepare(address_, path_prefix());
-    ::curl_easy_setopt(transfer->easy, CURLOPT_PRIVATE, number);
-    ::curl_multi_add_handle(multi_, transfer->easy);
+    curl_.add(transfer->easy, [this, number](CURLcode code) { end(number, code); });
     transfers_.emplace(number, std::move(transfer));
 }
 
@@ -210,7 +176,7 @@ void HttpLoop::cancel(std::uint64_t request) {
         unsent_.erase(request);
         const auto found = transfers_.find(request);
         if (found == transfers_.end()) return;
-        ::curl_multi_remove_handle(multi_, found->second->easy);
+        curl_.remove(found->second->easy);
         transfers_.erase(found);
     });
 }
@@ -235,7 +201,6 @@ void HttpLoop::end(std::uint64_t number, int code) {
     auto found = transfers_.extract(number);
     if (found.empty()) return;
     Transfer& transfer = *found.mapped();
-    ::curl_multi_remove_handle(multi_, transfer.easy);
     const int status = code == CURLE_OK ? transfer.status() : 0;
     if (status == 200 && transfer.request.path == version_path) {
         api_version_ = choose_api_version(transfer.reply);
@@ -258,60 +223,6 @@ void HttpLoop::end(std::uint64_t number, int code) {
     } else {
         transfer.on_end(tl::unexpected{failure_of(address_, code, transfer.error.data())});
     }
-}
-
-void HttpLoop::take_ends() {
-    int left = 0;
-    while (const CURLMsg* message = ::curl_multi_info_read(multi_, &left)) {
-        if (message->msg != CURLMSG_DONE) continue;
-        char* number = nullptr;
-        ::curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &number);
-        end(reinterpret_cast<std::uint64_t>(number), message->data.result);
-    }
-}
-
-void HttpLoop::take_tasks() {
-    std::vector<Task> due;
-    {
-        const std::lock_guard lock{mutex_};
-        due.swap(tasks_);
-        while (!timers_.empty() && timers_.begin()->first <= Clock::now()) {
-            due.push_back(std::move(timers_.begin()->second));
-            timers_.erase(timers_.begin());
-        }
-    }
-    for (const Task& task : due) task();
-}
-
-int HttpLoop::wait_ms() {
-    const std::lock_guard lock{mutex_};
-    if (!tasks_.empty()) return 0;
-    if (timers_.empty()) return idle_ms;
-    const auto left =
-        std::chrono::ceil<std::chrono::milliseconds>(timers_.begin()->first - Clock::now());
-    return static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, idle_ms));
-}
-
-void HttpLoop::run() {
-    while (true) {
-        take_tasks();
-        {
-            const std::lock_guard lock{mutex_};
-            if (stopping_) break;
-        }
-        int running = 0;
-        ::curl_multi_perform(multi_, &running);
-        take_ends();
-        ::curl_multi_poll(multi_, nullptr, 0, wait_ms(), nullptr);
-    }
-    for (auto& [number, transfer] : transfers_) {
-        ::curl_multi_remove_handle(multi_, transfer->easy);
-    }
-    transfers_.clear();
-    unsent_.clear();
-    std::vector<Task> dropped;
-    const std::lock_guard lock{mutex_};
-    dropped.swap(tasks_);
 }
 
 }  // namespace drover::drivers

@@ -1,4 +1,4 @@
-// An asynchronous HTTP client for a container runtime. One thread serves all requests, so the
+// An asynchronous HTTP client for a container runtime. One strand serves all requests, so the
 // long-running log and wait requests of hundreds of containers need no threads of their own.
 #pragma once
 
@@ -7,16 +7,15 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <stop_token>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <vector>
 
 #include "drivers/shared/container/runtime_address.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
+#include "io/curl/curl_multi.hpp"
 
 namespace drover::drivers {
 
@@ -46,20 +45,20 @@ public:
     HttpLoop(const HttpLoop&) = delete;
     HttpLoop& operator=(const HttpLoop&) = delete;
 
-    // Starts a request and returns its ID for cancel(). The callbacks run on the loop's thread and
+    // Starts a request and returns its ID for cancel(). The callbacks run on the loop's strand and
     // must not block. `on_data` is optional and receives only the bodies of successful responses.
     std::uint64_t start(HttpRequest request, OnData on_data, OnEnd on_end);
     // Cancels a request asynchronously, so its callbacks may still run for a moment.
     void cancel(std::uint64_t request);
     // Blocks until the reply arrives or the stop token cancels the request. Must not be called on
-    // the loop's thread.
+    // the loop's strand.
     [[nodiscard]] Result<HttpReply> call(HttpRequest request, const std::stop_token& given_up = {});
-    // Runs tasks on the loop's thread, in order.
-    void post(Task task);
-    void after(Duration delay, Task task);
+    // Runs tasks on the loop's strand, in order.
+    void post(Task task) const { strand_.post(std::move(task)); }
+    void after(Duration delay, Task task) { strand_.after(delay, std::move(task)); }
 
     // Drops all pending requests without calling their callbacks; blocked call()s return an error.
-    // Must not be called on the loop's thread.
+    // Must not be called on the loop's strand.
     void stop();
 
     [[nodiscard]] const RuntimeAddress& address() const { return address_; }
@@ -71,30 +70,21 @@ public:
 
 private:
     struct Transfer;
-    using Clock = std::chrono::steady_clock;
 
-    void run();
     void begin(std::uint64_t number, std::unique_ptr<Transfer> transfer);
     void send(std::uint64_t number, std::unique_ptr<Transfer> transfer);
     void negotiate(Duration timeout);
     void end(std::uint64_t number, int code);
-    void take_ends();
-    void take_tasks();
-    [[nodiscard]] int wait_ms();
 
     RuntimeAddress address_;
-    void* multi_;
-    std::map<std::uint64_t, std::unique_ptr<Transfer>> transfers_;  // loop thread only
+    io::Strand strand_;
+    io::CurlMulti curl_{strand_};
+    std::map<std::uint64_t, std::unique_ptr<Transfer>> transfers_;  // strand only
     // requests that wait for version negotiation
     std::map<std::uint64_t, std::unique_ptr<Transfer>> unsent_;
-    bool is_negotiated_ = false;  // loop thread only
+    bool is_negotiated_ = false;  // strand only
     std::atomic<int> api_version_{0};
-    std::mutex mutex_;
-    std::vector<Task> tasks_;
-    std::multimap<Clock::time_point, Task> timers_;
-    std::uint64_t next_number_ = 1;
-    bool stopping_ = false;
-    std::thread thread_;
+    std::atomic<std::uint64_t> next_number_{1};
 };
 
 }  // namespace drover::drivers

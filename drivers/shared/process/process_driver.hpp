@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "drivers/shared/executor/embedded_binary.hpp"
-#include "drivers/shared/executor/exit_watcher.hpp"
 #include "drivers/shared/executor/run_directory.hpp"
 #include "drivers/shared/executor/task_order.hpp"
 #include "drivers/shared/plugin/driver.hpp"
+#include "drivers/shared/process/exit_watcher.hpp"
 
 namespace drover::drivers {
 

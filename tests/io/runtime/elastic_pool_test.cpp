@@ -38,7 +38,7 @@ TEST(ElasticPool, grows_when_all_threads_hang_and_shrinks_afterwards) {
     EXPECT_TRUE(eventually([&] { return done == 100; }));
     EXPECT_EQ(hanging, 7);
     answer.set_value();
-    EXPECT_TRUE(eventually([&] { return threads.threads() == 2; }));
+    EXPECT_TRUE(eventually([&] { return threads.threads() == 0; }));
     threads.deliver([&] { ++done; });
     EXPECT_TRUE(eventually([&] { return done == 101; }));
 }

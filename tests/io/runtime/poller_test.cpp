@@ -46,7 +46,7 @@ TEST(Poller, soon_triggers_an_immediate_call) {
 }
 
 TEST(Poller, destroying_a_handle_waits_for_the_running_call) {
-    Poller rounds{3};
+    Poller rounds;
     for (int i = 0; i < 20; ++i) {
         std::atomic<bool> runs = false;
         auto turn = rounds.begin([&runs]() -> std::optional<Duration> {

@@ -336,7 +336,7 @@ TEST_F(Probes, a_hanging_target_does_not_delay_other_targets) {
 
 TEST(ProbeLanes, are_served_round_robin_within_limits_and_drop_overdue_probes) {
     ProbeQueue queue{{.all = 3, .per_lane = 2}};
-    const auto now = SocketLoop::Clock::now();
+    const auto now = io::Strand::Clock::now();
     for (const char* lane : {"a", "a", "a", "a", "b", "b"})
         EXPECT_FALSE(queue.add({lane, nullptr, {}, now}));
     const auto all_that_start = [&] {

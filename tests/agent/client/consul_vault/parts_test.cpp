@@ -101,10 +101,9 @@ Answer answer_from(const std::string& address, Product product = Product::vault,
                    const std::string& token = "the-token",
                    Duration timeout = std::chrono::minutes{1}) {
     HttpLoop loop;
-    loop.start();
     const Endpoint endpoint{.product = product, .address = address, .timeout = timeout};
     return *loop.await<Answer>(
-        [&](const auto& then) { loop.send(endpoint, {"GET", "/v1/a", token}, then); }, {});
+        [&](const auto& then) { loop.send(endpoint, {"GET", "/v1/a", token}, then); });
 }
 
 void answer_well(const io::HttpRequest&, const io::HttpResponder& to) {

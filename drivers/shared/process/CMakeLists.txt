@@ -1,0 +1,1 @@
+drover_room(drivers_process drivers_shared io_runtime)

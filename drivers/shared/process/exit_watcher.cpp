@@ -1,0 +1,78 @@
+#include "drivers/shared/process/exit_watcher.hpp"
+
+#include <cerrno>
+#include <utility>
+
+namespace drover::drivers {
+
+Result<void> ExitWatcher::watch(const std::string& name, const ProcessId& process,
+                                Callback on_end) {
+    auto descriptor = watch_process(process);
+    if (!descriptor && descriptor.error().code != Errc::not_found) {
+        return tl::unexpected{descriptor.error()};
+    }
+    const std::lock_guard guard{mutex_};
+    Watch watch{next_number_++, {}, std::move(on_end)};
+    const auto report = [this, name, number = watch.number](io::Strand::Events = {}) {
+        report_end(name, number);
+    };
+    if (descriptor) {
+        watch.process = std::move(*descriptor);
+        if (!strand_.watch(watch.process.get(), io::Strand::readable, report)) {
+            return fail_errno("cannot watch", name, errno);
+        }
+    } else {
+        strand_.post(report);
+    }
+    remove_locked(name);
+    watches_.emplace(name, std::move(watch));
+    return {};
+}
+
+void ExitWatcher::forget(const std::string& name) {
+    const std::lock_guard guard{mutex_};
+    remove_locked(name);
+}
+
+void ExitWatcher::remove_locked(const std::string& name) {
+    const auto found = watches_.find(name);
+    if (found == watches_.end()) return;
+    strand_.cancel(found->second.reminder);
+    strand_.forget(found->second.process.get());
+    watches_.erase(found);
+}
+
+void ExitWatcher::report_end(const std::string& name, std::uint64_t number) {
+    Callback on_end;
+    {
+        const std::lock_guard guard{mutex_};
+        const auto found = watches_.find(name);
+        if (found == watches_.end() || found->second.number != number) return;
+        on_end = std::move(found->second.on_end);
+        remove_locked(name);
+    }
+    on_end();
+}
+
+void ExitWatcher::remind(const std::string& name, Clock::time_point at, Callback callback) {
+    const std::lock_guard guard{mutex_};
+    const auto found = watches_.find(name);
+    if (found == watches_.end()) return;
+    Watch& watch = found->second;
+    if (watch.remind_at && *watch.remind_at <= at) return;
+    strand_.cancel(watch.reminder);
+    watch.remind_at = at;
+    watch.reminder = strand_.after(at - Clock::now(), [this, name, at, then = std::move(callback)] {
+        if (take_reminder(name, at)) then();
+    });
+}
+
+bool ExitWatcher::take_reminder(const std::string& name, Clock::time_point at) {
+    const std::lock_guard guard{mutex_};
+    const auto found = watches_.find(name);
+    if (found == watches_.end() || found->second.remind_at != at) return false;
+    found->second.remind_at.reset();
+    return true;
+}
+
+}  // namespace drover::drivers
