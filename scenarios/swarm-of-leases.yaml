@@ -36,9 +36,9 @@ load:
       type: batch
       count: 2
       at: 2s
-      run_for: 38s
+      run_for: 55s
       template: noop
-      vault: {change_mode: noop, token_ttl: 40s, token_max_ttl: 40s}
+      vault: {change_mode: noop, token_ttl: 60s, token_max_ttl: 60s}
 
 phases:
   - {name: chaos, for: 100s}

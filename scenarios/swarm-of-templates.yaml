@@ -9,6 +9,9 @@ cluster:
     - {count: 2}
   knobs: {election_timeout: 400ms}
 
+world:
+  tasks: {render: "uniform(0ms..900ms)"}
+
 swarm:
   families: [agent-crash, node-loss, full-disk, task-exit, task-requests, key-rotation, partition, pause, crash, loss, delay, slow-steps]
   share: 40%

@@ -5,6 +5,8 @@
 #include <iterator>
 
 #include "agent/cli/input_text.hpp"
+#include "engine/base/base64.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json_text.hpp"
 
@@ -129,7 +131,7 @@ std::string general_setting(const Flags& flags, std::string_view flag) {
 // find it by the beginning of its id (engine/server/long_job_ids.hpp).
 std::string segment(const std::string& text) {
     constexpr std::size_t bytes_max = 16'000;
-    return io::percent_encode(cut_text(text, bytes_max));
+    return percent_encoded(cut_text(text, bytes_max));
 }
 
 Result<ApiClient> ApiClient::create(const Flags& flags, Duration silence) {
@@ -149,7 +151,7 @@ Result<ApiClient> ApiClient::create(const Flags& flags, Duration silence) {
     if (const char* const user = std::getenv("NOMAD_HTTP_AUTH"); user != nullptr && *user != '\0') {
         std::string pair = trimmed(user);
         if (pair.find(':') == std::string::npos) pair += ':';
-        options.headers.emplace_back("Authorization", "Basic " + schema::base64(pair));
+        options.headers.emplace_back("Authorization", "Basic " + base64_encoded(pair));
     }
     if (silence != Duration{}) options.silence_timeout = silence;
     client.options_ = options;
@@ -162,7 +164,7 @@ Result<ApiClient> ApiClient::create(const Flags& flags, Duration silence) {
 std::string ApiClient::target(const std::string& path, const Parameters& parameters) const {
     std::string query;
     const auto add = [&](const std::string& name, const std::string& value) {
-        query += (query.empty() ? "?" : "&") + name + "=" + io::percent_encode(value);
+        query += (query.empty() ? "?" : "&") + name + "=" + percent_encoded(value);
     };
     if (!region_.empty()) add("region", region_);
     bool named = false;

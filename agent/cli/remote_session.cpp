@@ -15,6 +15,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/cli/text.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::agent::cli {
@@ -116,7 +117,7 @@ private:
     void show(const JsonValue& frame) {
         for (const auto& [name, descriptor] :
              {std::pair{"stdout", STDOUT_FILENO}, std::pair{"stderr", STDERR_FILENO}}) {
-            const auto bytes = schema::from_base64(text(at(frame, name), "data"));
+            const auto bytes = base64_decoded(text(at(frame, name), "data"), LineBreaks::refused);
             if (bytes) write_all(descriptor, *bytes);
         }
         if (truth(frame, "exited"))
@@ -174,7 +175,7 @@ private:
             tell([this] { left_with_ = 1; });
             return false;
         }
-        if (!bytes->empty()) send("{\"stdin\":{\"data\":\"" + schema::base64(*bytes) + "\"}}");
+        if (!bytes->empty()) send("{\"stdin\":{\"data\":\"" + base64_encoded(*bytes) + "\"}}");
         return true;
     }
 

@@ -2,6 +2,7 @@
 #include "agent/cli/streams.hpp"
 
 #include "agent/cli/text.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json_text.hpp"
 
@@ -57,7 +58,7 @@ Result<void> stream_objects(ApiClient& api, const std::string& path, const Param
 }
 
 std::string frame_data(const schema::JsonValue& frame) {
-    return schema::from_base64(text(frame, "Data")).value_or("");
+    return base64_decoded(text(frame, "Data"), LineBreaks::refused).value_or("");
 }
 
 }  // namespace drover::agent::cli

@@ -1,13 +1,14 @@
 #include "agent/config/security.hpp"
 
 #include "agent/config/tls.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::agent {
 
 Result<std::string> parse_gossip_key(std::string_view text) {
     const std::string remedy = "; `drover operator gossip keyring generate` makes one";
-    auto key = schema::from_base64(text);
+    auto key = base64_decoded(text, LineBreaks::refused);
     if (!key) return fail(Errc::invalid_argument, "the key is not base64" + remedy);
     if (key->size() != 16 && key->size() != 24 && key->size() != 32) {
         return fail(Errc::invalid_argument, "the key has " + std::to_string(key->size()) +

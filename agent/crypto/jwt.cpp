@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "agent/crypto/openssl.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::agent::jwt {
@@ -182,19 +183,13 @@ Result<std::string> sign(const Key& key, std::string_view algorithm,
 }
 
 std::string to_base64url(std::string_view bytes) {
-    std::string text = schema::base64(bytes);
+    std::string text = base64_for_url(base64_encoded(bytes));
     std::erase(text, '=');
-    std::ranges::replace(text, '+', '-');
-    std::ranges::replace(text, '/', '_');
     return text;
 }
 
 Result<std::string> from_base64url(std::string_view text) {
-    std::string padded{text};
-    std::ranges::replace(padded, '-', '+');
-    std::ranges::replace(padded, '_', '/');
-    padded.append((4 - padded.size() % 4) % 4, '=');
-    auto bytes = schema::from_base64(padded);
+    auto bytes = base64_decoded(base64_from_url(std::string{text}));
     // Only the canonical encoding is accepted, so that an altered token cannot stay valid.
     if (!bytes || to_base64url(*bytes) != text) {
         return fail(Errc::invalid_argument, "the text is not base64url without padding");

@@ -11,6 +11,7 @@
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/groups.hpp"
 #include "agent/go_template/times.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 #include "io/tls/openssl.hpp"
 
@@ -221,8 +222,8 @@ JsonValue new_certificate(Certificate kind, bool has_key, WallTime now, Given al
 }
 
 JsonValue custom_pair(Given all) {
-    const auto certificate = hcl::base64_decoded(string_in(all[0]));
-    const auto key = hcl::base64_decoded(string_in(all[1]));
+    const auto certificate = base64_decoded(string_in(all[0]));
+    const auto key = base64_decoded(string_in(all[1]));
     if (!certificate) refuse("the certificate " + certificate.error());
     if (!key) refuse("the key " + key.error());
     (void)certificate_in(*certificate);

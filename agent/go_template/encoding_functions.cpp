@@ -10,6 +10,7 @@
 #include "agent/go_template/conversions.hpp"
 #include "agent/go_template/groups.hpp"
 #include "agent/go_template/unicode.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/jobspec/hcl/digest.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 
@@ -28,12 +29,8 @@ std::string paid_for(std::string bytes) {
 
 template <bool for_url>
 JsonValue to_base64(Given all) {
-    std::string text = hcl::base64_encoded(paid_for(text_in(all[0])));
-    if (for_url) {
-        std::ranges::replace(text, '+', '-');
-        std::ranges::replace(text, '/', '_');
-    }
-    return text;
+    std::string text = base64_encoded(paid_for(text_in(all[0])));
+    return for_url ? base64_for_url(std::move(text)) : text;
 }
 
 template <bool for_url>
@@ -43,7 +40,7 @@ JsonValue from_base64(Given all) {
         std::ranges::replace(text, '-', '+');
         std::ranges::replace(text, '_', '/');
     }
-    const auto bytes = hcl::base64_decoded(text);
+    const auto bytes = base64_decoded(text);
     if (!bytes) refuse(bytes.error());
     return *bytes;
 }

@@ -9,6 +9,7 @@
 #include "agent/go_template/groups.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "agent/go_template/values.hpp"
+#include "engine/base/percent_encoding.hpp"
 
 namespace drover::agent::go_template {
 namespace {
@@ -53,20 +54,9 @@ JsonValue extension_of_path(Given all) {
 }
 
 std::string percent_decoded(std::string_view text) {
-    std::string out;
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        if (text[at] != '%') {
-            out += text[at];
-            continue;
-        }
-        const std::string_view digits = text.substr(at + 1, 2);
-        const auto is_hex = [](unsigned char c) { return std::isxdigit(c) != 0; };
-        if (std::ranges::count_if(digits, is_hex) != 2)
-            refuse("a % in the URL is not followed by two hexadecimal digits: write %25");
-        out += static_cast<char>(parse_whole(digits, 16).value_or(0));
-        at += 2;
-    }
-    return out;
+    auto out = drover::percent_decoded(text);
+    if (!out) refuse("a % in the URL is not followed by two hexadecimal digits: write %25");
+    return std::move(*out);
 }
 
 // Normalizes the percent-encoding of "user:password", so that only the necessary escapes remain.

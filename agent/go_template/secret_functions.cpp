@@ -12,6 +12,7 @@
 #include "agent/go_template/groups.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "agent/job_functions/cryptography.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 #include "io/tls/openssl.hpp"
 
@@ -131,13 +132,13 @@ JsonValue aes_encrypted(Given all) {
     const std::string &password = string_in(all[0]), &text = string_in(all[1]);
     if (text.empty()) return "";
     const std::string vector = random_bytes(aes_block);
-    return hcl::base64_encoded(vector + aes(password, vector, text, true));
+    return base64_encoded(vector + aes(password, vector, text, true));
 }
 
 JsonValue aes_decrypted(Given all) {
     const std::string &password = string_in(all[0]), &text = string_in(all[1]);
     if (text.empty()) return "";
-    const auto bytes = hcl::base64_decoded(text);
+    const auto bytes = base64_decoded(text);
     if (!bytes) refuse("the text " + bytes.error());
     if (bytes->size() < 2 * aes_block)
         refuse("the text is too short to be a result of sprig_encryptAES");

@@ -9,6 +9,7 @@
 #include "agent/go_template/budget.hpp"
 #include "agent/go_template/conversions.hpp"
 #include "agent/go_template/values.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/characters.hpp"
 
@@ -120,14 +121,8 @@ std::string hex_text(std::string_view bytes, bool is_upper) {
 
 std::string percent_encoded(std::string_view text, std::string_view plain) {
     spend_steps(text.size() / 8);
-    std::string out;
-    for (const char& c : text) {
-        if (std::isalnum(static_cast<unsigned char>(c)) != 0 || plain.find(c) != plain.npos)
-            out += c;
-        else
-            out += '%' + hex_text({&c, 1}, true);
-        check_text_size(out.size());
-    }
+    std::string out = drover::percent_encoded(text, plain);
+    check_text_size(out.size());
     return out;
 }
 

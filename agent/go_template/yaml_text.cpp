@@ -12,6 +12,7 @@
 #include "agent/go_template/groups.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "agent/go_template/values.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 
@@ -49,7 +50,7 @@ std::optional<JsonValue> plain_meaning(const std::string& text) {
 JsonValue value_of_scalar(const YAML::Node& node) {
     const std::string &tag = node.Tag(), &text = node.Scalar();
     if (tag == "tag:yaml.org,2002:binary") {
-        const auto bytes = hcl::base64_decoded(text);
+        const auto bytes = base64_decoded(text);
         if (!bytes) refuse("a value with !!binary " + bytes.error());
         return *bytes;
     }
@@ -208,7 +209,7 @@ private:
 
     void write_string(const std::string& text, std::size_t margin, bool is_key) {
         spend_steps(text.size() / 4);
-        if (!is_utf8(text)) return put("!!binary " + hcl::base64_encoded(text));
+        if (!is_utf8(text)) return put("!!binary " + base64_encoded(text));
         const std::u32string points = points_in(text);
         const bool has_lines = text.find('\n') != std::string::npos;
         const bool needs_double =

@@ -8,6 +8,7 @@
 
 #include "drivers/shared/container/container_labels.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "engine/base/percent_encoding.hpp"
 
 // Embeds the compiled join_network.c.
 __asm__(
@@ -99,7 +100,7 @@ Result<std::string> start_network_joiner(RuntimeApi& engine, const TaskSpec& spe
 void remove_network_joiners(RuntimeApi& engine, const TaskSpec& spec) {
     const ConfigValue::List labels{std::string{joiner_label} + "=" + owner_of(spec)};
     const std::string filters = to_json(ConfigValue::Object{{"label", labels}});
-    const auto found = engine.get("/containers/json?all=1&filters=" + url_escape(filters));
+    const auto found = engine.get("/containers/json?all=1&filters=" + percent_encoded(filters));
     if (!found) return;
     for (const ConfigValue& joiner : list_in(*found, {}))
         (void)engine.remove("/containers/" + text_in(joiner, {"Id"}) + "?force=1&v=1");

@@ -7,6 +7,7 @@
 #include <limits>
 #include <map>
 
+#include "engine/base/base64.hpp"
 #include "engine/base/text.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/field_plan.hpp"
@@ -315,7 +316,7 @@ private:
             if (!id && !value.empty()) return expected("a UUID", json);
             value = id ? id->raw() : std::string{};
         } else if (plan.field->type() == pb::FieldDescriptor::TYPE_BYTES) {
-            auto bytes = from_base64(value);
+            auto bytes = base64_decoded(value, LineBreaks::refused);
             if (!bytes) return expected("base64", json);
             value = std::move(*bytes);
         }

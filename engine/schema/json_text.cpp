@@ -10,8 +10,6 @@ namespace drover::schema {
 
 namespace {
 
-constexpr std::string_view alphabet =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 constexpr std::string_view zero_time = "0001-01-01T00:00:00Z";
 constexpr std::int64_t ns_per_second = 1'000'000'000;
 
@@ -92,45 +90,6 @@ std::optional<std::int64_t> take_clock_seconds(std::string_view& text) {
 std::string as_utf8(std::string text) {
     if (!is_utf8(text)) text = repaired_utf8(text);
     return text;
-}
-
-std::string base64(std::string_view bytes) {
-    std::string out;
-    out.reserve((bytes.size() + 2) / 3 * 4);
-    for (std::size_t i = 0; i < bytes.size(); i += 3) {
-        unsigned group = 0;
-        for (std::size_t j = 0; j < 3; ++j) {
-            unsigned byte = i + j < bytes.size() ? static_cast<unsigned char>(bytes[i + j]) : 0U;
-            group = group << 8U | byte;
-        }
-        std::size_t symbols = std::min<std::size_t>(bytes.size() - i, 3) + 1;
-        for (std::size_t j = 0; j < 4; ++j) {
-            auto shift = 18U - 6U * static_cast<unsigned>(j);
-            out += j < symbols ? alphabet[group >> shift & 63U] : '=';
-        }
-    }
-    return out;
-}
-
-std::optional<std::string> from_base64(std::string_view text) {
-    if (text.size() % 4 != 0) return std::nullopt;
-    std::string out;
-    for (std::size_t i = 0; i < text.size(); i += 4) {
-        unsigned group = 0;
-        std::size_t symbols = 4;
-        if (i + 4 == text.size()) {
-            while (symbols > 2 && text[i + symbols - 1] == '=') --symbols;
-        }
-        for (std::size_t j = 0; j < 4; ++j) {
-            std::size_t value = j < symbols ? alphabet.find(text[i + j]) : 0;
-            if (value == std::string_view::npos) return std::nullopt;
-            group = group << 6U | static_cast<unsigned>(value);
-        }
-        for (std::size_t j = 0; j + 1 < symbols; ++j) {
-            out += static_cast<char>(group >> (16U - 8U * static_cast<unsigned>(j)) & 255U);
-        }
-    }
-    return out;
 }
 
 std::string rfc3339_text(std::int64_t unix_ns) {

@@ -1,4 +1,4 @@
-// The text forms that appear inside JSON strings: UTF-8, base64 and RFC 3339 times.
+// The text forms that appear inside JSON strings: UTF-8 and RFC 3339 times.
 #pragma once
 
 #include <cstddef>
@@ -14,9 +14,6 @@ namespace drover::schema {
 using drover::utf8_length;
 // The same text with U+FFFD for every byte that is not part of a well-formed sequence.
 [[nodiscard]] std::string as_utf8(std::string text);
-
-[[nodiscard]] std::string base64(std::string_view bytes);
-[[nodiscard]] std::optional<std::string> from_base64(std::string_view text);
 
 // Unix nanoseconds in UTC; 0 is the zero time "0001-01-01T00:00:00Z".
 [[nodiscard]] std::string rfc3339_text(std::int64_t unix_ns);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/base/base64.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/field_plan.hpp"
 #include "engine/schema/json.hpp"
@@ -187,7 +188,7 @@ private:
             return JsonValue{id ? id->text() : std::string{}};
         }
         if (plan.field->type() != pb::FieldDescriptor::TYPE_BYTES) return JsonValue{value};
-        return value.empty() ? JsonValue{} : JsonValue{base64(value)};
+        return value.empty() ? JsonValue{} : JsonValue{base64_encoded(value)};
     }
 
     const JsonStyle& style_;

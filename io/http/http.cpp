@@ -1,4 +1,5 @@
 // Targets, escapes and header look-up: the pure part of HTTP.
+#include "engine/base/percent_encoding.hpp"
 #include "io/http/http.hpp"
 
 #include <algorithm>
@@ -13,17 +14,6 @@ char lower(char letter) {
 bool equal_without_case(std::string_view left, std::string_view right) {
     return std::equal(left.begin(), left.end(), right.begin(), right.end(),
                       [](char a, char b) { return lower(a) == lower(b); });
-}
-
-int hex_digit(char digit) {
-    if (digit >= '0' && digit <= '9') return digit - '0';
-    const char letter = lower(digit);
-    return letter >= 'a' && letter <= 'f' ? letter - 'a' + 10 : -1;
-}
-
-bool unreserved(char byte) {
-    return (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') ||
-           (byte >= '0' && byte <= '9') || byte == '-' || byte == '_' || byte == '.' || byte == '~';
 }
 
 // Calls `visit` for each part between separators; false as soon as it says so.
@@ -68,38 +58,9 @@ const std::string* find_parameter(const HttpFields& parameters, std::string_view
 }
 
 std::optional<std::string> percent_decode(std::string_view text, PlusSign plus) {
-    std::string decoded;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        if (text[i] == '+' && plus == PlusSign::is_space) {
-            decoded += ' ';
-        } else if (text[i] != '%') {
-            decoded += text[i];
-        } else {
-            if (i + 2 >= text.size()) return std::nullopt;
-            const int high = hex_digit(text[i + 1]);
-            const int low = hex_digit(text[i + 2]);
-            if (high < 0 || low < 0) return std::nullopt;
-            decoded += static_cast<char>(high * 16 + low);
-            i += 2;
-        }
-    }
-    return decoded;
-}
-
-std::string percent_encode(std::string_view text) {
-    constexpr std::string_view digits = "0123456789ABCDEF";
-    std::string encoded;
-    for (const char byte : text) {
-        if (unreserved(byte)) {
-            encoded += byte;
-        } else {
-            const auto value = static_cast<unsigned char>(byte);
-            encoded += '%';
-            encoded += digits[value >> 4];
-            encoded += digits[value & 15];
-        }
-    }
-    return encoded;
+    std::string spaced{text};
+    if (plus == PlusSign::is_space) std::ranges::replace(spaced, '+', ' ');
+    return percent_decoded(spaced);
 }
 
 std::optional<HttpTarget> parse_http_target(std::string_view target) {

@@ -21,8 +21,6 @@ using HttpFields = std::vector<std::pair<std::string, std::string>>;
 // "%41+b" -> none if the escapes are malformed. A plus means a space in queries only.
 enum class PlusSign : unsigned char { is_plus, is_space };
 [[nodiscard]] std::optional<std::string> percent_decode(std::string_view text, PlusSign plus);
-// Everything outside the unreserved characters escaped, a slash too.
-[[nodiscard]] std::string percent_encode(std::string_view text);
 
 struct HttpTarget {
     std::string path;                   // not decoded, without the query

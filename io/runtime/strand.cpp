@@ -47,6 +47,9 @@ struct Strand::Loop {
     boost::asio::io_context context{1};
     boost::asio::executor_work_guard<boost::asio::io_context::executor_type> guard{
         context.get_executor()};
+    // Asio opens its descriptors for the first timer, and throws if there are none left. This timer
+    // makes that happen at the agent's start.
+    boost::asio::steady_timer first_timer{context};
     std::thread thread{background_thread([this] { context.run(); })};
 };
 

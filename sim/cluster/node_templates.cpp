@@ -106,16 +106,7 @@ void NodeTemplates::carry_out(World& world, const templates::Effect& effect) {
             const auto open = agent_.fetches.extract(one.id);
             if (open && open.mapped().request) node.link().abandon(world, *open.mapped().request);
         },
-        [&](const templates::Work& one) {
-            node.after(world, world.scenario.world.tasks.render.draw(prng_),
-                       [one](World& later, NodeProcess& same) {
-                           NodeTemplates& self = same.templates();
-                           templates::Effects effects;
-                           const templates::WorkDone done = self.work(later, one, effects);
-                           self.agent_.watch.work_done(later.now(), one.holder.task, done, effects);
-                           self.step(later, std::move(effects));
-                       });
-        },
+        [&](const templates::Work& one) { begin_work(world, one); },
         [&](const templates::Rendered& one) {
             node.after(world, Duration{},
                        [key = agent_.tasks.at(one.task).key, one](World& later, NodeProcess& same) {
@@ -137,6 +128,22 @@ void NodeTemplates::carry_out(World& world, const templates::Effect& effect) {
             world.trace.remark(world.now(), "node.report", node_ + 1, one.text);
         }};
     std::visit(handle, effect);
+}
+
+// Half of the time passes before the work reads its lookups, and half afterwards, so a value may
+// change between the reading and the report.
+void NodeTemplates::begin_work(World& world, const templates::Work& effect) {
+    const Duration half = world.scenario.world.tasks.render.draw(prng_) / 2;
+    world.nodes[node_].after(world, half, [effect, half](World& later, NodeProcess& node) {
+        templates::Effects effects;
+        const templates::WorkDone done = node.templates().work(later, effect, effects);
+        node.templates().step(later, std::move(effects));
+        node.after(later, half, [effect, done](World& last, NodeProcess& same) {
+            templates::Effects more;
+            same.templates().agent_.watch.work_done(last.now(), effect.holder.task, done, more);
+            same.templates().step(last, std::move(more));
+        });
+    });
 }
 
 void NodeTemplates::fetch(World& world, const templates::Fetch& effect) {

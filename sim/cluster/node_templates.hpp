@@ -60,6 +60,7 @@ private:
 
     void step(World& world, templates::Effects effects = {});
     void carry_out(World& world, const templates::Effect& effect);
+    void begin_work(World& world, const templates::Work& effect);
     void fetch(World& world, const templates::Fetch& effect);
     void fetch_credential(World& world, const templates::Fetch& effect);
     void end_fetch(World& world, templates::FetchId id, Result<templates::Fetched> fetched);

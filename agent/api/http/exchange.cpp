@@ -9,6 +9,7 @@
 #include "agent/api/json/page_token.hpp"
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "io/http/gzip.hpp"
 
 namespace drover::agent {
@@ -173,7 +174,7 @@ void Exchange::warn_of_idle_parameters(io::HttpFields& headers) const {
         }
         headers.emplace_back("Warning",
                              "299 - \"the parameter " +
-                                 io::percent_encode(name.substr(0, warned_name_bytes_max)) +
+                                 percent_encoded(name.substr(0, warned_name_bytes_max)) +
                                  " has no effect here\"");
     }
 }

@@ -6,6 +6,7 @@
 #include "agent/streams/required_capabilities.hpp"
 #include "agent/streams/send_queue.hpp"
 #include "agent/streams/task_requests.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::agent {
@@ -47,7 +48,7 @@ std::string json_of(const CommandOutput& output) {
                "}}";
     }
     const std::string name = output.is_error ? "stderr" : "stdout";
-    return "{\"" + name + "\":{\"data\":\"" + schema::base64(output.bytes) + "\"}}";
+    return "{\"" + name + "\":{\"data\":\"" + base64_encoded(output.bytes) + "\"}}";
 }
 
 int side(const JsonValue& size, const char* name) {
@@ -67,7 +68,7 @@ Result<CommandInput> input_of(const std::string& message) {
     if (typed != nullptr && typed->object() != nullptr) {
         const JsonValue* const data = typed->find("data");
         if (data != nullptr && data->text() != nullptr) {
-            auto bytes = schema::from_base64(*data->text());
+            auto bytes = base64_decoded(*data->text(), LineBreaks::refused);
             if (!bytes) return fail(Errc::invalid_argument, "stdin.data is not base64");
             input.bytes = std::move(*bytes);
         }

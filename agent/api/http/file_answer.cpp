@@ -4,6 +4,7 @@
 #include <mutex>
 #include <thread>
 
+#include "engine/base/base64.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::agent {
@@ -34,7 +35,7 @@ std::string frame(const FileChunk& chunk) {
     // "Offset" is the position after the data, because a polling client requests that offset next.
     const std::int64_t end = chunk.offset + std::ssize(chunk.bytes);
     if (end != 0) json.set("Offset", end);
-    if (!chunk.bytes.empty()) json.set("Data", schema::base64(chunk.bytes));
+    if (!chunk.bytes.empty()) json.set("Data", base64_encoded(chunk.bytes));
     json.set("File", chunk.file);
     if (!chunk.event.empty()) json.set("FileEvent", chunk.event);
     return schema::print_json(json);

@@ -4,6 +4,7 @@
 #include <array>
 #include <string_view>
 
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
 
 namespace drover::agent {
@@ -23,13 +24,13 @@ constexpr std::array<std::string_view, 8> used_headers{"Accept-Encoding",
                                                        "User-Agent"};
 
 std::string shown_text(std::string_view text) {
-    return '"' + io::percent_encode(text.substr(0, shown_bytes_max)) + '"';
+    return '"' + percent_encoded(text.substr(0, shown_bytes_max)) + '"';
 }
 
 std::string not_utf8(const std::string& part, std::string_view text) {
     const std::size_t at = first_invalid_utf8(text).value_or(0);
     return part + " is not UTF-8: its byte " + std::to_string(at + 1) + " is " +
-           io::percent_encode(text.substr(at, 1)) + "; encode the text as UTF-8";
+           percent_encoded(text.substr(at, 1)) + "; encode the text as UTF-8";
 }
 
 // A file path may contain any bytes. It is passed to the node as bytes, and is never stored.

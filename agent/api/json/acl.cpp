@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "engine/base/base64.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/hcl/digest.hpp"
@@ -43,7 +44,7 @@ JsonValue hashed_token(const schema::AclToken& token, bool shows_secret) {
 std::string acl_hash(const std::vector<std::string>& parts) {
     std::string all;
     for (const std::string& part : parts) all += std::to_string(part.size()) + ':' + part;
-    return schema::base64(hcl::sha256(all));
+    return base64_encoded(hcl::sha256(all));
 }
 
 JsonValue token_json(const schema::AclToken& token) {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "engine/base/base64.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json_text.hpp"
 
@@ -24,21 +25,17 @@ std::string public_page_token(std::string_view of_servers) {
     if (!of_servers.starts_with(encoded_token_mark) &&
         std::ranges::all_of(of_servers, is_plain_in_token))
         return std::string{of_servers};
-    std::string token = schema::base64(of_servers);
+    std::string token = base64_for_url(base64_encoded(of_servers));
     std::erase(token, '=');
-    std::ranges::replace(token, '+', '-');
-    std::ranges::replace(token, '/', '_');
     return encoded_token_mark + token;
 }
 
 std::optional<std::string> page_token_for_servers(std::string_view of_client) {
     if (!of_client.starts_with(encoded_token_mark)) return std::string{of_client};
-    std::string encoded{of_client.substr(1)};
-    std::ranges::replace(encoded, '-', '+');
-    std::ranges::replace(encoded, '_', '/');
-    encoded.append((4 - encoded.size() % 4) % 4, '=');
-    auto token = schema::from_base64(encoded);
-    return token && is_utf8(*token) ? token : std::nullopt;
+    auto token =
+        base64_decoded(base64_from_url(std::string{of_client.substr(1)}), LineBreaks::refused);
+    if (!token || !is_utf8(*token)) return std::nullopt;
+    return std::move(*token);
 }
 
 }  // namespace drover::agent

@@ -8,7 +8,9 @@
 #include <thread>
 
 #include "agent/config/telemetry.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json_text.hpp"
 
@@ -103,7 +105,7 @@ private:
     }
 
     static std::string frame_of(const std::string& bytes) {
-        return R"({"Data":")" + schema::base64(bytes) + R"(","File":"log"})";
+        return R"({"Data":")" + base64_encoded(bytes) + R"(","File":"log"})";
     }
 
     void end(const std::optional<Error>& error) {
@@ -126,7 +128,7 @@ private:
     [[nodiscard]] io::HttpFields headers_of_profile() const {
         if (debug_request_.other_form || debug_request_.subject == "cmdline")
             return without_sniffing({{"Content-Type", plain_text_type}});
-        const std::string file = io::percent_encode(debug_request_.subject);
+        const std::string file = percent_encoded(debug_request_.subject);
         return without_sniffing({{"Content-Type", "application/octet-stream"},
                                  {"Content-Disposition", "attachment; filename=\"" + file + "\""}});
     }

@@ -2,6 +2,7 @@
 // tags of versions, which live under the same path.
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/schema/body.hpp"
 #include "engine/schema/json_text.hpp"
 
@@ -60,7 +61,7 @@ void dispatch(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
     auto& dispatch = *request->mutable_dispatch_job();
     dispatch.set_job_id(id);
-    const auto payload = schema::from_base64(text_of(*body, "Payload"));
+    const auto payload = base64_decoded(text_of(*body, "Payload"), LineBreaks::refused);
     if (!payload) return exchange->fail(400, "Payload must be base64");
     dispatch.set_payload(*payload);
     if (!read_meta(*exchange, *body, dispatch)) return;

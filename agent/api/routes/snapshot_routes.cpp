@@ -4,6 +4,7 @@
 #include "agent/api/http/snapshot_restore.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/jobspec/hcl/digest.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 
@@ -15,7 +16,7 @@ void save(const ExchangePtr& exchange) {
     request->mutable_query()->mutable_snapshot();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
         const std::string& file = response.snapshot_file();
-        one.answer_file(file, {{"Digest", "sha-256=" + hcl::base64_encoded(hcl::sha256(file))}},
+        one.answer_file(file, {{"Digest", "sha-256=" + base64_encoded(hcl::sha256(file))}},
                         response);
     });
 }

@@ -11,6 +11,7 @@
 #include "agent/cli/output.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::agent::cli {
@@ -56,7 +57,7 @@ Result<JsonValue> dispatch_body(const Invocation& invocation, const std::string&
     if (invocation.arguments().size() > 1) {
         const auto payload = read_payload(invocation.arguments()[1]);
         if (!payload) return tl::unexpected{payload.error()};
-        body.set("Payload", schema::base64(*payload));
+        body.set("Payload", base64_encoded(*payload));
     }
     if (const auto* prefix = invocation.flags.value("id-prefix-template")) {
         body.set("IdPrefixTemplate", *prefix);

@@ -1,8 +1,6 @@
 // `login`: exchanges a JWT, or an OIDC login in the browser, for an ACL token.
 #include <fcntl.h>
-#include <spawn.h>
 #include <strings.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -19,6 +17,7 @@
 #include "agent/cli/text.hpp"
 #include "agent/crypto/digests.hpp"
 #include "agent/crypto/jwt.hpp"
+#include "drivers/shared/os/spawn.hpp"
 #include "engine/base/quoted.hpp"
 #include "io/http/http_server.hpp"
 #include "io/net/address.hpp"
@@ -121,17 +120,11 @@ void open_in_browser(std::string url) {
         std::getenv("WAYLAND_DISPLAY") == nullptr) {
         return;
     }
-    std::string program = chosen != nullptr ? chosen : "xdg-open";
-    const std::array<char*, 3> arguments{program.data(), url.data(), nullptr};
-    posix_spawn_file_actions_t actions;
-    ::posix_spawn_file_actions_init(&actions);
-    for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
-        ::posix_spawn_file_actions_addopen(&actions, stream, "/dev/null", O_RDWR, 0);
-    ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
-    pid_t child = 0;
-    if (::posix_spawnp(&child, program.c_str(), &actions, nullptr, arguments.data(), environ) == 0)
-        std::thread{[child] { ::waitpid(child, nullptr, 0); }}.detach();
-    ::posix_spawn_file_actions_destroy(&actions);
+    const auto child = drivers::spawn_program(
+        {.command = {chosen != nullptr ? chosen : "xdg-open", std::move(url)},
+         .environment = std::nullopt,
+         .closes_other_descriptors = true});
+    if (child) std::thread{drivers::wait_for_child, *child}.detach();
 }
 
 // Returns the URL's `state` parameter. The URL must be printable HTTP or HTTPS, because it is

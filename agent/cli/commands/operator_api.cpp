@@ -10,6 +10,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
+#include "engine/base/percent_encoding.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -52,7 +53,7 @@ void read_target(const Invocation& invocation, RawRequest& request) {
     if (!given.starts_with('/')) request.target = "/";
     for (const char c : given) {
         const std::string one(1, c);
-        request.target += c > ' ' && c < '\x7f' ? one : io::percent_encode(one);
+        request.target += c > ' ' && c < '\x7f' ? one : percent_encoded(one);
     }
     const auto parsed = io::parse_http_target(request.target);
     for (const auto& [name, value] : Parameters{{"filter", invocation.flags.value_or("filter", "")},
@@ -61,7 +62,7 @@ void read_target(const Invocation& invocation, RawRequest& request) {
         if (value.empty() || (parsed && io::find_parameter(parsed->query, name) != nullptr))
             continue;
         request.target += request.target.find('?') == std::string::npos ? '?' : '&';
-        request.target += name + "=" + io::percent_encode(value);
+        request.target += name + "=" + percent_encoded(value);
     }
 }
 

@@ -1,9 +1,9 @@
 // See getter_process.hpp.
 #include "agent/client/artifacts/getter_process.hpp"
+#include "drivers/shared/os/spawn.hpp"
 
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -43,31 +43,15 @@ std::vector<std::string> environment_of(const std::vector<std::string>& variable
 // Returns the child's pid, or -1 on failure.
 pid_t spawn(const std::string& folder, std::vector<std::string> environment, const Pipe& in,
             const Pipe& out, const UniqueFd& file) {
-    posix_spawn_file_actions_t files;
-    posix_spawnattr_t how;
-    ::posix_spawn_file_actions_init(&files);
-    ::posix_spawnattr_init(&how);
-    ::posix_spawn_file_actions_addchdir_np(&files, folder.c_str());
-    ::posix_spawn_file_actions_adddup2(&files, in.reads.get(), 0);
-    ::posix_spawn_file_actions_adddup2(&files, out.writes.get(), 1);
-    if (file.valid()) ::posix_spawn_file_actions_adddup2(&files, file.get(), 3);
-    ::posix_spawn_file_actions_addclosefrom_np(&files, file.valid() ? 4 : 3);
-    sigset_t none;
-    ::sigemptyset(&none);
-    ::posix_spawnattr_setsigmask(&how, &none);
-    ::posix_spawnattr_setpgroup(&how, 0);
-    ::posix_spawnattr_setflags(&how, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK);
-    std::string name = "drover", command = "fetch-artifact";
-    const std::array<char*, 3> words{name.data(), command.data(), nullptr};
-    std::vector<char*> variables;
-    for (std::string& one : environment) variables.push_back(one.data());
-    variables.push_back(nullptr);
-    pid_t child = -1;
-    if (::posix_spawn(&child, "/proc/self/exe", &files, &how, words.data(), variables.data()) != 0)
-        child = -1;
-    ::posix_spawn_file_actions_destroy(&files);
-    ::posix_spawnattr_destroy(&how);
-    return child;
+    drivers::Spawn plan{
+        .command = {"/proc/self/exe", "fetch-artifact"},
+        .descriptors = {in.reads.get(), out.writes.get(), drivers::Spawn::inherited},
+        .environment = std::move(environment),
+        .directory = folder,
+        .has_own_group = true,
+        .closes_other_descriptors = true};
+    if (file.valid()) plan.descriptors.push_back(file.get());
+    return drivers::spawn_program(plan).value_or(-1);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <cstdlib>
 
 #include "agent/config/release.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
 #include "io/http/http.hpp"
 #include "io/net/address.hpp"
@@ -38,7 +39,7 @@ tl::unexpected<Error> unsendable(const char* field, std::string_view value, cons
 std::string escaped_path(const std::string& path) {
     std::string escaped = path.starts_with('/') ? "" : "/";
     for (const char c : path) {
-        escaped += c > ' ' && c <= '~' ? std::string(1, c) : io::percent_encode({&c, 1});
+        escaped += c > ' ' && c <= '~' ? std::string(1, c) : percent_encoded({&c, 1});
     }
     return escaped;
 }

@@ -1,8 +1,6 @@
 // See consul_functions.hpp.
 #include "agent/client/consul_vault/consul_functions.hpp"
 
-#include <openssl/evp.h>
-
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -10,6 +8,7 @@
 #include "agent/client/consul_vault/consul_query.hpp"
 #include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/base/percent_encoding.hpp"
 
 namespace drover::agent::external {
@@ -47,14 +46,7 @@ Json sorted_by(Json::Array items, const char* first, const char* second) {
 }
 
 std::string value_of_pair(const Json& pair) {
-    const std::string text = text_in(pair, "Value");
-    std::string bytes(text.size(), '\0');
-    const int size = ::EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
-                                       reinterpret_cast<const unsigned char*>(text.data()),
-                                       static_cast<int>(text.size()));
-    const int padding = int{text.ends_with('=')} + int{text.ends_with("==")};
-    bytes.resize(static_cast<std::size_t>(std::max(size - padding, 0)));
-    return bytes;
+    return base64_decoded(text_in(pair, "Value")).value_or("");
 }
 
 Json pairs_below(const Json& answer, const std::string& prefix, bool is_deep) {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/jobspec/hcl/text.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/schema/body.hpp"
 #include "io/disk/durable_file.hpp"
 
@@ -15,11 +15,8 @@ namespace drover::agent {
 Result<StoredJwt> StoredJwt::of(std::string token, WallTime received) {
     constexpr std::int64_t lifetime_seconds_max = std::int64_t{1} << 32U;
     const std::size_t begin = token.find('.') + 1;
-    std::string part = token.substr(begin, token.find('.', begin) - begin);
-    std::ranges::replace(part, '-', '+');
-    std::ranges::replace(part, '_', '/');
-    part.append((4 - part.size() % 4) % 4, '=');
-    auto claims = schema::parse_json(hcl::base64_decoded(part).value_or(""));
+    const std::string part = base64_from_url(token.substr(begin, token.find('.', begin) - begin));
+    auto claims = schema::parse_json(base64_decoded(part).value_or(""));
     if (!claims || claims->object() == nullptr)
         return fail(Errc::corrupt, "the identity is no JWT");
     std::optional<Duration> lifetime;

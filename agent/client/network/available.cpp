@@ -8,7 +8,6 @@
 
 #include "agent/client/network/cni_lists.hpp"
 #include "agent/client/network/networks.hpp"
-#include "agent/client/network/program.hpp"
 
 namespace drover::network {
 namespace {

@@ -3,8 +3,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "agent/client/network/program.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/run_program.hpp"
 
 namespace drover::network {
 namespace {
@@ -26,7 +26,7 @@ std::string text_in(const schema::JsonValue* object, std::string_view name) {
 }
 
 // A plugin reports errors as JSON on stdout. A failure before that point produces plain text.
-std::string reason_of(const ProgramOutput& printed) {
+std::string reason_of(const drivers::ProgramOutput& printed) {
     const auto received = schema::parse_json(printed.output);
     if (received && received->object() != nullptr) {
         const std::string message = text_in(&*received, "msg"),
@@ -66,8 +66,8 @@ Result<schema::JsonValue> call_plugin(const Folders& folders, const std::string&
         "CNI_IFNAME=" + call.interface, "CNI_PATH=" + joined(folders)};
     if (!call.namespace_path.empty()) environment.push_back("CNI_NETNS=" + call.namespace_path);
     if (!call.arguments.empty()) environment.push_back("CNI_ARGS=" + call.arguments);
-    const auto printed =
-        run_program(*file, schema::print_json(configuration), environment, time_to_answer);
+    const auto printed = drivers::run_to_end({*file}, schema::print_json(configuration),
+                                             environment, time_to_answer);
     const std::string prefix = "network plugin \"" + type + "\": ";
     if (!printed) return fail(printed.error().code, prefix + printed.error().message);
     if (printed->status != 0) return fail(Errc::internal, prefix + reason_of(*printed));
@@ -79,7 +79,7 @@ Result<schema::JsonValue> call_plugin(const Folders& folders, const std::string&
 }
 
 Result<std::string> describe_plugin(const std::string& file, Duration timeout) {
-    const auto printed = run_program(file, "", {search_path()}, timeout);
+    const auto printed = drivers::run_to_end({file}, "", std::vector{search_path()}, timeout);
     if (!printed) return tl::unexpected{printed.error()};
     return printed->errors + printed->output;
 }

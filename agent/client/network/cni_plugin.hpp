@@ -13,6 +13,11 @@
 
 namespace drover::network {
 
+// The search path for programs such as iptables. Plugins and the agent use it regardless of the
+// agent's PATH.
+constexpr const char* system_folders =
+    "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
 using Folders = std::vector<std::string>;
 
 struct Call {

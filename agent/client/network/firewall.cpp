@@ -2,7 +2,7 @@
 #include "agent/client/network/firewall.hpp"
 
 #include "agent/client/network/networks.hpp"
-#include "agent/client/network/program.hpp"
+#include "drivers/shared/os/run_program.hpp"
 
 namespace drover::network {
 namespace {
@@ -11,14 +11,17 @@ using Words = std::vector<std::string>;
 
 constexpr Duration iptables_timeout = std::chrono::seconds{30};
 
-Result<ProgramOutput> run_iptables(bool ipv6, const char* table, const char* verb,
-                                   const char* chain, const Words& rule = {}) {
+Result<drivers::ProgramOutput> run_iptables(bool ipv6, const char* table, const char* verb,
+                                            const char* chain, const Words& rule = {}) {
     const std::string name = ipv6 ? "ip6tables" : "iptables";
     const auto file = find_plugin(folders_in(system_folders), name);
     if (!file) return fail(Errc::not_found, name + " is missing; install the package iptables");
     Words arguments{"-w", "-t", table, verb, chain};
     arguments.insert(arguments.end(), rule.begin(), rule.end());
-    return run_program(*file, "", {}, iptables_timeout, arguments);
+    std::vector<std::string> command{*file};
+    command.insert(command.end(), arguments.begin(), arguments.end());
+    return drivers::run_to_end(std::move(command), "", std::vector<std::string>{},
+                               iptables_timeout);
 }
 
 Result<void> ensure_rule(bool ipv6, const char* table, const char* chain, const Words& rule) {

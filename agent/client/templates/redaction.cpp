@@ -9,6 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
 
 namespace drover::agent {
@@ -67,22 +68,17 @@ std::string in_lower_case(std::string text) {
 // Returns the value in lower case and in four spellings: unchanged, as quoted() prints it, with
 // JSON or Go escapes, and URL-encoded.
 std::set<std::string> spellings_of(const std::string& value) {
-    constexpr std::string_view hex = "0123456789abcdef";
     constexpr std::string_view special = "\"\\\n\r\t", letters = "\"\\nrt";
-    std::string on_one_line, escaped, in_url;
+    std::string on_one_line, escaped;
     for (const char c : value) {
         const auto byte = static_cast<unsigned char>(c);
         on_one_line += byte < 0x20 ? '?' : c;
         const std::size_t known = special.find(c);
         if (known != std::string_view::npos) escaped += '\\';
         escaped += known != std::string_view::npos ? letters[known] : c;
-        if (is_word_byte(c) || std::string_view{"-._~"}.find(c) != std::string_view::npos)
-            in_url += c;
-        else
-            in_url += {'%', hex[byte >> 4U], hex[byte & 15U]};
     }
     return {in_lower_case(value), in_lower_case(on_one_line), in_lower_case(escaped),
-            in_lower_case(in_url)};
+            in_lower_case(percent_encoded(value))};
 }
 
 // Records, for each byte of a message, the variable name that replaces it. The first mark on a byte

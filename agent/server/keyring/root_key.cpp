@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "agent/crypto/digests.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/jobspec/hcl/text.hpp"
@@ -26,7 +27,7 @@ constexpr std::size_t key_file_bytes_max = 4096;
 constexpr std::size_t rsa_bits = 2048;
 
 Result<SecretBytes> cipher_key_from(std::string_view base64) {
-    auto bytes = hcl::base64_decoded(base64);
+    auto bytes = base64_decoded(base64);
     if (!bytes || bytes->size() != cipher_key_size)
         return fail(Errc::corrupt, "it does not hold 32 bytes in base64");
     return SecretBytes::take(*bytes);
@@ -58,7 +59,7 @@ Result<SecretBytes> unwrap_material(const schema::RootKey& stored, const std::st
     const auto wrapping = original_key_file.empty() ? cipher_key_from(text_member(*material, "Key"))
                                                     : read_key_file(key_file);
     if (!wrapping) return tl::unexpected{wrapping.error()};
-    const auto wrapped = hcl::base64_decoded(text_member(*material, "Wrapped"));
+    const auto wrapped = base64_decoded(text_member(*material, "Wrapped"));
     auto both = decrypt_bytes(*wrapping, wrapped.value_or(""), stored.id());
     if (both || original_key_file.empty()) return both;
     return fail(Errc::internal, "it is wrapped by the key file " + original_key_file + ", and " +
@@ -71,9 +72,9 @@ Result<SecretBytes> unwrap_material(const schema::RootKey& stored, const std::st
 std::string wrapped_material(const SecretBytes& both, const SecretBytes& wrapping,
                              const std::string& id, const std::string& key_file) {
     schema::JsonValue material{schema::JsonValue::Object{}};
-    material.set("Wrapped", hcl::base64_encoded(encrypt_bytes(wrapping, both.reveal(), id)));
+    material.set("Wrapped", base64_encoded(encrypt_bytes(wrapping, both.reveal(), id)));
     if (key_file.empty()) {
-        material.set("Key", hcl::base64_encoded(wrapping.reveal()));
+        material.set("Key", base64_encoded(wrapping.reveal()));
     } else {
         material.set("KeyFile", key_file);
     }

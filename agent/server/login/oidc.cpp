@@ -10,6 +10,8 @@
 #include "agent/crypto/jwt.hpp"
 #include "agent/server/login/client_assertion.hpp"
 #include "agent/server/login/verify.hpp"
+#include "engine/base/base64.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json_text.hpp"
 #include "io/http/http.hpp"
@@ -29,7 +31,7 @@ tl::unexpected<Error> reject_login(std::string why) {
 std::string form_of(const io::HttpFields& fields) {
     std::string form;
     for (const auto& [name, value] : fields)
-        form += (form.empty() ? "" : "&") + name + '=' + io::percent_encode(value);
+        form += (form.empty() ? "" : "&") + name + '=' + percent_encoded(value);
     return form;
 }
 
@@ -114,8 +116,8 @@ Result<JsonValue> send_with_secret(Providers& providers, const schema::AclAuthMe
             const io::HttpFields credentials{{"client_id", client}, {"client_secret", secret}};
             return providers.send(endpoint, {}, form_of(form) + '&' + form_of(credentials));
         }
-        const std::string pair = io::percent_encode(client) + ':' + io::percent_encode(secret);
-        return providers.send(endpoint, "Basic " + schema::base64(pair), form_of(form));
+        const std::string pair = percent_encoded(client) + ':' + percent_encoded(secret);
+        return providers.send(endpoint, "Basic " + base64_encoded(pair), form_of(form));
     };
     const auto offers = [&](std::string_view way) {
         return lists(*discovery.document, "token_endpoint_auth_methods_supported", way);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "agent/config/security.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/base/ensure.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/schema/json_text.hpp"
@@ -71,7 +72,7 @@ std::optional<std::string> run_gcm(Way way, const std::string& key, std::string_
 
 Result<void> save(const std::filesystem::path& file, const std::vector<std::string>& keys) {
     schema::JsonValue::Array texts;
-    for (const auto& key : keys) texts.emplace_back(schema::base64(key));
+    for (const auto& key : keys) texts.emplace_back(base64_encoded(key));
     if (auto created = io::make_directories(file.parent_path()); !created) return created;
     return io::write_file_durably(file, schema::print_json(std::move(texts), true));
 }
@@ -112,7 +113,7 @@ Result<void> apply(GossipKeyRequest::Verb verb, const std::string& key,
 }  // namespace
 }  // namespace gossip
 
-std::string generate_gossip_key() { return schema::base64(gossip::random_bytes(32)); }
+std::string generate_gossip_key() { return base64_encoded(gossip::random_bytes(32)); }
 
 GossipKeyring::GossipKeyring(std::filesystem::path file, std::vector<std::string> keys)
     : file_{std::move(file)}, keys_{std::move(keys)}, challenge_{generate_gossip_key()} {}
@@ -169,7 +170,7 @@ std::optional<std::string> GossipKeyring::unseal(std::string_view sealed,
 GossipKeyring::Contents GossipKeyring::contents() const {
     const std::lock_guard lock{mutex_};
     Contents result{{}, challenge_};
-    for (const auto& key : keys_) result.keys.push_back(schema::base64(key));
+    for (const auto& key : keys_) result.keys.push_back(base64_encoded(key));
     return result;
 }
 

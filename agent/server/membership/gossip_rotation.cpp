@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/config/security.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 
@@ -129,7 +130,7 @@ Result<GossipKeyReport> apply_to_all_keyrings(GossipKeyring& keyring, GossipKeyR
     if (key_request.verb != GossipKeyRequest::Verb::list) {
         const auto key = parse_gossip_key(key_request.key);
         if (!key) return tl::unexpected{key.error()};
-        key_request.key = schema::base64(*key);  // the servers compare the canonical encoding
+        key_request.key = base64_encoded(*key);  // the servers compare the canonical encoding
     }
     const key_orders::Answers before = key_orders::ask_all(keyring, {}, {}, servers, ask);
     if (key_request.verb == GossipKeyRequest::Verb::list) return key_orders::tally(servers, before);

@@ -14,7 +14,7 @@
 #include <thread>
 
 #include "drivers/shared/alloc_exec/command.hpp"
-#include "drivers/shared/os/spawn_plan.hpp"
+#include "drivers/shared/os/spawn.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -34,16 +34,10 @@ Result<Helper> spawn(const std::vector<std::string>& command) {
         return fail_errno("cannot make", "a socket", errno);
     Helper helper{UniqueFd{ends[0]}, 0};
     const UniqueFd its{ends[1]};
-    SpawnPlan plan;
-    plan.reset_signals();
-    ::posix_spawn_file_actions_adddup2(&plan.actions, its.get(), 0);
-    ::posix_spawn_file_actions_addopen(&plan.actions, 1, "/dev/null", O_RDWR, 0);
-    ::posix_spawn_file_actions_addopen(&plan.actions, 2, "/dev/null", O_RDWR, 0);
-    const std::vector<char*> arguments = arguments_of(command);
-    std::array<char*, 1> no_environment{nullptr};
-    const int error = ::posix_spawn(&helper.pid, command.front().c_str(), &plan.actions,
-                                    &plan.attributes, arguments.data(), no_environment.data());
-    if (error != 0) return fail_errno("cannot start the exec helper", command.front(), error);
+    const auto pid = spawn_program({command, {its.get(), Spawn::null_device, Spawn::null_device}},
+                                   "the exec helper");
+    if (!pid) return tl::unexpected{pid.error()};
+    helper.pid = *pid;
     return helper;
 }
 

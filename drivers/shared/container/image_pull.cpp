@@ -2,6 +2,7 @@
 
 #include "drivers/shared/container/runtime_api.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/percent_encoding.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -31,12 +32,12 @@ ImageName split_image_name(const std::string& name) {
 void ImagePull::begin(const std::string& login, bool any_certificate) {
     const ImageName name = split_image_name(image_);
     HttpRequest request{.method = "POST",
-                        .path = "/images/create?fromImage=" + url_escape(name.repository) +
-                                "&tag=" + url_escape(name.version)};
+                        .path = "/images/create?fromImage=" + percent_encoded(name.repository) +
+                                "&tag=" + percent_encoded(name.version)};
     // Docker's API cannot skip TLS verification, so use Podman's native API.
     if (any_certificate) {
         request.path = "/v4.0.0/libpod/images/pull?policy=always&tlsVerify=false&reference=" +
-                       url_escape(image_);
+                       percent_encoded(image_);
     }
     if (!login.empty()) request.headers.push_back(login);
     const std::lock_guard lock{mutex_};

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 
 #include "drivers/shared/container/host_path.hpp"
+#include "engine/base/percent_encoding.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -17,7 +18,7 @@ bool is_latest_tag(const ImageRequest& request) {
 }  // namespace
 
 Result<ConfigValue> ImageStore::find(const std::string& image) {
-    return runtime_.get("/images/" + url_escape(image) + "/json");
+    return runtime_.get("/images/" + percent_encoded(image) + "/json");
 }
 
 Result<ConfigValue> ImageStore::provide(const ImageRequest& request,
@@ -139,7 +140,7 @@ void ImageStore::clean(const std::string& image, std::uint64_t released) {
                found->second.released == released;
     };
     if (!is_unused()) return;
-    const std::string path = "/images/" + url_escape(image);
+    const std::string path = "/images/" + percent_encoded(image);
     const auto on_found = [this, image, path, is_unused](const Result<HttpReply>& reply) {
         const auto there = parse_reply(reply);
         if (!there || !is_unused()) return;

@@ -1,10 +1,12 @@
 #include "drivers/shared/container/registry_login.hpp"
 
 #include <array>
+#include <cctype>
 
 #include "drivers/shared/container/credential_helper.hpp"
 #include "drivers/shared/container/json.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "engine/base/base64.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -14,40 +16,11 @@ constexpr const char* hub = "docker.io";
 constexpr const char* hub_in_files = "https://index.docker.io/v1/";
 constexpr const char* user_of_tokens =
     "<token>";  // the user name with which helpers mark an identity token
-constexpr std::string_view alphabet =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-std::string to_base64(std::string_view bytes) {
-    std::string text;
-    for (std::size_t at = 0; at < bytes.size(); at += 3) {
-        const std::size_t count = std::min<std::size_t>(3, bytes.size() - at);
-        std::uint32_t group = 0;
-        for (std::size_t i = 0; i < 3; ++i) {
-            group = group << 8U | (i < count ? static_cast<unsigned char>(bytes[at + i]) : 0U);
-        }
-        for (std::size_t i = 0; i < 4; ++i) {
-            text += i > count ? '=' : alphabet[group >> (18 - 6 * i) & 63U];
-        }
-    }
-    return text;
-}
-
-std::string from_base64(std::string_view text) {
-    std::string bytes;
-    std::uint32_t bits = 0;
-    unsigned count = 0;
-    for (char c : text) {
-        if (c == '+') c = '-';
-        if (c == '/') c = '_';
-        const std::size_t digit = alphabet.find(c);
-        if (digit == std::string_view::npos) continue;
-        bits = bits << 6U | static_cast<std::uint32_t>(digit);
-        count += 6;
-        if (count < 8) continue;
-        count -= 8;
-        bytes += static_cast<char>(bits >> count & 255U);
-    }
-    return bytes;
+// Files that people have edited may have white space, no padding, or the alphabet for URLs.
+std::string decoded_login(std::string text) {
+    std::erase_if(text, [](unsigned char c) { return c == '=' || std::isspace(c) != 0; });
+    return base64_decoded(base64_from_url(std::move(text))).value_or("");
 }
 
 // "https://index.docker.io/v1/" -> "docker.io"
@@ -96,7 +69,7 @@ Result<std::optional<RegistryLogin>> login_in_file(const std::string& path,
         }
         RegistryLogin login{text_in(*entry, {"username"}), text_in(*entry, {"password"}), "",
                             registry};
-        const std::string both = from_base64(text_in(*entry, {"auth"}));
+        const std::string both = decoded_login(text_in(*entry, {"auth"}));
         if (const auto colon = both.find(':'); colon != std::string::npos) {
             login.user = both.substr(0, colon);
             login.password = both.substr(colon + 1);
@@ -138,7 +111,7 @@ std::string login_header(const RegistryLogin& login) {
         object["password"] = login.password;
         if (!login.email.empty()) object["email"] = login.email;
     }
-    return "X-Registry-Auth: " + to_base64(to_json(object));
+    return "X-Registry-Auth: " + base64_for_url(base64_encoded(to_json(object)));
 }
 
 }  // namespace drover::drivers

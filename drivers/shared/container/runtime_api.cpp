@@ -62,22 +62,6 @@ Result<ConfigValue> RuntimeApi::remove(std::string path) {
         loop_.call({.method = "DELETE", .path = std::move(path), .timeout = timeout_}));
 }
 
-std::string url_escape(std::string_view text) {
-    static constexpr std::string_view hex = "0123456789ABCDEF";
-    std::string escaped;
-    for (const char c : text) {
-        const auto byte = static_cast<unsigned char>(c);
-        const bool plain = (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'z') ||
-                           (byte >= 'A' && byte <= 'Z') || c == '-' || c == '_' || c == '.';
-        if (plain) {
-            escaped += c;
-        } else {
-            escaped += {'%', hex[byte >> 4U], hex[byte & 15U]};
-        }
-    }
-    return escaped;
-}
-
 std::optional<WallTime> parse_time(std::string_view text) {
     std::tm parts{};
     parts.tm_year = digits(text, 0, 4) - 1900;

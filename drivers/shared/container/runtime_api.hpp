@@ -34,8 +34,6 @@ private:
 
 // Returns the parsed response body, or an error with the runtime's message.
 [[nodiscard]] Result<ConfigValue> parse_reply(const Result<HttpReply>& reply);
-// Percent-encodes a path segment or query value.
-[[nodiscard]] std::string url_escape(std::string_view text);
 // Parses an RFC 3339 timestamp. Returns nullopt for the year 1, which runtimes use for "unset".
 [[nodiscard]] std::optional<WallTime> parse_time(std::string_view text);
 

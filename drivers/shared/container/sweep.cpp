@@ -3,6 +3,7 @@
 #include "drivers/shared/container/container_driver.hpp"
 #include "drivers/shared/container/container_labels.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "engine/base/percent_encoding.hpp"
 
 namespace drover::drivers {
 
@@ -25,7 +26,7 @@ void ContainerDriver::sweep() {
     if (node.empty() || options_.dangling.dry_run) return;
     const ConfigValue::List labels{std::string{label_of_node} + "=" + node};
     const std::string filters = to_json(ConfigValue::Object{{"label", labels}});
-    runtime_.loop().start({.path = "/containers/json?all=1&filters=" + url_escape(filters),
+    runtime_.loop().start({.path = "/containers/json?all=1&filters=" + percent_encoded(filters),
                            .timeout = runtime_.timeout()},
                           {}, [this](const Result<HttpReply>& reply) {
                               const auto containers = parse_reply(reply);

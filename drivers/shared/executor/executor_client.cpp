@@ -15,7 +15,7 @@
 #include <filesystem>
 
 #include "drivers/shared/cgroup/cgroup.hpp"
-#include "drivers/shared/os/spawn_plan.hpp"
+#include "drivers/shared/os/spawn.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -71,21 +71,13 @@ Result<void> send(int socket, std::string_view bytes, Clock::time_point deadline
 }
 
 Result<pid_t> spawn(std::vector<std::string> command, const RunDirectory& run, int socket) {
-    SpawnPlan plan;
-    plan.reset_signals();
-    const std::string log = run.path() + "/executor.log";
-    ::posix_spawn_file_actions_adddup2(&plan.actions, socket, 0);
-    ::posix_spawn_file_actions_addopen(&plan.actions, 1, "/dev/null", O_RDWR, 0);
-    ::posix_spawn_file_actions_addopen(&plan.actions, 2, log.c_str(),
-                                       O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW, 0600);
+    const std::string path = run.path() + "/executor.log";
+    const UniqueFd log{
+        ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0600)};
+    if (!log.valid()) return fail_errno("cannot start the executor", path, errno);
     command.push_back(run.path());
-    const std::vector<char*> arguments = arguments_of(command);
-    std::array<char*, 1> no_environment{nullptr};
-    pid_t pid = 0;
-    const int error = ::posix_spawn(&pid, command.front().c_str(), &plan.actions, &plan.attributes,
-                                    arguments.data(), no_environment.data());
-    if (error != 0) return fail_errno("cannot start the executor", command.front(), error);
-    return pid;
+    return spawn_program({std::move(command), {socket, Spawn::null_device, log.get()}},
+                         "the executor");
 }
 
 // An executor forks once more and the process that was spawned leaves at once; killing it is only

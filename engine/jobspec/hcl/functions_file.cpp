@@ -2,6 +2,7 @@
 // need, which the host can fill before it evaluates again. Nothing here opens anything.
 #include <array>
 
+#include "engine/base/base64.hpp"
 #include "engine/jobspec/hcl/function.hpp"
 #include "engine/jobspec/hcl/lexer.hpp"
 #include "engine/jobspec/hcl/text.hpp"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/base/base64.hpp"
 #include "engine/jobspec/hcl/digest.hpp"
 #include "engine/jobspec/hcl/function.hpp"
 #include "engine/jobspec/hcl/text.hpp"

@@ -8,8 +8,4 @@
 
 namespace drover::hcl {
 
-[[nodiscard]] std::string base64_encoded(std::string_view bytes);
-// Line breaks do not count. The error says what is wrong with the text.
-[[nodiscard]] tl::expected<std::string, std::string> base64_decoded(std::string_view text);
-
 }  // namespace drover::hcl

@@ -9,6 +9,7 @@
 #include <openssl/rsa.h>
 
 #include "agent/job_functions/host_inputs.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/jobspec/hcl/hcl.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 
@@ -61,8 +62,7 @@ struct TestKey {
 };
 
 std::string decrypted(const std::string& encrypted, const std::string& pem) {
-    return evaluated("rsadecrypt(\"" + hcl::base64_encoded(encrypted) + "\", <<EOT\n" + pem +
-                     "EOT\n)");
+    return evaluated("rsadecrypt(\"" + base64_encoded(encrypted) + "\", <<EOT\n" + pem + "EOT\n)");
 }
 
 TEST(Bcrypt, a_hash_holds_for_its_password_and_no_other) {

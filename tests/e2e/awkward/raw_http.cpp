@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <tuple>
 
+#include "engine/base/percent_encoding.hpp"
 #include "io/http/http.hpp"
 
 namespace drover::agent::awkward {
@@ -19,11 +20,11 @@ constexpr std::uint16_t http_port = 4646;
 
 std::string bytes_of(const RawRequest& request) {
     std::string text = request.method + " ";
-    for (const std::string& segment : request.segments) text += "/" + io::percent_encode(segment);
+    for (const std::string& segment : request.segments) text += "/" + percent_encoded(segment);
     char separator = '?';
     for (const auto& [name, value] : request.query) {
-        text += std::exchange(separator, '&') + io::percent_encode(name) + "=" +
-                io::percent_encode(value);
+        text +=
+            std::exchange(separator, '&') + percent_encoded(name) + "=" + percent_encoded(value);
     }
     text += " HTTP/1.1\r\n";
     for (const auto& [name, value] : request.headers) text += name + ": " + value + "\r\n";

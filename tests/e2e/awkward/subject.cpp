@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "engine/base/percent_encoding.hpp"
 #include "tests/e2e/awkward/values.hpp"
 
 namespace drover::agent::awkward {
@@ -228,8 +229,8 @@ void TargetCluster::save_and_restore_snapshot() {
 std::size_t TargetCluster::purge_every_job() {
     const Json jobs = call("GET", "/v1/jobs?namespace=*");
     for (const Json& job : items(jobs)) {
-        call("DELETE", "/v1/job/" + io::percent_encode(text(job, {"ID"})) +
-                           "?purge=true&namespace=" + io::percent_encode(text(job, {"Namespace"})));
+        call("DELETE", "/v1/job/" + percent_encoded(text(job, {"ID"})) +
+                           "?purge=true&namespace=" + percent_encoded(text(job, {"Namespace"})));
     }
     return items(jobs).size();
 }

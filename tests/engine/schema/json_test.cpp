@@ -1,4 +1,5 @@
 // The codec between messages and Nomad's JSON.
+#include "engine/base/base64.hpp"
 #include "engine/schema/json.hpp"
 
 #include <gtest/gtest.h>
@@ -270,11 +271,11 @@ TEST(Rfc3339, BothWays) {
 
 TEST(Base64, BothWaysAndRefusals) {
     for (const char* text : {"", "f", "fo", "foo", "foob", "fooba", "foobar"}) {
-        EXPECT_EQ(from_base64(base64(text)), text);
+        EXPECT_EQ(base64_decoded(base64_encoded(text), LineBreaks::refused), text);
     }
-    EXPECT_EQ(base64("fooba"), "Zm9vYmE=");
+    EXPECT_EQ(base64_encoded("fooba"), "Zm9vYmE=");
     for (const char* bad : {"a", "ab=c", "ab!d", "====", "a==="}) {
-        EXPECT_FALSE(from_base64(bad)) << bad;
+        EXPECT_FALSE(base64_decoded(bad, LineBreaks::refused)) << bad;
     }
 }
 

@@ -9,6 +9,7 @@
 #include <atomic>
 #include <thread>
 
+#include "engine/base/percent_encoding.hpp"
 #include "io/http/http_client.hpp"
 #include "io/http/http_server.hpp"
 #include "tests/io/temporary_directory.hpp"
@@ -117,7 +118,7 @@ TEST(HttpTarget, is_taken_apart_and_decoded) {
         EXPECT_EQ(parsed->segments, row.segments) << row.why;
         EXPECT_EQ(parsed->query, row.query) << row.why;
     }
-    EXPECT_EQ(percent_encode("a b/c~"), "a%20b%2Fc~");
+    EXPECT_EQ(percent_encoded("a b/c~"), "a%20b%2Fc~");
 }
 
 TEST(Http, requests_arrive_whole_and_one_connection_serves_many) {

@@ -9,6 +9,7 @@
 
 #include "agent/client/artifacts/getter/steps.hpp"
 #include "agent/client/artifacts/getter/url_text.hpp"
+#include "engine/base/percent_encoding.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -70,7 +71,8 @@ std::string sum_from_url(FetchRequest request, const Source& source, const std::
     } catch (const Failure& failure) {
         give_up("checksum file:" + list->shown() + ": " + failure.message, failure.recoverable);
     }
-    const std::string path = "/" + decode_path(source.url.substr(0, source.url.find('?')));
+    const std::string path =
+        "/" + percent_decoded_leniently(source.url.substr(0, source.url.find('?')));
     std::string digits = sum_in_list("sums", path);
     if (digits.empty()) give_up("checksum file:" + list->shown() + ": does not name it", false);
     return digits;

@@ -1,8 +1,6 @@
 // Clones repositories by running git.
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cstdlib>
@@ -11,6 +9,9 @@
 
 #include "agent/client/artifacts/getter/steps.hpp"
 #include "agent/client/artifacts/getter/url_text.hpp"
+#include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/spawn.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 
@@ -38,22 +39,11 @@ void git(std::vector<std::string> arguments, const Source& source) {
     arguments.insert(arguments.begin(),
                      {"git", "-c", "core.hooksPath=/dev/null", "-c", "protocol.file.allow=never",
                       "-c", "protocol.ext.allow=never"});
-    std::vector<char*> words;
-    for (std::string& one : arguments) words.push_back(one.data());
-    words.push_back(nullptr);
-    posix_spawn_file_actions_t files;
-    ::posix_spawn_file_actions_init(&files);
-    ::posix_spawn_file_actions_addopen(&files, 0, "/dev/null", O_RDONLY, 0);
-    ::posix_spawn_file_actions_addopen(&files, 1, log_file, O_WRONLY | O_CREAT | O_TRUNC, 0600);
-    ::posix_spawn_file_actions_adddup2(&files, 1, 2);
-    pid_t child = 0;
-    const int failed = ::posix_spawnp(&child, "git", &files, nullptr, words.data(), environ);
-    ::posix_spawn_file_actions_destroy(&files);
-    if (failed != 0) give_up("git cannot be started; install it on this node", false);
-    int status = 0;
-    while (::waitpid(child, &status, 0) < 0) {
-    }
-    if (status == 0) return;
+    const drivers::UniqueFd log{::open(log_file, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)};
+    const auto child = drivers::spawn_program(
+        {std::move(arguments), {drivers::Spawn::null_device, log.get(), log.get()}, std::nullopt});
+    if (!child) give_up("git cannot be started; install it on this node", false);
+    if (drivers::wait_for_child(*child) == 0) return;
     const std::string said = last_line();
     const bool is_host_unknown = said.starts_with("Host key verification failed");
     give_up("git could not fetch " + source.shown() + ": " +
@@ -72,7 +62,7 @@ void use_key(const Source& source, const std::string& known_hosts) {
     ssh += R"( -o BatchMode=yes -o StrictHostKeyChecking=yes)"
            R"( -o "UserKnownHostsFile=\"$HOME/known_hosts\"")";
     if (!source.ssh_key.empty()) {
-        const auto key = hcl::base64_decoded(source.ssh_key);
+        const auto key = base64_decoded(source.ssh_key);
         if (!key) give_up("sshkey: it is no base64 of a private key", false);
         std::ofstream{"key"} << *key;
         (void)::chmod("key", 0600);

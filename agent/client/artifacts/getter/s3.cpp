@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "agent/client/artifacts/getter/url_text.hpp"
+#include "engine/base/percent_encoding.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -67,10 +68,10 @@ std::string canonical_s3_url(std::string_view url,
                              const std::map<std::string, std::string>& query) {
     const std::size_t path = std::min(url.find('/', url.find("://") + 3), url.size());
     std::string text{url.substr(0, path)};
-    text += percent_encode(decode_path(url.substr(path)), "/");
+    text += percent_encoded(percent_decoded_leniently(url.substr(path)), "/");
     char separator = '?';
     for (const auto& [name, value] : query) {
-        text += separator + percent_encode(name) + "=" + percent_encode(value);
+        text += separator + percent_encoded(name) + "=" + percent_encoded(value);
         separator = '&';
     }
     return text;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "agent/client/artifacts/getter/url_text.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
 
 namespace drover::agent::fetch {
@@ -75,7 +76,7 @@ Result<void> add_query(Source& source, const Options& query) {
     }
     char separator = '?';
     for (const auto& [key, value] : query) {
-        source.url += separator + percent_encode(key, "/:") + "=" + percent_encode(value, "/:");
+        source.url += separator + percent_encoded(key, "/:") + "=" + percent_encoded(value, "/:");
         separator = '&';
     }
     return {};
@@ -162,7 +163,8 @@ Result<Source> parse_source(std::string text, const std::map<std::string, std::s
     const auto query = take_options(source, options);
     if (!query) return tl::unexpected{query.error()};
     take_folder(source);
-    if (source.url.find("://") != std::string::npos) source.folder = decode_path(source.folder);
+    if (source.url.find("://") != std::string::npos)
+        source.folder = percent_decoded_leniently(source.folder);
     if (auto added = add_query(source, *query); !added) return tl::unexpected{added.error()};
     if (source.ref.starts_with('-')) return refuse("ref \"" + source.ref + "\" names no version");
     const std::string& name = source.file_name;

@@ -6,12 +6,7 @@
 
 namespace drover::agent::fetch {
 
-// A plus sign stays a plus sign in a path, and becomes a space in a query.
-[[nodiscard]] std::string decode_path(std::string_view text);
 [[nodiscard]] std::string decode_query(std::string_view text);
-
-// Escapes every character except the unreserved ones of RFC 3986 and those in `plain`.
-[[nodiscard]] std::string percent_encode(std::string_view text, std::string_view plain = {});
 
 // Escapes characters that users often leave unescaped, such as spaces in the path and "@" in a
 // password. Use it only for requests: messages must keep the job's spelling, so that redaction

@@ -1,6 +1,7 @@
 // Tests /v1/acl as Nomad's clients use it: JSON shapes, statuses, error texts and indexes.
 #include <fstream>
 
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/uuid.hpp"
 #include "tests/agent/api/acl/acl_agent.hpp"
 
@@ -210,7 +211,7 @@ TEST(AclTokens, a_token_reads_the_same_as_it_was_made_and_lists_hide_its_secret)
     EXPECT_EQ(list.body.find(made.text("SecretID")), std::string::npos);
     EXPECT_EQ(cli::elements(agent.must("GET", "/v1/acl/tokens?global=true").json).size(), 1U);
     EXPECT_EQ(cli::elements(agent.must("GET", "/v1/acl/tokens?per_page=2").json).size(), 2U);
-    const std::string guess = io::percent_encode("SecretID == \"" + made.text("SecretID") + "\"");
+    const std::string guess = percent_encoded("SecretID == \"" + made.text("SecretID") + "\"");
     EXPECT_EQ(agent.send("GET", "/v1/acl/tokens?filter=" + guess).body.find("AccessorID\":"),
               std::string::npos);
 }

@@ -4,6 +4,7 @@
 #include <future>
 
 #include "agent/cli/command.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "tests/agent/server/login/login_server.hpp"
 #include "tests/io/temporary_directory.hpp"
 
@@ -198,7 +199,7 @@ TEST_F(Methods, login_waits_for_the_browser_and_a_redacted_secret_was_kept) {
             "http://127.0.0.1:" + std::to_string(std::stoi(back.substr(back.rfind(':') + 1)));
         const auto client = io::HttpClient::create(options).value();
         const std::string target =
-            "/oidc/callback?code=" + io::percent_encode(provider.visit(url)) + "&state=";
+            "/oidc/callback?code=" + percent_encoded(provider.visit(url)) + "&state=";
         const unsigned stranger = client->request("GET", target + "other").value().status;
         (void)client->request("GET", target + value_in(query, "state"));
         return stranger;

@@ -13,6 +13,7 @@
 #include "agent/crypto/digests.hpp"
 #include "agent/crypto/jwt.hpp"
 #include "agent/server/login/providers.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/schema/json_text.hpp"
 #include "io/http/http_server.hpp"
 #include "io/runtime/clock.hpp"
@@ -121,7 +122,7 @@ private:
                    value_in(form, "client_secret") == secret;
         }
         return told != nullptr &&
-               *told == "Basic " + schema::base64(std::string{client} + ':' + secret);
+               *told == "Basic " + base64_encoded(std::string{client} + ':' + secret);
     }
 
     io::HttpResponse redeem(const io::HttpRequest& request) {

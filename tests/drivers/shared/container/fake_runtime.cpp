@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "drivers/shared/container/runtime_api.hpp"
+#include "engine/base/percent_encoding.hpp"
 
 namespace drover::drivers {
 
@@ -120,7 +121,7 @@ void FakeRuntime::answer(const Request& request, Reply& reply) {
         const std::lock_guard lock{mutex_};
         const std::string name = request.path.substr(8, request.path.rfind('/') - 8);
         const auto found = std::find_if(images.begin(), images.end(), [&](const auto& image) {
-            return url_escape(image.first) == name;
+            return percent_encoded(image.first) == name;
         });
         if (found == images.end())
             reply.end(404, R"({"message":"No such image"})");

@@ -311,6 +311,8 @@ TEST_P(RealContainers, cannot_forge_the_records_of_drivers) {
 TEST_P(RealContainers, are_reached_over_tls_with_a_certificate_only) {
     if (GetParam() != std::string_view{"docker"}) GTEST_SKIP() << "Podman's API has no TLS";
     const RealRuntime& engine = *engines()[GetParam()];
+    // The pool ends with its last user. The next one starts its threads in the other namespace.
+    driver.reset();
     const auto inside = [&] {
         const UniqueFd network{::open(engine.network().c_str(), O_RDONLY | O_CLOEXEC)};
         ASSERT_EQ(::setns(network.get(), CLONE_NEWNET), 0);

@@ -10,6 +10,7 @@
 #include <array>
 #include <list>
 
+#include "engine/base/percent_encoding.hpp"
 #include "tests/e2e/security/acl/acl_cluster.hpp"
 
 namespace drover::agent::cluster {
@@ -190,8 +191,8 @@ TEST(Bounds, slow_filters_block_neither_other_reads_nor_shutdown) {
     Machine& agent = cluster.server();
     ASSERT_EQ(send(agent, root, "PUT", "/v1/jobs", idle_job("two")).status, 200U);
     const std::string slow =
-        "/v1/jobs?filter=" + io::percent_encode(many_times("any TaskGroups as g { ", 40) +
-                                                "g.Name == x" + many_times(" }", 40));
+        "/v1/jobs?filter=" + percent_encoded(many_times("any TaskGroups as g { ", 40) +
+                                             "g.Name == x" + many_times(" }", 40));
     expect_answer(send(agent, root, "GET", slow), 400, "exceeds the limit of 10000000 steps");
     std::list<OpenRequest> waiting;
     for (int i = 0; i < 80; ++i) waiting.emplace_back(agent, root, "GET " + slow);

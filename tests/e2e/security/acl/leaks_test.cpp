@@ -10,6 +10,8 @@
 #include <set>
 
 #include "agent/config/keys.hpp"
+#include "engine/base/base64.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/options.pb.h"
@@ -100,7 +102,7 @@ void add_filled_secrets(const pb::Message& message, Names& filled) {
 std::vector<std::string> spellings_of(const std::string& secret) {
     std::vector<std::string> all{secret};
     for (std::size_t skipped = 0; skipped < 3; ++skipped)
-        all.push_back(schema::base64(secret.substr(skipped, (secret.size() - skipped) / 3 * 3)));
+        all.push_back(base64_encoded(secret.substr(skipped, (secret.size() - skipped) / 3 * 3)));
     return all;
 }
 
@@ -172,9 +174,9 @@ protected:
             mark = "marked-" + name + "-5c1d";
         }
         marks["wrong token"] = "5ec2e700-0000-4000-8000-00000000bad0";
-        marks["gossip key"] = schema::base64("a marked gossip key of 32 bytes.");
-        marks["next gossip key"] = schema::base64("the second one, which is as long");
-        marks["key file"] = schema::base64("a marked key that wraps the keys");
+        marks["gossip key"] = base64_encoded("a marked gossip key of 32 bytes.");
+        marks["next gossip key"] = base64_encoded("the second one, which is as long");
+        marks["key file"] = base64_encoded("a marked key that wraps the keys");
         const io::CredentialFiles files = authority.issue("server.global.nomad");
         marks["tls key"] = private_line_of(content_of(files.key));
         authority.write("wrapping.key", marks["key file"]);
@@ -296,7 +298,7 @@ protected:
         for (const std::string list : {"/v1/nodes", "/v1/acl/tokens"}) {
             const auto found =
                 ask(cluster->server(), marks["management token"], "GET",
-                    list + "?filter=" + io::percent_encode(R"(SecretID matches "-")"), "");
+                    list + "?filter=" + percent_encoded(R"(SecretID matches "-")"), "");
             EXPECT_TRUE(items(json_of(found)).empty()) << found.body;
         }
     }

@@ -11,6 +11,8 @@
 #include "agent/streams/delimited.hpp"
 #include "agent/streams/migration_token.hpp"
 #include "agent/streams/node_request.hpp"
+#include "engine/base/base64.hpp"
+#include "engine/base/percent_encoding.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/stream.pb.h"
 #include "io/http/web_socket_client.hpp"
@@ -81,7 +83,7 @@ struct Session {
 };
 
 std::string exec_target(const std::string& allocation, const std::string& command) {
-    return "/v1/client/allocation/" + allocation + "/exec?command=" + io::percent_encode(command);
+    return "/v1/client/allocation/" + allocation + "/exec?command=" + percent_encoded(command);
 }
 
 struct RawStream {
@@ -283,7 +285,7 @@ TEST(Streams, a_session_and_a_following_log_end_when_their_token_is_revoked) {
         EXPECT_TRUE(eventually([&] { return follows.load(); }));
         // Revoking another token wakes the ACL watches, but must not close these streams.
         cluster.revoke(cluster.token_with_capabilities(both_exec_rights));
-        const std::string typed = schema::base64("still here\n");
+        const std::string typed = base64_encoded("still here\n");
         EXPECT_TRUE(session.socket->write(R"({"stdin":{"data":")" + typed + "\"}}"));
         EXPECT_TRUE(eventually([&] { return holds(session.received.so_far(), typed); }));
         cluster.revoke(token);

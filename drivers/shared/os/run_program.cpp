@@ -1,0 +1,102 @@
+// See run_program.hpp.
+#include "drivers/shared/os/run_program.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <utility>
+
+#include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/spawn.hpp"
+
+namespace drover::drivers {
+namespace {
+
+constexpr std::size_t program_output_max = 1U << 20U;
+
+struct OutputPipe {
+    [[nodiscard]] bool open() {
+        std::array<int, 2> ends{};
+        if (::pipe2(ends.data(), O_CLOEXEC) != 0) return false;
+        reading = UniqueFd{ends[0]};
+        writing = UniqueFd{ends[1]};
+        return ::fcntl(reading.get(), F_SETFL, O_NONBLOCK) == 0;
+    }
+
+    // Reads what is there. Bytes beyond the limit are dropped, so that the program can go on.
+    void collect() {
+        std::array<char, 65536> bytes{};
+        for (std::size_t total = 0; reading.valid() && total < program_output_max;) {
+            const ssize_t count = ::read(reading.get(), bytes.data(), bytes.size());
+            if (count == 0) reading.reset();
+            if (count <= 0) return;
+            const auto size = static_cast<std::size_t>(count);
+            text.append(bytes.data(), std::min(size, program_output_max - text.size()));
+            total += size;
+        }
+    }
+
+    UniqueFd reading, writing;
+    std::string text;
+};
+
+// Returns false if the time is up. The end of the pipes does not count, because a process that the
+// program leaves behind may hold them.
+bool collect_until_exit(pid_t child, OutputPipe& output, OutputPipe& errors, Duration time) {
+    using Clock = std::chrono::steady_clock;
+    const UniqueFd process{static_cast<int>(::syscall(SYS_pidfd_open, child, 0))};
+    const auto deadline = Clock::now() + time;
+    while (Clock::now() < deadline) {
+        const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
+        std::array<pollfd, 3> all{pollfd{process.get(), POLLIN, 0},
+                                  pollfd{output.reading.get(), POLLIN, 0},
+                                  pollfd{errors.reading.get(), POLLIN, 0}};
+        (void)::poll(all.data(), all.size(), std::max(static_cast<int>(left.count()), 0));
+        output.collect();
+        errors.collect();
+        if (all[0].revents != 0) return true;
+        if (!process.valid() && !output.reading.valid() && !errors.reading.valid()) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+Result<ProgramOutput> run_to_end(std::vector<std::string> command, std::string_view input,
+                                 std::optional<std::vector<std::string>> environment,
+                                 Duration time) {
+    const std::string file = command.front();
+    // The input is an in-memory file, so a program that does not read it blocks nobody.
+    const UniqueFd given{::memfd_create("input", MFD_CLOEXEC)};
+    OutputPipe output;
+    OutputPipe errors;
+    if (!given.valid() || !output.open() || !errors.open())
+        return fail_errno("cannot run", file, errno);
+    if (auto written = write_fully(given.get(), input, file); !written)
+        return tl::unexpected{written.error()};
+    ::lseek(given.get(), 0, SEEK_SET);
+    const auto child =
+        spawn_program({.command = std::move(command),
+                       .descriptors = {given.get(), output.writing.get(), errors.writing.get()},
+                       .environment = std::move(environment),
+                       .has_own_group = true});
+    if (!child) return tl::unexpected{child.error()};
+    output.writing.reset();
+    errors.writing.reset();
+    const bool has_ended = collect_until_exit(*child, output, errors, time);
+    if (!has_ended) ::kill(-*child, SIGKILL);
+    const int status = wait_for_child(*child);
+    if (has_ended) return ProgramOutput{status, std::move(output.text), std::move(errors.text)};
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(time).count();
+    return fail(Errc::timed_out,
+                file + " has not ended within " + std::to_string(seconds) + " s and was killed");
+}
+
+}  // namespace drover::drivers
