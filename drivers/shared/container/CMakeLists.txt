@@ -1,1 +1,1 @@
-drover_room(drivers_container drivers_shared io_curl)
+drover_room(drivers_container drivers_shared engine_schema io_curl)

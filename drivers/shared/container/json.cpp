@@ -1,75 +1,56 @@
 #include "drivers/shared/container/json.hpp"
 
-// Compile Boost.JSON's implementation here, since no other file uses it.
-#include <boost/json/src.hpp>
-
 #include "engine/base/match.hpp"
+#include "engine/schema/json_value.hpp"
 
 namespace drover::drivers {
 namespace {
 
-namespace json = boost::json;
+using schema::JsonValue;
 
-ConfigValue from_library(const json::value& value) {
-    switch (value.kind()) {
-        case json::kind::null:
-            return {};
-        case json::kind::bool_:
-            return value.get_bool();
-        case json::kind::int64:
-            return value.get_int64();
-        case json::kind::uint64:  // too large for int64
-            return static_cast<double>(value.get_uint64());
-        case json::kind::double_:
-            return value.get_double();
-        case json::kind::string:
-            return std::string{value.get_string()};
-        case json::kind::array: {
-            ConfigValue::List list;
-            for (const auto& item : value.get_array()) list.push_back(from_library(item));
-            return list;
-        }
-        case json::kind::object: {
-            ConfigValue::Object object;
-            for (const auto& [key, item] : value.get_object()) {
-                object[std::string{key}] = from_library(item);
-            }
-            return object;
-        }
+ConfigValue config_value_of(const JsonValue& value) {
+    if (const auto* truth = value.boolean()) return *truth;
+    if (const auto* number = value.integer()) return *number;
+    if (const auto* number = value.large()) return static_cast<double>(*number);
+    if (const auto* number = value.real()) return *number;
+    if (const auto* text = value.text()) return *text;
+    if (const auto* items = value.array()) {
+        ConfigValue::List list;
+        for (const JsonValue& item : *items) list.push_back(config_value_of(item));
+        return list;
     }
-    return {};
+    if (value.object() == nullptr) return {};
+    ConfigValue::Object object;
+    for (const auto& [key, item] : *value.object()) object[key] = config_value_of(item);
+    return object;
 }
 
-json::value to_library(const ConfigValue& value) {
-    return std::visit(Match{
-                          [](std::monostate) -> json::value { return nullptr; },
-                          [](const std::string& text) -> json::value { return json::string{text}; },
-                          [](const ConfigValue::List& list) -> json::value {
-                              json::array array;
-                              for (const auto& item : list) array.push_back(to_library(item));
-                              return array;
-                          },
-                          [](const ConfigValue::Object& object) -> json::value {
-                              json::object made;
-                              for (const auto& [key, item] : object)
-                                  made.emplace(key, to_library(item));
-                              return made;
-                          },
-                          [](const auto& number) -> json::value { return number; },
-                      },
-                      value.value);
+JsonValue json_value_of(const ConfigValue& value) {
+    const Match convert{[](std::monostate) { return JsonValue{}; },
+                        [](const ConfigValue::List& list) {
+                            JsonValue::Array items;
+                            for (const auto& item : list) items.push_back(json_value_of(item));
+                            return JsonValue{std::move(items)};
+                        },
+                        [](const ConfigValue::Object& object) {
+                            JsonValue::Object members;
+                            for (const auto& [key, item] : object)
+                                members.emplace_back(key, json_value_of(item));
+                            return JsonValue{std::move(members)};
+                        },
+                        [](const auto& scalar) { return JsonValue{scalar}; }};
+    return std::visit(convert, value.value);
 }
 
 }  // namespace
 
 Result<ConfigValue> parse_json(std::string_view text) {
-    json::error_code error;
-    const json::value parsed = json::parse({text.data(), text.size()}, error);
-    if (error) return fail(Errc::corrupt, "is not JSON: " + error.message());
-    return from_library(parsed);
+    const auto parsed = schema::parse_json(text);
+    if (!parsed) return fail(Errc::corrupt, "is not JSON: " + parsed.error().message);
+    return config_value_of(*parsed);
 }
 
-std::string to_json(const ConfigValue& value) { return json::serialize(to_library(value)); }
+std::string to_json(const ConfigValue& value) { return schema::print_json(json_value_of(value)); }
 
 const ConfigValue* find_in(const ConfigValue& value, JsonPath path) {
     const ConfigValue* found = &value;

@@ -87,11 +87,11 @@ int Agent::command(const Program& program, std::vector<std::string> words,
     return cluster::run(words, machine_.directory(), output);
 }
 
-Agents::Agents(std::size_t servers)
+Agents::Agents(std::size_t servers, const std::string& node_settings)
     : root_{make_root()},
       ports_{static_cast<std::uint16_t>((servers + 1) * ports_each)},
       client_{"client", root_, static_cast<std::uint16_t>(ports_.first() + servers * ports_each),
-              client_settings(ports_.first(), servers)} {
+              client_settings(ports_.first(), servers) + node_settings} {
     const std::string settings =
         "server {\n  enabled = true\n  bootstrap_expect = " + std::to_string(servers) +
         "\n  server_join {\n    retry_join = " + addresses(ports_.first(), servers, 2) +

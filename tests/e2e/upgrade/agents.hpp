@@ -55,8 +55,8 @@ private:
 
 class Agents {
 public:
-    // Configures `servers` servers and one node with raw_exec enabled.
-    explicit Agents(std::size_t servers);
+    // Configures `servers` servers and one node with raw_exec enabled and these further settings.
+    explicit Agents(std::size_t servers, const std::string& node_settings = "");
     // Prints the agents' logs if the test has failed.
     ~Agents();
     Agents(const Agents&) = delete;
