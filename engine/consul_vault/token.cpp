@@ -21,11 +21,12 @@ Json Token::json() const {
 
 std::optional<Token> Token::of(const Json& record) {
     if (record.object() == nullptr) return std::nullopt;
+    constexpr Duration ttl_max = std::chrono::hours{24 * 365 * 10};
     return Token{truth_in(record, "IsOfVault") ? Product::vault : Product::consul,
                  text_in(record, "Cluster"),
                  text_in(record, "Namespace"),
                  text_in(record, "Secret"),
-                 Duration{number_in(record, "TTL")},
+                 std::clamp(Duration{number_in(record, "TTL")}, Duration{}, ttl_max),
                  WallTime{number_in(record, "Ends")},
                  truth_in(record, "Renewable")};
 }

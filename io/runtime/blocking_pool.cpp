@@ -34,7 +34,7 @@ struct BlockingPool::State : std::enable_shared_from_this<State> {
     State(std::size_t most, Duration patience) : threads_max{most}, idle_time{patience} {}
 
     // The next three functions require the mutex.
-    void add_worker();
+    bool add_worker();  // returns false at the limit, or if the system refuses
     [[nodiscard]] Work wait_for_work(Workers::iterator self, std::unique_lock<std::mutex>& lock);
     void leave(Workers::iterator self, std::unique_lock<std::mutex>& lock);
     void serve(Workers::iterator self);
@@ -51,7 +51,8 @@ struct BlockingPool::State : std::enable_shared_from_this<State> {
     bool is_stopping{};
 };
 
-void BlockingPool::State::add_worker() {
+bool BlockingPool::State::add_worker() {
+    if (workers.size() >= threads_max) return false;
     const auto self = workers.insert(workers.end(), std::make_shared<Worker>());
     try {
         (*self)->thread =
@@ -59,7 +60,9 @@ void BlockingPool::State::add_worker() {
     } catch (const std::system_error&) {
         workers.erase(self);
         if (workers.empty()) throw;
+        return false;
     }
+    return true;
 }
 
 // Returns no work if the thread is to exit.
@@ -122,18 +125,23 @@ BlockingPool::~BlockingPool() {
     }
 }
 
-void BlockingPool::run(Work work) {
+void BlockingPool::run(Work work) { submit(std::move(work), true); }
+
+bool BlockingPool::try_run(Work work) { return submit(std::move(work), false); }
+
+bool BlockingPool::submit(Work work, bool may_wait) {
     std::unique_lock lock{state_->mutex};
     if (state_->idle.empty()) {
+        if (!state_->add_worker() && !may_wait) return false;
         state_->backlog.push_back(std::move(work));
-        if (state_->workers.size() < state_->threads_max) state_->add_worker();
-        return;
+        return true;
     }
     const std::shared_ptr<State::Worker> worker = std::move(state_->idle.back());
     state_->idle.pop_back();
     worker->next = std::move(work);
     lock.unlock();
     worker->woken.notify_one();
+    return true;
 }
 
 std::size_t BlockingPool::threads() const {

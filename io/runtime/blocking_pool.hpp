@@ -26,11 +26,15 @@ public:
     BlockingPool& operator=(const BlockingPool&) = delete;
 
     // At the limit, or if the system refuses another thread, the work waits for a running thread.
-    // One thread never exits, so the work always runs.
+    // One thread never exits.
     void run(Work work);
+    // Returns false instead of letting the work wait.
+    [[nodiscard]] bool try_run(Work work);
     [[nodiscard]] std::size_t threads() const;
 
 private:
+    bool submit(Work work, bool may_wait);
+
     struct State;
     std::shared_ptr<State> state_;
 };

@@ -7,6 +7,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <condition_variable>
 #include <deque>
@@ -35,7 +36,7 @@ Strand::Events ready_now(int descriptor, Strand::Events wanted) {
 
 }  // namespace
 
-struct Strand::Loop {
+struct Strand::Loop : std::enable_shared_from_this<Loop> {
     Loop() = default;
     Loop(const Loop&) = delete;
     Loop& operator=(const Loop&) = delete;
@@ -44,6 +45,16 @@ struct Strand::Loop {
         thread.join();
     }
 
+    // A callback may destroy the loop's last user, and the loop cannot be destroyed on its own
+    // thread. A loop that has run callbacks therefore stays until the process ends.
+    void run(Task task) {
+        boost::asio::post(context, [this, task = std::move(task), self = shared_from_this()] {
+            pinned = self;
+            task();
+        });
+    }
+
+    std::shared_ptr<Loop> pinned;
     boost::asio::io_context context{1};
     boost::asio::executor_work_guard<boost::asio::io_context::executor_type> guard{
         context.get_executor()};
@@ -76,7 +87,8 @@ struct Strand::State : std::enable_shared_from_this<State> {
         std::shared_ptr<OnReady> on_ready;
     };
 
-    State(BlockingPool& threads, Duration pause) : pool{threads}, rest{pause} {}
+    State(BlockingPool& threads, Loop& waiter, Duration pause)
+        : pool{threads}, loop{waiter}, rest{pause} {}
 
     void post(Task task);
     void drain();
@@ -87,6 +99,7 @@ struct Strand::State : std::enable_shared_from_this<State> {
     [[nodiscard]] std::shared_ptr<OnReady> remove_watch(int descriptor);  // requires the mutex
 
     BlockingPool& pool;
+    Loop& loop;
     const Duration rest;
     std::mutex mutex;  // guards the members below
     std::condition_variable returned;
@@ -95,6 +108,7 @@ struct Strand::State : std::enable_shared_from_this<State> {
     std::map<int, Watched> watches;
     std::uint64_t serials{};
     bool is_draining{}, is_stopped{};
+    bool skips_rest{};                          // a timer without a delay has been set
     std::optional<std::thread::id> running_on;  // the thread of the running callback
 };
 
@@ -102,7 +116,9 @@ void Strand::State::post(Task task) {
     const std::lock_guard lock{mutex};
     if (is_stopped) return;
     tasks.push_back(std::move(task));
-    if (!std::exchange(is_draining, true)) pool.run([self = shared_from_this()] { self->drain(); });
+    if (std::exchange(is_draining, true)) return;
+    const auto work = [self = shared_from_this()] { self->drain(); };
+    if (!pool.try_run(work)) loop.run(work);
 }
 
 void Strand::State::drain() {
@@ -119,7 +135,7 @@ void Strand::State::drain() {
             running_on.reset();
             if (is_stopped) returned.notify_all();
         }
-        if (rest == Duration{}) continue;
+        if (std::exchange(skips_rest, false) || rest == Duration{}) continue;
         lock.unlock();
         std::this_thread::sleep_for(rest);
         lock.lock();
@@ -172,7 +188,7 @@ void Strand::State::serve(int descriptor, std::uint64_t serial, Descriptor::wait
 Strand::Strand(Duration rest)
     : pool_{shared_instance<BlockingPool>()},
       loop_{shared_instance<Loop>()},
-      state_{std::make_shared<State>(*pool_, rest)} {}
+      state_{std::make_shared<State>(*pool_, *loop_, rest)} {}
 
 Strand::~Strand() { stop(); }
 
@@ -187,6 +203,7 @@ Strand::Timer Strand::after(Duration delay, Task task) {
     const std::lock_guard lock{state_->mutex};
     if (state_->is_stopped) return 0;
     const Timer id = ++state_->serials;
+    if (delay <= Duration{}) state_->skips_rest = true;
     boost::asio::steady_timer timer{loop_->context, std::clamp(delay, Duration{}, longest)};
     State::Timed& timed =
         state_->timers.emplace(id, State::Timed{std::move(timer), std::move(task)}).first->second;

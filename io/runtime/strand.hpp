@@ -1,6 +1,7 @@
 // Runs the callbacks of one component, one at a time and in order, without a thread of its own. The
 // process has one Asio loop, which only waits for timers and descriptors. The callbacks run in the
-// BlockingPool, so a callback that blocks delays only its own strand.
+// BlockingPool, so a callback that blocks delays only its own strand. While the pool can get no
+// thread, the loop runs the callbacks itself, because work in the pool may be waiting for them.
 #pragma once
 
 #include <chrono>
@@ -27,7 +28,8 @@ public:
     // An error or a hang-up counts as every event that is watched.
     using OnReady = std::function<void(Events ready)>;
 
-    // If `rest` is set, the strand sleeps that long after each batch, so that batches grow.
+    // If `rest` is set, the strand sleeps that long after each batch, so that batches grow. A timer
+    // without a delay prevents that sleep.
     explicit Strand(Duration rest = {});
     ~Strand();
     Strand(const Strand&) = delete;

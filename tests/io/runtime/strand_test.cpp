@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "io/runtime/blocking_pool.hpp"
+#include "io/runtime/shared_instance.hpp"
 
 namespace drover::io {
 namespace {
@@ -102,6 +103,27 @@ TEST(Strand, may_be_destroyed_by_its_own_task) {
     });
     destroyed.get_future().wait();
     EXPECT_EQ(strand, nullptr);
+}
+
+bool runs_a_task_without_a_free_thread() {
+    std::promise<void> release;
+    const std::shared_future<void> released = release.get_future();
+    const auto pool = shared_instance<BlockingPool>();
+    while (pool->try_run([released] { released.wait(); })) {
+    }
+    bool has_run = false;
+    Strand strand;
+    strand.post([&] { has_run = true; });
+    flush(strand);
+    release.set_value();
+    return has_run;
+}
+
+// The test has a process of its own, because the loop stays afterwards.
+TEST(Strand, runs_its_tasks_while_the_pool_has_no_thread_left) {
+    GTEST_FLAG_SET(death_test_style, "threadsafe");
+    EXPECT_EXIT(::_exit(runs_a_task_without_a_free_thread() ? 0 : 1), testing::ExitedWithCode(0),
+                "");
 }
 
 TEST(BlockingPool, grows_to_its_limit_and_shrinks_to_one_thread) {

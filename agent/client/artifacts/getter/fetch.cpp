@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <csignal>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
@@ -159,6 +160,7 @@ void fetch(const FetchRequest& request, const std::string& known_hosts) {
 }
 
 int fetch_main() {
+    (void)std::signal(SIGPIPE, SIG_IGN);  // a connection that is reset must give an error
     Outcome outcome;
     try {
         const auto request = parse_request(read_all(0));
