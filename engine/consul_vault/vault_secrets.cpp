@@ -75,6 +75,7 @@ std::string path_in_version_2(const SecretRequest& request, std::string mount) {
 
 }  // namespace
 
+// "Wish" holds the request. Release 0.3.0 reads and writes the key under that name.
 void VaultSecrets::restore(const Json& record) {
     const TaskName task{text_in(record, "Allocation"), text_in(record, "Task")};
     held_[task][text_in(record, "Wish")] = {text_in(record, "Token"),

@@ -31,7 +31,7 @@ struct BlockingPool::State : std::enable_shared_from_this<State> {
     };
     using Workers = std::list<std::shared_ptr<Worker>>;
 
-    State(std::size_t most, Duration patience) : threads_max{most}, idle_time{patience} {}
+    State(std::size_t most, Duration timeout) : threads_max{most}, idle_time{timeout} {}
 
     // The next three functions require the mutex.
     bool add_worker();  // returns false at the limit, or if the system refuses

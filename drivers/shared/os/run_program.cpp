@@ -73,7 +73,7 @@ Result<ProgramOutput> run_to_end(std::vector<std::string> command, std::string_v
                                  std::optional<std::vector<std::string>> environment,
                                  Duration time) {
     const std::string file = command.front();
-    // The input is an in-memory file, so a program that does not read it blocks nobody.
+    // The input is an in-memory file, so writing it cannot block if the program never reads it.
     const UniqueFd given{::memfd_create("input", MFD_CLOEXEC)};
     OutputPipe output;
     OutputPipe errors;
