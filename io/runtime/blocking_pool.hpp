@@ -18,7 +18,7 @@ public:
     using Work = std::function<void()>;
 
     // The default limit is above the sum of the limits of all of an agent's components.
-    explicit BlockingPool(std::size_t threads_max = 512,
+    explicit BlockingPool(std::size_t threads_max = 1024,
                           Duration idle_time = std::chrono::seconds{1});
     // Waits for the work that was given to run().
     ~BlockingPool();

@@ -21,9 +21,11 @@ WorkerPool::WorkerPool(WorkerPoolOptions options)
 WorkerPool::~WorkerPool() { stop(); }
 
 void WorkerPool::stop() {
+    Lanes dropped;  // destroyed without the lock
     std::unique_lock lock{mutex_};
     stopping_ = true;
     left_.wait(lock, [this] { return workers_ == 0; });
+    dropped.swap(lanes_);
 }
 
 bool WorkerPool::offer(Work work, std::size_t bytes) {
