@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "engine/base/ensure.hpp"
+#include "engine/schema/json_dialect.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::schema {
@@ -103,27 +104,32 @@ void print_number(Number value, std::string& out) {
     out.append(buffer.data(), end);
 }
 
+void print_real(double value, std::string& out) {
+    if (std::isfinite(value)) print_number(value, out);
+    else out += "null";  // JSON has no other word for it
+}
+
 class Printer {
 public:
-    explicit Printer(bool pretty) : pretty_{pretty} {}
+    explicit Printer(const JsonDialect& dialect) : dialect_{dialect} {
+        if (dialect_.print_text == nullptr) dialect_.print_text = print_text;
+        if (dialect_.print_real == nullptr) dialect_.print_real = print_real;
+    }
 
     void print(const JsonValue& value) {
+        if (dialect_.on_value != nullptr) dialect_.on_value(out_.size());
         if (value.is_null()) out_ += "null";
         else if (const bool* flag = value.boolean()) out_ += *flag ? "true" : "false";
         else if (const std::int64_t* number = value.integer()) print_number(*number, out_);
         else if (const std::uint64_t* large = value.large()) print_number(*large, out_);
-        else if (const double* real = value.real()) print_real(*real);
-        else if (const std::string* text = value.text()) print_text(*text, out_);
+        else if (const double* real = value.real()) dialect_.print_real(*real, out_);
+        else if (const std::string* text = value.text()) dialect_.print_text(*text, out_);
         else if (const JsonValue::Array* items = value.array()) print_array(*items);
         else print_object(*value.object());
     }
     std::string take() { return std::move(out_); }
 
 private:
-    void print_real(double value) {
-        if (std::isfinite(value)) print_number(value, out_);
-        else out_ += "null";  // JSON has no other word for it
-    }
     void print_array(const JsonValue::Array& items) {
         out_ += '[';
         ++depth_;
@@ -142,8 +148,8 @@ private:
         for (std::size_t i = 0; i < members.size(); ++i) {
             if (i > 0) out_ += ',';
             break_line();
-            print_text(members[i].first, out_);
-            out_ += pretty_ ? ": " : ":";
+            dialect_.print_text(members[i].first, out_);
+            out_ += dialect_.indentation != 0 ? ": " : ":";
             print(members[i].second);
         }
         --depth_;
@@ -151,22 +157,26 @@ private:
         out_ += '}';
     }
     void break_line() {
-        if (!pretty_) return;
+        if (dialect_.indentation == 0) return;
         out_ += '\n';
-        out_.append(depth_ * 4, ' ');
+        out_.append(depth_ * dialect_.indentation, ' ');
     }
 
-    bool pretty_;
+    JsonDialect dialect_;
     std::size_t depth_ = 0;
     std::string out_;
 };
 
 }  // namespace
 
-std::string print_json(const JsonValue& value, bool pretty) {
-    Printer printer{pretty};
+std::string print_json_in(const JsonDialect& dialect, const JsonValue& value) {
+    Printer printer{dialect};
     printer.print(value);
-    std::string out = printer.take();
+    return printer.take();
+}
+
+std::string print_json(const JsonValue& value, bool pretty) {
+    std::string out = print_json_in({.indentation = pretty ? 4U : 0U}, value);
     if (pretty) out += '\n';
     return out;
 }

@@ -1,0 +1,73 @@
+// See self_drain.hpp.
+#include "engine/client/self_drain.hpp"
+
+#include <algorithm>
+
+#include "engine/base/duration.hpp"
+#include "engine/schema/failure.hpp"
+#include "engine/schema/request.pb.h"
+
+namespace drover::client {
+namespace {
+
+constexpr Duration drain_poll_interval = std::chrono::seconds{1};
+constexpr Duration drain_start_timeout = std::chrono::seconds{10};  // longer than an election
+constexpr Duration drain_deadline_grace = std::chrono::seconds{5};
+
+bool is_stopping(const schema::Allocation& allocation) {
+    const std::string& status = allocation.client_status();
+    return (status == "running" || status == "pending") &&
+           (allocation.desired_status() != "run" || allocation.desired_transition().migrate());
+}
+
+}  // namespace
+
+schema::Request SelfDrain::request() const {
+    schema::Request request;
+    request.set_namespace_("*");
+    if (phase_ == Phase::draining) request.mutable_query()->set_node(node_.raw());
+    if (phase_ == Phase::stopping) request.mutable_query()->set_node_allocations(node_.raw());
+    if (phase_ != Phase::starting) return request;
+    auto& update = *request.mutable_update_node_drain();
+    update.set_node_id(node_.raw());
+    update.mutable_spec()->set_deadline(settings_.force ? -1 : settings_.deadline.count());
+    update.mutable_spec()->set_ignore_system_jobs(settings_.ignore_system_jobs);
+    auto& reason = *update.add_meta();
+    reason.set_key("message");
+    reason.set_value("the agent is shutting down");
+    return request;
+}
+
+// The allocations are checked too, because a drain that reaches its deadline completes before its
+// tasks have stopped.
+Duration SelfDrain::answered(Instant now, const schema::Response* response) {
+    if (response == nullptr) return retry(now, {Errc::timed_out, "no server answers"});
+    if (response->has_failure()) return retry(now, error_in(*response));
+    if (phase_ == Phase::starting) {
+        phase_ = Phase::draining;
+        since_ = now;
+    } else if (phase_ == Phase::draining) {
+        if (response->node().has_drain_strategy()) return retry(now, {});
+        phase_ = Phase::stopping;
+    } else {
+        if (std::ranges::any_of(response->allocations().allocations(), is_stopping))
+            return retry(now, {});
+        outcome_.emplace();
+    }
+    return {};
+}
+
+// A repeated request for the drain only moves its deadline, so an unknown outcome is safe to retry.
+Duration SelfDrain::retry(Instant now, const Error& error) {
+    const Duration deadline = settings_.deadline;
+    if (!has_started() && now - since_ >= drain_start_timeout)
+        outcome_.emplace(fail(error.code, "the drain did not start: " + error.message));
+    if (has_started() && deadline > Duration{} && now - since_ - drain_deadline_grace > deadline) {
+        outcome_.emplace(fail(Errc::timed_out, "the drain did not finish within its deadline of " +
+                                                   duration_text(deadline)));
+    }
+    if (has_started()) phase_ = Phase::draining;
+    return outcome_ ? Duration{} : drain_poll_interval;
+}
+
+}  // namespace drover::client
