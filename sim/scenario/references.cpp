@@ -156,6 +156,20 @@ void check_jobs_and_steps_happen(const Scenario& scenario) {
     }
 }
 
+// An outage of a product that no job uses would do nothing.
+void check_outage(const Scenario& scenario, const Step& step) {
+    const auto uses_vault = [](const JobLoad& job) { return job.vault.has_value(); };
+    const auto uses_consul = [](const JobLoad& job) {
+        return job.service && job.service->is_in_consul;
+    };
+    if (step.verb == Verb::fail_vault && std::ranges::none_of(scenario.jobs, uses_vault))
+        throw ReadingError{step.position, "no job uses Vault; give a job under load the key vault"};
+    if (step.verb == Verb::fail_consul && std::ranges::none_of(scenario.jobs, uses_consul)) {
+        throw ReadingError{step.position,
+                           "no job uses Consul; give a job under load service: {provider: consul}"};
+    }
+}
+
 }  // namespace
 
 void check_target(const Scenario& scenario, const Selector& target, Position position) {
@@ -197,6 +211,7 @@ void check_references(const Scenario& scenario) {
     check_jobs_and_steps_happen(scenario);
     for (const auto& step : scenario.timeline) {
         if (!step.job.empty()) check_job(scenario, step.job, step.position);
+        check_outage(scenario, step);
         if (step.when) check_condition(scenario, *step.when, step.when_position);
     }
     for (const auto* list :

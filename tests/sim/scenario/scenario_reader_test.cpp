@@ -160,6 +160,12 @@ TEST(ScenarioReader, errors_name_the_place_and_the_remedy) {
              Bad{"unknown job",
                  "format: sim/1\nname: x\ntimeline:\n  - {at: 1s, do: stop-job, job: y}\n",
                  "no job under load"},
+             Bad{"unused Vault",
+                 "format: sim/1\nname: x\ntimeline:\n  - {at: 1s, do: fail-vault}\n",
+                 "no job uses Vault"},
+             Bad{"unused Consul",
+                 "format: sim/1\nname: x\ntimeline:\n  - {at: 1s, do: fail-consul}\n",
+                 "no job uses Consul"},
              Bad{"unsupported protocol",
                  "format: sim/1\nname: x\ntimeline:\n  - {at: 1s, do: upgrade, target: leader, to: "
                  "4}\n",
