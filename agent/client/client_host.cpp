@@ -60,17 +60,13 @@ Result<std::unique_ptr<ClientHost>> ClientHost::start(const Config& config,
 }
 
 ClientHost::~ClientHost() {
-    {
-        const std::lock_guard lock{door_->mutex};
-        door_->open = false;
-    }
     disk_watch_.reset();
     if (setups_) setups_->stop();
-    commands_.reset();
+    commands_.stop();
     if (engine_) engine_->stop();
     prober_.reset();
     arrivals_.end_all();
-    starting_.give_up_all();
+    for (const auto& [key, task] : starting_) task->cancellation.request_stop();
     work_.stop();
     if (config_.dev_mode) {
         end_tasks();
@@ -110,12 +106,14 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     if (!node) return tl::unexpected{node.error()};
     node_ = std::move(*node);
     unanswered_plugins_ = questions.unanswered_plugins();
-    if (auto loaded = meta_.load(config_); !loaded) return loaded;
+    auto meta = load_node_meta(config_);
+    if (!meta) return tl::unexpected{meta.error()};
+    meta_ = std::move(*meta);
     meta_.fill(*node_);
     node_id_ = state::to_uuid(node_->id());
     node_name_ = node_->name();
     for (const auto& name : drivers_.names()) drivers_.find(name)->serve_node(node_id_.text());
-    prepare_prober();
+    prober_ = std::make_unique<Prober>(std::bind_front(&ClientHost::exec_in_task, this));
     if (auto found = prepare_external(); !found) return found;
     PrestartConfig rules;
     rules.ask_server = ask_own_cluster();
@@ -181,7 +179,7 @@ Result<void> ClientHost::restore() {
     auto restored =
         client::Client::restore(std::move(engine), std::move(durable), io::now(), Prng{*seed});
     if (!restored) return tl::unexpected{restored.error()};
-    engine_ = std::make_unique<Engine>(
+    engine_ = std::make_shared<Engine>(
         std::move(*restored), [this](client::Client& one, std::vector<client::Effect>& effects) {
             perform(one, effects);
         });
@@ -212,65 +210,58 @@ std::function<void(client::DiskSpaceMeasured)> ClientHost::on_space_measured() {
     };
 }
 
+void ClientHost::update_node(const std::function<void(schema::Node&)>& change) {
+    const std::lock_guard lock{node_mutex_};
+    auto node = std::make_shared<schema::Node>(*node_);
+    change(*node);
+    if (node->SerializeAsString() == node_->SerializeAsString()) return;
+    node_ = std::move(node);
+    engine_->deliver(client::NodeChanged{node_});
+}
+
 void ClientHost::retry_network_plugins() {
     std::unique_lock lock{node_mutex_};
     const std::set<std::string> names = std::exchange(unanswered_plugins_, {});
     if (names.empty()) return;
     lock.unlock();
     const auto found = network::ask_plugins(config_.client.network.plugin_path, names);
-    lock.lock();
-    for (const auto& [name, error] : found.unanswered) unanswered_plugins_.insert(name);
-    if (found.attributes.empty()) return;
     for (const auto& [name, version] : found.attributes)
         log(LogLevel::info, "client.network", "a retry has found " + name + " = " + version);
-    auto node = std::make_shared<schema::Node>(*node_);
-    schema::set_attributes(*node, found.attributes);
-    node_ = std::move(node);
-    engine_->deliver(client::NodeChanged{node_});
+    update_node([&](schema::Node& node) {
+        for (const auto& [name, error] : found.unanswered) unanswered_plugins_.insert(name);
+        schema::set_attributes(node, found.attributes);
+    });
 }
 
 void ClientHost::follow_engines() {
     const RuntimeFingerprints engines = fingerprint_runtimes(drivers_);
-    const std::lock_guard lock{node_mutex_};
-    auto node = std::make_shared<schema::Node>(*node_);
-    if (!update_runtimes(*node, engines)) return;
-    node_ = std::move(node);
-    engine_->deliver(client::NodeChanged{node_});
+    update_node([&](schema::Node& node) {
+        if (!update_runtimes(node, engines)) node = *node_;
+    });
 }
 
 void ClientHost::complete_node() {
     ParallelProbes rest{config_.client.network.plugin_path, drivers_, ParallelProbes::Which::slow};
     const RuntimeFingerprints found = rest.drivers();
     const auto plugins = rest.plugins();
-    {
-        const std::lock_guard lock{node_mutex_};
-        auto node = std::make_shared<schema::Node>(*node_);
-        schema::set_attributes(*node, plugins);
+    update_node([&](schema::Node& node) {
+        schema::set_attributes(node, plugins);
         unanswered_plugins_ = rest.unanswered_plugins();
-        (void)update_runtimes(*node, found);
-        node_ = std::move(node);
-        engine_->deliver(client::NodeChanged{node_});
-    }
+        (void)update_runtimes(node, found);
+    });
     completed_.set_value();
 }
 
 void ClientHost::moved(const std::string& http_address) {
-    const std::lock_guard lock{node_mutex_};
-    auto node = std::make_shared<schema::Node>(*node_);
-    renew_network(*node, config_, http_address);
-    if (node->SerializeAsString() == node_->SerializeAsString()) return;
-    node_ = std::move(node);
-    engine_->deliver(client::NodeChanged{node_});
+    update_node([&](schema::Node& node) { renew_network(node, config_, http_address); });
 }
 
 Result<void> ClientHost::change_meta(const std::string& changes) {
-    if (auto changed = meta_.change(changes); !changed) return changed;
-    const std::lock_guard lock{node_mutex_};
-    auto node = std::make_shared<schema::Node>(*node_);
-    meta_.fill(*node);
-    if (node->SerializeAsString() == node_->SerializeAsString()) return {};
-    node_ = std::move(node);
-    engine_->deliver(client::NodeChanged{node_});
+    auto meta = meta_.changed(changes);
+    if (!meta) return tl::unexpected{meta.error()};
+    if (auto saved = save_node_meta(config_, *meta); !saved) return saved;
+    meta_ = std::move(*meta);
+    update_node([&](schema::Node& node) { meta_.fill(node); });
     return {};
 }
 
@@ -300,17 +291,12 @@ std::shared_ptr<const schema::Node> ClientHost::node() const {
 
 void ClientHost::perform(client::Client& engine, std::vector<client::Effect>& effects) {
     registered_ = engine.registered();
-    {
-        const std::lock_guard lock{conditions_mutex_};
-        conditions_ = engine.conditions();
-    }
+    meter_.stepped(engine.conditions());
     if (registered_ && !std::exchange(is_complete_, true)) {
         work_.deliver([this] { complete_node(); });
     }
     for (auto& effect : effects) carry_out(effect);
-    ends_.look(engine);
-    hours_.answer(engine);
-    check_results_.answer(engine);
+    check_end_watches(engine);
 }
 
 void ClientHost::carry_out(client::Effect& effect) {
@@ -337,24 +323,32 @@ void ClientHost::carry_out(client::Effect& effect) {
                      [&](client::SignalTasks& one) { signal_tasks(one); },
                      [&](client::RunScripts& one) { run_scripts(one); },
                      [&](client::RunProbe& one) { run_probe(std::move(one)); },
-                     [&](client::AnnounceServices& one) { announce_services(std::move(one)); },
+                     [&](client::AnnounceServices& one) { external_->announce(std::move(one)); },
                      [&](client::Answer& one) { answer(one.ask, std::move(one.refusal)); },
                      [&](client::Report& one) { log(level_of(one.severity), "client", one.text); }},
                effect);
 }
 
+OnReply ClientHost::on_engine_thread(OnReply then) {
+    return [weak = std::weak_ptr{engine_}, then = std::move(then)](const ResponsePtr& response,
+                                                                   const std::string& reason) {
+        if (const auto engine = weak.lock())
+            engine->visit([=](const client::Client&) { then(response, reason); });
+    };
+}
+
 void ClientHost::send_request(const client::SendRequest& effect) {
+    const auto measure = on_engine_thread(
+        [this](const ResponsePtr& response, const std::string&) { meter_.answered(*response); });
     ask_(with_introduction(effect.request, config_), Duration{effect.request->timeout_ns()},
-         [this, door = door_, ticket = effect.ticket](client::ResponsePtr response,
-                                                      std::string reason) {
-             const std::lock_guard lock{door->mutex};
-             if (!door->open) return;
-             if (response) {
-                 meter_.answered(*response);
-                 engine_->deliver(client::ResponseReceived{ticket, std::move(response)});
-             } else {
-                 engine_->deliver(client::RequestFailed{ticket, std::move(reason)});
-             }
+         [weak = std::weak_ptr{engine_}, measure, ticket = effect.ticket](
+             const ResponsePtr& response, std::string reason) {
+             const auto engine = weak.lock();
+             if (!engine) return;
+             if (!response)
+                 return engine->deliver(client::RequestFailed{ticket, std::move(reason)});
+             if (response->node_written().heartbeat_ttl_ns() != 0) measure(response, {});
+             engine->deliver(client::ResponseReceived{ticket, response});
          });
 }
 

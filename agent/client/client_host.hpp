@@ -11,19 +11,16 @@
 #include <mutex>
 #include <optional>
 #include <set>
+#include <stop_token>
 #include <string>
 #include <vector>
 
-#include "agent/client/check_results.hpp"
 #include "agent/client/disk_watch.hpp"
 #include "agent/client/exec_sessions.hpp"
 #include "agent/client/fingerprint/meta.hpp"
 #include "agent/client/meter.hpp"
 #include "agent/client/migration.hpp"
 #include "agent/client/network/networks.hpp"
-#include "agent/client/starting_tasks.hpp"
-#include "agent/client/task_ends.hpp"
-#include "agent/client/task_schedule.hpp"
 #include "agent/config/config.hpp"
 #include "agent/rpc/ask_server.hpp"
 #include "agent/streams/task_requests.hpp"
@@ -70,10 +67,7 @@ public:
     [[nodiscard]] std::shared_ptr<const schema::Node> complete_node_within(Duration patience) const;
     [[nodiscard]] bool registered() const { return registered_; }
     // As of the engine's last step.
-    [[nodiscard]] client::Conditions conditions() const {
-        const std::lock_guard lock{conditions_mutex_};
-        return conditions_;
-    }
+    [[nodiscard]] client::Conditions conditions() const { return meter_.conditions(); }
     // Why the node cannot serve, for /v1/agent/health.
     [[nodiscard]] std::optional<std::string> health_problem() const {
         const client::Conditions now = conditions();
@@ -84,15 +78,18 @@ public:
     [[nodiscard]] const metrics::NodeMeter& meter() const { return meter_; }
     // What the engine has stored, for client::records::read(). It waits for the disk, as the next.
     [[nodiscard]] std::vector<std::pair<std::string, std::string>> stored_records() const;
-    // As NodeMeta::change(); the node is then registered anew.
+    // Saves the changes (see NodeMeta::changed()); the node is then registered anew. This and the
+    // next are for one thread at a time.
     [[nodiscard]] Result<void> change_meta(const std::string& changes);
-    [[nodiscard]] const NodeMeta& meta() const { return meta_; }
+    [[nodiscard]] const client::NodeMeta& meta() const { return meta_; }
     // Reads or renews the node's identity. `then` is called once, from any thread, unless the agent
     // stops first.
     using OnIdentity = std::function<void(const Result<StoredJwt>&)>;
     void ask_identity(bool renews, OnIdentity then);
     // Where the allocation's files are; empty where this node does not hold it.
     [[nodiscard]] std::string allocation_directory(const Uuid& allocation) const;
+    // The result yields true once the task has ended and will not restart. The task is watched
+    // while a copy of it exists. `on_end` runs on the engine's thread and must not block.
     [[nodiscard]] HasEnded watch_end(const Uuid& allocation, const std::string& task,
                                      std::function<void()> on_end = {});
     // Of its running tasks, as their drivers tell them. It may wait for a container engine.
@@ -100,13 +97,23 @@ public:
     // `on_done` is called once, from any thread, unless the agent ends before.
     using OnDone = std::function<void(std::optional<Error>)>;
     void execute(const TaskRequest& request, OnDone on_done);
-    void tell_hours(const TaskRequest& request, OnScheduleState on_hours);
-    void tell_checks(const Uuid& allocation, OnChecks on_checks);
+    // Calls `look` on the engine's thread, unless the agent ends before.
+    void inspect(const std::function<void(const client::Client&)>& look) { engine_->visit(look); }
     [[nodiscard]] std::unique_ptr<ExecStream> run(ExecRequest request,
                                                       CommandReceiver receiver);
 
 private:
     using Engine = io::EngineThread<client::Client, client::Input, client::Effect>;
+    struct StartingTask {
+        std::stop_source cancellation;
+        std::shared_ptr<PreparedTask> prepared;  // only the step in progress uses it
+    };
+    struct EndWatch {
+        Uuid allocation;
+        std::string task;
+        std::function<void()> on_end;
+        std::atomic<bool> has_ended = false;
+    };
 
     ClientHost(Config config, AskServer ask, Migrations::Open open_data);
     [[nodiscard]] Result<void> prepare(const std::string& http_address);
@@ -114,6 +121,11 @@ private:
 
     void perform(client::Client& engine, std::vector<client::Effect>& effects);
     void carry_out(client::Effect& effect);
+    // Registers the node anew if `change` changes it. `change` runs with node_mutex_ held.
+    void update_node(const std::function<void(schema::Node&)>& change);
+    // Returns a callback for any thread that calls `then` on the engine's thread, unless the agent
+    // has ended.
+    [[nodiscard]] OnReply on_engine_thread(OnReply then);
     void send_request(const client::SendRequest& effect);
     void write_state(const client::WriteState& effect);
     void submit_state(io::KvBatch batch, client::StateWriteId write);
@@ -136,6 +148,7 @@ private:
     // Runs a step of the start on a thread that may block.
     void run_for_start(const client::StartTask& start, std::stop_token given_up,
                        ElasticPool::Work work);
+    [[nodiscard]] std::shared_ptr<StartingTask> starting_task(const client::TaskKey& key);
     void run_setup_step(client::RunSetupStep&& effect);
     void begin_setup(const client::StartTask& start, StartingTask& task);
     void cancel_setup(const client::CancelSetup& effect);
@@ -152,20 +165,20 @@ private:
     void stop_task(const client::StopTask& effect);
     void destroy_task(const client::DestroyTask& effect);
     void signal_tasks(const client::SignalTasks& effect);
-    [[nodiscard]] client::AskId register_request(OnDone on_done);
+    void ask_engine(std::function<client::Input(client::AskId)> input, OnDone on_done);
+    void check_end_watches(const client::Client& engine);
     void answer(client::AskId ask, std::optional<Error> error);
     void exited(const client::TaskKey& key, const drivers::TaskExit& exit);
     void run_scripts(const client::RunScripts& effect);
-    void prepare_prober();
     [[nodiscard]] Result<void> prepare_external();
     void begin_external(std::set<std::string> allocations);
     void run_probe(client::RunProbe&& effect);
-    void announce_services(client::AnnounceServices&& effect);
     void start_failed(const client::TaskKey& key, std::string reason, bool recoverable);
     void note_running(const client::TaskKey& key, const drivers::TaskHandle& handle);
     void end_tasks();
-    [[nodiscard]] Result<drivers::TaskHandle> running_task(const Uuid& allocation,
-                                                           const std::string& task);
+    [[nodiscard]] Result<std::unique_ptr<drivers::ExecSession>> exec_in_task(
+        const Uuid& allocation, const std::string& task, const drivers::ExecCommand& command,
+        drivers::ExecReceiver receiver);
 
     Config config_;
     AskServer ask_;
@@ -174,13 +187,11 @@ private:
     mutable std::mutex node_mutex_;
     std::shared_ptr<schema::Node> node_;
     std::set<std::string> unanswered_plugins_;  // guarded by node_mutex_
-    NodeMeta meta_;
+    client::NodeMeta meta_{config_.client.meta};
     metrics::NodeMeter meter_;
     std::unique_ptr<io::RocksStore> store_;
     mutable std::mutex store_mutex_;  // guards the pointer once the engine runs
     std::atomic<bool> store_failed_{false};
-    mutable std::mutex conditions_mutex_;
-    client::Conditions conditions_;
     drivers::DriverRegistry drivers_;
     std::unique_ptr<ConsulVault> external_;
     std::unique_ptr<Prestart> setups_;
@@ -188,30 +199,23 @@ private:
     std::atomic<bool> firewall_failed_{false};  // so that a lasting failure is logged once
     std::mutex running_mutex_;
     std::map<client::TaskKey, drivers::TaskHandle> running_;
-    StartingTasks starting_;
-    std::mutex asked_mutex_;
-    std::map<client::AskId, OnDone> asked_;
-    std::uint64_t asks_{};
     std::atomic<bool> registered_{false};
-    bool is_complete_ = false;  // or being completed; of the engine's thread, once it runs
     std::promise<void> completed_;
     std::shared_future<void> all_known_{completed_.get_future()};
-    // The server's thread replies whenever it likes: after the end it finds the door closed, and
-    // the end waits for a reply that is just coming in.
-    struct Door {
-        std::mutex mutex;
-        bool open = true;
-    };
-    TaskEnds ends_;
-    TaskScheduleQueries hours_;
-    CheckResults check_results_;
-    std::unique_ptr<Prober> prober_;
-    std::shared_ptr<Door> door_ = std::make_shared<Door>();
+
+    // These belong to the engine's thread once it runs.
+    bool is_complete_ = false;  // or being completed
+    std::map<client::TaskKey, std::shared_ptr<StartingTask>> starting_;
+    std::map<client::AskId, OnDone> asked_;
+    std::uint64_t asks_{};
+    std::vector<std::weak_ptr<EndWatch>> end_watches_;
     Migrations arrivals_;
+
+    std::unique_ptr<Prober> prober_;
     ElasticPool work_;
-    std::unique_ptr<Engine> engine_;
+    std::shared_ptr<Engine> engine_;  // a late response holds a weak reference
     std::unique_ptr<DiskWatch> disk_watch_;
-    std::unique_ptr<ExecSessions> commands_ = std::make_unique<ExecSessions>();
+    ExecSessions commands_;
 };
 
 }  // namespace drover::agent

@@ -3,14 +3,11 @@
 #include <condition_variable>
 #include <deque>
 #include <mutex>
-#include <set>
-#include <thread>
 #include <utility>
 
 namespace drover::agent {
 namespace {
 
-constexpr std::size_t commands_max = 256;
 constexpr std::size_t waiting_max = std::size_t{256} << 10;  // buffered bytes per direction
 
 }  // namespace
@@ -112,13 +109,6 @@ struct ExecSessions::Session {
     bool over = false;  // the command has ended, or the caller has closed the session
 };
 
-struct ExecSessions::All {
-    std::mutex mutex;
-    std::condition_variable changed;
-    std::set<std::shared_ptr<Session>> running;  // each session has its own thread
-    bool closed = false;
-};
-
 class ExecSessions::Handle : public ExecStream {
 public:
     explicit Handle(std::shared_ptr<Session> one) : one_{std::move(one)} {}
@@ -150,31 +140,22 @@ private:
     const std::shared_ptr<Session> one_;
 };
 
-ExecSessions::ExecSessions() : all_{std::make_shared<All>()} {}
-
-ExecSessions::~ExecSessions() {
-    std::unique_lock lock{all_->mutex};
-    all_->closed = true;
-    for (const auto& one : all_->running) one->abandon();
-    all_->changed.wait(lock, [this] { return all_->running.empty(); });
+void ExecSessions::stop() {
+    closing_.request_stop();
+    threads_.stop();
 }
 
 std::unique_ptr<ExecStream> ExecSessions::run(Begin begin, CommandReceiver receiver) {
     auto one = std::make_shared<Session>(std::move(receiver));
-    {
-        const std::lock_guard lock{all_->mutex};
-        if (!all_->closed && all_->running.size() < commands_max) {
-            all_->running.insert(one);
-            std::thread{[one, all = all_, begin = std::move(begin)]() mutable {
-                one->live(begin);
-                begin = nullptr;
-                const std::lock_guard ended{all->mutex};
-                all->running.erase(one);
-                all->changed.notify_all();
-            }}.detach();
-            return std::make_unique<Handle>(std::move(one));
-        }
+    if (++count_ <= commands_max) {
+        threads_.deliver([this, one, begin = std::move(begin)] {
+            const std::stop_callback on_closing{closing_.get_token(), [&] { one->abandon(); }};
+            one->live(begin);
+            --count_;
+        });
+        return std::make_unique<Handle>(std::move(one));
     }
+    --count_;
     CommandOutput last;
     last.failure = Error{Errc::overloaded, std::to_string(commands_max) +
                                                " commands run in tasks of this node already; end "

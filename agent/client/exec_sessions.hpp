@@ -1,12 +1,15 @@
-// Runs `alloc exec` sessions in the tasks of this node. Driver calls block, so each session has its
-// own thread, which writes the command's input.
+// Runs `alloc exec` sessions in the tasks of this node. Driver calls block, so each session
+// occupies a thread of the pool, which writes the command's input.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
+#include <stop_token>
 
 #include "agent/streams/exec_stream.hpp"
 #include "drivers/shared/plugin/exec_session.hpp"
+#include "io/runtime/worker_pool.hpp"
 
 namespace drover::agent {
 
@@ -16,19 +19,23 @@ public:
     using Begin =
         std::function<Result<std::unique_ptr<drivers::ExecSession>>(drivers::ExecReceiver)>;
 
-    ExecSessions();
-    // Ends all sessions and waits for their threads.
-    ~ExecSessions();
+    ExecSessions() = default;
+    ~ExecSessions() { stop(); }
     ExecSessions(const ExecSessions&) = delete;
     ExecSessions& operator=(const ExecSessions&) = delete;
 
     [[nodiscard]] std::unique_ptr<ExecStream> run(Begin begin, CommandReceiver receiver);
+    // Ends all sessions and waits for them.
+    void stop();
 
 private:
     struct Session;
-    struct All;
     class Handle;
-    const std::shared_ptr<All> all_;
+    static constexpr unsigned commands_max = 256;
+
+    std::stop_source closing_;
+    std::atomic<unsigned> count_{};
+    io::WorkerPool threads_{{.threads = commands_max}};
 };
 
 }  // namespace drover::agent

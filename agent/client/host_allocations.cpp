@@ -81,8 +81,8 @@ void ClientHost::end_network(const client::EndNetwork& effect) {
 }
 
 void ClientHost::destroy_ground(const client::DestroyGround& effect) {
-    work_.deliver([this, effect] {
-        arrivals_.end(effect.allocation);
+    work_.deliver([this, effect, migration = arrivals_.end(effect.allocation)] {
+        if (migration.valid()) migration.wait();
         end_network(effect.allocation.text());
         setups_->remove_allocation(effect.allocation.text());
         const drivers::AllocDir directory{config_.alloc_dir(), effect.allocation.text()};

@@ -3,6 +3,7 @@
 
 #include "agent/client/client_host.hpp"
 #include "agent/client/prestart.hpp"
+#include "engine/schema/failure.hpp"
 
 namespace drover::agent {
 namespace {
@@ -28,17 +29,10 @@ void ClientHost::fetch_identity(const client::FetchIdentity& effect) {
             engine_->deliver(fetch_outcome(effect, setups_->identities().load(effect)));
         });
     }
-    auto on_reply = [this, door = door_, effect](const client::ResponsePtr& response,
-                                                 std::string reason) {
-        const std::lock_guard lock{door->mutex};
-        if (!door->open) return;
-        if (!response || response->has_failure()) {
-            Error error{Errc::timed_out, std::move(reason)};
-            if (response)
-                error = {static_cast<Errc>(response->failure().code()),
-                         response->failure().message()};
+    auto on_reply = [this, effect](const client::ResponsePtr& response, const std::string& reason) {
+        if (const auto jwt = schema::host_answer_in(response.get(), reason); !jwt) {
             return engine_->deliver(
-                client::IdentityFetchFailed{effect.key, identity_name(effect), std::move(error)});
+                client::IdentityFetchFailed{effect.key, identity_name(effect), jwt.error()});
         }
         work_.deliver(ElasticPool::Lane::general, "identities", [this, effect, response] {
             const bool is_root = setups_->has_own_root(effect.driver);
@@ -48,15 +42,15 @@ void ClientHost::fetch_identity(const client::FetchIdentity& effect) {
     };
     const client::RequestPtr request = signing_request(effect, *node(), config_.region);
     const AskServer ask = effect.identity ? ask_own_cluster() : ask_;
-    ask(request, Duration{request->timeout_ns()}, std::move(on_reply));
+    ask(request, Duration{request->timeout_ns()}, on_engine_thread(std::move(on_reply)));
 }
 
 void ClientHost::ask_identity(bool renews, OnIdentity then) {
-    const client::AskId ask = register_request([this, then](const std::optional<Error>& refusal) {
-        if (refusal) return then(tl::unexpected{*refusal});
-        work_.deliver([this, then] { then(setups_->identities().load({})); });
-    });
-    engine_->deliver(client::NodeIdentityAsked{ask, renews});
+    ask_engine([renews](client::AskId ask) { return client::NodeIdentityAsked{ask, renews}; },
+               [this, then = std::move(then)](const std::optional<Error>& refusal) {
+                   if (refusal) return then(tl::unexpected{*refusal});
+                   work_.deliver([this, then] { then(setups_->identities().load({})); });
+               });
 }
 
 }  // namespace drover::agent

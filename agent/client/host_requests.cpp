@@ -6,6 +6,7 @@
 #include "agent/client/client_host.hpp"
 #include "agent/client/prestart.hpp"
 #include "agent/client/templates/change_script.hpp"
+#include "engine/client/task_end.hpp"
 
 namespace drover::agent {
 namespace {
@@ -16,38 +17,37 @@ client::HoursAsked::Wish override_for(TaskRequest::ScheduleOverride hours) {
     return hours == TaskRequest::ScheduleOverride::run ? Wish::run : Wish::follow_schedule;
 }
 
-}  // namespace
-
-client::AskId ClientHost::register_request(OnDone on_done) {
-    const std::lock_guard lock{asked_mutex_};
-    const client::AskId ask{++asks_};
-    asked_.emplace(ask, std::move(on_done));
-    return ask;
-}
-
-void ClientHost::execute(const TaskRequest& request, OnDone on_done) {
-    const client::AskId ask = register_request(std::move(on_done));
-    if (request.kind == TaskRequest::Kind::collect_node) {
-        engine_->deliver(client::GarbageAsked{ask});
-    } else if (request.kind == TaskRequest::Kind::abandon_cluster) {
-        engine_->deliver(client::AbandonClusterAsked{ask});
-    } else if (request.kind == TaskRequest::Kind::collect_allocation) {
-        engine_->deliver(client::GarbageAsked{ask, request.allocation});
-    } else if (request.kind == TaskRequest::Kind::change_hours) {
-        engine_->deliver(
-            client::HoursAsked{ask, request.allocation, request.task, override_for(request.hours)});
-    } else if (request.kind == TaskRequest::Kind::restart) {
-        engine_->deliver(
-            client::RestartAsked{ask, request.allocation, request.task, request.all_tasks});
-    } else {
-        engine_->deliver(
-            client::SignalAsked{ask, request.allocation, request.task, request.signal});
+client::Input input_for(const TaskRequest& request, client::AskId ask) {
+    switch (request.kind) {
+        case TaskRequest::Kind::collect_node:
+            return client::GarbageAsked{ask};
+        case TaskRequest::Kind::abandon_cluster:
+            return client::AbandonClusterAsked{ask};
+        case TaskRequest::Kind::collect_allocation:
+            return client::GarbageAsked{ask, request.allocation};
+        case TaskRequest::Kind::change_hours:
+            return client::HoursAsked{ask, request.allocation, request.task,
+                                      override_for(request.hours)};
+        case TaskRequest::Kind::restart:
+            return client::RestartAsked{ask, request.allocation, request.task, request.all_tasks};
+        default:
+            return client::SignalAsked{ask, request.allocation, request.task, request.signal};
     }
 }
 
-void ClientHost::tell_hours(const TaskRequest& request, OnScheduleState on_hours) {
-    hours_.ask(request.allocation, request.task, std::move(on_hours));
-    engine_->deliver(client::TimePassed{});  // triggers an engine step, which answers
+}  // namespace
+
+void ClientHost::ask_engine(std::function<client::Input(client::AskId)> input, OnDone on_done) {
+    inspect([this, input = std::move(input), on_done = std::move(on_done)](const client::Client&) {
+        const client::AskId ask{++asks_};
+        asked_.emplace(ask, on_done);
+        engine_->deliver(input(ask));
+    });
+}
+
+void ClientHost::execute(const TaskRequest& request, OnDone on_done) {
+    ask_engine([request](client::AskId ask) { return input_for(request, ask); },
+               std::move(on_done));
 }
 
 void ClientHost::run_scripts(const client::RunScripts& effect) {
@@ -64,33 +64,46 @@ void ClientHost::run_scripts(const client::RunScripts& effect) {
 }
 
 void ClientHost::answer(client::AskId ask, std::optional<Error> error) {
-    OnDone on_done;
-    {
-        const std::lock_guard lock{asked_mutex_};
-        const auto found = asked_.extract(ask);
-        if (found.empty()) return;
-        on_done = std::move(found.mapped());
-    }
-    on_done(std::move(error));
+    if (const auto found = asked_.extract(ask)) found.mapped()(std::move(error));
 }
 
 HasEnded ClientHost::watch_end(const Uuid& allocation, const std::string& task,
                                std::function<void()> on_end) {
-    auto answer = ends_.watch(allocation, task, std::move(on_end));
-    engine_->deliver(client::TimePassed{});  // the task may have ended already
-    return answer;
+    const std::shared_ptr<EndWatch> watch{new EndWatch{allocation, task, std::move(on_end)}};
+    inspect([this, weak = std::weak_ptr{watch}](const client::Client&) {
+        end_watches_.push_back(weak);
+        engine_->deliver(client::TimePassed{});  // the task may have ended already
+    });
+    return [watch] { return watch->has_ended.load(); };
 }
 
-Result<drivers::TaskHandle> ClientHost::running_task(const Uuid& allocation,
-                                                     const std::string& task) {
-    const std::lock_guard lock{running_mutex_};
+void ClientHost::check_end_watches(const client::Client& engine) {
+    if (end_watches_.empty()) return;
+    const auto all = engine.allocations();
+    std::erase_if(end_watches_, [&](const auto& weak) {
+        const auto one = weak.lock();
+        if (!one) return true;
+        one->has_ended = client::has_task_ended(all, one->allocation, one->task);
+        if (one->has_ended && one->on_end) one->on_end();
+        return one->has_ended.load();
+    });
+}
+
+Result<std::unique_ptr<drivers::ExecSession>> ClientHost::exec_in_task(
+    const Uuid& allocation, const std::string& task, const drivers::ExecCommand& command,
+    drivers::ExecReceiver receiver) {
+    std::unique_lock lock{running_mutex_};
     // The keys are sorted by attempt, so the task's last key belongs to its latest start.
-    auto after = running_.upper_bound({allocation, task, UINT64_MAX});
-    if (after != running_.begin()) {
-        const auto& [key, handle] = *std::prev(after);
-        if (key.allocation == allocation && key.task == task) return handle;
-    }
-    return fail(Errc::not_found, "task \"" + task + "\" is not running");
+    const auto last =
+        std::make_reverse_iterator(running_.upper_bound({allocation, task, UINT64_MAX}));
+    if (last == running_.rend() || last->first.allocation != allocation || last->first.task != task)
+        return fail(Errc::not_found, "task \"" + task + "\" is not running");
+    const drivers::TaskHandle handle = last->second;
+    lock.unlock();
+    drivers::Driver* const driver = drivers_.find(handle.driver);
+    if (driver == nullptr)
+        return fail(Errc::not_found, "this node no longer has the driver " + handle.driver);
+    return driver->exec(handle, command, std::move(receiver));
 }
 
 drivers::MainProcesses ClientHost::main_processes(const Uuid& allocation) {
@@ -114,7 +127,7 @@ drivers::MainProcesses ClientHost::main_processes(const Uuid& allocation) {
 }
 
 std::unique_ptr<ExecStream> ClientHost::run(ExecRequest request, CommandReceiver receiver) {
-    return commands_->run(
+    return commands_.run(
         [this, request = std::move(request)](
             drivers::ExecReceiver output) -> Result<std::unique_ptr<drivers::ExecSession>> {
             if (config_.client.disable_remote_exec)
@@ -122,12 +135,8 @@ std::unique_ptr<ExecStream> ClientHost::run(ExecRequest request, CommandReceiver
                             "node " + node_name_ +
                                 " does not allow exec in its tasks: disable_remote_exec is "
                                 "set in its agent's client block");
-            const auto task = running_task(request.allocation, request.task);
-            if (!task) return tl::unexpected{task.error()};
-            drivers::Driver* const driver = drivers_.find(task->driver);
-            if (driver == nullptr)
-                return fail(Errc::not_found, "this node no longer has the driver " + task->driver);
-            return driver->exec(*task, {request.arguments, request.tty}, std::move(output));
+            return exec_in_task(request.allocation, request.task, {request.arguments, request.tty},
+                                std::move(output));
         },
         std::move(receiver));
 }
@@ -143,7 +152,7 @@ void ClientHost::signal_tasks(const client::SignalTasks& effect) {
             if (!sent && !error)
                 error = Error{sent.error().code, key.task + ": " + sent.error().message};
         }
-        answer(effect.ask, std::move(error));
+        inspect([this, ask = effect.ask, error](const client::Client&) { answer(ask, error); });
     });
 }
 

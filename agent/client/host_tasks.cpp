@@ -136,6 +136,7 @@ std::string owner_of_start(const client::StartTask& start) {
 }  // namespace
 
 void ClientHost::note_running(const client::TaskKey& key, const drivers::TaskHandle& handle) {
+    inspect([this, key](const client::Client&) { starting_.erase(key); });
     const std::lock_guard lock{running_mutex_};
     running_[key] = handle;
 }
@@ -159,8 +160,11 @@ void ClientHost::exited(const client::TaskKey& key, const drivers::TaskExit& exi
 
 // An empty reason tells the engine that the start was cancelled.
 void ClientHost::start_failed(const client::TaskKey& key, std::string reason, bool recoverable) {
-    if (starting_.end(key)) reason.clear();
-    engine_->deliver(client::TaskStartFailed{key, std::move(reason), recoverable});
+    inspect([this, key, reason = std::move(reason), recoverable](const client::Client&) {
+        const auto start = starting_.extract(key);
+        const bool is_cancelled = start && start.mapped()->cancellation.stop_requested();
+        engine_->deliver(client::TaskStartFailed{key, is_cancelled ? "" : reason, recoverable});
+    });
 }
 
 drivers::TaskSpec ClientHost::spec_of(const client::StartTask& effect,
@@ -175,12 +179,11 @@ drivers::TaskSpec ClientHost::spec_of(const client::StartTask& effect,
 // Reattaches to a task that a killed agent had already started. This runs before any artifact or
 // template is written for the task.
 bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& driver) {
-    const drivers::TaskSpec spec = spec_of(effect, {*effect.task, {}, {}});
+    const drivers::TaskSpec spec = spec_of(effect, {{*effect.task, {}}});
     const auto found = driver.attach(
         spec, [this, key = effect.key](const drivers::TaskExit& exit) { exited(key, exit); });
     if (!found || !*found) return false;  // the regular start reports any error
     const drivers::TaskHandle& handle = (*found)->handle;
-    starting_.end(effect.key);
     note_running(effect.key, handle);
     driver.watch_output(handle, progress_of(effect.key, client::output_gap_event));
     auto task = std::make_shared<schema::Task>(*effect.task);
@@ -226,9 +229,15 @@ void ClientHost::begin_setup(const client::StartTask& start, StartingTask& task)
     engine_->deliver(client::SetupStepEnded{start.key, client::SetupStep::attach});
 }
 
+std::shared_ptr<ClientHost::StartingTask> ClientHost::starting_task(const client::TaskKey& key) {
+    std::shared_ptr<StartingTask>& task = starting_[key];
+    if (!task) task = std::make_shared<StartingTask>();
+    return task;
+}
+
 void ClientHost::run_setup_step(client::RunSetupStep&& effect) {
     const client::TaskKey key = effect.start->key;
-    const auto task = starting_.at(key);
+    const auto task = starting_task(key);
     const auto run = [this, start = effect.start, task](ElasticPool::Work work) {
         run_for_start(*start, task->cancellation.get_token(), std::move(work));
     };
@@ -246,12 +255,12 @@ void ClientHost::run_setup_step(client::RunSetupStep&& effect) {
 }
 
 void ClientHost::cancel_setup(const client::CancelSetup& effect) {
-    starting_.end(effect.key);
+    starting_.erase(effect.key);
     work_.deliver([this, effect] { setups_->ended(effect.key); });
 }
 
 void ClientHost::start_task(client::StartTask&& asked) {
-    const auto task = starting_.at(asked.key);
+    const auto task = starting_task(asked.key);
     // The effect is shared rather than copied, because its environment may be large.
     const auto start = std::make_shared<const client::StartTask>(std::move(asked));
     const std::stop_token given_up = task->cancellation.get_token();
@@ -288,7 +297,6 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
         return start_failed(effect.key, prepared.redaction.apply(started.error().message),
                             drivers::is_recoverable(started.error()));
     }
-    starting_.end(effect.key);
     note_running(effect.key, started->handle);
     driver.watch_output(started->handle, progress_of(effect.key, client::output_gap_event));
     setups_->started(effect);
@@ -329,7 +337,10 @@ void ClientHost::recover_task(const client::RecoverTask& effect) {
 }
 
 void ClientHost::stop_task(const client::StopTask& effect) {
-    if (effect.handle.driver.empty()) return starting_.give_up(effect.key);
+    if (effect.handle.driver.empty()) {
+        if (starting_.contains(effect.key)) starting_.at(effect.key)->cancellation.request_stop();
+        return;
+    }
     work_.deliver(ElasticPool::Lane::urgent, effect.handle.driver, [this, effect] {
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
         if (driver == nullptr) return;

@@ -11,7 +11,6 @@ NodeMeter::NodeMeter() { facts_.last_heartbeat = io::now(); }
 
 void NodeMeter::answered(const schema::Response& response) {
     const schema::NodeWritten& received = response.node_written();
-    if (received.heartbeat_ttl_ns() == 0) return;
     const std::lock_guard lock{mutex_};
     facts_.last_heartbeat = io::now();
     facts_.heartbeat_ttl = Duration{received.heartbeat_ttl_ns()};
@@ -39,6 +38,16 @@ void NodeMeter::fetching(const Uuid& allocation, bool is_under_way) {
 bool NodeMeter::is_fetching(const Uuid& allocation) const {
     const std::lock_guard lock{mutex_};
     return fetching_.contains(allocation);
+}
+
+void NodeMeter::stepped(client::Conditions conditions) {
+    const std::lock_guard lock{mutex_};
+    conditions_ = std::move(conditions);
+}
+
+client::Conditions NodeMeter::conditions() const {
+    const std::lock_guard lock{mutex_};
+    return conditions_;
 }
 
 NodeMeter::Facts NodeMeter::facts() const {

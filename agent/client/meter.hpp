@@ -1,5 +1,5 @@
-// Records values for the client's metrics: the last heartbeat, the number of allocations, and which
-// allocations are migrating data.
+// Records values for the client's metrics: the last heartbeat, the node's conditions, the number of
+// allocations, and which allocations are migrating data.
 #pragma once
 
 #include <mutex>
@@ -9,6 +9,7 @@
 
 #include "engine/base/time.hpp"
 #include "engine/base/uuid.hpp"
+#include "engine/client/client.hpp"
 
 namespace drover::schema {
 class Response;
@@ -28,10 +29,13 @@ public:
 
     NodeMeter();
 
+    // `response` must answer a heartbeat or a registration.
     void answered(const schema::Response& response);
     // Call this whenever a record of the client state is written or erased.
     void stored(std::string_view key, bool is_there);
     [[nodiscard]] Facts facts() const;
+    void stepped(client::Conditions conditions);
+    [[nodiscard]] client::Conditions conditions() const;
     // Records whether the allocation is fetching its predecessor's data from another node.
     void fetching(const Uuid& allocation, bool is_under_way);
     [[nodiscard]] bool is_fetching(const Uuid& allocation) const;
@@ -39,6 +43,7 @@ public:
 private:
     mutable std::mutex mutex_;
     Facts facts_;
+    client::Conditions conditions_;
     std::set<std::string> allocations_;
     std::set<Uuid> fetching_;
 };

@@ -3,17 +3,16 @@
 #include "agent/client/migration.hpp"
 
 #include <cerrno>
-#include <condition_variable>
 #include <cstdio>
 #include <optional>
-#include <thread>
 #include <utility>
 
 #include "agent/streams/archive_unpack.hpp"
-#include "agent/streams/delimited.hpp"
+#include "agent/streams/file_stream.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "engine/schema/stream.pb.h"
 #include "io/runtime/clock.hpp"
+#include "io/transport/frame_inbox.hpp"
 
 namespace drover::agent {
 namespace {
@@ -39,59 +38,17 @@ bool may_pass(Errc code) {
 
 class Migrations::Migration {
 public:
-    Migration(drivers::AllocDir directory, const client::FetchData& requested, const Notify& notify)
-        : directory_{std::move(directory)}, request_{requested}, report_{notify} {}
-
-    // Starts the migration's thread, which first waits for `before` to end. Call this only once.
-    static void start(const std::shared_ptr<Migration>& self, const Open& open,
-                      std::shared_ptr<Migration> before) {
-        self->thread_ = std::thread{[self = self.get(), open, before = std::move(before)] {
-            if (before) before->join();
-            self->run(open);
-        }};
-    }
-    void cancel() {
-        const std::lock_guard lock{inbox_->mutex};
-        inbox_->cancelled = true;
-        inbox_->changed.notify_all();
-    }
-    void join() {
-        const std::lock_guard lock{join_mutex_};
-        if (thread_.joinable()) thread_.join();
-    }
-
-private:
-    // The transport thread writes to the inbox, possibly after the migration has been destroyed.
-    struct Inbox {
-        std::mutex mutex;
-        std::condition_variable changed;
-        DelimitedReader<schema::LogStreamPiece> frames;
-        bool ended{}, cancelled{};
-        std::optional<Error> end;
-    };
-
-    io::StreamHandlers handlers() {
-        return {[to = inbox_](const std::string& bytes) {
-                    const std::lock_guard lock{to->mutex};
-                    to->frames.add(bytes);
-                    to->changed.notify_all();
-                },
-                [to = inbox_](std::optional<Error> error) {
-                    const std::lock_guard lock{to->mutex};
-                    to->end = std::move(error);
-                    to->ended = true;
-                    to->changed.notify_all();
-                },
-                [] {}};
-    }
+    Migration(drivers::AllocDir directory, const client::FetchData& requested, const Notify& notify,
+              std::stop_token cancelled)
+        : directory_{std::move(directory)},
+          request_{requested},
+          report_{notify},
+          cancelled_{std::move(cancelled)} {}
 
     void run(const Open& open) {
         auto done = fetch(open);
         if (!done) (void)drivers::remove_tree(directory_.shared() + "/" + arriving);
-        {
-            const std::lock_guard lock{inbox_->mutex};
-            if (inbox_->cancelled) return;
-        }
+        if (cancelled_.stop_requested()) return;
         if (done) {
             report_(client::DataFetched{request_.allocation, bytes_, std::move(*done)});
         } else {
@@ -99,6 +56,9 @@ private:
                 client::DataFetchFailed{request_.allocation, done.error().message, !is_broken_});
         }
     }
+
+private:
+    using Inbox = io::FrameInbox<schema::LogStreamPiece>;
 
     // Returns a note about skipped symlinks, or an empty string if there were none.
     Result<std::string> fetch(const Open& open) {
@@ -110,7 +70,7 @@ private:
         }
         if (auto made = drivers::make_directories(folder); !made)
             return tl::unexpected{made.error()};
-        stream_.emplace(open(request_.node, request_.previous, handlers()));
+        stream_.emplace(open(request_.node, request_.previous, inbox_->handlers()));
         auto unpacked = moving::unpack(folder, [this] { return next(); });
         // The tar archive ends before the stream does, so the rest of the stream is drained here.
         while (unpacked) {
@@ -126,24 +86,19 @@ private:
     }
 
     Result<std::string> next() {
-        std::unique_lock lock{inbox_->mutex};
         for (;;) {
-            if (inbox_->cancelled)
+            auto taken = inbox_->wait(cancelled_);
+            if (cancelled_.stop_requested())
                 return fail(Errc::internal, "the node agent gave up this download");
-            auto frame = inbox_->frames.next();
-            if (!frame) return tl::unexpected{frame.error()};
-            if (!*frame && inbox_->ended) return end();
-            if (!*frame) {
-                inbox_->changed.wait(lock);
-                continue;
-            }
-            schema::LogStreamPiece& received = (*frame)->message;
+            if (!taken) return tl::unexpected{taken.error()};
+            if (!taken->frame) return end(taken->error);
+            schema::LogStreamPiece& received = taken->frame->message;
             if (!received.failure().empty()) {
                 const auto code = static_cast<Errc>(received.failure_code());
                 is_broken_ = may_pass(code);
                 return fail(code, received.failure());
             }
-            stream_->consumed((*frame)->size);
+            stream_->consumed(taken->frame->size);
             is_whole_ = is_whole_ || received.event() == all_data_sent;
             if (received.bytes().empty()) continue;
             note(received.bytes().size());
@@ -153,11 +108,11 @@ private:
 
     // A stream that closes without the final frame is incomplete, even if it closed without an
     // error.
-    Result<std::string> end() {
-        if (is_whole_ && !inbox_->end) return std::string{};
+    Result<std::string> end(const std::optional<Error>& error) {
+        if (is_whole_ && !error) return std::string{};
         is_broken_ = true;
         return fail(Errc::internal,
-                    inbox_->end ? inbox_->end->message : "the other node stopped in the middle");
+                    error ? error->message : "the other node stopped in the middle");
     }
 
     void note(std::size_t bytes) {
@@ -170,14 +125,13 @@ private:
     const drivers::AllocDir directory_;
     const client::FetchData request_;
     const Notify report_;
+    const std::stop_token cancelled_;
     const std::shared_ptr<Inbox> inbox_ = std::make_shared<Inbox>();
     std::optional<io::Stream> stream_;
     std::uint64_t bytes_{};
     bool is_whole_{};
     bool is_broken_{};  // the connection or the servers failed, so a retry may succeed
     Instant report_at_ = io::now() + progress_interval;
-    std::mutex join_mutex_;
-    std::thread thread_;
 };
 
 Migrations::Migrations(std::string alloc_dir, Open open, Notify notify)
@@ -186,40 +140,32 @@ Migrations::Migrations(std::string alloc_dir, Open open, Notify notify)
 Migrations::~Migrations() { end_all(); }
 
 void Migrations::begin(const client::FetchData& requested) {
-    auto one = std::make_shared<Migration>(
-        drivers::AllocDir{alloc_dir_, requested.allocation.text()}, requested, report_);
-    const std::lock_guard lock{mutex_};
-    std::shared_ptr<Migration>& existing = all_[requested.allocation];
-    if (existing) existing->cancel();
-    Migration::start(one, open_, std::exchange(existing, one));
+    const std::shared_future<void> before = end(requested.allocation);
+    Running& running = all_[requested.allocation];
+    const auto work = std::make_shared<std::packaged_task<void()>>(
+        [this, requested, before, cancelled = running.cancellation.get_token()] {
+            if (before.valid()) before.wait();
+            if (cancelled.stop_requested()) return;
+            Migration{{alloc_dir_, requested.allocation.text()}, requested, report_, cancelled}.run(
+                open_);
+        });
+    running.ended = work->get_future();
+    threads_.deliver([work] { (*work)(); });
 }
 
 void Migrations::abandon(const Uuid& allocation) {
-    const std::lock_guard lock{mutex_};
-    const auto existing = all_.find(allocation);
-    if (existing != all_.end()) existing->second->cancel();
+    if (all_.contains(allocation)) all_.at(allocation).cancellation.request_stop();
 }
 
-void Migrations::end(const Uuid& allocation) {
-    std::shared_ptr<Migration> one;
-    {
-        const std::lock_guard lock{mutex_};
-        const auto existing = all_.extract(allocation);
-        if (existing.empty()) return;
-        one = std::move(existing.mapped());
-    }
-    one->cancel();
-    one->join();
+std::shared_future<void> Migrations::end(const Uuid& allocation) {
+    abandon(allocation);
+    const auto existing = all_.extract(allocation);
+    return existing ? existing.mapped().ended : std::shared_future<void>{};
 }
 
 void Migrations::end_all() {
-    std::map<Uuid, std::shared_ptr<Migration>> all;
-    {
-        const std::lock_guard lock{mutex_};
-        all.swap(all_);
-    }
-    for (const auto& [id, one] : all) one->cancel();
-    for (const auto& [id, one] : all) one->join();
+    for (auto& [id, one] : all_) one.cancellation.request_stop();
+    threads_.stop();
 }
 
 void adopt_migrated_data(const drivers::AllocDir& allocation,

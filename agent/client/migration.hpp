@@ -1,21 +1,24 @@
 // Migrates ephemeral disks: fetches the data of an allocation from another node for its replacement
-// on this node. Each migration has its own thread, which unpacks the data as fast as the disk
-// accepts it.
+// on this node. Each migration occupies a thread of the pool, which unpacks the data as fast as
+// the disk accepts it.
 #pragma once
 
 #include <functional>
+#include <future>
 #include <map>
 #include <memory>
-#include <mutex>
+#include <stop_token>
 #include <string>
 #include <vector>
 
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "engine/client/boundary.hpp"
+#include "io/runtime/worker_pool.hpp"
 #include "io/transport/transport.hpp"
 
 namespace drover::agent {
 
+// Use this class from one thread at a time.
 class Migrations {
 public:
     // Opens a stream to `node` for the data of an allocation that has ended there.
@@ -35,17 +38,22 @@ public:
     void begin(const client::FetchData& requested);
     // Cancels the migration without blocking. No result is reported for it.
     void abandon(const Uuid& allocation);
-    // Cancels the migration, and blocks until it has stopped writing.
-    void end(const Uuid& allocation);
+    // Cancels the migration. The future, if it is valid, is ready once nothing more is written.
+    [[nodiscard]] std::shared_future<void> end(const Uuid& allocation);
+    // Cancels all migrations and waits for them.
     void end_all();
 
 private:
     class Migration;
+    struct Running {
+        std::stop_source cancellation;
+        std::shared_future<void> ended;
+    };
     const std::string alloc_dir_;
     const Open open_;
     const Notify report_;
-    std::mutex mutex_;
-    std::map<Uuid, std::shared_ptr<Migration>> all_;
+    std::map<Uuid, Running> all_;
+    io::WorkerPool threads_{{.threads = 256}};  // further migrations wait
 };
 
 // Moves completely migrated data into the allocation's and the tasks' directories, which must

@@ -16,24 +16,6 @@
 namespace drover::agent {
 namespace {
 
-bool names_secrets(const std::string& path) {
-    return path.find("secrets") != std::string::npos ||
-           path.find("NOMAD_SECRETS_DIR") != std::string::npos;
-}
-
-// Only tasks that use secrets get a tmpfs. Each mount slows down the creation of later mount
-// namespaces, and jobs from release 0.2.0 may rely on a secrets directory without a size limit.
-bool is_given_secrets(const schema::Task& task) {
-    const auto as_file = [](const auto& one) { return one.file(); };
-    return task.resources().secrets_mb() > 0 || task.has_vault() || task.has_consul() ||
-           !task.secrets().empty() || as_file(task.identity()) ||
-           std::ranges::any_of(task.identities(), as_file) ||
-           std::ranges::any_of(task.templates(),
-                               [](const auto& one) { return names_secrets(one.dest_path()); }) ||
-           std::ranges::any_of(task.artifacts(),
-                               [](const auto& one) { return names_secrets(one.relative_dest()); });
-}
-
 std::shared_ptr<const lookups::ClusterAccess> cluster_access(const PrestartConfig& rules,
                                                              const schema::Node& node,
                                                              const std::string& region) {
@@ -77,31 +59,9 @@ Prestart::Prestart(PrestartConfig rules, CurrentNode node, std::string region, O
       watch_{std::move(act)},
       identities_{rules_.alloc_dir, rules_.client_dir} {}
 
-Redaction Prestart::redaction_of(const client::StartTask& start) const {
-    Redaction redaction;
-    const auto group = start.job->group(start.allocation->task_group());
-    if (!group) return redaction;
-    const auto written = std::ranges::find(group->tasks(), start.key.task, &schema::Task::name);
-    if (written == group->tasks().end()) return redaction;
-    const auto node = node_();
-    std::optional<client::Interpolation> known;  // built lazily; most tasks use no variable
-    redaction.hide_references(*written, [&](const std::string& reference) {
-        if (!known) {
-            known.emplace(*node, region_);
-            known->add_environment({start.environment.begin(), start.environment.end()});
-        }
-        return known->text(reference);
-    });
-    return redaction;
-}
-
 std::shared_ptr<PreparedTask> Prestart::begin(const client::StartTask& start) const {
     return std::make_shared<PreparedTask>(
-        PreparedTask{*start.task,
-                     {start.environment.begin(), start.environment.end()},
-                     {},
-                     {},
-                     redaction_of(start)});
+        PreparedTask{templates::interpolated_task(start, *node_(), region_)});
 }
 
 void Prestart::run_step(const RequestPtr& request) {
@@ -119,7 +79,7 @@ void Prestart::run_step(const RequestPtr& request) {
             done = find_volumes(start, *request->prepared);
             break;
         case client::SetupStep::artifacts:
-            if (const auto usable = refuse_secrets_in_artifacts(*start.task); !usable) {
+            if (const auto usable = templates::refuse_secrets_in_artifacts(*start.task); !usable) {
                 done = tl::unexpected{SetupFailure{usable.error().message, false}};
                 break;
             }
@@ -149,7 +109,6 @@ void Prestart::download(const RequestPtr& request) {
         request->artifacts.arrived = std::move(fetched);
         request->run([this, request] { download(request); });
     });
-    artifacts_.tend();
 }
 
 void Prestart::log_in(const RequestPtr& request) {
@@ -172,7 +131,7 @@ Prestart::Step Prestart::mount_secrets(const schema::Task& task,
                                        const drivers::AllocDir& directory) {
     // The default exceeds Nomad's 1 MiB, because a tmpfs consumes memory only for what is stored.
     constexpr int usual_mebibytes = 16;
-    if (!rules_.mounts_secrets || !is_given_secrets(task)) return {};
+    if (!rules_.mounts_secrets || !templates::is_given_secrets(task)) return {};
     const int requested = task.resources().secrets_mb();
     const auto mounted =
         directory.mount_secrets(task.name(), requested > 0 ? requested : usual_mebibytes);
@@ -259,16 +218,7 @@ TemplateTask Prestart::templates_of(const client::TaskKey& key, const schema::Ta
         std::string known = client::Interpolation{*node, region}.text(requested);
         return known == requested ? std::nullopt : std::optional{std::move(known)};
     };
-    std::vector<schema::Secret> secrets{task.secrets().begin(), task.secrets().end()};
-    if (!secrets.empty()) {
-        const auto node = node_();
-        client::Interpolation interpolation{*node, region_};
-        interpolation.add_environment(environment);
-        for (schema::Secret& secret : secrets) {
-            secret.set_path(interpolation.text(secret.path()));
-            for (auto& pair : *secret.mutable_config()) interpolation.apply(*pair.mutable_value());
-        }
-    }
+    auto secrets = templates::interpolated_secrets(task, *node_(), region_, environment);
     TemplateView view{drivers::AllocDir{rules_.alloc_dir, key.allocation.text()},
                       key.task,
                       std::move(environment),
@@ -286,8 +236,8 @@ TemplateTask Prestart::templates_of(const client::TaskKey& key, const schema::Ta
 
 void Prestart::render_templates(const RequestPtr& request) {
     const client::StartTask& start = *request->effect.start;
-    TemplateTask task =
-        templates_of(start.key, *start.task, request->prepared->environment, origin_of(start));
+    TemplateTask task = templates_of(start.key, *start.task, request->prepared->environment,
+                                     templates::origin_of(start));
     task.keeps = start.keeps_templates;
     if (!task.templates.empty()) origins_.save(start.key, task.origin);
     auto on_rendered = [this, request](RenderOutcome outcome) {
@@ -314,7 +264,7 @@ SavedValuesFile Prestart::kept_file_of(const client::TaskKey& key) const {
 client::VariablesPtr Prestart::keep_variables(const client::StartTask& start,
                                               const RenderedTask& filled) const {
     SavedValuesFile::Variables of_templates = filled.variables, of_secrets = filled.secrets;
-    for (const auto& [variable, names] : origin_of(start).secrets_in_env)
+    for (const auto& [variable, names] : templates::origin_of(start).secrets_in_env)
         of_secrets.insert(of_templates.extract(variable));
     const auto saved = kept_file_of(start.key).save_variables(of_templates, of_secrets);
     if (!saved && !start.task->services().empty()) {
@@ -326,41 +276,13 @@ client::VariablesPtr Prestart::keep_variables(const client::StartTask& start,
     return std::make_shared<const SavedValuesFile::Variables>(std::move(of_templates));
 }
 
-// The driver config is interpolated again from the job's original text. A template's variable thus
-// overrides one of the same name that the engine has already substituted, and no value is expanded
-// twice.
 Prestart::Step Prestart::add_variables(const client::StartTask& start,
                                        std::map<std::string, std::string> added,
                                        PreparedTask& prepared) const {
-    const SecretValues& secrets = prepared.secrets;
-    if (added.empty() && secrets.empty()) return {};
-    for (const auto& [name, value] : secrets) prepared.redaction.hide_variable(name, value);
-    for (const auto& [name, value] : added) prepared.redaction.hide_variable(name, value);
-    added.merge(prepared.environment);
-    prepared.environment = std::move(added);
-    const auto node = node_();
-    client::Interpolation interpolation{*node, region_};
-    interpolation.add_environment(prepared.environment);
-    interpolation.add_environment(secrets);
-    const auto group = start.job->group(start.allocation->task_group());
-    if (!group) return {};
-    for (const schema::Task& written : group->tasks()) {
-        if (written.name() != start.key.task) continue;
-        // The job refers to its own variables by their original names, which may contain any
-        // character.
-        for (const auto& pair : written.env()) {
-            const auto given = prepared.environment.find(client::variable_name(pair.key()));
-            if (given != prepared.environment.end())
-                interpolation.add_environment({{pair.key(), given->second}});
-        }
-        *prepared.task.mutable_config() = written.config();
-        for (auto& pair : *prepared.task.mutable_config())
-            interpolation.apply(*pair.mutable_value());
-        prepared.redaction.hide_references(
-            written, [&](const std::string& reference) { return interpolation.text(reference); });
-    }
-    if (!interpolation.is_exhausted()) return {};
-    return tl::unexpected{SetupFailure{client::Interpolation::exhausted_text, false}};
+    const auto done =
+        templates::add_variables(start, *node_(), region_, std::move(added), prepared);
+    if (done) return {};
+    return tl::unexpected{SetupFailure{done.error().message, false}};
 }
 
 void Prestart::started(const client::StartTask& start) {

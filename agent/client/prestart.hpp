@@ -14,12 +14,12 @@
 #include "agent/client/artifacts/artifacts.hpp"
 #include "agent/client/identity/identity_files.hpp"
 #include "agent/client/templates/cluster_reader.hpp"
-#include "agent/client/templates/redaction.hpp"
 #include "agent/client/templates/saved_values.hpp"
 #include "agent/client/templates/template_file.hpp"
 #include "agent/client/templates/template_watch.hpp"
 #include "drivers/shared/plugin/driver.hpp"
 #include "engine/client/boundary.hpp"
+#include "engine/templates/task_variables.hpp"
 
 namespace drover::schema {
 class Node;
@@ -30,14 +30,10 @@ namespace drover::agent {
 class ConsulVault;
 
 // The result of the prestart steps, ready for the task's driver.
-struct PreparedTask {
-    schema::Task task;  // its config is interpolated with the variables from templates
-    std::map<std::string, std::string> environment;
-    std::vector<drivers::TaskMount> mounts;
+struct PreparedTask : templates::InterpolatedTask {
+    std::vector<drivers::TaskMount> mounts{};
     std::vector<client::ScriptPtr> scripts{};  // to run after the task has started
-    Redaction redaction{};                     // applied to every message of the driver
     client::VariablesPtr variables{};          // the variables from templates and secrets
-    SecretValues secrets{};
 };
 
 struct PrestartConfig {
@@ -99,7 +95,6 @@ public:
     [[nodiscard]] bool has_own_root(const std::string& driver) const;
 
 private:
-    [[nodiscard]] Redaction redaction_of(const client::StartTask& start) const;
     void download(const RequestPtr& request);
     void log_in(const RequestPtr& request);
     void render_templates(const RequestPtr& request);

@@ -19,6 +19,7 @@
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
+#include "engine/client/self_drain.hpp"
 #include "engine/control/autopilot.hpp"
 
 namespace drover::agent {
@@ -102,11 +103,7 @@ struct ServerBlock {
     control::AutopilotConfig autopilot;  // its block stands beside `server` in the files
 };
 
-struct ShutdownDrain {
-    Duration deadline{std::chrono::hours{1}};  // 0: none
-    bool force{};
-    bool ignore_system_jobs{};
-};
+using client::ShutdownDrain;
 
 struct ClientBlock {
     bool enabled{};

@@ -9,6 +9,7 @@
 
 #include "agent/config/config.hpp"
 #include "engine/consul_vault/settings.hpp"
+#include "engine/identity/defaults.hpp"
 
 namespace drover::agent {
 
@@ -17,6 +18,7 @@ class ConfigBlock;
 namespace external {
 
 using consul_vault::Product;
+using identity::DefaultIdentity;
 
 // The address and connection settings of a Consul or Vault server.
 struct Endpoint {
@@ -26,13 +28,6 @@ struct Endpoint {
     std::string ca_file{}, ca_path{}, cert_file{}, key_file{}, server_name{};
     bool verifies{true};
     Duration timeout{std::chrono::seconds{5}};
-};
-
-// The identity that servers sign for a workload whose job has no matching `identity` block.
-struct DefaultIdentity {
-    std::vector<std::string> audience{};  // empty means no default identity
-    Duration ttl{};
-    std::map<std::string, std::string> extra_claims{};
 };
 
 struct ConsulCluster {

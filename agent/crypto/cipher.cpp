@@ -1,4 +1,4 @@
-// Encrypts and decrypts with OpenSSL's AES-256-GCM. See cipher.hpp.
+// Encrypts and decrypts with OpenSSL's AES-GCM. See cipher.hpp.
 #include "agent/crypto/cipher.hpp"
 
 #include <openssl/crypto.h>
@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <memory>
 
 #include "engine/base/ensure.hpp"
@@ -28,9 +29,13 @@ GcmContext run_gcm(bool encrypts, const SecretBytes& key, std::string_view nonce
                    std::string_view context, std::string_view input, unsigned char* output) {
     GcmContext gcm{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
     int size = 0;
-    ENSURE(gcm != nullptr && key.reveal().size() == cipher_key_size);
-    ENSURE(EVP_CipherInit_ex(gcm.get(), EVP_aes_256_gcm(), nullptr, octets_of(key.reveal()),
-                             octets_of(nonce), encrypts ? 1 : 0) == 1);
+    const std::size_t key_size = key.reveal().size();
+    ENSURE(gcm != nullptr && (key_size == 16 || key_size == 24 || key_size == cipher_key_size));
+    const EVP_CIPHER* const aes = key_size == 16   ? EVP_aes_128_gcm()
+                                  : key_size == 24 ? EVP_aes_192_gcm()
+                                                   : EVP_aes_256_gcm();
+    ENSURE(EVP_CipherInit_ex(gcm.get(), aes, nullptr, octets_of(key.reveal()), octets_of(nonce),
+                             encrypts ? 1 : 0) == 1);
     ENSURE(EVP_CipherUpdate(gcm.get(), nullptr, &size, octets_of(context),
                             static_cast<int>(context.size())) == 1);
     ENSURE(input.empty() || EVP_CipherUpdate(gcm.get(), output, &size, octets_of(input),
@@ -72,6 +77,10 @@ Uuid random_id() {
     Uuid id;
     ENSURE(RAND_bytes(id.bytes.data(), static_cast<int>(id.bytes.size())) == 1);
     return id;
+}
+
+std::uint64_t random_seed() {
+    return std::bit_cast<std::array<std::uint64_t, 2>>(random_id().bytes).front();
 }
 
 std::string encrypt_bytes(const SecretBytes& key, std::string_view plain,

@@ -1,4 +1,4 @@
-// AES-256-GCM and secure random numbers, built on OpenSSL.
+// AES-GCM and secure random numbers, built on OpenSSL.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@
 
 namespace drover::agent::secrets {
 
-constexpr std::size_t cipher_key_size = 32;
+constexpr std::size_t cipher_key_size = 32;  // gossip keys may also have 16 or 24 bytes
 
 // A buffer for secrets. It cannot be printed or copied by accident, and is zeroed on destruction.
 class SecretBytes {
@@ -35,6 +35,7 @@ private:
 };
 
 [[nodiscard]] Uuid random_id();
+[[nodiscard]] std::uint64_t random_seed();
 
 // Returns a random nonce, the ciphertext and the tag. `context` is authenticated but not stored.
 [[nodiscard]] std::string encrypt_bytes(const SecretBytes& key, std::string_view plain,

@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <filesystem>
-#include <future>
 #include <utility>
 
 #include "agent/client/fingerprint/node.hpp"
@@ -19,6 +18,7 @@
 #include "engine/base/text.hpp"
 #include "engine/schema/server.pb.h"
 #include "io/disk/durable_file.hpp"
+#include "io/runtime/background.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/time_zones/time_zones.hpp"
 
@@ -113,11 +113,8 @@ Agent::Impl::~Impl() {
 }
 
 Result<void> Agent::Impl::start() {
-    const auto seed = io::entropy_seed();
-    if (!seed) return tl::unexpected{seed.error()};
-    prng = Prng{*seed};
     // The engines need them; reading takes as long as opening the store.
-    const auto zones = std::async(std::launch::async, io::time_zones);
+    const io::BackgroundCall<void> zones{[] { (void)io::time_zones(); }};
     using Part = Result<void> (Impl::*)();
     for (const Part part :
          {&Impl::prepare_directories, &Impl::choose_addresses, &Impl::load_secrets,

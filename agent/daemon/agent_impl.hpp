@@ -18,7 +18,6 @@
 #include "agent/dns/dns_server.hpp"
 #include "agent/log/rate_limited.hpp"
 #include "agent/rpc/certificate.hpp"
-#include "agent/rpc/dial_until_joined.hpp"
 #include "agent/rpc/gossip_key_requests.hpp"
 #include "agent/rpc/node_authentication.hpp"
 #include "agent/rpc/peer_rights.hpp"
@@ -35,6 +34,7 @@
 #include "io/net/interface_watch.hpp"
 #include "io/runtime/poller.hpp"
 #include "io/runtime/worker_pool.hpp"
+#include "io/transport/dialer.hpp"
 #include "io/transport/transport.hpp"
 
 namespace drover::agent {
@@ -65,14 +65,14 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     [[nodiscard]] Result<void> limit_joining();
     void watch_interfaces();
 
-    [[nodiscard]] std::string non_member_warning(
-        const std::vector<JoinDialer::DialResult>& meetings) const;
+    [[nodiscard]] std::string non_member_warning(const io::DialResults& meetings) const;
     void add_remote_servers(std::vector<Member>& members) const;
     void answer_regions_calls();
-    [[nodiscard]] io::Handshake probe_handshake();
     // Returns the TLS, gossip key and limit options for a transport that listens on or dials this
     // port.
     [[nodiscard]] io::TransportOptions options_for(AgentPort port) const;
+    // Adds a handshake with a random node id, as for a connection that only probes a server.
+    [[nodiscard]] io::TransportOptions dial_options(AgentPort port);
     // Checks whether the peer may perform the action, and logs a rejection.
     [[nodiscard]] bool allows(const io::Peer& peer, PeerAction act);
 
@@ -124,12 +124,12 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     OnHalt on_halt;
     std::string dev_directory;  // a private temporary directory, removed at shutdown
     Uuid node_id;
-    std::mutex prng_mutex;
-    Prng prng{0};
     io::Interfaces interfaces;         // owned by the interface watch's strand once it runs
-    mutable std::mutex address_mutex;  // guards the next two members
+    mutable std::mutex address_mutex;  // guards what this agent says about itself
     Addressing addressing_;
     server::ServerInfoPtr self_;
+    std::vector<std::string> scheduler_types = all_scheduler_types();
+    std::vector<SchedulerPool::Worker> scheduler_workers;
     // Maps the Raft id of a server in another cluster to the time of its first handshake, or to
     // nullopt once the warning is logged. Only the handshake thread uses this map.
     std::map<std::uint64_t, std::optional<Instant>> foreign_servers;
@@ -155,7 +155,7 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     std::unique_ptr<Api> api;
     std::vector<std::unique_ptr<io::HttpServer>> http;
     std::unique_ptr<dns::DnsServer> dns_server;
-    std::unique_ptr<JoinLimit> join_limit;
+    std::unique_ptr<io::Dialer> join_limit;
     std::unique_ptr<io::InterfaceWatch> watch;
     io::WorkerPool measuring{{.threads = 1, .queue_bytes_max = measurements_bytes_max}};
     io::WorkerPool serf_work{{.threads = 1, .queue_bytes_max = measurements_bytes_max}};

@@ -6,12 +6,15 @@
 #include "agent/api/json/members.hpp"
 #include "agent/api/json/stats.hpp"
 #include "agent/client/identity/stored_jwt.hpp"
+#include "agent/crypto/cipher.hpp"
 #include "agent/daemon/agent_impl.hpp"
 #include "agent/log/log.hpp"
 #include "agent/streams/authorizer.hpp"
 #include "agent/streams/file_streams.hpp"
 #include "agent/streams/node_request.hpp"
 #include "agent/streams/remote_exec.hpp"
+#include "engine/client/pause_state.hpp"
+#include "engine/schema/failure.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
 #include "io/runtime/clock.hpp"
@@ -24,13 +27,6 @@ constexpr const char* follows_servers_text =
     "the servers have access control, so this agent checks tokens too. Set acl.enabled = true "
     "here; otherwise the agent checks no tokens after a restart until a server has responded";
 constexpr Duration ask_timeout = std::chrono::minutes{11};
-
-server::ResponsePtr failed_response(Errc code, std::string message) {
-    auto response = std::make_shared<schema::Response>();
-    response->mutable_failure()->set_code(static_cast<std::uint32_t>(code));
-    response->mutable_failure()->set_message(std::move(message));
-    return response;
-}
 
 Result<std::shared_ptr<AuditLog>> audit_log_for(const Config& config) {
     if (!config.security.audit.enabled) return std::shared_ptr<AuditLog>{};
@@ -46,9 +42,7 @@ void answer_peers_calls(FrontEnd& front_end) {
         query.set_request_id(call->request_id());
         query.mutable_query()->mutable_raft_configuration();
         front_end.ask_as_server(std::move(query), [reply](const server::ResponsePtr& response) {
-            const schema::Failure& failure = response->failure();
-            if (response->has_failure())
-                return reply(fail(static_cast<Errc>(failure.code()), failure.message()));
+            if (response->has_failure()) return reply(tl::unexpected{error_in(*response)});
             std::string lines;
             for (const auto& peer : response->raft_configuration().servers())
                 lines += peer.address() + "\n";
@@ -120,8 +114,8 @@ RequestHandle Agent::Impl::ask(server::RequestPtr request, OnResponse on_respons
                          if (response) {
                              on_response(std::move(response));
                          } else {
-                             on_response(failed_response(
-                                 never_sent ? Errc::internal : Errc::unknown_outcome, reason));
+                             on_response(schema::failed_response(
+                                 {never_sent ? Errc::internal : Errc::unknown_outcome, reason}));
                          }
                      });
 }
@@ -135,7 +129,7 @@ void Agent::Impl::abandon(RequestHandle handle) {
 }
 
 Uuid Agent::Impl::mint() {
-    const std::lock_guard lock{prng_mutex};
+    thread_local Prng prng{secrets::random_seed()};
     return Uuid::mint(io::wall_now(), prng);
 }
 
@@ -222,53 +216,47 @@ std::unique_ptr<FileStream> Agent::Impl::execute(const Uuid& node, TaskRequest t
 void Agent::Impl::execute_locally(const TaskRequest& task_request, FileReceiver receiver) {
     if (!client)
         return receiver.on_end(Error{Errc::not_found, "this agent runs no tasks yet; try again"});
-    if (task_request.kind == TaskRequest::Kind::tell_hours) {
-        return client->tell_hours(task_request, [receiver](const Result<std::string>& result) {
-            if (!result) return receiver.on_end(result.error());
-            FileChunk chunk;
-            chunk.bytes = schema::print_json(schema::JsonValue::Object{{"ScheduleState", *result}});
-            (void)receiver.on_chunk(chunk);
-            receiver.on_end({});
-        });
-    }
-    if (task_request.kind == TaskRequest::Kind::tell_checks) {
-        return client->tell_checks(task_request.allocation, [receiver](const auto& checks) {
-            // There are no results for an allocation that has not arrived yet or whose files were
-            // removed.
-            FileChunk chunk;
-            chunk.bytes = checks ? schema::print_json(checks_json(*checks)) : "{}";
-            (void)receiver.on_chunk(chunk);
-            receiver.on_end({});
-        });
-    }
-    const bool renews = task_request.kind == TaskRequest::Kind::renew_identity;
-    if (renews || task_request.kind == TaskRequest::Kind::tell_identity) {
-        return client->ask_identity(renews, [receiver, renews](const Result<StoredJwt>& held) {
-            if (!held) return receiver.on_end(held.error());
-            schema::JsonValue json{schema::JsonValue::Object{}};
-            if (!renews) json.set("Claims", held->claims);
-            FileChunk chunk;
-            chunk.bytes = schema::print_json(json);
-            (void)receiver.on_chunk(chunk);
-            receiver.on_end({});
-        });
-    }
-    const bool of_node = task_request.kind == TaskRequest::Kind::measure_node;
-    if (!of_node && task_request.kind != TaskRequest::Kind::measure_allocation)
-        return client->execute(task_request, std::move(receiver.on_end));
-    const auto on_end = receiver.on_end;
-    const bool taken = offer([this, task_request, of_node, receiver = std::move(receiver)] {
-        FileChunk result;
-        result.bytes = schema::print_json(
-            of_node ? host_stats_json(config().alloc_dir())
-                    : allocation_stats_json(task_request.allocation, task_request.task,
-                                            client->main_processes(task_request.allocation)));
-        (void)receiver.on_chunk(result);
+    using Json = schema::JsonValue;
+    using Kind = TaskRequest::Kind;
+    const auto respond = [receiver](const Result<Json>& result) {
+        if (!result) return receiver.on_end(result.error());
+        (void)receiver.on_chunk({"", 0, schema::print_json(*result), ""});
         receiver.on_end({});
+    };
+    if (task_request.kind == Kind::tell_hours) {
+        return client->inspect([task_request, respond](const client::Client& engine) {
+            const auto state = client::pause_state(engine.allocations(), task_request.allocation,
+                                                   task_request.task);
+            respond(state.map(
+                [](const auto& text) { return Json{Json::Object{{"ScheduleState", text}}}; }));
+        });
+    }
+    if (task_request.kind == Kind::tell_checks) {
+        return client->inspect([task_request, respond](const client::Client& engine) {
+            // An allocation that has not arrived yet, or whose files were removed, has no results.
+            const auto checks = engine.checks(task_request.allocation);
+            respond(checks ? checks_json(*checks) : Json{Json::Object{}});
+        });
+    }
+    const bool renews = task_request.kind == Kind::renew_identity;
+    if (renews || task_request.kind == Kind::tell_identity) {
+        return client->ask_identity(renews, [respond, renews](const Result<StoredJwt>& held) {
+            if (!held) return respond(tl::unexpected{held.error()});
+            respond(Json{renews ? Json::Object{} : Json::Object{{"Claims", held->claims}}});
+        });
+    }
+    const bool of_node = task_request.kind == Kind::measure_node;
+    if (!of_node && task_request.kind != Kind::measure_allocation)
+        return client->execute(task_request, std::move(receiver.on_end));
+    const bool taken = offer([this, task_request, of_node, respond] {
+        respond(of_node ? host_stats_json(config().alloc_dir())
+                        : allocation_stats_json(task_request.allocation, task_request.task,
+                                                client->main_processes(task_request.allocation)));
     });
     if (taken) return;
-    on_end(Error{Errc::overloaded,
-                 "too many requests for statistics are waiting on this agent; try again later"});
+    receiver.on_end(
+        Error{Errc::overloaded,
+              "too many requests for statistics are waiting on this agent; try again later"});
 }
 
 std::unique_ptr<ExecStream> Agent::Impl::run(const Uuid& node, ExecRequest task_request,

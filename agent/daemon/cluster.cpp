@@ -67,8 +67,7 @@ NodeService::Local Agent::Impl::local_services() {
 
 // Returns the transport options of a client node. The node sends its secret only over TLS.
 Result<io::TransportOptions> Agent::Impl::node_options() {
-    io::TransportOptions options = options_for(AgentPort::rpc);
-    options.self = probe_handshake();
+    io::TransportOptions options = dial_options(AgentPort::rpc);
     options.self.node = node_id.text();
     if (!options.tls) return options;
     const auto secret = load_identity(config_.client_dir() + "/secret-id",
@@ -98,11 +97,10 @@ Result<void> Agent::Impl::start_transport() {
     logs = std::make_unique<NodeService>(poller, local_node, local_services(), server != nullptr);
     if (auto started = start_reverse_connections(); !started) return started;
     auto chosen =
-        server ? Result<io::TransportOptions>{options_for(AgentPort::rpc)} : node_options();
+        server ? Result<io::TransportOptions>{dial_options(AgentPort::rpc)} : node_options();
     if (!chosen) return tl::unexpected{chosen.error()};
     io::TransportOptions options = std::move(*chosen);
     if (server) {
-        options.self = probe_handshake();
         options.self.node = Uuid::from_raw(self_->id())->text();
         options.self.address = self_->address();
         options.listen = addressing().rpc.listen.front();
@@ -140,7 +138,7 @@ Result<void> Agent::Impl::start_transport() {
     transport = std::move(*opened);
     if (authenticates_nodes) {
         node_authenticator = std::make_unique<NodeAuthenticator>(
-            poller, *transport, [this](server::RequestPtr request, OnResponse on_response) {
+            *transport, [this](server::RequestPtr request, OnResponse on_response) {
                 server->ask(std::move(request), std::move(on_response));
             });
     }
@@ -233,28 +231,25 @@ Result<void> Agent::Impl::start_join() {
     return {};
 }
 
-// Returns a handshake with a random node id, for a connection that only probes whether a server
-// responds.
-io::Handshake Agent::Impl::probe_handshake() {
-    return {io::Lane::general,
-            "",
-            config_.region,
-            mint().text(),
-            "",
-            std::string{release},
-            protocol_version,
-            protocol_version};
+io::TransportOptions Agent::Impl::dial_options(AgentPort port) {
+    io::TransportOptions options = options_for(port);
+    options.self.lane = io::Lane::general;
+    options.self.region = config_.region;
+    options.self.node = mint().text();
+    options.self.release = release;
+    options.self.protocol_min = options.self.protocol_max = protocol_version;
+    return options;
 }
 
 // Implements start_join, which fails if no listed server responds. The first server of a cluster
 // must use retry_join instead.
 Result<void> Agent::Impl::run_start_join(const Addressing& where) {
     if (where.start_join.empty()) return {};
-    auto contact =
-        JoinDialer::start(where.start_join, probe_handshake(), config_.server.join.retry_interval,
-                          options_for(AgentPort::serf));
-    if (!contact) return tl::unexpected{contact.error()};
-    const auto met = (*contact)->wait(1);
+    const auto results = io::dial(
+        dial_options(AgentPort::serf),
+        {where.start_join, io::DialPlan::Until::one_answers, config_.server.join.retry_interval});
+    if (!results) return tl::unexpected{results.error()};
+    const auto met = io::any_answer(*results);
     if (met) return {};
     return fail(Errc::not_found, "start_join: this server could not join any other server (" +
                                      met.error().message +
@@ -268,15 +263,17 @@ Result<void> Agent::Impl::limit_joining() {
     const Addressing where = addressing();
     const auto& addresses = server ? where.retry_join : where.servers;
     if (block.retry_max == 0 || addresses.empty() || (server && server->has_state())) return {};
-    auto contact = JoinDialer::start(addresses, probe_handshake(), block.retry_interval,
-                                     options_for(server ? AgentPort::serf : AgentPort::rpc));
-    if (!contact) return tl::unexpected{contact.error()};
-    join_limit = std::make_unique<JoinLimit>(
-        std::move(*contact), block.retry_max,
-        [this, rounds = block.retry_max](const std::string& reasons) {
+    auto dialer = io::Dialer::start(
+        dial_options(server ? AgentPort::serf : AgentPort::rpc),
+        {addresses, io::DialPlan::Until::one_answers, block.retry_interval, block.retry_max},
+        [this, rounds = block.retry_max](const io::DialResults& results) {
+            const auto met = io::any_answer(results);
+            if (met) return;
             halt("retry_join: no server answered in " + std::to_string(rounds) +
-                 " rounds, as many as " + "retry_max allows: " + reasons);
+                 " rounds, as many as retry_max allows: " + met.error().message);
         });
+    if (!dialer) return tl::unexpected{dialer.error()};
+    join_limit = std::move(*dialer);
     return {};
 }
 

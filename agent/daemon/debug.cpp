@@ -304,16 +304,15 @@ struct Agent::Impl::Inspecting : Inspector {
             if (!whole) return tl::unexpected{whole.error()};
             address = std::move(*whole);
         }
-        auto contact =
-            JoinDialer::start(addresses, agent.probe_handshake(), std::chrono::seconds{1},
-                              agent.options_for(AgentPort::rpc));
-        if (!contact) return tl::unexpected{contact.error()};
+        auto meetings = io::dial(agent.dial_options(AgentPort::rpc),
+                                 {addresses, io::DialPlan::Until::all_are_known});
+        if (!meetings) return tl::unexpected{meetings.error()};
         std::vector<std::string> reached;
         std::string reasons;
-        for (JoinDialer::DialResult& meeting : (*contact)->dial_each()) {
-            if (meeting.failure.empty() && !may_turn_to(meeting.node))
+        for (io::DialResult& meeting : *meetings) {
+            if (meeting.peer && may_turn_to(meeting.peer->node)) reached.push_back(meeting.address);
+            if (meeting.peer)
                 meeting.failure = "it is not in the cluster of this agent's own server";
-            if (meeting.failure.empty()) reached.push_back(meeting.address);
             reasons += (reasons.empty() ? "" : "; ") + ("Server at address " + meeting.address) +
                        " failed ping: " + meeting.failure;
         }
@@ -331,24 +330,23 @@ struct Agent::Impl::Inspecting : Inspector {
     // ---- the server's scheduler workers
 
     SchedulerPool schedulers() override {
-        const std::lock_guard lock{mutex};
-        const server::ServerInfoPtr self = agent.self();
+        const std::lock_guard lock{agent.address_mutex};
+        const server::ServerInfoPtr self = agent.self_;
         const bool leads = agent.server->leader() == self->raft_id();
         const std::uint32_t count = std::max(self->schedulers(), leads ? 1U : 0U);
         name_workers(count);
-        SchedulerPool pool{self->name(), self->schedulers(), types, {}};
+        SchedulerPool pool{self->name(), self->schedulers(), agent.scheduler_types, {}};
         for (std::uint32_t i = 0; i < count; ++i) {
-            pool.workers.push_back(workers[i]);
+            pool.workers.push_back(agent.scheduler_workers[i]);
             pool.workers.back().is_planning = agent.server->meter().is_planning(i);
         }
         return pool;
     }
 
     void set_schedulers(std::uint32_t count, std::vector<std::string> told) override {
-        const std::lock_guard lock{mutex};
-        types = std::move(told);
+        const std::lock_guard lock{agent.address_mutex};
+        agent.scheduler_types = std::move(told);
         name_workers(count);
-        const std::lock_guard address_lock{agent.address_mutex};
         auto self = std::make_shared<schema::ServerInfo>(*agent.self_);
         self->set_schedulers(count);
         agent.self_ = self;
@@ -356,6 +354,7 @@ struct Agent::Impl::Inspecting : Inspector {
     }
 
     void name_workers(std::uint32_t count) {
+        auto& workers = agent.scheduler_workers;
         while (workers.size() < count) workers.push_back({agent.mint(), io::wall_now(), false});
     }
 
@@ -363,11 +362,8 @@ struct Agent::Impl::Inspecting : Inspector {
 
     Impl& agent;
     metrics::Exporter exporter;
-    const std::shared_ptr<int> stream_slots =
-        std::make_shared<int>();  // use_count() counts debug streams
-    std::mutex mutex;             // guards the next two members
-    std::vector<std::string> types = all_scheduler_types();
-    std::vector<SchedulerPool::Worker> workers;
+    // use_count() counts the debug streams.
+    const std::shared_ptr<int> stream_slots = std::make_shared<int>();
 };
 
 Result<void> Agent::Impl::start_inspector() {

@@ -38,15 +38,14 @@ Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& co
         addresses.push_back(std::move(*complete));
     }
     const bool was_member = server->leader() != 0;
-    auto contact =
-        JoinDialer::start(addresses, probe_handshake(), config_.server.join.retry_interval,
-                          options_for(AgentPort::serf));
-    if (!contact) return tl::unexpected{contact.error()};
-    const auto meetings = (*contact)->dial_each();
+    const auto meetings = io::dial(
+        dial_options(AgentPort::serf),
+        {addresses, io::DialPlan::Until::all_are_known, config_.server.join.retry_interval});
+    if (!meetings) return tl::unexpected{meetings.error()};
     JoinOutcome joined;
     std::vector<std::string> answering;
-    for (const auto& meeting : meetings) {
-        if (meeting.failure.empty()) {
+    for (const auto& meeting : *meetings) {
+        if (meeting.peer) {
             answering.push_back(meeting.address);
         } else {
             add(joined.error, meeting.address + ": " + meeting.failure);
@@ -54,26 +53,24 @@ Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& co
     }
     joined.count = static_cast<std::uint32_t>(answering.size());
     join->greet(std::move(answering));
-    if (was_member) joined.warning = non_member_warning(meetings);
+    if (was_member) joined.warning = non_member_warning(*meetings);
     return joined;
 }
 
 // Returns a warning about the servers that responded but did not become members of this cluster.
 // They may belong to another cluster.
-std::string Agent::Impl::non_member_warning(
-    const std::vector<JoinDialer::DialResult>& meetings) const {
+std::string Agent::Impl::non_member_warning(const io::DialResults& meetings) const {
     std::string named;
     for (Duration waited{}; waited <= admission_timeout; waited += admission_poll_interval) {
         const auto members = server->servers();
         named.clear();
         for (const auto& meeting : meetings) {
-            const auto id = Uuid::from_text(meeting.node);
+            if (!meeting.peer || meeting.peer->region != config_.region) continue;
+            const auto id = Uuid::from_text(meeting.peer->node);
             const auto is_it = [&](const server::ServerInfoPtr& one) {
                 return id && one->raft_id() == membership::raft_id_of(*id);
             };
-            if (meeting.failure.empty() && meeting.region == config_.region &&
-                std::ranges::none_of(members, is_it))
-                add(named, meeting.address);
+            if (std::ranges::none_of(members, is_it)) add(named, meeting.address);
         }
         if (named.empty()) return {};
         std::this_thread::sleep_for(admission_poll_interval);

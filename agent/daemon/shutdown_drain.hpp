@@ -1,5 +1,4 @@
-// Drains this agent's own node before the agent leaves (`client.drain_on_shutdown`). The agent only
-// requests the drain and waits; the servers decide what moves and when.
+// Sends the requests of client::SelfDrain, which drains this agent's node before the agent leaves.
 #pragma once
 
 #include "agent/api/http/backend.hpp"
@@ -7,9 +6,8 @@
 
 namespace drover::agent {
 
-// Blocks until the drained tasks have stopped. Fails if no server accepts the drain, or if tasks
-// still run five seconds after the deadline.
+// Blocks until the drain has an outcome.
 [[nodiscard]] Result<void> drain_own_node(Backend& backend, const Uuid& node,
-                                          const ShutdownDrain& drain);
+                                          const ShutdownDrain& settings);
 
 }  // namespace drover::agent

@@ -8,6 +8,7 @@
 #include "agent/go_template/groups.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "agent/go_template/values.hpp"
+#include "engine/schema/json_dialect.hpp"
 
 namespace drover::agent::go_template {
 namespace {
@@ -62,45 +63,6 @@ void append_json_string(std::string& out, std::string_view text, std::string_vie
     }
     out += '"';
 }
-
-struct JsonWriter {
-    bool is_pretty;
-    std::string_view escaped;
-    std::string out{};
-
-    void new_line(std::size_t depth) {
-        if (is_pretty) out.append("\n").append(2 * depth, ' ');
-        check_text_size(out.size());
-    }
-
-    void write(const JsonValue& value, std::size_t depth) {
-        spend_steps();
-        if (const auto* const list = value.array(); list != nullptr && !list->empty()) {
-            for (const JsonValue& one : *list) {
-                out += &one == &list->front() ? '[' : ',';
-                new_line(depth + 1);
-                write(one, depth + 1);
-            }
-            new_line(depth);
-            out += ']';
-        } else if (const auto* const members = value.object();
-                   members != nullptr && !members->empty()) {
-            for (const auto& one : *members) {
-                out += &one == &members->front() ? '{' : ',';
-                new_line(depth + 1);
-                append_json_string(out, one.first, escaped);
-                out += is_pretty ? ": " : ":";
-                write(one.second, depth + 1);
-            }
-            new_line(depth);
-            out += '}';
-        } else if (value.text() != nullptr) {
-            append_json_string(out, *value.text(), escaped);
-        } else {
-            out += value.real() != nullptr ? json_number(*value.real()) : schema::print_json(value);
-        }
-    }
-};
 
 std::string toml_string(std::string_view text) {
     std::string out;
@@ -206,9 +168,18 @@ void append_dump(std::string& out, const JsonValue& value, std::size_t depth) {
 }  // namespace
 
 std::string json_text(const JsonValue& value, bool is_pretty, bool is_escaped) {
-    JsonWriter writer{is_pretty, is_escaped ? "<>&" : ""};
-    writer.write(value, 0);
-    return std::move(writer.out);
+    schema::JsonDialect dialect{is_pretty ? 2U : 0U};
+    dialect.print_text = [](auto text, std::string& out) { append_json_string(out, text, ""); };
+    if (is_escaped)
+        dialect.print_text = [](auto text, std::string& out) {
+            append_json_string(out, text, "<>&");
+        };
+    dialect.print_real = [](double number, std::string& out) { out += json_number(number); };
+    dialect.on_value = [](std::size_t bytes) {
+        spend_steps();
+        check_text_size(bytes);
+    };
+    return schema::print_json_in(dialect, value);
 }
 
 std::string toml_text(const JsonValue& value) {

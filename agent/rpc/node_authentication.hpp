@@ -4,11 +4,13 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 
+#include "agent/log/rate_limited.hpp"
 #include "engine/server/boundary.hpp"
-#include "io/runtime/poller.hpp"
+#include "io/runtime/strand.hpp"
 #include "io/transport/transport.hpp"
 
 namespace drover::agent {
@@ -19,15 +21,29 @@ public:
     using Ask = std::function<void(server::RequestPtr, std::function<void(server::ResponsePtr)>)>;
 
     // `transport` must stay valid until stop() is called.
-    NodeAuthenticator(Poller& poller, io::Transport& transport, Ask ask);
+    NodeAuthenticator(io::Transport& transport, Ask ask)
+        : transport_{transport}, ask_{std::move(ask)} {}
 
     void peer_event(const io::PeerEvent& event);
-    void stop();
+    void stop() { strand_.stop(); }
 
 private:
-    struct Claims;
-    std::shared_ptr<Claims> claims_;  // shared, because responses may outlive this object
-    std::unique_ptr<Poller::Handle> turn_;
+    struct Claim {
+        std::string remote;
+        Uuid node;
+        std::string secret;
+        Instant since;
+    };
+
+    [[nodiscard]] bool is_open(const Claim& claim) const;
+    void verify(const Claim& claim);
+    void on_response(const Claim& claim, const schema::Response& response);
+
+    io::Transport& transport_;
+    const Ask ask_;
+    RateLimitedLog refusals_{"rpc"};
+    std::map<std::string, Instant> open_;  // the `since` of each unconfirmed claim, by `remote`
+    io::Strand strand_;
 };
 
 }  // namespace drover::agent

@@ -22,8 +22,10 @@ Result<std::unique_ptr<ReverseConnections>> ReverseConnections::start(io::Transp
 }
 
 void ReverseConnections::peer_event(const io::PeerEvent& event) {
-    const std::lock_guard lock{mutex_};
-    if (!transport_) return;
+    strand_.post([this, event] { follow(event); });
+}
+
+void ReverseConnections::follow(const io::PeerEvent& event) {
     if (const auto* come = std::get_if<io::PeerConnected>(&event); come && come->dialled) {
         if (++dialled_[come->address] == 1) transport_->keep(io::Address{come->address});
     }
@@ -35,12 +37,9 @@ void ReverseConnections::peer_event(const io::PeerEvent& event) {
     }
 }
 
-// The transport's destructor joins its thread, so the transport is destroyed after the lock is
-// released.
 void ReverseConnections::stop() {
-    std::unique_ptr<io::Transport> ending;
-    const std::lock_guard lock{mutex_};
-    ending = std::move(transport_);
+    strand_.stop();
+    transport_.reset();
 }
 
 }  // namespace drover::agent

@@ -6,9 +6,9 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 
+#include "io/runtime/strand.hpp"
 #include "io/transport/transport.hpp"
 
 namespace drover::agent {
@@ -30,9 +30,11 @@ public:
 private:
     ReverseConnections() = default;
 
-    std::mutex mutex_;                          // guards the members below
+    void follow(const io::PeerEvent& event);
+
     std::unique_ptr<io::Transport> transport_;  // null after stop()
     std::map<std::string, int> dialled_;        // number of the server's connections, by address
+    io::Strand strand_;
 };
 
 }  // namespace drover::agent

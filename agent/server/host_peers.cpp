@@ -1,14 +1,15 @@
 // The part of ServerHost that deals with the other servers. It feeds connection events to the
 // address book, and applies the book's decisions about where to send and which connections to keep.
 #include <algorithm>
-#include <future>
 #include <utility>
 
 #include "agent/log/log.hpp"
+#include "agent/rpc/pending_response.hpp"
 #include "agent/server/server_host.hpp"
 #include "engine/base/match.hpp"
 #include "engine/membership/membership.hpp"
 #include "engine/schema/decoding.hpp"
+#include "engine/schema/failure.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/wire.hpp"
 #include "io/runtime/clock.hpp"
@@ -158,11 +159,9 @@ void ServerHost::ask_server(std::uint64_t raft_id, server::RequestPtr request,
     }
     auto answer = [on_response = std::move(on_response)](const io::RequestOutcome& outcome) {
         auto response = std::make_shared<schema::Response>();
-        if (!outcome || !response->ParseFromString(*outcome)) {
-            response->Clear();
-            response->mutable_failure()->set_code(static_cast<std::uint32_t>(Errc::no_leader));
-            response->mutable_failure()->set_message("the server does not answer");
-        }
+        if (!outcome || !response->ParseFromString(*outcome))
+            return on_response(
+                schema::failed_response({Errc::no_leader, "the server does not answer"}));
         on_response(std::move(response));
     };
     const auto to = destination(raft_id);
@@ -186,19 +185,13 @@ void ServerHost::leave(Duration timeout) {
     removal.set_id(Uuid::from_raw(self()->id())->text());
     removal.set_departure(schema::LEFT);
     request->set_timeout_ns(timeout.count());
-    // The promise is shared because the response may arrive after this function has timed out.
-    auto answered = std::make_shared<std::promise<server::ResponsePtr>>();
-    auto answer = answered->get_future();
-    front_end_.ask_as_server(std::move(*request), [answered](server::ResponsePtr response) {
-        answered->set_value(std::move(response));
-    });
-    if (answer.wait_for(timeout) != std::future_status::ready) {
+    PendingResponse pending;
+    front_end_.ask_as_server(std::move(*request), pending.callback());
+    const server::ResponsePtr response = pending.wait(timeout);
+    if (!response) {
         log(LogLevel::warn, "server.members",
             "stopping as a member: the cluster did not confirm in time that this server may leave");
-        return;
-    }
-    const server::ResponsePtr response = answer.get();
-    if (response->has_failure()) {
+    } else if (response->has_failure()) {
         log(LogLevel::warn, "server.members",
             "stopping as a member: " + response->failure().message());
     } else {

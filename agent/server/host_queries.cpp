@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/server/server_host.hpp"
+#include "engine/schema/failure.hpp"
 #include "engine/state/query/query_budget.hpp"
 
 namespace drover::agent {
@@ -22,11 +23,8 @@ struct RunningQuery {
 using RunningQueryPtr = std::shared_ptr<const RunningQuery>;
 
 void reject_as_busy(const RunningQuery& query) {
-    schema::Response busy;
-    busy.mutable_failure()->set_code(static_cast<std::uint32_t>(Errc::overloaded));
-    busy.mutable_failure()->set_message(
-        "too many queries are queued on this server; try again later");
-    query.respond(std::make_shared<const schema::Response>(std::move(busy)));
+    query.respond(schema::failed_response(
+        {Errc::overloaded, "too many queries are queued on this server; try again later"}));
 }
 
 void run_slowly(io::WorkerPool& pool, const RunningQueryPtr& query) {

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <future>
 #include <utility>
 
 #include "agent/config/telemetry.hpp"
 #include "agent/log/log.hpp"
 #include "agent/offline/peers_recovery.hpp"
 #include "agent/offline/read_disk.hpp"
+#include "agent/rpc/pending_response.hpp"
 #include "agent/server/keyring/key_work.hpp"
 #include "agent/server/keyring/root_key.hpp"
 #include "engine/base/ensure.hpp"
@@ -18,6 +18,7 @@
 #include "engine/schema/decoding.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/evaluation.pb.h"
+#include "engine/schema/failure.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/schema/server.pb.h"
@@ -35,11 +36,7 @@ namespace drover::agent {
 namespace {
 
 server::ResponsePtr failure(const schema::Request& request, Errc code, std::string message) {
-    auto response = std::make_shared<schema::Response>();
-    response->set_request_id(request.request_id());
-    response->mutable_failure()->set_code(static_cast<std::uint32_t>(code));
-    response->mutable_failure()->set_message(std::move(message));
-    return response;
+    return schema::failed_response({code, std::move(message)}, request.request_id());
 }
 
 server::VersionFile read_version(const std::filesystem::path& path) {
@@ -287,17 +284,13 @@ void ServerHost::step_aside(Duration patience) {
     auto request = std::make_shared<schema::Request>();
     request->mutable_transfer_leadership();
     request->set_timeout_ns(patience.count());
-    // Outlives this call where no answer comes in time.
-    auto answered = std::make_shared<std::promise<server::ResponsePtr>>();
-    auto answer = answered->get_future();
-    front_end_.ask_as_server(std::move(*request), [answered](server::ResponsePtr response) {
-        answered->set_value(std::move(response));
-    });
-    if (answer.wait_for(patience) != std::future_status::ready) {
+    PendingResponse pending;
+    front_end_.ask_as_server(std::move(*request), pending.callback());
+    const server::ResponsePtr response = pending.wait(patience);
+    if (!response) {
         log(LogLevel::warn, "server.raft", "stopping as leader: no other server took over in time");
         return;
     }
-    const server::ResponsePtr response = answer.get();
     log(LogLevel::info, "server.raft",
         response->has_failure() ? "stopping as leader: " + response->failure().message()
                                 : "leadership went to " + response->leader().name());
@@ -307,10 +300,8 @@ void ServerHost::abandon_in_engine(std::uint64_t asked) {
     if (asked == 0 || !running_) return;
     engine_->deliver(server::RequestAbandoned{server::Ticket{asked}});
     // The engine forgets it and answers no more: what is kept for its answer goes as well.
-    schema::Response gone;
-    gone.mutable_failure()->set_code(static_cast<std::uint32_t>(Errc::unknown_outcome));
-    gone.mutable_failure()->set_message("the client has disconnected");
-    respond(server::Ticket{asked}, std::make_shared<const schema::Response>(std::move(gone)));
+    respond(server::Ticket{asked},
+            schema::failed_response({Errc::unknown_outcome, "the client has disconnected"}));
 }
 
 void ServerHost::respond(server::Ticket ticket, server::ResponsePtr response) {
@@ -410,14 +401,14 @@ void ServerHost::perform(server::Server& engine, std::vector<server::Effect>& ef
 void ServerHost::note_membership(const server::Server& engine) {
     const auto is_member = membership::is_member(engine.raft().conf().contains(engine.raft().id()),
                                                  engine.wants_to_return());
-    if (!is_member) return;
-    const std::lock_guard lock{member_mutex_};
-    if (std::exchange(member_, is_member) == is_member) return;
+    if (!is_member || is_member == member_) return;
+    const std::lock_guard lock{mutex_};
+    member_ = is_member;
     if (on_membership_) on_membership_(*is_member);
 }
 
 void ServerHost::on_membership(std::function<void(bool)> callback) {
-    const std::lock_guard lock{member_mutex_};
+    const std::lock_guard lock{mutex_};
     on_membership_ = std::move(callback);
     if (member_ && on_membership_) on_membership_(*member_);
 }
@@ -442,11 +433,9 @@ void ServerHost::halted(const std::string& reason) {
     log(LogLevel::error, "server", "stopped for good: " + reason);
     running_ = false;
     leader_ = 0;
-    schema::Response stopped;
-    stopped.mutable_failure()->set_code(static_cast<std::uint32_t>(Errc::unknown_outcome));
-    stopped.mutable_failure()->set_message(
-        "this server had to stop before it knew the outcome of the request; ask another one");
-    const auto response = std::make_shared<const schema::Response>(std::move(stopped));
+    const auto response = schema::failed_response(
+        {Errc::unknown_outcome,
+         "this server had to stop before it knew the outcome of the request; ask another one"});
     std::map<std::uint64_t, RequestHandle> asked;
     {
         const std::lock_guard lock{mutex_};

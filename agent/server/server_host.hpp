@@ -198,8 +198,7 @@ private:
     };
     std::map<std::uint64_t, RequestHandle> asked_;
     std::uint64_t next_ticket_{1};
-    std::mutex member_mutex_;     // guards the two below
-    std::optional<bool> member_;  // none: neither of the two yet
+    std::optional<bool> member_;  // none: neither of the two yet; only the engine changes it
     std::function<void(bool)> on_membership_;
     std::atomic<std::uint64_t> leader_{0};
     std::atomic<bool> running_{false};

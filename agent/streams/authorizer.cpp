@@ -5,12 +5,12 @@
 
 #include <algorithm>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <utility>
 
 #include "agent/streams/migration_token.hpp"
 #include "agent/streams/required_capabilities.hpp"
+#include "engine/schema/failure.hpp"
 #include "engine/schema/request.pb.h"
 
 namespace drover::agent {
@@ -20,7 +20,6 @@ constexpr Duration watch_pause = std::chrono::milliseconds{500};
 // The expiry of a token changes no table and wakes no query. This wait therefore bounds how long a
 // stream outlives its token.
 constexpr Duration watch_wait = std::chrono::seconds{10};
-constexpr Duration until_next_watch = std::chrono::hours{1};
 
 std::shared_ptr<schema::Request> check_of(const Credential& credential, const std::string& need,
                                           const std::string& allocation_id) {
@@ -31,10 +30,6 @@ std::shared_ptr<schema::Request> check_of(const Credential& credential, const st
     request->mutable_query()->mutable_check_access()->set_need(need);
     request->mutable_query()->mutable_check_access()->set_allocation_id(allocation_id);
     return request;
-}
-
-Error error_in(const schema::Response& response) {
-    return {static_cast<Errc>(response.failure().code()), response.failure().message()};
 }
 
 std::shared_ptr<schema::Request> first_check_of(const NodeRequest& request) {
@@ -77,31 +72,30 @@ Grant grant_for(const DebugRequest& inspection) {
     return grant;
 }
 
-struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
-    explicit Impl(Servers ways) : servers{std::move(ways)} {}
-
+// Everything here runs on the strand.
+struct StreamAuthorizer::Impl {
     struct Watched {
         std::shared_ptr<const schema::Request> check;
         std::function<void(const Error&)> on_lost;
         std::uint64_t index{};
-        bool is_under_way{};
+        std::optional<RequestHandle> query{};
     };
+
+    RequestHandle send(RequestPtr request, OnResponse then) {
+        return servers.ask(std::move(request), [post = strand.poster(), then = std::move(then)](
+                                                   const ResponsePtr& response) {
+            post([then, response] { then(response); });
+        });
+    }
 
     // Sends an ACL query. `then` receives a successful response, and `on_denied` receives any
     // error.
     void ask(RequestPtr request, const OnDecision& on_denied,
              std::function<void(const schema::Response&)> then) {
-        const std::lock_guard lock{shutdown_guard};
-        if (is_closed) return;
-        (void)servers.ask(std::move(request),
-                          [self = shared_from_this(), on_denied,
-                           then = std::move(then)](const ResponsePtr& response) {
-                              const std::lock_guard inside{self->shutdown_guard};
-                              if (self->is_closed) return;
-                              if (response->has_failure())
-                                  return on_denied(tl::unexpected{error_in(*response)});
-                              then(*response);
-                          });
+        send(std::move(request), [on_denied, then = std::move(then)](const ResponsePtr& response) {
+            if (response->has_failure()) return on_denied(tl::unexpected{error_in(*response)});
+            then(*response);
+        });
     }
 
     // Operators need logs and profiles to repair a cluster. Without a leader, the check therefore
@@ -139,132 +133,85 @@ struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
             [then, grant](const schema::Response&) { then(grant); });
     }
 
-    // Sends and cancels the queries of all watches. No other function does, so close() stops the
-    // queries by stopping this timer.
-    Duration tick() {
-        std::vector<std::pair<std::uint64_t, std::shared_ptr<schema::Request>>> due;
-        std::vector<RequestHandle> unwanted;
-        bool is_idle = false;
-        {
-            const std::lock_guard lock{mutex};
-            for (auto& [id, one] : watched) {
-                if (std::exchange(one.is_under_way, true)) continue;
-                auto request = std::make_shared<schema::Request>(*one.check);
-                request->mutable_query()->set_min_index(one.index);
-                request->mutable_query()->set_wait_ns(watch_wait.count());
-                due.emplace_back(id, std::move(request));
-            }
-            std::erase_if(pending, [&](const auto& question) {
-                if (watched.contains(question.first)) return false;
-                unwanted.push_back(question.second);
-                return true;
+    void check(const NodeRequest& request, bool runs_here, const OnDecision& then) {
+        if (request.inspection) return check_inspection(*request.inspection, then);
+        if (!request.file && !request.operation && !request.command)
+            return then(fail(Errc::invalid_argument, "the request names no allocation"));
+        const Credential& credential = request.credential;
+        if (!credential.node_id.empty() && request.file &&
+            request.file->wanted == FileRequest::Wanted::kept) {
+            return ask(migration_token_check(credential.node_id, request.file->allocation,
+                                             credential.data_proof),
+                       then, [then](const schema::Response&) { then(Grant{}); });
+        }
+        ask(first_check_of(request), then,
+            [this, request, runs_here, then](const schema::Response& response) {
+                go_on(request, response, runs_here, then);
             });
-            is_idle = watched.empty();
-        }
-        for (const RequestHandle handle : unwanted) servers.abandon(handle);
-        for (auto& [id, request] : due) {
-            pending[id] =
-                servers.ask(std::move(request),
-                            [self = shared_from_this(), watch = id](const ResponsePtr& response) {
-                                self->on_response(watch, *response);
-                            });
-        }
-        return is_idle ? until_next_watch : watch_pause;
+    }
+
+    void renew(std::uint64_t id) {
+        const auto found = watched.find(id);
+        if (found == watched.end()) return;
+        auto request = std::make_shared<schema::Request>(*found->second.check);
+        request->mutable_query()->set_min_index(found->second.index);
+        request->mutable_query()->set_wait_ns(watch_wait.count());
+        found->second.query = send(std::move(request), [this, id](const ResponsePtr& response) {
+            on_response(id, *response);
+        });
     }
 
     void on_response(std::uint64_t id, const schema::Response& response) {
-        const Error error = error_in(response);
-        std::unique_lock lock{mutex};
         const auto found = watched.find(id);
         if (found == watched.end()) return;
-        if (error.code != Errc::permission_denied) {
-            found->second.is_under_way = false;
-            if (!response.has_failure())
-                found->second.index = std::max<std::uint64_t>(response.index(), 1);
-            return;
-        }
-        const auto lost = watched.extract(found);
-        lock.unlock();
-        lost.mapped().on_lost(error);
+        if (has_failed_with(response, Errc::permission_denied))
+            return watched.extract(found).mapped().on_lost(error_in(response));
+        found->second.query.reset();
+        if (!response.has_failure())
+            found->second.index = std::max<std::uint64_t>(response.index(), 1);
+        strand.after(watch_pause, [this, id] { renew(id); });
     }
 
-    // Callbacks are destroyed after the lock is released, because their destructors may end other
-    // watches.
     void forget(std::uint64_t first, std::uint64_t end) {
-        std::map<std::uint64_t, Watched> gone;
-        const std::lock_guard lock{mutex};
-        for (auto one = watched.lower_bound(first); one != watched.end() && one->first < end;)
-            gone.insert(watched.extract(one++));
+        for (std::uint64_t id = first; id < end; ++id) {
+            const auto one = watched.extract(id);
+            if (one && one.mapped().query) servers.abandon(*one.mapped().query);
+        }
     }
 
+    io::Strand& strand;
     const Servers servers;
-    std::recursive_mutex shutdown_guard;  // guards is_closed; held while a decision is delivered
-    bool is_closed{};
-    std::map<std::uint64_t, RequestHandle>
-        pending;       // latest query of each watch; only tick() uses it
-    std::mutex mutex;  // guards the members below
-    std::map<std::uint64_t, Watched> watched;
-    std::uint64_t next_id{};
-    const Poller::Handle* turn{};
+    std::map<std::uint64_t, Watched> watched{};
+    std::atomic<std::uint64_t> next_id{};  // used on any thread
 };
 
-StreamAuthorizer::StreamAuthorizer(Poller& poller, Servers servers, bool is_enabled)
-    : is_enabled_{is_enabled}, impl_{std::make_shared<Impl>(std::move(servers))} {
-    turn_ = poller.begin([impl = impl_] { return std::optional{impl->tick()}; });
-    const std::lock_guard lock{impl_->mutex};
-    impl_->turn = turn_.get();
-}
+StreamAuthorizer::StreamAuthorizer(io::Strand& strand, Servers servers, bool is_enabled)
+    : is_enabled_{is_enabled}, impl_{new Impl{strand, std::move(servers)}} {}
 
-StreamAuthorizer::~StreamAuthorizer() {
-    close();
-    impl_->forget(0, UINT64_MAX);
-}
-
-void StreamAuthorizer::close() {
-    {
-        const std::lock_guard lock{impl_->shutdown_guard};
-        impl_->is_closed = true;
-    }
-    {
-        const std::lock_guard lock{impl_->mutex};
-        impl_->turn = nullptr;
-    }
-    turn_.reset();
-}
+StreamAuthorizer::~StreamAuthorizer() = default;
 
 void StreamAuthorizer::check(const NodeRequest& request, bool runs_here, OnDecision then) {
-    // Every decision is delivered under this lock, so close() waits for a callback that is using
-    // the node.
-    const std::lock_guard lock{impl_->shutdown_guard};
-    if (impl_->is_closed) return then(fail(Errc::overloaded, "this agent is stopping; try again"));
-    if (!is_enabled_) return then(Grant{});
-    if (request.inspection) return impl_->check_inspection(*request.inspection, then);
-    if (!request.file && !request.operation && !request.command)
-        return then(fail(Errc::invalid_argument, "the request names no allocation"));
-    const Credential& credential = request.credential;
-    if (!credential.node_id.empty() && request.file &&
-        request.file->wanted == FileRequest::Wanted::kept) {
-        return impl_->ask(migration_token_check(credential.node_id, request.file->allocation,
-                                                credential.data_proof),
-                          then, [then](const schema::Response&) { then(Grant{}); });
-    }
-    impl_->ask(first_check_of(request), then,
-               [impl = impl_.get(), request, runs_here, then](const schema::Response& response) {
-                   impl->go_on(request, response, runs_here, then);
-               });
+    impl_->strand.post([this, request, runs_here, then = std::move(then)] {
+        if (!is_enabled_) return then(Grant{});
+        impl_->check(request, runs_here, then);
+    });
 }
 
 StreamAuthorizer::Watch StreamAuthorizer::watch(const Grant& grant,
                                                 const std::function<void(const Error&)>& on_lost) {
     if (!is_enabled_ || grant.needs.empty()) return nullptr;
-    const std::lock_guard lock{impl_->mutex};
-    const std::uint64_t first = impl_->next_id;
-    if (impl_->watched.empty() && impl_->turn != nullptr) impl_->turn->soon();
-    const std::string allocation = grant.allocation == Uuid{} ? "" : grant.allocation.raw();
-    for (const std::string& need : grant.needs)
-        impl_->watched[impl_->next_id++] = {check_of(grant.credential, need, allocation), on_lost};
-    return Watch{nullptr,
-                 [impl = impl_, first, end = impl_->next_id](void*) { impl->forget(first, end); }};
+    const std::uint64_t first = impl_->next_id.fetch_add(grant.needs.size());
+    impl_->strand.post([impl = impl_.get(), id = first, grant, on_lost]() mutable {
+        const std::string allocation = grant.allocation == Uuid{} ? "" : grant.allocation.raw();
+        for (const std::string& need : grant.needs) {
+            impl->watched[id] = {check_of(grant.credential, need, allocation), on_lost};
+            impl->renew(id++);
+        }
+    });
+    const auto forget = [impl = impl_.get(), first, end = first + grant.needs.size()] {
+        impl->forget(first, end);
+    };
+    return Watch{nullptr, [post = impl_->strand.poster(), forget](void*) { post(forget); }};
 }
 
 }  // namespace drover::agent

@@ -12,7 +12,7 @@
 #include "agent/streams/exec_stream.hpp"
 #include "agent/streams/file_stream.hpp"
 #include "agent/streams/node_request.hpp"
-#include "io/runtime/poller.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::agent {
 
@@ -26,28 +26,27 @@ struct Grant {
 [[nodiscard]] Grant grant_for(const ExecRequest& operation, Credential credential);
 [[nodiscard]] Grant grant_for(const DebugRequest& inspection);
 
-// This class is thread-safe. With ACLs disabled, it allows every request immediately.
+// This class is thread-safe. With ACLs disabled, it allows every request.
 class StreamAuthorizer {
 public:
     struct Servers {
         std::function<RequestHandle(RequestPtr, OnResponse)> ask;
         std::function<void(RequestHandle)> abandon;
     };
-    StreamAuthorizer(Poller& poller, Servers servers, bool is_enabled);
+    // The owner must stop `strand` before it destroys the authorizer. That ends all queries.
+    StreamAuthorizer(io::Strand& strand, Servers servers, bool is_enabled);
     ~StreamAuthorizer();
     StreamAuthorizer(const StreamAuthorizer&) = delete;
     StreamAuthorizer& operator=(const StreamAuthorizer&) = delete;
 
     // The setting applies to streams that are opened after the call.
     void set_enabled(bool is_enabled) { is_enabled_ = is_enabled; }
-    // Stops all queries to the servers. Later requests are rejected, even with ACLs disabled.
-    void close();
 
-    // `then` is called once, on any thread. `runs_here` is true if the target node is this agent.
+    // `then` is called once, on the strand. `runs_here` is true if the target node is this agent.
     using OnDecision = std::function<void(Result<Grant>)>;
     void check(const NodeRequest& request, bool runs_here, OnDecision then);
 
-    // Calls `on_lost`, on any thread, once for each capability that the caller loses. A call may
+    // Calls `on_lost`, on the strand, once for each capability that the caller loses. A call may
     // still arrive shortly after the last copy of the returned Watch is destroyed.
     using Watch = std::shared_ptr<void>;
     [[nodiscard]] Watch watch(const Grant& grant, const std::function<void(const Error&)>& on_lost);
@@ -64,8 +63,7 @@ public:
 private:
     struct Impl;
     std::atomic<bool> is_enabled_;
-    const std::shared_ptr<Impl> impl_;
-    std::unique_ptr<Poller::Handle> turn_;
+    const std::unique_ptr<Impl> impl_;
 };
 
 }  // namespace drover::agent

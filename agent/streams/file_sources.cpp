@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "agent/streams/archive_pack.hpp"
-#include "agent/streams/delimited.hpp"
 #include "drivers/shared/alloc_dir/alloc_files.hpp"
 #include "drivers/shared/logs/log_reader.hpp"
 #include "engine/schema/json_text.hpp"

@@ -18,6 +18,9 @@ struct FileChunk {
     std::string bytes;
     std::string event;  // empty for data, "file truncated", or "file deleted" (the last chunk)
 };
+// The last chunk of a data migration carries this event.
+constexpr const char* all_data_sent = "all data sent";
+
 struct FileRequest {
     // The values match those in node_request.proto. The exception is `kept`, which has its own
     // message there and requests a tar archive of alloc/data and each task's local directory.

@@ -3,13 +3,11 @@
 // of other nodes.
 #include "agent/streams/file_streams.hpp"
 
-#include <atomic>
-#include <mutex>
 #include <utility>
 
-#include "agent/streams/delimited.hpp"
 #include "agent/streams/file_sources.hpp"
 #include "engine/schema/stream.pb.h"
+#include "io/transport/frame_inbox.hpp"
 
 namespace drover::agent {
 namespace {
@@ -77,62 +75,33 @@ private:
     const std::unique_ptr<Poller::Handle> turn_;
 };
 
-using FrameReader = DelimitedReader<schema::LogStreamPiece>;
+using Inbox = io::FrameInbox<schema::LogStreamPiece>;
 
 class RemoteFileStream : public FileStream {
 public:
     RemoteFileStream(Poller& poller, io::Transport& transport, const io::Target& target,
                      const std::string& opening, FileReceiver receiver)
-        : receiver_{std::move(receiver)}, inbox_{std::make_shared<Inbox>()} {
-        io::StreamHandlers handlers;
-        handlers.on_data = [arriving = inbox_](const std::string& bytes) {
-            const std::lock_guard lock{arriving->mutex};
-            arriving->frames.add(bytes);
-            if (arriving->turn != nullptr) arriving->turn->soon();
-        };
-        handlers.on_end = [arriving = inbox_](std::optional<Error> error) {
-            const std::lock_guard lock{arriving->mutex};
-            arriving->end = std::move(error);
-            arriving->ended = true;
-            if (arriving->turn != nullptr) arriving->turn->soon();
-        };
-        stream_.emplace(transport.open_stream(target, opening, std::move(handlers)));
-        turn_ = poller.begin([this] { return tick(); });
-        const std::lock_guard lock{inbox_->mutex};
-        inbox_->turn = turn_.get();
-        turn_->soon();  // data may have arrived since the first tick
+        : receiver_{std::move(receiver)},
+          stream_{transport.open_stream(target, opening, inbox_->handlers())},
+          turn_{poller.begin([this] { return tick(); })} {
+        inbox_->on_arrival([turn = turn_.get()] { turn->soon(); });
     }
+
     ~RemoteFileStream() override {
-        {
-            const std::lock_guard lock{inbox_->mutex};
-            inbox_->turn = nullptr;
-        }
+        inbox_->on_arrival({});
         turn_.reset();
-        stream_->reset("the reader has disconnected");
+        stream_.reset("the reader has disconnected");
     }
 
 private:
-    struct Inbox {
-        std::mutex mutex;
-        FrameReader frames;
-        std::optional<Error> end;        // set if the stream failed
-        std::atomic<bool> ended{false};  // set after the last frame has arrived
-        const Poller::Handle* turn{nullptr};
-
-        Result<std::optional<FrameReader::Frame>> next() {
-            const std::lock_guard lock{mutex};
-            return frames.next();
-        }
-    };
-
     std::optional<Duration> tick() {
         for (int i = 0; i < chunks_at_a_time; ++i) {
             if (!frame_) {
-                auto next = inbox_->next();
+                auto next = inbox_->take();
                 if (!next) return over(next.error());
-                if (!*next && inbox_->ended) return over(inbox_->end);
-                if (!*next) return idle_interval;
-                frame_ = std::move(*next);
+                if (next->has_ended) return over(next->error);
+                if (!next->frame) return idle_interval;
+                frame_ = std::move(next->frame);
             }
             const schema::LogStreamPiece& message = frame_->message;
             if (!message.failure().empty())
@@ -141,7 +110,7 @@ private:
                 {message.file(), message.offset(), message.bytes(), message.event()});
             if (taken == ChunkResult::later) return retry_interval;
             if (taken == ChunkResult::never) return std::nullopt;
-            stream_->consumed(frame_->size);
+            stream_.consumed(frame_->size);
             frame_.reset();
         }
         return Duration{0};
@@ -153,9 +122,9 @@ private:
     }
 
     const FileReceiver receiver_;
-    const std::shared_ptr<Inbox> inbox_;
-    std::optional<FrameReader::Frame> frame_;  // held back because the receiver was full
-    std::optional<io::Stream> stream_;
+    const std::shared_ptr<Inbox> inbox_ = std::make_shared<Inbox>();
+    decltype(Inbox::Next::frame) frame_;  // held back because the receiver was full
+    const io::Stream stream_;
     std::unique_ptr<Poller::Handle> turn_;
 };
 

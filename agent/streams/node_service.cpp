@@ -1,45 +1,32 @@
 #include "agent/streams/node_service.hpp"
 
 #include <atomic>
-#include <list>
-#include <mutex>
-#include <thread>
+#include <map>
 #include <utility>
 
 #include "agent/streams/authorizer.hpp"
-#include "agent/streams/delimited.hpp"
 #include "agent/streams/file_streams.hpp"
 #include "agent/streams/inspector.hpp"
 #include "agent/streams/node_request.hpp"
 #include "agent/streams/remote_exec.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/stream.pb.h"
+#include "io/transport/delimited.hpp"
+#include "io/transport/stream_proxy.hpp"
 
 namespace drover::agent {
 
+// Everything but close() runs on the strand.
 struct NodeService::Impl {
     Impl(Poller& looks, std::string node, Local local, bool is_server)
         : poller{looks},
           local_node{std::move(node)},
           here{std::move(local)},
           forwards{is_server},
-          access{looks, {here.ask, here.abandon}, here.checks_access} {}
+          access{strand, {here.ask, here.abandon}, here.checks_access} {}
 
-    // One stream that this agent serves itself.
-    struct Served {
-        explicit Served(io::Stream opened) : stream{std::move(opened)} {}
-        io::Stream stream;
-        std::atomic<bool> over{false};
-        std::unique_ptr<FileStream> reading;  // destroyed first, because it uses the members above
-    };
-    struct AllServed {
-        std::mutex ending;  // held while streams are closed; locked before `mutex`
-        std::mutex mutex;
-        std::list<std::shared_ptr<Served>> list;
-        void sweep(bool all = false);
-    };
-    static void sweep_soon(const std::shared_ptr<AllServed>& served);
-
+    // Keeps the object that `begin` returns until any thread calls the function that it was given.
+    void keep(const std::function<std::shared_ptr<void>(const std::function<void()>&)>& begin);
     using Begin = std::function<std::unique_ptr<FileStream>(FileReceiver receiver)>;
     void serve_here(const io::Stream& stream, const Begin& begin);
     void serve_file(FileRequest request, const Grant& grant, const io::Stream& stream);
@@ -54,8 +41,11 @@ struct NodeService::Impl {
     std::string local_node;
     Local here;
     bool forwards{};
+    std::atomic<bool> is_closed{};
+    io::Strand strand;
     StreamAuthorizer access;
-    const std::shared_ptr<AllServed> served = std::make_shared<AllServed>();
+    std::map<std::uint64_t, std::shared_ptr<void>> served;
+    std::uint64_t last_served{};
 };
 
 namespace {
@@ -64,7 +54,7 @@ void end_with(const io::Stream& stream, const std::optional<Error>& error) {
     schema::LogStreamPiece frame;
     if (error) frame.set_failure(schema::as_utf8(error->message));
     if (error) frame.set_failure_code(static_cast<std::uint32_t>(error->code));
-    if (error && !stream.write(delimited(frame))) stream.reset(error->message);
+    if (error && !stream.write(io::delimited(frame))) stream.reset(error->message);
     stream.end();
 }
 
@@ -76,7 +66,7 @@ std::string in_frames(const std::string& bytes) {
     for (std::size_t at = 0; at < bytes.size(); at += chunk_bytes) {
         schema::LogStreamPiece frame;
         frame.set_bytes(bytes.substr(at, chunk_bytes));
-        all += delimited(frame);
+        all += io::delimited(frame);
     }
     return all;
 }
@@ -86,74 +76,13 @@ void refuse(const io::Stream& stream, Errc code, const std::string& message) {
     end_with(stream, Error{code, message});
 }
 
-// Forwards bytes between two streams. A side gets credit only for bytes that the other side has
-// accepted, so a slow reader slows the node down and this agent buffers little.
-struct Proxy {
-    struct Direction {
-        std::optional<io::Stream>& from;
-        std::optional<io::Stream>& to;
-        std::string waiting{};
-
-        void forward(std::string bytes) {
-            waiting += bytes;
-            if (waiting.empty() || !to) return;
-            const std::size_t size = waiting.size();
-            const auto written = to->write(waiting);
-            if (!written && written.error().code == Errc::overloaded) return;
-            waiting.clear();
-            if (from) from->consumed(size);
-            if (ends) to->end();
-        }
-        bool ends{};  // close `to` once `waiting` has been sent
-    };
-    std::mutex mutex;  // guards all members; ACL decisions arrive on any thread
-    StreamAuthorizer::Watch watch;
-    std::optional<io::Stream> near, far;
-    Direction back{far, near}, forth{near, far};
-
-    void far_ended(const std::optional<Error>& error) {
-        far.reset();
-        if (!near) return;
-        if (error) {
-            near->reset(error->message);
-        } else if (back.waiting.empty()) {
-            near->end();
-        } else {
-            back.ends = true;
-            return;
-        }
-        near.reset();
-    }
-    void near_ended() {
-        near.reset();
-        if (far) far->reset("the reader has disconnected");
-        far.reset();
-    }
-    void cut(const Error& denial) {
-        for (std::optional<io::Stream>* side : {&near, &far}) {
-            if (*side) (*side)->reset(denial.message);
-            side->reset();
-        }
-    }
-};
-
 }  // namespace
 
-void NodeService::Impl::AllServed::sweep(bool all) {
-    const std::lock_guard one_at_a_time{ending};
-    std::list<std::shared_ptr<Served>> over;
-    const std::lock_guard lock{mutex};
-    for (auto one = list.begin(); one != list.end();) {
-        const auto next = std::next(one);
-        if (all || (*one)->over) over.splice(over.end(), list, one);
-        one = next;
-    }
-}
-
-// Destroys finished streams on a new thread. A FileStream must not be destroyed from its own
-// callback, and the transport thread must not wait for the destructor.
-void NodeService::Impl::sweep_soon(const std::shared_ptr<AllServed>& served) {
-    std::thread{[served] { served->sweep(); }}.detach();
+void NodeService::Impl::keep(
+    const std::function<std::shared_ptr<void>(const std::function<void()>&)>& begin) {
+    const std::uint64_t id = ++last_served;
+    served[id] =
+        begin([this, id, post = strand.poster()] { post([this, id] { served.erase(id); }); });
 }
 
 void NodeService::Impl::serve_file(FileRequest request, const Grant& grant,
@@ -174,34 +103,23 @@ void NodeService::Impl::serve_file(FileRequest request, const Grant& grant,
 }
 
 void NodeService::Impl::serve_here(const io::Stream& stream, const Begin& begin) {
-    auto one = std::make_shared<Served>(stream);
-    stream.start({[](const std::string&) {},
-                  [weak = std::weak_ptr{one}, all = std::weak_ptr{served}](std::optional<Error>) {
-                      if (const auto alive = weak.lock()) alive->over = true;
-                      if (const auto list = all.lock()) sweep_soon(list);
-                  },
-                  [] {}});
-    FileReceiver receiver;
-    receiver.on_chunk = [raw = one.get()](const FileChunk& chunk) {
+    const auto on_chunk = [stream](const FileChunk& chunk) {
         schema::LogStreamPiece frame;
         frame.set_file(chunk.file);
         frame.set_offset(chunk.offset);
         frame.set_bytes(chunk.bytes);
         frame.set_event(chunk.event);
-        const auto written = raw->stream.write(delimited(frame));
+        const auto written = stream.write(io::delimited(frame));
         if (written) return ChunkResult::yes;
         return written.error().code == Errc::overloaded ? ChunkResult::later : ChunkResult::never;
     };
-    receiver.on_end = [raw = one.get()](const std::optional<Error>& error) {
-        end_with(raw->stream, error);
-        raw->over = true;
-    };
-    one->reading = begin(std::move(receiver));
-    {
-        const std::lock_guard lock{served->mutex};
-        served->list.push_back(one);
-    }
-    if (one->over) sweep_soon(served);
+    keep([&](const std::function<void()>& done) {
+        stream.start({[](const std::string&) {}, [done](const auto&) { done(); }, [] {}});
+        return begin({on_chunk, [stream, done](const std::optional<Error>& error) {
+                          end_with(stream, error);
+                          done();
+                      }});
+    });
 }
 
 void NodeService::Impl::execute_locally(const TaskRequest& operation, const io::Stream& stream) {
@@ -219,11 +137,12 @@ void NodeService::Impl::serve_allowed(const NodeRequest& request, const Grant& g
     if (request.operation) {
         execute_locally(*request.operation, stream);
     } else if (request.command) {
-        serve_exec(stream, [&](CommandReceiver receiver) {
+        const auto run = [&](CommandReceiver receiver) {
             return access.run(grant, std::move(receiver), [&](CommandReceiver watched) {
                 return here.run(*request.command, std::move(watched));
             });
-        });
+        };
+        keep([&](const auto& done) { return serve_exec(strand, stream, run, done); });
     } else if (request.file) {
         serve_file(*request.file, grant, stream);
     } else {
@@ -248,30 +167,15 @@ void NodeService::Impl::serve_inspection(io::Transport& transport, DebugRequest 
 void NodeService::Impl::proxy_to(io::Transport& transport, const io::Target& next,
                                  const std::string& opening, const Grant& grant,
                                  const io::Stream& stream) {
-    const auto joined = std::make_shared<Proxy>();
-    const auto locked = [joined](auto handler) {
-        return [joined, handler](auto&&... arguments) {
-            const std::lock_guard lock{joined->mutex};
-            handler(*joined, arguments...);
-        };
+    const auto open = [&](io::StreamHandlers handlers) {
+        return transport.open_stream(next, opening, std::move(handlers));
     };
-    using End = std::optional<Error>;
-    const std::lock_guard lock{joined->mutex};
-    joined->near = stream;
-    joined->far = transport.open_stream(
-        next, opening,
-        {locked([](Proxy& both, std::string& bytes) { both.back.forward(std::move(bytes)); }),
-         locked([](Proxy& both, const End& error) { both.far_ended(error); }),
-         locked([](Proxy& both) { both.forth.forward({}); })});
-    stream.start(
-        {locked([](Proxy& both, std::string& bytes) { both.forth.forward(std::move(bytes)); }),
-         locked([](Proxy& both, const End&) { both.near_ended(); }),
-         locked([](Proxy& both) { both.back.forward({}); })});
-    joined->watch = access.watch(grant, [weak = std::weak_ptr{joined}](const Error& denial) {
-        const auto both = weak.lock();
-        if (!both) return;
-        const std::lock_guard inside{both->mutex};
-        both->cut(denial);
+    keep([&](const std::function<void()>& done) {
+        const auto proxy = io::StreamProxy::start(strand, stream, open, done);
+        auto watch =
+            access.watch(grant, [proxy](const Error& denial) { proxy->cut(denial.message); });
+        return std::make_shared<std::pair<std::shared_ptr<void>, StreamAuthorizer::Watch>>(
+            proxy, std::move(watch));
     });
 }
 
@@ -283,8 +187,9 @@ NodeService::~NodeService() { close(); }
 StreamAuthorizer& NodeService::access() { return impl_->access; }
 
 void NodeService::close() {
-    impl_->access.close();
-    impl_->served->sweep(true);
+    impl_->is_closed = true;
+    impl_->strand.stop();
+    impl_->served.clear();
 }
 
 void NodeService::serve(io::Transport& transport, const std::string& bytes, io::Stream stream) {
@@ -297,6 +202,8 @@ void NodeService::serve(io::Transport& transport, const std::string& bytes, io::
     // may use the node.
     if (is_here && impl_->here.inspector->load() == nullptr)
         return refuse(stream, Errc::overloaded, "this agent is still starting; try again");
+    if (impl_->is_closed)
+        return refuse(stream, Errc::overloaded, "this agent is stopping; try again");
     impl_->access.check(
         *request, is_here,
         [impl = impl_.get(), &transport, bytes, wanted = *request, is_here,

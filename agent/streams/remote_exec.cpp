@@ -1,12 +1,12 @@
 #include "agent/streams/remote_exec.hpp"
 
-#include <mutex>
+#include <deque>
 #include <utility>
 
-#include "agent/streams/delimited.hpp"
 #include "agent/streams/node_request.pb.h"
-#include "agent/streams/send_queue.hpp"
 #include "engine/schema/json_text.hpp"
+#include "io/runtime/posted.hpp"
+#include "io/transport/delimited.hpp"
 
 namespace drover::agent {
 namespace {
@@ -28,7 +28,7 @@ std::string bytes_of(const CommandOutput& output) {
         message.set_failure(schema::as_utf8(output.failure->message));
         message.set_failure_code(static_cast<std::uint32_t>(output.failure->code));
     }
-    return delimited(message);
+    return io::delimited(message);
 }
 
 CommandInput read(wire::CommandInput& message) {
@@ -43,7 +43,7 @@ std::string bytes_of(const CommandInput& input) {
     message.set_ends(input.ends);
     if (input.size) message.set_rows(input.size->rows);
     if (input.size) message.set_columns(input.size->columns);
-    return delimited(message);
+    return io::delimited(message);
 }
 
 class RemoteExecStream : public ExecStream {
@@ -87,82 +87,52 @@ public:
 
 private:
     const CommandReceiver receiver_;
-    DelimitedReader<wire::CommandOutput> frames_;
+    io::DelimitedReader<wire::CommandOutput> frames_;
     bool ended_ = false;
 };
 
 // Connects an incoming stream to a command that runs on this node.
-class ExecBridge : public std::enable_shared_from_this<ExecBridge> {
-public:
-    explicit ExecBridge(io::Stream stream) : stream_{std::move(stream)} {}
-
-    void start(const RunHere& run) {
-        const auto self = shared_from_this();  // the handlers keep this object alive
-        stream_.start({[self](const std::string& bytes) { self->on_input(bytes); },
-                       [self](const std::optional<Error>&) { self->leave(); },
-                       [self] { self->output_.resume(); }});
-        CommandReceiver receiver;
-        receiver.on_output = [self](CommandOutput output) { self->output_.add(std::move(output)); };
-        receiver.on_writable = [self] { self->input_.resume(); };
-        auto command = run(std::move(receiver));
-        {
-            const std::lock_guard lock{mutex_};
-            if (!has_left_) command_ = std::move(command);
-            has_begun_ = true;
-        }
-        input_.resume();
-        output_.resume();
-    }
-
-private:
+struct ExecBridge {
     void on_input(const std::string& bytes) {
-        frames_.add(bytes);
+        frames.add(bytes);
         while (true) {
-            auto next = frames_.next();
-            if (!next) return stream_.reset(next.error().message);
-            if (!*next) return;
-            input_.add({read((*next)->message), (*next)->size});
+            auto next = frames.next();
+            if (!next) return stream.reset(next.error().message);
+            if (!*next) return flush_input();
+            inputs.emplace_back(read((*next)->message), (*next)->size);
         }
     }
 
-    void leave() {
-        std::unique_ptr<ExecStream> ended;
-        const std::lock_guard lock{mutex_};
-        has_left_ = true;
-        ended = std::move(command_);
+    void flush_input() {
+        // Without a command the session is over, and the input is dropped.
+        for (; !inputs.empty(); inputs.pop_front()) {
+            if (command && is_full(command->write(inputs.front().first))) return;
+            stream.consumed(inputs.front().second);
+        }
     }
 
-    struct Input {
-        CommandInput input;
-        std::size_t size;
-    };
-    bool give_input(const Input& one) {
-        const std::lock_guard lock{mutex_};
-        if (!has_begun_) return false;
-        if (!command_) return true;  // the session is over, so the input is dropped
-        const auto written = command_->write(one.input);
-        if (!written && written.error().code == Errc::overloaded) return false;
-        stream_.consumed(one.size);
-        return true;
-    }
-    bool give_output(const CommandOutput& one) {
-        const std::lock_guard lock{mutex_};
-        if (!has_begun_) return false;
-        const auto written = stream_.write(bytes_of(one));
-        if (!written && written.error().code == Errc::overloaded) return false;
-        if (one.is_last()) stream_.end();
-        if (command_) command_->consumed(one.credit);
-        return true;
+    void on_output(CommandOutput output) {
+        outputs.push_back(std::move(output));
+        flush_output();
     }
 
-    const io::Stream stream_;
-    DelimitedReader<wire::CommandInput> frames_;
-    SendQueue<Input> input_{[this](const Input& one) { return give_input(one); }};
-    SendQueue<CommandOutput> output_{[this](const CommandOutput& one) { return give_output(one); }};
-    std::mutex mutex_;
-    std::unique_ptr<ExecStream> command_;
-    bool has_begun_ = false;
-    bool has_left_ = false;
+    void flush_output() {
+        for (; !outputs.empty(); outputs.pop_front()) {
+            if (is_full(stream.write(bytes_of(outputs.front())))) return;
+            if (outputs.front().is_last()) stream.end();
+            if (command) command->consumed(outputs.front().credit);
+        }
+    }
+
+    static bool is_full(const Result<void>& written) {
+        return !written && written.error().code == Errc::overloaded;
+    }
+
+    const io::Stream stream;
+    io::DelimitedReader<wire::CommandInput> frames{};
+    std::deque<std::pair<CommandInput, std::size_t>> inputs{};  // with their size on the stream
+    std::deque<CommandOutput> outputs{};
+    std::unique_ptr<ExecStream> command{};
 };
 
 }  // namespace
@@ -177,8 +147,15 @@ std::unique_ptr<ExecStream> run_remotely(io::Transport& transport, const io::Tar
          [arriving] { arriving->has_room(); }}));
 }
 
-void serve_exec(const io::Stream& stream, const RunHere& run) {
-    std::make_shared<ExecBridge>(stream)->start(run);
+std::shared_ptr<void> serve_exec(const io::Strand& strand, const io::Stream& stream,
+                                 const RunHere& run, const std::function<void()>& on_done) {
+    const auto bridge = std::make_shared<ExecBridge>(ExecBridge{stream});
+    stream.start({io::posted(strand, bridge, &ExecBridge::on_input),
+                  [on_done](const std::optional<Error>&) { on_done(); },
+                  io::posted(strand, bridge, &ExecBridge::flush_output)});
+    bridge->command = run({io::posted(strand, bridge, &ExecBridge::on_output),
+                           io::posted(strand, bridge, &ExecBridge::flush_input)});
+    return bridge;
 }
 
 }  // namespace drover::agent

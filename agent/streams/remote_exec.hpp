@@ -5,6 +5,7 @@
 #include <string>
 
 #include "agent/streams/exec_stream.hpp"
+#include "io/runtime/strand.hpp"
 #include "io/transport/transport.hpp"
 
 namespace drover::agent {
@@ -15,8 +16,12 @@ namespace drover::agent {
                                                        const std::string& opening,
                                                        CommandReceiver receiver);
 
-// serve_exec() is the node's end of a session. It calls `run` to start the command locally.
+// serve_exec() is the node's end of a session. Call it on `strand`. It calls `run` to start the
+// command locally, and `on_done` when the caller has left. The session lasts as long as the
+// returned object.
 using RunHere = std::function<std::unique_ptr<ExecStream>(CommandReceiver receiver)>;
-void serve_exec(const io::Stream& stream, const RunHere& run);
+[[nodiscard]] std::shared_ptr<void> serve_exec(const io::Strand& strand, const io::Stream& stream,
+                                               const RunHere& run,
+                                               const std::function<void()>& on_done);
 
 }  // namespace drover::agent

@@ -8,7 +8,7 @@
 
 #include "engine/schema/json_value.hpp"
 
-namespace drover::agent::secrets {
+namespace drover::schema {
 
 // Returns an empty string if the member is missing or is not a string.
 [[nodiscard]] inline std::string text_member(const schema::JsonValue& json, std::string_view name) {
@@ -23,4 +23,4 @@ namespace drover::agent::secrets {
     return *found->integer();
 }
 
-}  // namespace drover::agent::secrets
+}  // namespace drover::schema

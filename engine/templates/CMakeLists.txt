@@ -1,1 +1,1 @@
-drover_room(engine_templates engine_client)
+drover_room(engine_templates engine_client engine_hcl)

@@ -26,7 +26,8 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "process container > alloc_dir > executor alloc_exec fingerprint > "
          "isolation cgroup logs > os plugin"},
         {"engine/",
-         "host > server templates consul_vault > control acl client jobspec membership storage > "
+         "host > server templates consul_vault identity > "
+         "control acl client jobspec membership storage > "
          "scheduler state/query > state acl/policy > cron jobspec/hcl raft > schema > base"},
         {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
         {"io/", "http transport store address_template > tls > net disk curl > runtime time_zones"},

@@ -1,13 +1,11 @@
-// The audit log's buffer, filters and writer thread. See audit_log.hpp.
+// The audit log's buffer, filters and writer. See audit_log.hpp.
 #include "agent/api/http/audit_log.hpp"
 
 #include <algorithm>
 #include <atomic>
 #include <charconv>
-#include <condition_variable>
 #include <mutex>
 #include <optional>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -15,6 +13,7 @@
 #include "engine/acl/policy/glob.hpp"
 #include "engine/schema/json_text.hpp"
 #include "io/runtime/clock.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::agent {
 namespace {
@@ -89,21 +88,22 @@ struct AuditLog::Impl {
           is_enforced{settings.delivery_guarantee == "enforced"},
           warn{std::move(on_warning)} {}
 
-    void run() {
-        std::string lines;  // taken from `waiting`, but not yet written
+    // Requires the mutex.
+    void plan_flush() {
+        if (!std::exchange(is_planned, true))
+            strand.after(gathering_time, [this] { flush(false); });
+    }
+
+    void flush(bool is_last) {
         std::unique_lock lock{mutex};
-        for (bool is_last = false; !is_last;) {
-            const bool has_work = is_failing || is_unsynced;
-            wakeup.wait(lock, [&] { return stops || has_work || dropped > 0 || !waiting.empty(); });
-            is_last = wakeup.wait_for(lock, gathering_time, [&] { return stops; });
-            lines += waiting;
-            waiting.clear();
-            if (dropped > 0 && !is_failing) lines += line_for_dropped(std::exchange(dropped, 0));
-            lock.unlock();
-            note(write(lines, is_last));
-            lock.lock();
-            unwritten_bytes = lines.size() + waiting.size();
-        }
+        taken += std::exchange(waiting, {});
+        if (dropped > 0 && !is_failing) taken += line_for_dropped(std::exchange(dropped, 0));
+        lock.unlock();
+        note(write(taken, is_last));
+        lock.lock();
+        unwritten_bytes = taken.size() + waiting.size();
+        is_planned = false;
+        if (is_failing || is_unsynced || dropped > 0 || !waiting.empty()) plan_flush();
     }
 
     Result<void> write(std::string& lines, bool is_last) {
@@ -126,7 +126,8 @@ struct AuditLog::Impl {
                           : "; its lines are dropped once the buffer is full"));
     }
 
-    RotatingFile file;  // only the writer thread uses these three members
+    RotatingFile file;  // only the strand uses these four members
+    std::string taken;  // from `waiting`, but not yet written
     Instant synced_at{};
     bool is_unsynced{};
     const bool is_enforced;
@@ -135,11 +136,10 @@ struct AuditLog::Impl {
     std::atomic<bool> is_failing{false};
     std::atomic<std::size_t> unwritten_bytes{0};
     std::mutex mutex;  // guards the members below
-    std::condition_variable wakeup;
     std::string waiting;
     std::uint64_t dropped{};
-    bool stops{};
-    std::thread thread;
+    bool is_planned{};
+    io::Strand strand;
 };
 
 Result<std::shared_ptr<AuditLog>> AuditLog::open(const AuditBlock& settings,
@@ -161,19 +161,18 @@ Result<std::shared_ptr<AuditLog>> AuditLog::open(const AuditBlock& settings,
                                              "; name a file that this agent may write");
     }
     impl->note(opened);
-    impl->thread = std::thread{[running = impl.get()] { running->run(); }};
+    if (!opened) {
+        const std::lock_guard lock{impl->mutex};
+        impl->plan_flush();
+    }
     return std::shared_ptr<AuditLog>{new AuditLog{std::move(impl)}};
 }
 
 AuditLog::AuditLog(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 
 AuditLog::~AuditLog() {
-    {
-        const std::lock_guard lock{impl_->mutex};
-        impl_->stops = true;
-    }
-    impl_->wakeup.notify_one();
-    impl_->thread.join();
+    impl_->strand.stop();
+    impl_->flush(true);
 }
 
 bool AuditLog::wants(AuditStage stage, std::string_view operation,
@@ -191,11 +190,11 @@ bool AuditLog::admits_requests() const {
 
 void AuditLog::add(std::string_view line) {
     const std::lock_guard lock{impl_->mutex};
+    impl_->plan_flush();
     if (impl_->unwritten_bytes + line.size() > waiting_bytes_max) {
         ++impl_->dropped;
         return;
     }
-    if (impl_->waiting.empty()) impl_->wakeup.notify_one();
     impl_->waiting += line;
     impl_->unwritten_bytes += line.size();
 }

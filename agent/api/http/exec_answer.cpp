@@ -3,8 +3,8 @@
 #include <mutex>
 #include <utility>
 
+#include "agent/api/http/send_queue.hpp"
 #include "agent/streams/required_capabilities.hpp"
-#include "agent/streams/send_queue.hpp"
 #include "agent/streams/task_requests.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/schema/json_text.hpp"

@@ -2,10 +2,10 @@
 
 #include <atomic>
 #include <mutex>
-#include <thread>
 
 #include "engine/base/base64.hpp"
 #include "engine/schema/json_text.hpp"
+#include "io/runtime/background.hpp"
 
 namespace drover::agent {
 namespace {
@@ -129,11 +129,9 @@ private:
         reap();
     }
 
-    // Destroys the stream on a detached thread: a stream must not be destroyed by its own thread,
-    // and this thread must not wait for it.
+    // A stream must not be destroyed by its own callback, and this thread must not wait for it.
     void reap() {
-        if (reading_)
-            std::thread{[reading = std::shared_ptr<FileStream>{std::move(reading_)}] {}}.detach();
+        if (reading_) io::destroy_in_background(std::move(reading_));
     }
 
     [[nodiscard]] const char* content_type() const {

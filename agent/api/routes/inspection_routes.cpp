@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cctype>
 #include <mutex>
-#include <thread>
 
 #include "agent/config/telemetry.hpp"
 #include "engine/base/base64.hpp"
@@ -13,6 +12,7 @@
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json_text.hpp"
+#include "io/runtime/background.hpp"
 
 namespace drover::agent {
 namespace {
@@ -133,13 +133,11 @@ private:
                                  {"Content-Disposition", "attachment; filename=\"" + file + "\""}});
     }
 
-    // Destroys the stream on a detached thread: a stream must not be destroyed by its own thread,
-    // and this thread must not wait for it.
+    // A stream must not be destroyed by its own callback, and this thread must not wait for it.
     void close() {
         is_over_ = true;
         body_.reset();
-        if (reading_)
-            std::thread{[reading = std::shared_ptr<FileStream>{std::move(reading_)}] {}}.detach();
+        if (reading_) io::destroy_in_background(std::move(reading_));
     }
 
     const ExchangePtr exchange_;

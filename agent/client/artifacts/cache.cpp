@@ -1,8 +1,6 @@
 // See cache.hpp.
 #include "agent/client/artifacts/cache.hpp"
 
-#include <poll.h>
-
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -14,24 +12,21 @@ namespace drover::agent {
 namespace {
 
 constexpr std::size_t fetchers_max = 256;  // further downloads are queued
-constexpr int tending_pause_ms = 50;       // poll interval for new and cancelled downloads
 
 }  // namespace
 
-struct ArtifactStore::Download {
-    struct Waiter {
-        std::stop_token given_up;
-        OnFetched then;
-    };
+struct ArtifactStore::Waiter {
+    OnFetched then;
+    std::unique_ptr<std::stop_callback<std::function<void()>>> on_given_up;
+};
 
+struct ArtifactStore::Download {
     std::string key;  // empty if the download cannot be shared
     DownloadRequest request;
     Fetched folder;
-    std::vector<Waiter> waiters{};
-    // Only the thread in tend() uses these members. They are declared last, so that the process is
-    // killed before its directory is removed.
-    std::unique_ptr<GetterProcess> fetcher{};
-    bool is_done{};
+    std::map<Id, Waiter> waiters{};
+    // This is declared last, so that the process is killed before its directory is removed.
+    std::unique_ptr<GetterProcess> getter{};
 };
 
 FetchedFolder::~FetchedFolder() {
@@ -44,87 +39,71 @@ ArtifactStore::ArtifactStore(ArtifactRules rules, std::string folder)
     (void)drivers::remove_tree(folder_);
 }
 
-ArtifactStore::~ArtifactStore() = default;
+ArtifactStore::~ArtifactStore() { stop(); }
 
 void ArtifactStore::fetch(DownloadRequest request, std::stop_token given_up, OnFetched then) {
-    std::string key = request.file.valid() ? "" : to_text(request.order);
-    const std::lock_guard lock{mutex_};
-    auto download =
-        key.empty() ? downloads_.end() : std::ranges::find(downloads_, key, &Download::key);
-    if (download == downloads_.end()) {
-        auto folder = std::make_shared<FetchedFolder>(folder_ + "/" + std::to_string(++count_));
-        download = downloads_.insert(
-            downloads_.end(), Download{std::move(key), std::move(request), std::move(folder)});
-    }
-    download->waiters.push_back({std::move(given_up), std::move(then)});
+    strand_.post([this, shared = std::make_shared<DownloadRequest>(std::move(request)),
+                  given_up = std::move(given_up),
+                  then = std::move(then)] { add(std::move(*shared), given_up, then); });
 }
 
-void ArtifactStore::tend() {
-    {
-        const std::lock_guard lock{mutex_};
-        if (std::exchange(is_tended_, true)) return;
+void ArtifactStore::add(DownloadRequest request, const std::stop_token& given_up, OnFetched then) {
+    if (given_up.stop_requested()) return then(nullptr);
+    const Id waiter = ++last_id_;
+    std::string key = request.file.valid() ? "" : to_text(request.order);
+    const Id id = key.empty() ? waiter : shared_.try_emplace(key, waiter).first->second;
+    if (id == waiter) {
+        auto folder = std::make_shared<FetchedFolder>(folder_ + "/" + std::to_string(id));
+        downloads_[id] = std::make_unique<Download>(
+            Download{std::move(key), std::move(request), std::move(folder)});
+        queued_.insert(id);
     }
-    while (!stopping_) {
-        work_on(settle());
-        const std::lock_guard lock{mutex_};
-        if (!downloads_.empty()) continue;
-        is_tended_ = false;
-        return;
+    const auto cancel = [this, id, waiter] {
+        strand_.post([this, id, waiter] { withdraw(id, waiter); });
+    };
+    downloads_.at(id)->waiters[waiter] = {
+        std::move(then),
+        std::make_unique<std::stop_callback<std::function<void()>>>(given_up, cancel)};
+    begin_queued();
+}
+
+void ArtifactStore::withdraw(Id download, Id waiter) {
+    if (!downloads_.contains(download)) return;
+    auto& waiters = downloads_.at(download)->waiters;
+    const auto gone = waiters.extract(waiter);
+    if (waiters.empty()) remove(download);
+    gone.mapped().then(nullptr);
+    begin_queued();
+}
+
+void ArtifactStore::begin_queued() {
+    while (!queued_.empty() && downloads_.size() - queued_.size() < fetchers_max) {
+        const Id id = queued_.extract(queued_.begin()).value();
+        Download& download = *downloads_.at(id);
+        const auto on_done = [this, id](fetch::Outcome outcome) { finish(id, std::move(outcome)); };
+        download.getter = std::make_unique<GetterProcess>(
+            strand_, download.request.order, download.folder->path(), rules_.environment,
+            download.request.file, on_done);
     }
 }
 
 // Finished downloads are not cached. The next task downloads again, because the source may have
 // changed.
-std::vector<ArtifactStore::Download*> ArtifactStore::settle() {
-    std::vector<Download*> active;
-    std::vector<std::pair<OnFetched, Fetched>> answers;
-    Downloads ended;
-    {
-        const std::lock_guard lock{mutex_};
-        for (auto next = downloads_.begin(); next != downloads_.end();) {
-            const auto one = next++;
-            for (Download::Waiter& waiter : one->waiters) {
-                if (!one->is_done && !waiter.given_up.stop_requested()) continue;
-                answers.emplace_back(std::exchange(waiter.then, nullptr),
-                                     one->is_done ? one->folder : nullptr);
-            }
-            std::erase_if(one->waiters, [](const auto& waiter) { return !waiter.then; });
-            if (one->waiters.empty())
-                ended.splice(ended.end(), downloads_, one);
-            else if (active.size() < fetchers_max)
-                active.push_back(&*one);
-        }
-    }
-    ended.clear();
-    for (auto& [then, fetched] : answers) then(std::move(fetched));
-    return active;
+void ArtifactStore::finish(Id id, fetch::Outcome outcome) {
+    Fetched folder = downloads_.at(id)->folder;
+    folder->outcome = std::move(outcome);
+    std::map<Id, Waiter> waiters = std::move(downloads_.at(id)->waiters);
+    remove(id);
+    const Id last = waiters.rbegin()->first;
+    for (auto& [waiter, one] : waiters)
+        one.then(waiter == last ? std::exchange(folder, nullptr) : folder);
+    begin_queued();
 }
 
-void ArtifactStore::work_on(const std::vector<Download*>& downloads) const {
-    if (downloads.empty()) return;
-    const auto finish = [](Download& download, fetch::Outcome outcome) {
-        download.fetcher.reset();
-        download.folder->outcome = std::move(outcome);
-        download.is_done = true;
-    };
-    std::vector<pollfd> answers;
-    for (Download* const one : downloads) {
-        if (!one->fetcher) {
-            if (auto made = drivers::make_directories(one->folder->path()); !made) {
-                finish(*one, {made.error().message, true});
-                continue;
-            }
-            one->fetcher = std::make_unique<GetterProcess>(one->request.order, one->folder->path(),
-                                                           rules_.environment, one->request.file);
-        }
-        answers.push_back({one->fetcher->descriptor(), POLLIN, 0});
-    }
-    (void)::poll(answers.data(), answers.size(), tending_pause_ms);
-    for (Download* const one : downloads) {
-        if (!one->fetcher) continue;
-        if (auto outcome = one->fetcher->wait(std::chrono::milliseconds{0}))
-            finish(*one, std::move(*outcome));
-    }
+void ArtifactStore::remove(Id id) {
+    shared_.erase(downloads_.at(id)->key);
+    queued_.erase(id);
+    downloads_.erase(id);
 }
 
 }  // namespace drover::agent

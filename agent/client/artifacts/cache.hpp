@@ -1,13 +1,12 @@
 // Runs artifact downloads, each in its own process. Tasks that request the same artifact at the
-// same time share one download, which continues while any of them needs it. A waiting task occupies
-// no thread: one caller of tend() drives all downloads.
+// same time share one download, which continues while any of them needs it. No thread waits for a
+// download.
 #pragma once
 
-#include <atomic>
 #include <functional>
-#include <list>
+#include <map>
 #include <memory>
-#include <mutex>
+#include <set>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -15,6 +14,7 @@
 #include "agent/client/artifacts/getter/fetch_request.hpp"
 #include "agent/config/task_files.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "io/runtime/strand.hpp"
 
 namespace drover::agent {
 
@@ -51,33 +51,32 @@ public:
     ArtifactStore& operator=(const ArtifactStore&) = delete;
 
     [[nodiscard]] const ArtifactRules& rules() const { return rules_; }
-    // fetch() returns immediately, and the caller must then call tend(). tend() calls `then` once,
-    // with null if the start was cancelled. `then` must not block, and is never called after
-    // stop().
+    // fetch() returns immediately. `then` is called once, with null if the start was cancelled. It
+    // must not block, and is never called after stop().
     using OnFetched = std::function<void(Fetched)>;
     void fetch(DownloadRequest request, std::stop_token given_up, OnFetched then);
-    // Drives the downloads until none is left. Returns immediately if another thread is already
-    // doing so.
-    void tend();
     // Abandons the running downloads and all later ones.
-    void stop() { stopping_ = true; }
+    void stop() { strand_.stop(); }
 
 private:
+    using Id = std::uint64_t;
+    struct Waiter;
     struct Download;
-    using Downloads = std::list<Download>;
 
-    // Calls back the tasks whose download has finished or whose start was cancelled. Returns the
-    // downloads that may run now.
-    [[nodiscard]] std::vector<Download*> settle();
-    void work_on(const std::vector<Download*>& downloads) const;
+    // These functions run on the strand.
+    void add(DownloadRequest request, const std::stop_token& given_up, OnFetched then);
+    void withdraw(Id download, Id waiter);
+    void begin_queued();
+    void finish(Id id, fetch::Outcome outcome);
+    void remove(Id id);
 
     ArtifactRules rules_;
     std::string folder_;
-    std::atomic<bool> stopping_{false};
-    std::mutex mutex_;     // guards the members below, and each download's waiters
-    Downloads downloads_;  // in request order
-    std::uint64_t count_{};
-    bool is_tended_{};
+    Id last_id_{};
+    io::Strand strand_;
+    std::map<Id, std::unique_ptr<Download>> downloads_;
+    std::map<std::string, Id> shared_;  // by the text of the request
+    std::set<Id> queued_;
 };
 
 }  // namespace drover::agent

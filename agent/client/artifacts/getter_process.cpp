@@ -3,7 +3,6 @@
 #include "drivers/shared/os/spawn.hpp"
 
 #include <fcntl.h>
-#include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -56,41 +55,46 @@ pid_t spawn(const std::string& folder, std::vector<std::string> environment, con
 
 }  // namespace
 
-GetterProcess::GetterProcess(const fetch::FetchRequest& request, const std::string& folder,
-                             const std::vector<std::string>& variables, const UniqueFd& file)
-    : seconds_{request.seconds},
-      deadline_{Clock::now() + std::chrono::seconds{request.seconds + 10}} {
+GetterProcess::GetterProcess(io::Strand& strand, const fetch::FetchRequest& request,
+                             const std::string& folder, const std::vector<std::string>& variables,
+                             const UniqueFd& file, std::function<void(fetch::Outcome)> on_done)
+    : strand_{strand}, on_done_{std::move(on_done)} {
+    const auto made = drivers::make_directories(folder);
     Pipe in = make_pipe(), out = make_pipe();
-    if (!in.reads.valid() || !out.reads.valid()) return;
-    process_ = spawn(folder, environment_of(variables, folder), in, out, file);
+    if (made && in.reads.valid() && out.reads.valid())
+        process_ = spawn(folder, environment_of(variables, folder), in, out, file);
     in.reads.reset();
     answers_ = std::move(out.reads);
-    if (process_ > 0) (void)drivers::write_fully(in.writes.get(), to_text(request), "the fetcher");
+    if (process_ <= 0 ||
+        !strand_.watch(answers_.get(), io::Strand::readable, [this](auto) { read(); })) {
+        finish_after({}, made ? "the fetcher could not be started" : made.error().message);
+        return;
+    }
+    (void)drivers::write_fully(in.writes.get(), to_text(request), "the fetcher");
+    finish_after(std::chrono::seconds{request.seconds + 10},
+                 "it was not there after " + std::to_string(request.seconds) +
+                     " s; raise the client's artifact.http_read_timeout or git_timeout");
 }
 
 GetterProcess::~GetterProcess() {
+    strand_.cancel(timer_);
+    strand_.forget(answers_.get());
     if (process_ <= 0) return;
     (void)::kill(-process_, SIGKILL);
     while (::waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {
     }
 }
 
-std::optional<fetch::Outcome> GetterProcess::wait(std::chrono::milliseconds moment) {
-    if (process_ <= 0) return fetch::Outcome{"the fetcher could not be started", true};
-    pollfd waited{answers_.get(), POLLIN, 0};
-    if (::poll(&waited, 1, static_cast<int>(moment.count())) <= 0) {
-        if (Clock::now() < deadline_) return std::nullopt;
-        return fetch::Outcome{
-            "it was not there after " + std::to_string(seconds_) +
-                " s; raise the client's artifact.http_read_timeout or git_timeout",
-            true};
-    }
+void GetterProcess::finish_after(Duration delay, const std::string& error) {
+    timer_ = strand_.after(delay, [this, error] { finish({error, true}); });
+}
+
+void GetterProcess::read() {
     std::array<char, 4096> part{};
     const ssize_t got = ::read(answers_.get(), part.data(), part.size());
-    if (got < 0 && errno == EINTR) return std::nullopt;
+    if (got < 0 && (errno == EINTR || errno == EAGAIN)) return;
     if (got > 0) answer_.append(part.data(), static_cast<std::size_t>(got));
-    if (got > 0 && answer_.size() < answer_bytes_max) return std::nullopt;
-    return fetch::parse_outcome(answer_);
+    if (got <= 0 || answer_.size() >= answer_bytes_max) finish(fetch::parse_outcome(answer_));
 }
 
 }  // namespace drover::agent

@@ -7,12 +7,15 @@
 #include <optional>
 #include <unordered_map>
 
-#include "agent/client/checks/probe_queue.hpp"
 #include "agent/client/checks/script_probes.hpp"
 #include "agent/client/checks/web_probes.hpp"
+#include "engine/client/probe_queue.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {
+
+using client::ProbeQueue;
 
 // Probes are batched, because waking this thread and the engine's thread costs more than a probe.
 constexpr Duration rest_between_probes = std::chrono::milliseconds{4};
@@ -44,6 +47,7 @@ struct Prober::Parts {
     struct Flight {
         ProbeQueue* queue;
         std::string lane;
+        client::CheckTargetPtr target;
         OnResult on_result;  // empty after it has been called
         std::unique_ptr<Probe> probe{};
     };
@@ -56,7 +60,7 @@ struct Prober::Parts {
     void enqueue(client::CheckTargetPtr target, OnResult on_result);
     void plan_turn();
     void turn();
-    void launch(ProbeQueue& queue, ProbeQueue::Waiting next);
+    void launch(std::uint64_t number);
     [[nodiscard]] std::unique_ptr<Probe> start(ProbeRequest request);
     [[nodiscard]] bool count_connection(const std::string& endpoint);
     void finish(std::uint64_t number, client::ProbeResult result);
@@ -68,7 +72,7 @@ struct Prober::Parts {
     std::optional<ScriptProbes> script_probes;
     std::unordered_map<std::uint64_t, Flight> flights;
     std::vector<std::uint64_t> finished;
-    std::uint64_t launched{};
+    std::uint64_t last_number{};
     bool is_turn_planned{};
     std::unordered_map<std::string, int> recent_connections;
 };
@@ -76,13 +80,14 @@ struct Prober::Parts {
 void Prober::Parts::enqueue(client::CheckTargetPtr target, OnResult on_result) {
     const bool is_script = target->check.type() == "script";
     std::string lane = is_script ? target->allocation.raw() + target->task : endpoint_of(*target);
-    const auto overdue = (is_script ? scripts : connections)
-                             .add({std::move(lane), std::move(target), std::move(on_result),
-                                   io::Strand::Clock::now()});
-    if (overdue) {
-        overdue->on_result({client::ProbeResult::Outcome::critical, 0,
-                            "the probe could not start, because too many others hang"});
+    ProbeQueue& queue = is_script ? scripts : connections;
+    if (const auto overdue = queue.add(io::now(), lane, ++last_number)) {
+        flights.extract(*overdue).mapped().on_result(
+            {client::ProbeResult::Outcome::critical, 0,
+             "the probe could not start, because too many others hang"});
     }
+    flights.emplace(last_number,
+                    Flight{&queue, std::move(lane), std::move(target), std::move(on_result)});
     plan_turn();
 }
 
@@ -98,8 +103,8 @@ void Prober::Parts::turn() {
     }
     for (ProbeQueue* const queue : {&connections, &scripts}) {
         int starts = 0;
-        while (auto next = queue->take()) {
-            launch(*queue, std::move(*next));
+        while (const auto next = queue->take()) {
+            launch(*next);
             if (++starts < probe_starts_per_turn) continue;
             plan_turn();
             break;
@@ -113,13 +118,10 @@ bool Prober::Parts::count_connection(const std::string& endpoint) {
     return ++recent_connections[endpoint] > connections_of_crowded_target;
 }
 
-void Prober::Parts::launch(ProbeQueue& queue, ProbeQueue::Waiting next) {
-    const std::uint64_t number = ++launched;
-    const bool is_crowded = &queue == &connections && count_connection(next.lane);
-    Flight& flight =
-        flights.emplace(number, Flight{&queue, std::move(next.lane), std::move(next.on_result)})
-            .first->second;
-    flight.probe = start({std::move(next.target), is_crowded,
+void Prober::Parts::launch(std::uint64_t number) {
+    Flight& flight = flights.at(number);
+    const bool is_crowded = flight.queue == &connections && count_connection(flight.lane);
+    flight.probe = start({std::move(flight.target), is_crowded,
                           [this, number](auto result) { finish(number, std::move(result)); }});
 }
 

@@ -2,7 +2,7 @@
 #include "agent/client/checks/script_probes.hpp"
 
 #include <algorithm>
-#include <mutex>
+#include <atomic>
 
 namespace drover::agent {
 namespace {
@@ -11,23 +11,15 @@ constexpr unsigned script_helper_threads = 8;
 
 }  // namespace
 
-// The state of one script, shared by the loop's thread, a helper thread and the driver's thread.
+// The state of one script. Only the loop changes it, apart from `output_bytes`.
 struct ScriptProbes::Run {
     using Outcome = client::ProbeResult::Outcome;
 
     explicit Run(ProbeRequest received) : request{std::move(received)} {}
 
-    void take_output(std::string_view more) {
-        const std::lock_guard lock{mutex};
-        output += more.substr(0, probe_output_bytes_max - output.size());
-    }
-    [[nodiscard]] std::string output_so_far() {
-        const std::lock_guard lock{mutex};
-        return output;
-    }
     void end(const Result<int>& code) {
         if (!code) return request.done({Outcome::critical, 0, code.error().message});
-        std::string received = output_so_far();
+        std::string received = output;
         if (received.empty() && *code != 0)
             received = "the script exited with " + std::to_string(*code);
         const Outcome failure = *code == 1 ? Outcome::warning : Outcome::critical;
@@ -35,8 +27,8 @@ struct ScriptProbes::Run {
     }
 
     const ProbeRequest request;
-    io::Strand::Timer timer{};  // used only on the loop's thread
-    std::mutex mutex;           // guards the three members below
+    io::Strand::Timer timer{};
+    std::atomic<std::size_t> output_bytes{};
     std::string output;
     std::shared_ptr<drivers::ExecSession> session;
     bool is_over{};
@@ -49,17 +41,10 @@ public:
         all_.helpers_.deliver([&all, run = run_] { all.begin(run); });
     }
 
-    // The session is destroyed on a helper thread, because its destructor kills the command and
-    // waits for it.
     ~Script() override {
         all_.loop_.cancel(run_->timer);
-        std::shared_ptr<drivers::ExecSession> session;
-        {
-            const std::lock_guard lock{run_->mutex};
-            run_->is_over = true;
-            session.swap(run_->session);
-        }
-        if (session) all_.helpers_.deliver([last_owner = std::move(session)] {});
+        run_->is_over = true;
+        all_.end_session(*run_);
     }
 
 private:
@@ -78,7 +63,7 @@ std::unique_ptr<Probe> ScriptProbes::start(ProbeRequest request) {
 void ScriptProbes::begin(const std::shared_ptr<Run>& run) {
     loop_.post([this, run] {
         run->timer = loop_.after(run->request.timeout(), [run] {
-            run->end(fail(Errc::timed_out, "the script timed out\n" + run->output_so_far()));
+            run->end(fail(Errc::timed_out, "the script timed out\n" + run->output));
         });
     });
     const auto on_end = [this, run](const Result<int>& code) {
@@ -88,13 +73,25 @@ void ScriptProbes::begin(const std::shared_ptr<Run>& run) {
     drivers::ExecCommand command{{target.check.command()}};
     command.arguments.insert(command.arguments.end(), target.check.args().begin(),
                              target.check.args().end());
-    auto session =
-        exec_(target.allocation, target.task, command,
-              {[run](std::string_view output, bool) { run->take_output(output); }, on_end});
-    if (!session) return on_end(tl::unexpected{session.error()});
-    (*session)->close_input();
-    const std::lock_guard lock{run->mutex};
-    if (!run->is_over) run->session = std::move(*session);
+    const auto on_output = [this, run](std::string_view output, bool) {
+        if (run->output_bytes.fetch_add(output.size()) >= probe_output_bytes_max) return;
+        loop_.post([run, more = std::string{output.substr(0, probe_output_bytes_max)}] {
+            run->output += more;
+        });
+    };
+    auto begun = exec_(target.allocation, target.task, command, {on_output, on_end});
+    if (!begun) return on_end(tl::unexpected{begun.error()});
+    (*begun)->close_input();
+    loop_.post([this, run, session = std::shared_ptr{std::move(*begun)}]() mutable {
+        run->session = std::move(session);
+        if (run->is_over) end_session(*run);
+    });
+}
+
+// The session is destroyed on a helper thread, because its destructor kills the command and waits
+// for it.
+void ScriptProbes::end_session(Run& run) {
+    if (run.session) helpers_.deliver([last_owner = std::move(run.session)] {});
 }
 
 }  // namespace drover::agent

@@ -22,6 +22,7 @@ private:
     class Script;
 
     void begin(const std::shared_ptr<Run>& run);
+    void end_session(Run& run);
 
     io::Strand& loop_;
     const Prober::Exec exec_;

@@ -8,6 +8,7 @@
 #include "agent/client/consul_vault/token_file.hpp"
 #include "agent/rpc/identity_calls.hpp"
 #include "engine/base/match.hpp"
+#include "engine/schema/failure.hpp"
 #include "engine/schema/node.pb.h"
 
 namespace drover::agent::external {
@@ -36,12 +37,6 @@ schema::Request signing_envelope_of(const schema::Node& node, const std::string&
     envelope.mutable_authentication()->set_node_secret(node.secret_id());
     envelope.mutable_host_call()->set_name(secrets::workload_identity_call);
     return envelope;
-}
-
-Result<std::string> jwt_in(const client::ResponsePtr& response, const std::string& why) {
-    if (!response) return fail(Errc::timed_out, why);
-    if (!response->has_failure()) return response->host_answer();
-    return fail(static_cast<Errc>(response->failure().code()), response->failure().message());
 }
 
 }  // namespace
@@ -202,7 +197,7 @@ void EngineHost::sign(const consul_vault::SignIdentity& effect) {
     ask_(request, signing_timeout,
          [id = effect.id, post = poster()](const client::ResponsePtr& response,
                                            const std::string& why) {
-             post(consul_vault::IdentitySigned{id, jwt_in(response, why)});
+             post(consul_vault::IdentitySigned{id, schema::host_answer_in(response.get(), why)});
          });
 }
 

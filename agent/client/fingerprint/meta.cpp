@@ -1,135 +1,25 @@
 // See meta.hpp.
 #include "agent/client/fingerprint/meta.hpp"
 
-#include <cctype>
-
-#include "engine/schema/node.pb.h"
 #include "io/disk/durable_file.hpp"
 
 namespace drover::agent {
-namespace {
 
-using schema::JsonValue;
-
-constexpr std::size_t dynamic_meta_bytes_max = std::size_t{256} << 10;
-
-// Every Nomad node has these keys. Job files interpolate them, and Nomad's API clients expect them.
-std::map<std::string, std::string> usual_meta() {
-    const std::string envoy = "docker.io/envoyproxy/envoy:v${NOMAD_envoy_version}";
-    return {{"connect.gateway_image", envoy},
-            {"connect.log_level", "info"},
-            {"connect.proxy_concurrency", "1"},
-            {"connect.sidecar_image", envoy},
-            {"connect.transparent_proxy.default_outbound_port", "15001"},
-            {"connect.transparent_proxy.default_uid", "101"}};
+// An unreadable file is fatal, because constraints depend on the metadata and the node must not
+// silently register without it.
+Result<client::NodeMeta> load_node_meta(const Config& config) {
+    const client::NodeMeta configured{config.client.meta};
+    const std::string file = config.client_dir() + "/node_meta.json";
+    const auto text = io::read_file(file, 0, client::NodeMeta::dynamic_bytes_max);
+    if (text ? *text == "{}" : text.error().code == Errc::not_found) return configured;
+    auto meta = text.and_then([&](const std::string& saved) { return configured.changed(saved); });
+    if (meta) return meta;
+    return fail(Errc::corrupt, file + " cannot be read (" + meta.error().message +
+                                   "); remove it, and apply the node's metadata again");
 }
 
-bool is_dotted_identifier(const std::string& key) {
-    bool begins = true;
-    for (const char c : key) {
-        const auto byte = static_cast<unsigned char>(c);
-        const bool is_letter = std::isalpha(byte) != 0 || c == '_' || byte >= 0x80;
-        if (!is_letter && (begins || (std::isdigit(byte) == 0 && c != '-' && c != '.')))
-            return false;
-        begins = c == '.';
-    }
-    return !begins;
-}
-
-template <class Pairs>
-JsonValue meta_json(const Pairs& pairs) {
-    JsonValue::Object members;
-    for (const auto& [key, received] : pairs) {
-        const std::optional<std::string> value = received;
-        members.emplace_back(key, value ? JsonValue{*value} : JsonValue{});
-    }
-    return members;
-}
-
-}  // namespace
-
-Result<NodeMeta::Dynamic> NodeMeta::changed(const std::string& changes) const {
-    const auto json = schema::parse_json(changes);
-    if (!json || json->object() == nullptr || json->object()->empty())
-        return fail(Errc::invalid_argument, "missing required Meta object");
-    Dynamic dynamic = dynamic_;
-    for (const auto& [key, value] : *json->object()) {
-        if (key.empty()) return fail(Errc::invalid_argument, "metadata keys must not be empty");
-        if (!is_dotted_identifier(key)) {
-            return fail(Errc::invalid_argument,
-                        schema::print_json(key) +
-                            " is invalid; metadata keys must be valid dotted hcl identifiers");
-        }
-        if (value.text() != nullptr) {
-            dynamic[key] = *value.text();
-        } else if (!value.is_null()) {
-            return fail(Errc::invalid_argument,
-                        "Meta." + key + ": expected a string or null, not " + value.kind());
-        } else if (static_.contains(key)) {
-            dynamic[key].reset();
-        } else {
-            dynamic.erase(key);
-        }
-    }
-    return dynamic;
-}
-
-Result<void> NodeMeta::load(const Config& config) {
-    const std::lock_guard lock{mutex_};
-    file_ = config.client_dir() + "/node_meta.json";
-    static_ = config.client.meta;
-    static_.merge(usual_meta());
-    const auto text = io::read_file(file_, 0, dynamic_meta_bytes_max);
-    if (text ? *text == "{}" : text.error().code == Errc::not_found) return {};
-    auto dynamic = text ? changed(*text) : Result<Dynamic>{tl::unexpected{text.error()}};
-    // An unreadable file is fatal, because constraints depend on the metadata and the node must not
-    // silently register without it.
-    if (!dynamic) {
-        return fail(Errc::corrupt, file_ + " cannot be read (" + dynamic.error().message +
-                                       "); remove it, and apply the node's metadata again");
-    }
-    dynamic_ = std::move(*dynamic);
-    return {};
-}
-
-Result<void> NodeMeta::change(const std::string& changes) {
-    const std::lock_guard lock{mutex_};
-    auto dynamic = changed(changes);
-    if (!dynamic) return tl::unexpected{dynamic.error()};
-    const std::string text = schema::print_json(meta_json(*dynamic));
-    if (text.size() > dynamic_meta_bytes_max) {
-        return fail(Errc::invalid_argument,
-                    "Meta: the dynamic metadata of a node may take 256 KiB; unset some keys first");
-    }
-    if (auto written = io::write_file_durably(file_, text); !written) return written;
-    dynamic_ = std::move(*dynamic);
-    return {};
-}
-
-std::map<std::string, std::string> NodeMeta::merged() const {
-    std::map<std::string, std::string> all = static_;
-    for (const auto& [key, value] : dynamic_) {
-        if (value) all[key] = *value;
-        if (!value) all.erase(key);
-    }
-    return all;
-}
-
-void NodeMeta::fill(schema::Node& node) const {
-    const std::lock_guard lock{mutex_};
-    node.clear_meta();
-    for (const auto& [key, value] : merged()) {
-        auto& pair = *node.add_meta();
-        pair.set_key(key);
-        pair.set_value(value);
-    }
-}
-
-JsonValue NodeMeta::json() const {
-    const std::lock_guard lock{mutex_};
-    return JsonValue::Object{{"Dynamic", meta_json(dynamic_)},
-                             {"Meta", meta_json(merged())},
-                             {"Static", meta_json(static_)}};
+Result<void> save_node_meta(const Config& config, const client::NodeMeta& meta) {
+    return io::write_file_durably(config.client_dir() + "/node_meta.json", meta.dynamic_text());
 }
 
 }  // namespace drover::agent

@@ -13,37 +13,31 @@ bool is_slow(const std::string& driver) {
     return kind != nullptr && kind->has_slow_fingerprint;
 }
 
-drivers::DriverFingerprint not_asked() {
-    return {drivers::DriverFingerprint::Health::undetected, left_out, {}};
-}
-
 }  // namespace
 
 ParallelProbes::ParallelProbes(const std::string& plugin_path,
                                const drivers::DriverRegistry& drivers, Which which) {
-    if (which != Which::quick) {
-        plugins_ = std::async(std::launch::async,
-                              [plugin_path] { return network::ask_plugins(plugin_path); });
-    }
+    if (which != Which::quick)
+        plugins_.emplace([plugin_path] { return network::ask_plugins(plugin_path); });
     for (const auto& name : drivers.names()) {
         if (!drivers.is_offered(name) || (which == Which::slow && !is_slow(name))) continue;
-        const bool asks = which != Which::quick || !is_slow(name);
-        drivers_.emplace(
-            name, asks ? std::async(std::launch::async,
-                                    [driver = drivers.find(name)] { return driver->fingerprint(); })
-                       : std::async(std::launch::deferred, not_asked));
+        if (which == Which::quick && is_slow(name)) {
+            found_[name] = {drivers::DriverFingerprint::Health::undetected, left_out, {}};
+        } else {
+            drivers_.try_emplace(name,
+                                 [driver = drivers.find(name)] { return driver->fingerprint(); });
+        }
     }
 }
 
 std::map<std::string, drivers::DriverFingerprint> ParallelProbes::drivers() {
-    std::map<std::string, drivers::DriverFingerprint> found;
-    for (auto& [name, answer] : drivers_) found.emplace(name, answer.get());
-    return found;
+    for (auto& [name, answer] : drivers_) found_.emplace(name, answer.get());
+    return std::move(found_);
 }
 
 std::map<std::string, std::string> ParallelProbes::plugins() {
-    if (!plugins_.valid()) return {};
-    network::PluginVersions found = plugins_.get();
+    if (!plugins_) return {};
+    network::PluginVersions found = plugins_->get();
     for (const auto& [name, error] : found.unanswered) {
         log(LogLevel::warn, "client.network",
             "the version of network plugin \"" + name +

@@ -4,13 +4,14 @@
 #pragma once
 
 #include <cstdint>
-#include <future>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
 #include "agent/client/network/available.hpp"
 #include "drivers/registry.hpp"
+#include "io/runtime/background.hpp"
 
 namespace drover::agent {
 
@@ -33,8 +34,9 @@ public:
     [[nodiscard]] static bool is_left_out(const std::string& health_description);
 
 private:
-    std::map<std::string, std::future<drivers::DriverFingerprint>> drivers_;
-    std::future<network::PluginVersions> plugins_;
+    std::map<std::string, io::BackgroundCall<drivers::DriverFingerprint>> drivers_;
+    std::map<std::string, drivers::DriverFingerprint> found_;
+    std::optional<io::BackgroundCall<network::PluginVersions>> plugins_;
     std::set<std::string> unanswered_;
 };
 

@@ -3,11 +3,11 @@
 #include <unistd.h>
 
 #include <filesystem>
-#include <future>
 #include <sstream>
 
 #include "agent/client/network/cni_lists.hpp"
 #include "agent/client/network/networks.hpp"
+#include "io/runtime/background.hpp"
 
 namespace drover::network {
 namespace {
@@ -83,10 +83,10 @@ AvailableNetworks find_available_networks(const NetworkOptions& options) {
 PluginVersions ask_plugins(const std::string& plugin_path, const std::set<std::string>& only,
                            Duration timeout) {
     // The plugins run concurrently, because there may be about twenty of them.
-    std::map<std::string, std::future<Result<std::string>>> probes;
+    std::map<std::string, io::BackgroundCall<Result<std::string>>> probes;
     for (const auto& [name, file] : plugin_files(plugin_path)) {
         if (!only.empty() && !only.contains(name)) continue;
-        probes.emplace(name, std::async(std::launch::async, describe_plugin, file, timeout));
+        probes.try_emplace(name, [path = file, timeout] { return describe_plugin(path, timeout); });
     }
     PluginVersions found;
     for (auto& [name, answer] : probes) {

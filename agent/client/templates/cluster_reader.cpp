@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/rpc/identity_calls.hpp"
+#include "engine/schema/failure.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/services.hpp"
 
@@ -27,14 +28,6 @@ std::string key_of(std::initializer_list<std::string_view> parts) {
     return key;
 }
 
-tl::unexpected<Error> failure_in(const schema::Response& response) {
-    return fail(static_cast<Errc>(response.failure().code()), response.failure().message());
-}
-
-bool is_failure(const schema::Response& response, Errc code) {
-    return response.failure().code() == static_cast<std::uint32_t>(code);
-}
-
 std::string id_text(const std::string& raw) { return Uuid::from_raw(raw).value_or(Uuid{}).text(); }
 
 JsonValue sorted_tags(const google::protobuf::RepeatedPtrField<std::string>& given) {
@@ -49,7 +42,7 @@ const char* status_of(const schema::ServiceRegistration& instance) {
 }
 
 Result<Fetched> instances_in(const schema::Response& response) {
-    if (response.has_failure()) return failure_in(response);
+    if (response.has_failure()) return tl::unexpected{error_in(response)};
     JsonValue::Array list;
     for (const schema::ServiceRegistration& one : response.services().instances()) {
         list.emplace_back(JsonValue::Object{{"ID", one.id()},
@@ -68,7 +61,7 @@ Result<Fetched> instances_in(const schema::Response& response) {
 }
 
 Result<Fetched> service_names_in(const schema::Response& response) {
-    if (response.has_failure()) return failure_in(response);
+    if (response.has_failure()) return tl::unexpected{error_in(response)};
     JsonValue::Array list;
     for (const schema::NamespaceServices& space : response.service_names().namespaces()) {
         for (const schema::ServiceName& one : space.services()) {
@@ -96,7 +89,8 @@ JsonValue items_of(const schema::Variable& variable) {
 Result<Fetched> variable_in(const schema::Response& response, ClusterReader::VariableForm form) {
     using Form = ClusterReader::VariableForm;
     const bool exists = !response.has_failure();
-    if (!exists && !is_failure(response, Errc::not_found)) return failure_in(response);
+    if (!exists && !has_failed_with(response, Errc::not_found))
+        return tl::unexpected{error_in(response)};
     if (form == Form::existence) return Fetched{JsonValue{exists}, response.index()};
     if (!exists) return Fetched{std::nullopt, response.index()};
     if (form == Form::items) return Fetched{items_of(response.variable()), response.index()};
@@ -189,7 +183,7 @@ Lookup ClusterReader::variable(const std::string& space, const std::string& path
     query.mutable_query()->set_variable(path);
     const auto convert = [self = shared_from_this(), path,
                           form](const schema::Response& response) -> Result<Fetched> {
-        if (!is_failure(response, Errc::permission_denied)) return variable_in(response, form);
+        if (!has_failed_with(response, Errc::permission_denied)) return variable_in(response, form);
         return fail(Errc::permission_denied, self->denial(path));
     };
     const bool blocks = form != VariableForm::existence;
@@ -205,7 +199,7 @@ Lookup ClusterReader::variables(const std::string& space, const std::string& pre
     query.mutable_query()->mutable_list_variables();
     query.mutable_query()->set_prefix(prefix);
     const auto convert = [needs_one](const schema::Response& response) -> Result<Fetched> {
-        if (response.has_failure()) return failure_in(response);
+        if (response.has_failure()) return tl::unexpected{error_in(response)};
         JsonValue::Array list;
         for (const auto& one : response.variables().variables()) list.push_back(metadata_of(one));
         if (list.empty() && needs_one) return Fetched{std::nullopt, response.index()};
@@ -242,7 +236,7 @@ Fetch ClusterReader::as_task(schema::Request query, Convert convert) {
     const auto self = shared_from_this();
     // Servers reject a token whose root key was removed, so the next attempt fetches a new token.
     const Convert doubting = [self, convert = std::move(convert)](const schema::Response& answer) {
-        if (is_failure(answer, Errc::permission_denied)) self->discard_token();
+        if (has_failed_with(answer, Errc::permission_denied)) self->discard_token();
         return convert(answer);
     };
     return [self, query = std::move(query), doubting](
@@ -277,10 +271,7 @@ void ClusterReader::with_token(OnToken then) {
     (void)access_->ask(std::move(call), answer_timeout,
                        [self = shared_from_this()](const client::ResponsePtr& response,
                                                    const std::string& reason) {
-                           if (!response) return self->on_token(fail(Errc::timed_out, reason));
-                           if (response->has_failure())
-                               return self->on_token(failure_in(*response));
-                           self->on_token(response->host_answer());
+                           self->on_token(schema::host_answer_in(response.get(), reason));
                        });
 }
 

@@ -4,11 +4,7 @@
 #include <fstream>
 #include <utility>
 
-#include "agent/client/templates/task_secrets.hpp"
 #include "drivers/shared/os/posix.hpp"
-#include "engine/client/interpolation.hpp"
-#include "engine/client/shared_job.hpp"
-#include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/json_members.hpp"
 #include "engine/schema/json_value.hpp"
@@ -20,32 +16,7 @@ using schema::JsonValue;
 
 constexpr std::size_t origin_note_bytes_max = 16UL << 20U;
 
-void add_secret_names(const schema::Value& value, std::set<std::string>& names) {
-    names.merge(secret_names_in(value.text()));
-    for (const auto& item : value.list().items()) add_secret_names(item, names);
-    for (const auto& field : value.object().fields()) add_secret_names(field.value(), names);
-}
-
 }  // namespace
-
-// Secret names are taken only from the job's original text, so that the caller of a dispatch cannot
-// read a secret by naming it in meta.
-TaskOrigin origin_of(const client::StartTask& start) {
-    const schema::Allocation& allocation = *start.allocation;
-    TaskOrigin origin{allocation.namespace_(), allocation.job_id(), allocation.task_group()};
-    const auto group = start.job->group(origin.group).value_or(schema::TaskGroup{});
-    for (const schema::Task& written : group.tasks()) {
-        if (!written.services().empty()) origin.tasks_with_services.push_back(written.name());
-        if (written.name() != start.key.task || written.secrets().empty()) continue;
-        for (const auto& pair : written.env()) {
-            if (auto names = secret_names_in(pair.value()); !names.empty())
-                origin.secrets_in_env[client::variable_name(pair.key())] = std::move(names);
-        }
-        for (const auto& pair : written.config())
-            add_secret_names(pair.value(), origin.secrets_in_config);
-    }
-    return origin;
-}
 
 std::filesystem::path OriginNotes::file_of(const client::TaskKey& key) const {
     return folder_ / key.allocation.text() / (key.task + ".json");
@@ -81,8 +52,8 @@ TaskOrigin OriginNotes::load(const client::RecoverTask& task) const {
         }
         return alone;
     }
-    TaskOrigin origin{secrets::text_member(*note, "Namespace"), secrets::text_member(*note, "Job"),
-                      secrets::text_member(*note, "Group")};
+    TaskOrigin origin{text_member(*note, "Namespace"), text_member(*note, "Job"),
+                      text_member(*note, "Group")};
     // release 0.3.0 did not write this member
     const JsonValue* const tasks = note->find("TasksWithServices");
     if (tasks != nullptr && tasks->array() != nullptr) {

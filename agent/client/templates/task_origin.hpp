@@ -1,28 +1,15 @@
-// The job information that a task's templates need. A task that is recovered after an agent restart
-// comes without its job, and its environment cannot be trusted because a job may set any variable.
-// The agent therefore saves this information in its own file.
+// Saves a task's TaskOrigin in a file. A task that is recovered after an agent restart comes
+// without its job, and its environment cannot be trusted because a job may set any variable.
 #pragma once
 
 #include <filesystem>
-#include <map>
-#include <set>
 #include <string>
-#include <vector>
 
-#include "engine/client/boundary.hpp"
+#include "engine/templates/secret_references.hpp"
 
 namespace drover::agent {
 
-struct TaskOrigin {
-    std::string namespace_, job, group;
-    // Maps each variable of the `env` block to the secrets that it refers to, such as
-    // "secret.db.password".
-    std::map<std::string, std::set<std::string>> secrets_in_env{};
-    std::set<std::string> secrets_in_config{};       // not saved in the file
-    std::vector<std::string> tasks_with_services{};  // in the same group
-};
-
-[[nodiscard]] TaskOrigin origin_of(const client::StartTask& start);
+using templates::TaskOrigin;
 
 class OriginNotes {
 public:

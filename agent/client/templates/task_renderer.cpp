@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "agent/client/task_dir/crash_log.hpp"
-#include "agent/client/templates/env_file.hpp"
 #include "agent/log/log.hpp"
+#include "engine/templates/env_file.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -248,7 +248,7 @@ RenderOutcome TaskRenderer::rendered_task() const {
         if (part.was_written && script.run_on_first_render())
             filled.scripts.push_back(std::make_shared<schema::ChangeScript>(script));
         if (!part.block->envvars()) continue;
-        auto variables = parse_env(part.last.text);
+        auto variables = templates::parse_env(part.last.text);
         if (!variables)
             return tl::unexpected{failure_of(*part.block, variables.error().message, true)};
         for (auto& [name, value] : *variables) filled.variables[name] = std::move(value);

@@ -4,11 +4,12 @@
 #include <utility>
 
 #include "agent/log/log.hpp"
-#include "agent/server/keyring/identity_claims.hpp"
+#include "agent/server/keyring/identity_tokens.hpp"
 #include "agent/server/keyring/method_secrets.hpp"
 #include "agent/server/keyring/variable_encryption.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/control/key_policy.hpp"
+#include "engine/schema/failure.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "io/runtime/clock.hpp"
 
@@ -20,10 +21,6 @@ bool writes_items(const schema::Request& request) {
     return !change.variable().items().empty() &&
            (change.operation() == schema::VariableChange::SET ||
             change.operation() == schema::VariableChange::ACQUIRE);
-}
-
-bool has_failed_with(const schema::Response& response, Errc code) {
-    return response.failure().code() == static_cast<std::uint32_t>(code);
 }
 
 // Checks the caller's permission to write the variable by renewing a lock with a random id. The
@@ -45,14 +42,6 @@ Result<void> require_variable_write(BlockingRequests& requests, const schema::Re
 }
 
 }  // namespace
-
-server::ResponsePtr error_response(const std::string& request_id, const Error& error) {
-    auto response = std::make_shared<schema::Response>();
-    response->set_request_id(request_id);
-    response->mutable_failure()->set_code(static_cast<std::uint32_t>(error.code));
-    response->mutable_failure()->set_message(error.message);
-    return response;
-}
 
 // JWTs are ignored while ACLs are disabled.
 bool Admission::verifies_jwt(const schema::Request& request) const {
@@ -211,7 +200,7 @@ server::ResponsePtr Admission::with_items(server::ResponsePtr response, Blocking
     }
     const auto done = open_items(*keys, variable);
     // A write still reports its outcome if its items cannot be decrypted.
-    if (!done && is_read) return error_response(response->request_id(), done.error());
+    if (!done && is_read) return schema::failed_response(done.error(), response->request_id());
     variable.clear_sealed();
     variable.clear_key_id();
     return opened;
@@ -224,10 +213,10 @@ server::ResponsePtr Admission::after_key_change(server::ResponsePtr response) {
     if (!keys || !response->has_snapshot_restored()) return response;
     for (const auto& [id, key] : (*keys)->unwrapped) {
         if (key) continue;
-        return error_response(
-            response->request_id(),
+        return schema::failed_response(
             {Errc::internal, "the snapshot is restored, but its variables cannot be read yet: " +
-                                 key.error().message});
+                                 key.error().message},
+            response->request_id());
     }
     return response;
 }

@@ -52,7 +52,4 @@ private:
     Keyring& keyring_;
 };
 
-// Builds a response that contains only the error.
-[[nodiscard]] server::ResponsePtr error_response(const std::string& request_id, const Error& error);
-
 }  // namespace drover::agent::secrets

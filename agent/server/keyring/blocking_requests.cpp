@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/crypto/cipher.hpp"
+#include "engine/schema/failure.hpp"
 
 namespace drover::agent::secrets {
 
@@ -30,14 +31,11 @@ std::vector<BlockingRequests::Answer> BlockingRequests::of_servers(
     const std::vector<std::uint64_t>& raft_ids, schema::Request outgoing) {
     outgoing.set_request_id(random_id().raw());
     const auto request = std::make_shared<const schema::Request>(std::move(outgoing));
-    std::vector<Slot> slots;
-    for (const std::uint64_t raft_id : raft_ids) {
-        slots.push_back(std::make_shared<server::ResponsePtr>());
-        if (sleep_unless_stopped(Duration{}))
-            engine_.ask_server(raft_id, request, callback_for(slots.back()));
-    }
+    std::vector<PendingResponse> pending(raft_ids.size());
+    for (std::size_t i = 0; i < raft_ids.size() && !is_stopped(); ++i)
+        engine_.ask_server(raft_ids[i], request, pending[i].callback());
     std::vector<Answer> answers;
-    for (const Slot& slot : slots) answers.push_back(await_response(slot));
+    for (PendingResponse& one : pending) answers.push_back(await_response(one));
     return answers;
 }
 
@@ -52,42 +50,20 @@ Result<std::uint32_t> BlockingRequests::feature_level(schema::Consistency consis
 
 BlockingRequests::Answer BlockingRequests::await(schema::Request outgoing) {
     outgoing.set_request_id(random_id().raw());
-    const auto answer = std::make_shared<server::ResponsePtr>();
-    if (sleep_unless_stopped(Duration{})) {
+    PendingResponse pending;
+    if (!is_stopped()) {
         engine_.ask(std::make_shared<const schema::Request>(std::move(outgoing)),
-                    callback_for(answer), io::Wake::now);
+                    pending.callback(), io::Wake::now);
     }
-    return await_response(answer);
+    return await_response(pending);
 }
 
-OnResponse BlockingRequests::callback_for(const Slot& slot) const {
-    return [shared = shared_, slot](server::ResponsePtr response) {
-        const std::lock_guard lock{shared->mutex};
-        *slot = std::move(response);
-        shared->changed.notify_all();
-    };
-}
-
-BlockingRequests::Answer BlockingRequests::await_response(const Slot& answer) {
-    const Error stopped{Errc::no_leader, "this server is stopping; ask another one"};
-    std::unique_lock lock{shared_->mutex};
-    shared_->changed.wait(lock, [&] { return *answer != nullptr || shared_->is_stopped; });
-    if (*answer == nullptr) return tl::unexpected{stopped};
-    if (!(*answer)->has_failure()) return *answer;
-    const schema::Failure& failure = (*answer)->failure();
-    return fail(static_cast<Errc>(failure.code()), failure.message());
-}
-
-bool BlockingRequests::sleep_unless_stopped(Duration time) {
-    std::unique_lock lock{shared_->mutex};
-    if (time <= Duration{}) return !shared_->is_stopped;
-    return !shared_->changed.wait_for(lock, time, [&] { return shared_->is_stopped; });
-}
-
-void BlockingRequests::stop() {
-    const std::lock_guard lock{shared_->mutex};
-    shared_->is_stopped = true;
-    shared_->changed.notify_all();
+// The engine and the transport have timeouts of their own.
+BlockingRequests::Answer BlockingRequests::await_response(PendingResponse& pending) {
+    const ResponsePtr response = pending.wait(std::chrono::hours{24}, stopped_.get_token());
+    if (!response) return fail(Errc::no_leader, "this server is stopping; ask another one");
+    if (response->has_failure()) return tl::unexpected{error_in(*response)};
+    return response;
 }
 
 }  // namespace drover::agent::secrets

@@ -1,11 +1,10 @@
 // Synchronous requests to the server's engine, for threads that may block.
 #pragma once
 
-#include <condition_variable>
 #include <memory>
-#include <mutex>
 #include <vector>
 
+#include "agent/rpc/pending_response.hpp"
 #include "agent/server/keyring/front_end.hpp"
 
 namespace drover::agent::secrets {
@@ -26,25 +25,18 @@ public:
                                                  schema::Request outgoing);
     [[nodiscard]] Result<std::uint32_t> feature_level(schema::Consistency consistency);
 
-    // Sleeps for `time`. Returns false once stop() has been called.
-    bool sleep_unless_stopped(Duration time);
+    // Sleeps for `time`, or until stop().
+    void sleep(Duration time) { (void)PendingResponse{}.wait(time, stopped_.get_token()); }
+    [[nodiscard]] bool is_stopped() const { return stopped_.stop_requested(); }
     // Ends all current waits, and makes later ones return immediately.
-    void stop();
+    void stop() { stopped_.request_stop(); }
 
 private:
-    using Slot = std::shared_ptr<server::ResponsePtr>;
     [[nodiscard]] Answer await(schema::Request outgoing);
-    [[nodiscard]] OnResponse callback_for(const Slot& slot) const;
-    [[nodiscard]] Answer await_response(const Slot& answer);
+    [[nodiscard]] Answer await_response(PendingResponse& pending);
 
-    struct Shared {
-        std::mutex mutex;
-        std::condition_variable changed;
-        bool is_stopped{};
-    };
     const FrontEnd::Engine& engine_;
-    // Shared with the callbacks, because a response may arrive after this object is destroyed.
-    std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
+    std::stop_source stopped_;
 };
 
 }  // namespace drover::agent::secrets

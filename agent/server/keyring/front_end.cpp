@@ -12,6 +12,7 @@
 #include "agent/server/keyring/admission.hpp"
 #include "agent/server/keyring/identity_endpoint.hpp"
 #include "agent/server/keyring/key_work.hpp"
+#include "engine/schema/failure.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "io/runtime/worker_pool.hpp"
 
@@ -31,7 +32,7 @@ constexpr std::size_t key_work_overhead = 8192;
 constexpr int reseal_attempts = 5;
 
 server::ResponsePtr response_to(const schema::Request& request, Result<std::string> outcome) {
-    if (!outcome) return secrets::error_response(request.request_id(), outcome.error());
+    if (!outcome) return schema::failed_response(outcome.error(), request.request_id());
     auto response = std::make_shared<schema::Response>();
     response->set_request_id(request.request_id());
     response->set_host_answer(std::move(*outcome));
@@ -119,7 +120,7 @@ struct FrontEnd::Impl {
                                        io::Wake wake, Blocking blocking) {
         const auto admitted = admission.admit(*request, blocking);
         if (!admitted) {
-            on_response(secrets::error_response(request->request_id(), admitted.error()));
+            on_response(schema::failed_response(admitted.error(), request->request_id()));
             return 0;
         }
         if (admitted->must_wait) return std::nullopt;
@@ -142,7 +143,7 @@ struct FrontEnd::Impl {
         if (offer(key_work, work, response->ByteSizeLong())) return;
         // A write has already been applied, so it must not be reported as rejected.
         on_response(request->has_query()
-                        ? secrets::error_response(request->request_id(), too_much_key_work())
+                        ? schema::failed_response(too_much_key_work(), request->request_id())
                         : response);
     }
 
@@ -156,7 +157,7 @@ struct FrontEnd::Impl {
                 return on_response(std::move(response));
             const auto work = [this, plain, on_response, attempts] {
                 if (const auto keys = keyring.refresh(); !keys)
-                    return on_response(secrets::error_response(plain->request_id(), keys.error()));
+                    return on_response(schema::failed_response(keys.error(), plain->request_id()));
                 (void)admit(std::make_shared<schema::Request>(*plain),
                             resealing(plain, on_response, attempts - 1), io::Wake::now,
                             Blocking::waits);
@@ -185,7 +186,7 @@ struct FrontEnd::Impl {
             change_held(ticket, [handle](Held& one) { one.in_engine = handle; });
         };
         if (!offer(held_work, work, request->ByteSizeLong()))
-            answer(secrets::error_response(request->request_id(), too_much_key_work()));
+            answer(schema::failed_response(too_much_key_work(), request->request_id()));
         return ticket;
     }
 
@@ -238,7 +239,7 @@ void FrontEnd::do_key_work(control::KeyWork work, std::function<void(Result<void
     if (impl_->is_stopped) return;
     started(impl_->key_work).deliver([this, work = std::move(work), then = std::move(then)] {
         const Result<void> done = secrets::do_key_work(work, impl_->keyring, impl_->requests);
-        if (impl_->requests.sleep_unless_stopped(Duration{})) then(done);
+        if (!impl_->requests.is_stopped()) then(done);
     });
 }
 

@@ -6,11 +6,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/config/consul_vault.hpp"
 #include "agent/log/log.hpp"
 #include "agent/rpc/identity_calls.hpp"
-#include "agent/server/keyring/identity_external.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/control/key_policy.hpp"
+#include "engine/identity/workload.hpp"
 #include "engine/schema/json_members.hpp"
 #include "io/runtime/clock.hpp"
 
@@ -27,6 +28,18 @@ tl::unexpected<Error> only_for_its_node() {
         "Permission denied: a node can request only its own identity and those of its workloads");
 }
 
+identity::Defaults identity_defaults(const Config& config) {
+    identity::Defaults defaults;
+    if (!config.external) return defaults;
+    for (const auto& [name, one] : config.external->vault)
+        defaults.vault[name] = one.default_identity;
+    for (const auto& [name, one] : config.external->consul) {
+        defaults.consul_task[name] = one.task_identity;
+        defaults.consul_service[name] = one.service_identity;
+    }
+    return defaults;
+}
+
 }  // namespace
 
 std::vector<std::string> IdentityEndpoint::names() {
@@ -34,8 +47,8 @@ std::vector<std::string> IdentityEndpoint::names() {
             introduction_call};
 }
 
-Issuer IdentityEndpoint::issuer() const {
-    return {config_.region, config_.security.identity.oidc_issuer, io::wall_now()};
+identity::Issuer IdentityEndpoint::issuer() const {
+    return {config_.region, config_.security.identity.oidc_issuer, io::wall_now(), random_id()};
 }
 
 Result<std::string> IdentityEndpoint::answer(const schema::Request& call) {
@@ -105,9 +118,10 @@ Result<JsonValue> IdentityEndpoint::for_workload(const schema::Node& node,
     if (!answer) return tl::unexpected{answer.error()};
     const schema::Allocation& allocation = (*answer)->allocation();
     if (allocation.node_id() != node.id()) return only_for_its_node();
-    if (has_ended_on_node(allocation))
+    if (identity::has_ended_on_node(allocation))
         return fail(Errc::permission_denied, "Permission denied: the allocation has ended");
-    return claims_for_workload(issuer(), config_.external.get(), node, allocation, payload);
+    return identity::claims_for_workload(issuer(), identity_defaults(config_), node, allocation,
+                                         payload);
 }
 
 Result<JsonValue> IdentityEndpoint::for_node(const schema::Node& node) {
@@ -116,7 +130,7 @@ Result<JsonValue> IdentityEndpoint::for_node(const schema::Node& node) {
     const auto answer = requests_.as_server(std::move(request));
     if (!answer && answer.error().code != Errc::not_found) return tl::unexpected{answer.error()};
     const schema::NodePool pool = answer ? (*answer)->node_pool() : schema::NodePool{};
-    return node_claims(issuer(), node, control::node_identity_ttl_in(pool));
+    return identity::node_claims(issuer(), node, control::node_identity_ttl_in(pool));
 }
 
 Result<JsonValue> IdentityEndpoint::for_introduction(const JsonValue& payload) const {
@@ -134,8 +148,8 @@ Result<JsonValue> IdentityEndpoint::for_introduction(const JsonValue& payload) c
     allowed.set_node_pool(text_member(payload, "NodePool"));
     if (allowed.node_pool().empty()) allowed.set_node_pool("default");
     // The TTL is at least 1 ns, because a token with a TTL of 0 would never expire.
-    return introduction_claims(issuer(), allowed,
-                               std::max(std::min(ttl, rules.introduction_ttl_max), Duration{1}));
+    return identity::introduction_claims(
+        issuer(), allowed, std::max(std::min(ttl, rules.introduction_ttl_max), Duration{1}));
 }
 
 }  // namespace drover::agent::secrets

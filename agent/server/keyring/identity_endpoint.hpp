@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/server/keyring/identity_claims.hpp"
+#include "agent/server/keyring/identity_tokens.hpp"
 
 namespace drover::agent::secrets {
 
@@ -24,7 +24,7 @@ private:
     [[nodiscard]] Result<schema::JsonValue> for_node(const schema::Node& node);
     [[nodiscard]] Result<schema::JsonValue> for_introduction(
         const schema::JsonValue& payload) const;
-    [[nodiscard]] Issuer issuer() const;
+    [[nodiscard]] identity::Issuer issuer() const;
 
     const Config& config_;
     BlockingRequests& requests_;

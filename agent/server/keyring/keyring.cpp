@@ -64,7 +64,7 @@ Result<KeySetPtr> Keyring::load(schema::Request request) {
 Result<void> Keyring::check_feature_level() {
     std::uint32_t level = 0;
     for (int poll = 0; poll < new_cluster_polls && level <= state::oldest_level; ++poll) {
-        if (poll != 0) requests_.sleep_unless_stopped(new_cluster_pause);
+        if (poll != 0) requests_.sleep(new_cluster_pause);
         const auto answer = requests_.feature_level(schema::DEFAULT);
         if (!answer) return tl::unexpected{answer.error()};
         level = *answer;
@@ -82,7 +82,7 @@ Result<KeySetPtr> Keyring::with_active_key() {
     if (!keys || !(*keys)->active_id.empty()) return keys;
     if (auto may = check_feature_level(); !may) return tl::unexpected{may.error()};
 
-    const std::lock_guard lock{first_mutex_};
+    const std::lock_guard lock{add_mutex_};
     if (KeySetPtr meanwhile = cached(); !meanwhile->active_id.empty()) return meanwhile;
     if (!first_) {
         auto generated = generate_root_key(with_rsa, key_file_);
@@ -132,7 +132,7 @@ Result<KeySetPtr> Keyring::protect() {
     if (!is_possible) return tl::unexpected{is_possible.error()};
     if (!*is_possible) return refresh();
 
-    const std::lock_guard lock{protect_mutex_};
+    const std::lock_guard lock{add_mutex_};
     auto keys = refresh();
     if (!keys || !(*keys)->unprotected.contains((*keys)->active_id)) return keys;
     warn_of_unprotected_keys("the active key is older than the setting, and is replaced now");

@@ -79,8 +79,7 @@ private:
     mutable std::mutex mutex_;  // guards the next two members
     KeySetPtr cached_ = std::make_shared<const KeySet>();
     std::string last_warning_;
-    std::mutex protect_mutex_;  // serializes protect()
-    std::mutex first_mutex_;    // guards first_
+    std::mutex add_mutex_;  // held while this class adds a key; guards first_
     // The cluster's first key. It is kept until it is stored, so that a retry need not generate
     // another.
     std::optional<schema::RootKey> first_;

@@ -142,7 +142,7 @@ Result<std::string> issue_token(const AskEngine& ask, const Method& method, Json
     if (written->tokens().empty()) return fail(Errc::internal, "the new token is already deleted");
     const schema::AclToken& token = written->tokens(0);
     log(LogLevel::info, log_part,
-        about + "subject " + drover::quoted(string_in(claims, "sub")) +
+        about + "subject " + drover::quoted(text_member(claims, "sub")) +
             " got the token with accessor " + state::to_uuid(token.accessor_id()).text());
     return answer_with("Token", schema::to_json_value(token, {.redact = false}));
 }

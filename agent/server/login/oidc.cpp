@@ -161,12 +161,12 @@ Result<void> check_id_claims(const schema::AclAuthMethodConfig& config, const Js
     const std::string& client = config.oidc_client_id();
     if (!lists(claims, "aud", client))
         return reject_login("its audience is not the auth method's OIDCClientID");
-    if (const std::string party = string_in(claims, "azp"); !party.empty() && party != client)
+    if (const std::string party = text_member(claims, "azp"); !party.empty() && party != client)
         return reject_login("it was issued to another client");
-    if (string_in(claims, "nonce") != provider_nonce(config, request, request.state))
+    if (text_member(claims, "nonce") != provider_nonce(config, request, request.state))
         return reject_login("its nonce does not belong to this login");
     const JsonValue* end = claims.find("exp");
-    if (string_in(claims, "sub").empty() || end == nullptr || end->is_null())
+    if (text_member(claims, "sub").empty() || end == nullptr || end->is_null())
         return reject_login("it lacks the claim sub or exp");
     return {};
 }
@@ -193,7 +193,7 @@ Result<void> add_user_info(Providers& providers, const schema::AclAuthMethodConf
         return fail(info.error().code,
                     info.error().message + "; OIDCDisableUserInfo leaves this step out");
     }
-    if (string_in(*info, "sub") != string_in(claims, "sub"))
+    if (text_member(*info, "sub") != text_member(claims, "sub"))
         return reject_login("the provider's user info has a different subject than its ID token");
     info->remove("iss");
     info->remove("sub");
@@ -251,7 +251,7 @@ Result<JsonValue> complete_auth(Providers& providers, const schema::AclAuthMetho
 
     const auto tokens = redeem_code(providers, config, *discovery, request, root_key, now);
     if (!tokens) return tokens;
-    const std::string id_token = string_in(*tokens, "id_token");
+    const std::string id_token = text_member(*tokens, "id_token");
     if (id_token.empty())
         return fail(Errc::internal, "the provider's token_endpoint gave no id_token");
     const auto of_id_token = [](const Error& error) {
@@ -264,7 +264,7 @@ Result<JsonValue> complete_auth(Providers& providers, const schema::AclAuthMetho
         return of_id_token(good.error());
     if (config.oidc_disable_user_info()) return claims;
     const auto added =
-        add_user_info(providers, config, *discovery, string_in(*tokens, "access_token"), *claims);
+        add_user_info(providers, config, *discovery, text_member(*tokens, "access_token"), *claims);
     return added ? claims : tl::unexpected{added.error()};
 }
 

@@ -1,10 +1,9 @@
 // Sends requests to identity providers with libcurl. See providers.hpp.
 #include "agent/server/login/providers.hpp"
 
-#include <curl/curl.h>
-
 #include <algorithm>
 
+#include "io/curl/curl_client.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::login {
@@ -12,29 +11,12 @@ namespace {
 
 using schema::JsonValue;
 
-constexpr long transfer_seconds_max = 10;
+constexpr Duration transfer_timeout = std::chrono::seconds{10};
 constexpr std::size_t answer_bytes_max = 1U << 20U;
 constexpr std::size_t documents_max = 128;
 // Failures are cached briefly, so that a provider which is down does not tie up a worker for every
 // login attempt.
 constexpr Duration failure_cache_time = std::chrono::seconds{2};
-
-struct Transfer {
-    const std::atomic<bool>& stopping;
-    std::string body{};
-    long status{};
-};
-
-std::size_t keep_body(char* data, std::size_t size, std::size_t count, void* transfer) {
-    std::string& body = static_cast<Transfer*>(transfer)->body;
-    if (body.size() + size * count > answer_bytes_max) return 0;
-    body.append(data, size * count);
-    return size * count;
-}
-
-int is_stopping(void* transfer, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-    return static_cast<Transfer*>(transfer)->stopping ? 1 : 0;
-}
 
 std::string curl_error_text(CURLcode code) {
     if (code == CURLE_WRITE_ERROR) return "its answer is larger than 1 MiB";
@@ -51,63 +33,26 @@ std::string curl_error_text(CURLcode code) {
 std::string oauth_error_in(const JsonValue& answer) {
     for (const char* code : {"invalid_request", "invalid_client", "invalid_grant", "invalid_scope",
                              "invalid_token", "unauthorized_client", "unsupported_grant_type"}) {
-        if (string_in(answer, "error") == code) return std::string{" ("} + code + ")";
+        if (text_member(answer, "error") == code) return std::string{" ("} + code + ")";
     }
     return {};
 }
 
-CURLcode perform(const Endpoint& endpoint, const std::string& authorization,
-                 const std::string& form, Transfer& transfer) {
-    static const CURLcode prepared = ::curl_global_init(CURL_GLOBAL_DEFAULT);
-    if (prepared != CURLE_OK) return prepared;
+io::CurlResponse perform(const Endpoint& endpoint, const std::string& authorization,
+                         const std::string& form, const std::atomic<bool>& stopping) {
+    io::CurlRequest request{endpoint.url, transfer_timeout, answer_bytes_max};
     // The user info request, the only one with an access token, may return a JWT.
-    const char* const accept = authorization.starts_with("Bearer ")
-                                   ? "Accept: application/json, application/jwt"
-                                   : "Accept: application/json";
-    const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{
-        ::curl_slist_append(nullptr, accept), ::curl_slist_free_all};
-    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> owned{::curl_easy_init(),
-                                                                    ::curl_easy_cleanup};
-    CURL* const curl = owned.get();
-    if (curl == nullptr || !headers) return CURLE_OUT_OF_MEMORY;
-    if (!authorization.empty())
-        ::curl_slist_append(headers.get(), ("Authorization: " + authorization).c_str());
-    const bool is_public = authorization.empty() && form.empty();
-    ::curl_easy_setopt(curl, CURLOPT_URL, endpoint.url.c_str());
-    ::curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-    ::curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS_STR, "https");
-    ::curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, is_public ? 1L : 0L);
-    ::curl_easy_setopt(curl, CURLOPT_MAXREDIRS, 3L);
-    ::curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    ::curl_easy_setopt(curl, CURLOPT_USERAGENT, "drover");
-    ::curl_easy_setopt(curl, CURLOPT_TIMEOUT, transfer_seconds_max);
-    ::curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());
-    ::curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep_body);
-    ::curl_easy_setopt(curl, CURLOPT_WRITEDATA, &transfer);
-    ::curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
-    ::curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, is_stopping);
-    ::curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &transfer);
-    if (!form.empty()) ::curl_easy_setopt(curl, CURLOPT_POSTFIELDS, form.c_str());
-    std::string pem = endpoint.authorities;
-    if (!pem.empty()) {
-        // The configured CA certificates replace those of the system.
-        curl_blob blob{pem.data(), pem.size(), CURL_BLOB_COPY};
-        ::curl_easy_setopt(curl, CURLOPT_CAINFO, static_cast<const char*>(nullptr));
-        ::curl_easy_setopt(curl, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-        const CURLcode taken = ::curl_easy_setopt(curl, CURLOPT_CAINFO_BLOB, &blob);
-        if (taken != CURLE_OK) return taken;
-    }
-    const CURLcode code = ::curl_easy_perform(curl);
-    ::curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &transfer.status);
-    return code;
+    request.headers.emplace_back(authorization.starts_with("Bearer ")
+                                     ? "Accept: application/json, application/jwt"
+                                     : "Accept: application/json");
+    if (!authorization.empty()) request.headers.push_back("Authorization: " + authorization);
+    if (!form.empty()) request.body = form;
+    if (authorization.empty() && form.empty()) request.redirects_max = 3;
+    request.tls.ca_pem = endpoint.authorities;
+    return io::send_and_wait(std::move(request), stopping);
 }
 
 }  // namespace
-
-std::string string_in(const JsonValue& json, std::string_view name) {
-    const JsonValue* member = json.find(name);
-    return member != nullptr && member->text() != nullptr ? *member->text() : std::string{};
-}
 
 bool lists(const JsonValue& json, std::string_view name, std::string_view expected) {
     const auto is_expected = [&](const JsonValue& one) {
@@ -139,9 +84,9 @@ Result<std::string> Providers::send_for_text(const Endpoint& endpoint,
     const std::string start = "the provider's " + endpoint.name + " cannot be used: ";
     if (std::ranges::any_of(authorization, [](char c) { return c < ' ' || c > '~'; }))
         return fail(Errc::internal, start + "the access token is not printable ASCII");
-    Transfer transfer{stopping_};
-    if (const CURLcode code = perform(endpoint, authorization, form, transfer); code != CURLE_OK)
-        return fail(Errc::internal, start + curl_error_text(code));
+    io::CurlResponse transfer = perform(endpoint, authorization, form, stopping_);
+    if (transfer.code != CURLE_OK)
+        return fail(Errc::internal, start + curl_error_text(transfer.code));
     if (transfer.status == 200) return std::move(transfer.body);
     const auto answer = object_from(endpoint, transfer.body);
     const bool is_denial = !form.empty() && (transfer.status == 400 || transfer.status == 401 ||

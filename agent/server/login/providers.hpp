@@ -12,6 +12,7 @@
 
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
+#include "engine/schema/json_members.hpp"
 #include "engine/schema/json_value.hpp"
 
 namespace drover::agent::login {
@@ -25,8 +26,6 @@ struct Endpoint {
 
 using Document = std::shared_ptr<const schema::JsonValue>;
 
-// Returns the member's value, or "" if it is missing or not a string.
-[[nodiscard]] std::string string_in(const schema::JsonValue& json, std::string_view name);
 // Whether the member equals this string, or is a list that contains it.
 [[nodiscard]] bool lists(const schema::JsonValue& json, std::string_view name,
                          std::string_view expected);

@@ -31,7 +31,7 @@ std::string_view without_last_slash(std::string_view url) {
 
 bool is_signed_by_key_in(const jwt::Token& token, const JsonValue::Array& keys) {
     const auto allows = [](const JsonValue& jwk, std::string_view name, std::string_view expected) {
-        const std::string actual = string_in(jwk, name);
+        const std::string actual = text_member(jwk, name);
         return actual.empty() || actual == expected;
     };
     std::size_t tried = 0;
@@ -96,7 +96,7 @@ bool is_unbound_or_fits(const Texts& bound, Fits fits) {
 }  // namespace
 
 Result<Endpoint> Discovery::endpoint(const std::string& member) const {
-    const std::string url = string_in(*document, member);
+    const std::string url = text_member(*document, member);
     if (url.starts_with("https://") ||
         (url.starts_with("http://") && issuer().starts_with("http://"))) {
         return Endpoint{member, url, authorities};
@@ -155,7 +155,7 @@ Result<JsonValue> verify_token(Providers& providers, const MethodConfig& config,
         return tl::unexpected{good.error()};
 
     const JsonValue& claims = token->claims;
-    const std::string issuer = string_in(claims, "iss");
+    const std::string issuer = text_member(claims, "iss");
     if (discovery != nullptr && issuer != discovery->issuer())
         return not_valid("its issuer " + drover::quoted(issuer) + " is not the provider's");
     if (!is_unbound_or_fits(config.bound_issuer(),
@@ -181,7 +181,7 @@ Result<JsonValue> verify_user_info(Providers& providers, const MethodConfig& con
     if (auto good = check_signature(providers, config, &discovery, *token); !good)
         return tl::unexpected{good.error()};
     const JsonValue& claims = token->claims;
-    if (claims.find("iss") != nullptr && string_in(claims, "iss") != discovery.issuer())
+    if (claims.find("iss") != nullptr && text_member(claims, "iss") != discovery.issuer())
         return not_valid("its issuer is not the provider's");
     if (claims.find("aud") != nullptr && !lists(claims, "aud", config.oidc_client_id()))
         return not_valid("its audience is not the auth method's OIDCClientID");

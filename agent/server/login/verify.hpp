@@ -16,7 +16,7 @@ struct Discovery {
     Document document;
     std::string authorities;
 
-    [[nodiscard]] std::string issuer() const { return string_in(*document, "issuer"); }
+    [[nodiscard]] std::string issuer() const { return text_member(*document, "issuer"); }
     // Returns the endpoint that a member of the document names, such as "jwks_uri".
     [[nodiscard]] Result<Endpoint> endpoint(const std::string& member) const;
 };

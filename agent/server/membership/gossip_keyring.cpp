@@ -1,14 +1,11 @@
 #include "agent/server/membership/gossip_keyring.hpp"
 
-#include <openssl/evp.h>
-#include <openssl/rand.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "agent/config/security.hpp"
+#include "agent/crypto/cipher.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/base/ensure.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/json_value.hpp"
@@ -21,54 +18,8 @@ namespace {
 
 // An encrypted message consists of the format version, the nonce, the ciphertext and the tag.
 constexpr char format = 1;
-constexpr std::size_t nonce_size = 12, tag_size = 16, head_size = 1 + nonce_size;
 constexpr std::size_t keys_max = 16;
 constexpr std::size_t keyring_bytes_max = std::size_t{64} << 10;
-
-using Cipher = std::unique_ptr<EVP_CIPHER_CTX, decltype(&::EVP_CIPHER_CTX_free)>;
-enum class Way : std::uint8_t { decrypt = 0, encrypt = 1 };  // OpenSSL's values
-
-const unsigned char* bytes_of(std::string_view text) {
-    return reinterpret_cast<const unsigned char*>(text.data());
-}
-unsigned char* writable_data(std::string& text) {
-    return reinterpret_cast<unsigned char*>(text.data());
-}
-
-std::string random_bytes(std::size_t size) {
-    std::string bytes(size, '\0');
-    ENSURE(::RAND_bytes(writable_data(bytes), static_cast<int>(size)) == 1);
-    return bytes;
-}
-
-// Encryption writes `tag`, and decryption verifies it.
-std::optional<std::string> run_gcm(Way way, const std::string& key, std::string_view nonce,
-                                   std::string_view purpose, std::string_view input,
-                                   std::string& tag) {
-    const Cipher cipher{::EVP_CIPHER_CTX_new(), ::EVP_CIPHER_CTX_free};
-    EVP_CIPHER_CTX* const raw = cipher.get();
-    const EVP_CIPHER* const aes = key.size() == 16   ? ::EVP_aes_128_gcm()
-                                  : key.size() == 24 ? ::EVP_aes_192_gcm()
-                                                     : ::EVP_aes_256_gcm();
-    const auto pass_tag = [&](int how) {
-        return ::EVP_CIPHER_CTX_ctrl(raw, how, static_cast<int>(tag_size), tag.data()) == 1;
-    };
-    std::string output(input.size(), '\0');
-    int size = 0;
-    const bool done =
-        raw != nullptr &&
-        ::EVP_CipherInit_ex(raw, aes, nullptr, bytes_of(key), bytes_of(nonce),
-                            static_cast<int>(way)) == 1 &&
-        ::EVP_CipherUpdate(raw, nullptr, &size, bytes_of(purpose),
-                           static_cast<int>(purpose.size())) == 1 &&
-        (input.empty() || ::EVP_CipherUpdate(raw, writable_data(output), &size, bytes_of(input),
-                                             static_cast<int>(input.size())) == 1) &&
-        (way == Way::encrypt || pass_tag(EVP_CTRL_GCM_SET_TAG)) &&
-        ::EVP_CipherFinal_ex(raw, writable_data(output) + output.size(), &size) == 1 &&
-        (way == Way::decrypt || pass_tag(EVP_CTRL_GCM_GET_TAG));
-    if (!done) return std::nullopt;
-    return output;
-}
 
 Result<void> save(const std::filesystem::path& file, const std::vector<std::string>& keys) {
     schema::JsonValue::Array texts;
@@ -113,7 +64,9 @@ Result<void> apply(GossipKeyRequest::Verb verb, const std::string& key,
 }  // namespace
 }  // namespace gossip
 
-std::string generate_gossip_key() { return base64_encoded(gossip::random_bytes(32)); }
+std::string generate_gossip_key() {
+    return base64_encoded(secrets::SecretBytes::random(secrets::cipher_key_size).reveal());
+}
 
 GossipKeyring::GossipKeyring(std::filesystem::path file, std::vector<std::string> keys)
     : file_{std::move(file)}, keys_{std::move(keys)}, challenge_{generate_gossip_key()} {}
@@ -143,26 +96,19 @@ Result<std::shared_ptr<GossipKeyring>> GossipKeyring::open(std::filesystem::path
 }
 
 std::string GossipKeyring::seal(std::string_view plain, std::string_view purpose) const {
-    const std::string nonce = gossip::random_bytes(gossip::nonce_size);
-    std::string tag(gossip::tag_size, '\0');
     const std::lock_guard lock{mutex_};
-    const auto encrypted =
-        gossip::run_gcm(gossip::Way::encrypt, keys_.front(), nonce, purpose, plain, tag);
-    ENSURE(encrypted.has_value());
-    return gossip::format + nonce + *encrypted + tag;
+    return gossip::format +
+           secrets::encrypt_bytes(secrets::SecretBytes::copy_of(keys_.front()), plain, purpose);
 }
 
 std::optional<std::string> GossipKeyring::unseal(std::string_view sealed,
                                                  std::string_view purpose) const {
-    constexpr std::size_t overhead = gossip::head_size + gossip::tag_size;
-    if (sealed.size() < overhead || sealed.front() != gossip::format) return std::nullopt;
-    const std::string_view nonce = sealed.substr(1, gossip::nonce_size);
-    const std::string_view encrypted = sealed.substr(gossip::head_size, sealed.size() - overhead);
-    std::string tag{sealed.substr(sealed.size() - gossip::tag_size)};
+    if (!sealed.starts_with(gossip::format)) return std::nullopt;
     const std::lock_guard lock{mutex_};
     for (const auto& key : keys_) {
-        if (auto plain = gossip::run_gcm(gossip::Way::decrypt, key, nonce, purpose, encrypted, tag))
-            return plain;
+        const auto plain =
+            secrets::decrypt_bytes(secrets::SecretBytes::copy_of(key), sealed.substr(1), purpose);
+        if (plain) return std::string{plain->reveal()};
     }
     return std::nullopt;
 }

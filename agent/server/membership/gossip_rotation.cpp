@@ -6,6 +6,7 @@
 
 #include "agent/config/security.hpp"
 #include "engine/base/base64.hpp"
+#include "engine/schema/json_members.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 
@@ -24,18 +25,13 @@ constexpr const char* verbs[]{"list", "install", "use", "remove"};
 // Binds a response to its request, so that it cannot be replayed for another request.
 std::string answer_purpose(const std::string& request) { return "keyring answer " + request; }
 
-std::string field(const Json& json, std::string_view name) {
-    const Json* const found = json.find(name);
-    return found != nullptr && found->text() != nullptr ? *found->text() : std::string{};
-}
-
 Json carry_out(GossipKeyring& keyring, const Json& request) {
-    const auto verb = std::ranges::find(verbs, field(request, "Verb"));
+    const auto verb = std::ranges::find(verbs, text_member(request, "Verb"));
     if (verb == std::end(verbs)) return Json::Object{{"Error", "it does not support the request"}};
     const GossipKeyRequest key_request{static_cast<Verb>(verb - std::begin(verbs)),
-                                       field(request, "Key")};
+                                       text_member(request, "Key")};
     if (key_request.verb != Verb::list) {
-        const auto changed = keyring.change(key_request, field(request, "Challenge"));
+        const auto changed = keyring.change(key_request, text_member(request, "Challenge"));
         if (!changed) return Json::Object{{"Error", changed.error().message}};
     }
     const GossipKeyring::Contents contents = keyring.contents();
@@ -52,8 +48,8 @@ Result<GossipKeyring::Contents> read_answer(const GossipKeyring& keyring,
     if (!json) return fail(Errc::internal, "it encrypts with a key that this server lacks");
     const Json* const keys = json->find("Keys");
     if (keys == nullptr || keys->array() == nullptr || keys->array()->empty())
-        return fail(Errc::internal, field(*json, "Error"));
-    GossipKeyring::Contents contents{{}, field(*json, "Challenge")};
+        return fail(Errc::internal, text_member(*json, "Error"));
+    GossipKeyring::Contents contents{{}, text_member(*json, "Challenge")};
     for (const Json& key : *keys->array())
         contents.keys.push_back(key.text() == nullptr ? "" : *key.text());
     return contents;

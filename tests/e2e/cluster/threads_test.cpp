@@ -2,11 +2,14 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
+#include <fstream>
 #include <vector>
 
 #include "io/http/http_server.hpp"
 #include "tests/e2e/harness/dev_machine.hpp"
+#include "tests/io/waiting.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -37,6 +40,24 @@ std::ptrdiff_t downloading_tasks(const DevMachine& agent) {
     });
 }
 
+bool is_getter(pid_t process) {
+    std::string command;
+    std::getline(std::ifstream{"/proc/" + std::to_string(process) + "/cmdline"}, command);
+    return command.find("fetch-artifact") != std::string::npos;
+}
+
+// Returns 0 if the agent downloads nothing.
+pid_t getter_of(pid_t agent) {
+    for (const auto& entry : std::filesystem::directory_iterator{"/proc"}) {
+        pid_t process = 0;
+        pid_t parent = 0;
+        std::string skipped;
+        std::ifstream{entry.path() / "stat"} >> process >> skipped >> skipped >> parent;
+        if (parent == agent && is_getter(process)) return process;
+    }
+    return 0;
+}
+
 TEST(DevAgent, has_16_threads_when_idle_and_32_while_500_tasks_wait_for_a_download) {
     if (std::getenv("DROVER_PROGRAM_IS_SANITIZED") != nullptr)
         GTEST_SKIP() << "sanitizers have threads of their own";
@@ -57,6 +78,24 @@ TEST(DevAgent, has_16_threads_when_idle_and_32_while_500_tasks_wait_for_a_downlo
         return downloading_tasks(agent) == 500;
     })) << downloading_tasks(agent);
     EXPECT_TRUE(eventually([&] { return thread_count_of(agent) <= 32; })) << thread_count_of(agent);
+}
+
+// The thread that starts the download's process exits a second later.
+TEST(DevAgent, keeps_a_download_for_as_long_as_it_lives_and_no_longer) {
+    io::Collected<io::HttpResponder> requests;
+    const auto silent =
+        io::HttpServer::start({}, [&](const auto&, const auto& to) { requests.add(to); }).value();
+    DevMachine agent{""};
+    ASSERT_TRUE(agent.wait_until_ready());
+    const std::string url = "http://" + silent->address() + "/file";
+    ASSERT_EQ(agent.api().register_job(job_with_download(1, url)).fate, Written::Fate::done);
+    ASSERT_TRUE(requests.wait_for_count(1));
+    const pid_t getter = getter_of(agent.machine().pid());
+    ASSERT_NE(getter, 0);
+    pause_for(std::chrono::seconds{2});
+    EXPECT_TRUE(is_getter(getter));
+    ::kill(agent.machine().pid(), SIGKILL);
+    EXPECT_TRUE(eventually([&] { return !is_getter(getter); }));
 }
 
 }  // namespace

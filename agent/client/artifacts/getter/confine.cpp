@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <grp.h>
 #include <linux/landlock.h>
+#include <poll.h>
 #include <pwd.h>
 #include <sched.h>
 #include <sys/mount.h>
@@ -15,6 +16,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <thread>
 
 #include "agent/client/artifacts/getter/steps.hpp"
 
@@ -68,6 +70,17 @@ void move_to_tmp() {
     if (moved) (void)::setenv("HOME", "/tmp", 1);
 }
 
+// The agent holds the other end of the standard output. PR_SET_PDEATHSIG would fire as soon as the
+// agent's thread exits that started this process.
+void end_with_agent() {
+    std::thread{[] {
+        pollfd output{STDOUT_FILENO, 0, 0};
+        while (::poll(&output, 1, -1) < 0 && errno == EINTR) {
+        }
+        (void)::kill(::getpgrp() == ::getpid() ? 0 : ::getpid(), SIGKILL);
+    }}.detach();
+}
+
 }  // namespace
 
 void confine() {
@@ -84,8 +97,8 @@ void confine() {
             give_up("the fetcher could not become the user nobody: " +
                     std::string{::strerrordesc_np(errno)});
     }
-    (void)::prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) restrict_files();
+    end_with_agent();
 }
 
 }  // namespace drover::agent::fetch

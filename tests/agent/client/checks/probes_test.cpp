@@ -7,7 +7,7 @@
 #include <future>
 #include <thread>
 
-#include "agent/client/checks/probe_queue.hpp"
+#include "agent/client/checks/prober.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "io/http/http_server.hpp"
 #include "io/net/socket_address.hpp"
@@ -332,24 +332,6 @@ TEST_F(Probes, a_hanging_target_does_not_delay_other_targets) {
     EXPECT_EQ(probe(target_of("tcp", open.port)).outcome, Outcome::passing);
     EXPECT_EQ(hanging.front().wait_for(0s), std::future_status::timeout);
     prober_.reset();
-}
-
-TEST(ProbeLanes, are_served_round_robin_within_limits_and_drop_overdue_probes) {
-    ProbeQueue queue{{.all = 3, .per_lane = 2}};
-    const auto now = io::Strand::Clock::now();
-    for (const char* lane : {"a", "a", "a", "a", "b", "b"})
-        EXPECT_FALSE(queue.add({lane, nullptr, {}, now}));
-    const auto all_that_start = [&] {
-        std::string lanes;
-        while (const auto next = queue.take()) lanes += next->lane;
-        return lanes;
-    };
-    EXPECT_EQ(all_that_start(), "aba");
-    queue.release("b");
-    EXPECT_EQ(all_that_start(), "b");
-    queue.release("b");
-    EXPECT_EQ(all_that_start(), "");
-    EXPECT_TRUE(queue.add({"a", nullptr, {}, now + 31s}));
 }
 
 }  // namespace

@@ -4,7 +4,7 @@
 #include <future>
 
 #include "agent/rpc/identity_calls.hpp"
-#include "agent/server/keyring/identity_claims.hpp"
+#include "agent/server/keyring/identity_tokens.hpp"
 #include "agent/server/keyring/variable_encryption.hpp"
 #include "io/runtime/clock.hpp"
 #include "tests/agent/support.hpp"
@@ -54,7 +54,7 @@ schema::JsonValue claims_with_ttl(const std::string& audience) {
     identity.set_name("short");
     identity.add_audience(audience);
     identity.set_ttl(Duration{hours{1}}.count());
-    return workload_claims({"global", "", some_day}, allocation, "t", "short").value();
+    return identity::workload_claims({"global", "", some_day}, allocation, "t", "short").value();
 }
 
 TEST(Identities, NeedAValidSignatureTimeAndAudience) {
@@ -73,7 +73,8 @@ TEST(Identities, NeedAValidSignatureTimeAndAudience) {
         schema::Node node;
         node.set_id(random_id().raw());
         const std::string of_node =
-            sign_claims(keys, node_claims({"global", "", some_day}, node, hours{1})).value();
+            sign_claims(keys, identity::node_claims({"global", "", some_day}, node, hours{1}))
+                .value();
         EXPECT_EQ(verify_identity(keys, of_node, some_day).value().node_id(), node.id());
         EXPECT_FALSE(verify_identity(keys, of_node, some_day).value().has_workload());
         EXPECT_FALSE(verify_identity(keys, of_node, some_day + hours{1}));
@@ -120,7 +121,8 @@ protected:
         node.set_id(std::string(16, 'a'));
         auto request = std::make_shared<schema::Request>();
         request->mutable_authentication()->set_token(
-            sign_claims(keys, node_claims({"global", "", io::wall_now()}, node, hours{1})).value());
+            sign_claims(keys, identity::node_claims({"global", "", io::wall_now()}, node, hours{1}))
+                .value());
         return request;
     }
 

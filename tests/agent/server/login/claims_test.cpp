@@ -83,7 +83,7 @@ TEST(Jwt, malformed_tokens_and_weak_keys_are_refused) {
     jwk.set("e", "AQ");
     EXPECT_FALSE(jwt::key_from_jwk(jwk));
     jwk = jwt::jwk_of(new_ec_key());
-    jwk.set("y", string_in(jwk, "x"));
+    jwk.set("y", text_member(jwk, "x"));
     EXPECT_FALSE(jwt::key_from_jwk(jwk));
 }
 

@@ -31,7 +31,7 @@ protected:
                                     {"ClientNonce", "a-nonce-that-nobody-guesses"}};
         const io::HttpResponse begun = server.put("oidc/auth-url", request, "");
         EXPECT_EQ(begun.status, 200U) << begun.body;
-        url = string_in(json_of(begun.body), "AuthURL");
+        url = text_member(json_of(begun.body), "AuthURL");
         request.set("State", value_in(query_of(url), "state"));
         request.set("Code", provider.visit(url));
         return request;
@@ -57,14 +57,14 @@ TEST_F(Login, a_jwt_gives_a_token_that_works_and_ends_after_max_token_ttl) {
     const auto response = server.log_in(ops_token(), "00000000-dead-beef-0000-000000000000");
     ASSERT_EQ(response.status, 200U) << response.body;
     const JsonValue token = json_of(response.body);
-    EXPECT_EQ(string_in(token, "Name"), "idp-Ann");
-    EXPECT_EQ(string_in(token, "Type"), "client");
-    EXPECT_EQ(string_in(token, "ExpirationTTL"), "10m0s");
-    EXPECT_NE(string_in(token, "ExpirationTime"), "");
+    EXPECT_EQ(text_member(token, "Name"), "idp-Ann");
+    EXPECT_EQ(text_member(token, "Type"), "client");
+    EXPECT_EQ(text_member(token, "ExpirationTTL"), "10m0s");
+    EXPECT_NE(text_member(token, "ExpirationTime"), "");
     EXPECT_EQ(*token.find("Policies"), list_of("read"));
-    EXPECT_EQ(string_in(token.find("Roles")->array()->at(0), "Name"), "ops");
+    EXPECT_EQ(text_member(token.find("Roles")->array()->at(0), "Name"), "ops");
     EXPECT_TRUE(
-        says(server.send("GET", "token/self", "", string_in(token, "SecretID")), 200, "Ann"));
+        says(server.send("GET", "token/self", "", text_member(token, "SecretID")), 200, "Ann"));
 
     EXPECT_TRUE(says(server.log_in(provider.token({{"groups", "admins"}})), 200, "\"management\""));
 }
@@ -175,10 +175,10 @@ TEST_F(Login, oidc_takes_groups_from_the_user_info_and_logs_no_secret) {
     EXPECT_EQ(value_in(query_of(url), "scope"), "openid groups");
     ASSERT_TRUE(says(first, 200, R"("Name":"unsigned")")) << "the user info's claim wins";
     EXPECT_TRUE(says(again, 401, "invalid_grant"));
-    EXPECT_NE(logged.find(string_in(json_of(first.body), "AccessorID")), std::string::npos);
+    EXPECT_NE(logged.find(text_member(json_of(first.body), "AccessorID")), std::string::npos);
     for (const std::string& secret :
-         {std::string{FakeOidcProvider::secret}, string_in(json_of(first.body), "SecretID"),
-          string_in(request, "ClientNonce")}) {
+         {std::string{FakeOidcProvider::secret}, text_member(json_of(first.body), "SecretID"),
+          text_member(request, "ClientNonce")}) {
         EXPECT_EQ(logged.find(secret), std::string::npos) << logged;
     }
 
@@ -226,7 +226,7 @@ TEST_F(Login, doubtful_settings_that_nomad_accepts_cause_a_warning) {
                                {"ClaimMappings", json_of(R"({"mail": "name", "name": "name"})")}});
     method.set("TokenNameFormat", "${auth_method_name}-${value.login}");
     use(method);
-    const std::string warnings = string_in(server.must_put("auth-method", method), "Warnings");
+    const std::string warnings = text_member(server.must_put("auth-method", method), "Warnings");
     for (const char* part : {"value.login", "rsa256", "maps two claims"})
         EXPECT_NE(warnings.find(part), std::string::npos) << warnings;
     EXPECT_TRUE(says(complete(begin()), 200, R"("Name":"idp")"));
@@ -242,7 +242,7 @@ TEST_F(Login, oidc_works_after_the_key_that_sealed_the_client_secret_is_gone) {
         return client->request(method, "/v1/operator/keyring/" + path).value();
     };
     const std::string first =
-        "key/" + string_in(json_of(keyring("GET", "keys").body).array()->at(0), "KeyID");
+        "key/" + text_member(json_of(keyring("GET", "keys").body).array()->at(0), "KeyID");
     ASSERT_EQ(keyring("PUT", "rotate?full&algo=aes256-gcm-eddsa").status, 200U);
     for (int tries = 0; keyring("DELETE", first).status != 200; ++tries) {
         ASSERT_LT(tries, 1200);
@@ -280,7 +280,7 @@ TEST_F(Login, the_steps_of_oidc_with_pkce_may_reach_different_servers) {
     use(method);
     JsonValue request = begin();
     EXPECT_EQ(value_in(query_of(url), "code_challenge_method"), "S256");
-    EXPECT_EQ(url.find(string_in(request, "ClientNonce")), std::string::npos);
+    EXPECT_EQ(url.find(text_member(request, "ClientNonce")), std::string::npos);
 
     LoginServer other;
     other.must_put("auth-method", method);
@@ -290,7 +290,7 @@ TEST_F(Login, the_steps_of_oidc_with_pkce_may_reach_different_servers) {
     // A stolen code cannot be used in another login.
     request = begin();
     JsonValue thief = begin();
-    thief.set("Code", string_in(request, "Code"));
+    thief.set("Code", text_member(request, "Code"));
     EXPECT_TRUE(says(complete(thief), 401, "invalid_grant"));
 
     request = begin();
@@ -298,8 +298,8 @@ TEST_F(Login, the_steps_of_oidc_with_pkce_may_reach_different_servers) {
     Providers providers{stopping};
     const auto late =
         complete_auth(providers, auth_method_from_json(method).value(),
-                      {string_in(request, "RedirectURI"), string_in(request, "ClientNonce"),
-                       string_in(request, "State"), string_in(request, "Code")},
+                      {text_member(request, "RedirectURI"), text_member(request, "ClientNonce"),
+                       text_member(request, "State"), text_member(request, "Code")},
                       {}, io::wall_now() + std::chrono::minutes{11});
     ASSERT_FALSE(late);
     EXPECT_NE(late.error().message.find("10 minutes"), std::string::npos);
@@ -323,7 +323,7 @@ TEST_F(Login, a_client_assertion_stands_in_for_the_secret) {
         now.takes_assertion = [key =
                                    jwt::key_from_pem(pair.certificate).value()](const auto& token) {
             return jwt::is_signed_by(token, key) &&
-                   (token.key_id == "k" || string_in(token.header, "x5t#S256").size() == 43);
+                   (token.key_id == "k" || text_member(token.header, "x5t#S256").size() == 43);
         };
     });
     EXPECT_TRUE(says(with_key({{"PemKey", pair.key}, {"KeyID", "k"}}), 200, "SecretID"));
@@ -361,7 +361,7 @@ TEST_F(Login, the_root_key_signs_a_client_assertion_that_is_no_token_of_the_clus
             .send({"keys", server.address() + "/.well-known/jwks.json", ""}, "", "")
             .value();
     const JsonValue& key = published.find("keys")->array()->at(0);
-    EXPECT_EQ(token.key_id, string_in(key, "kid"));
+    EXPECT_EQ(token.key_id, text_member(key, "kid"));
     EXPECT_TRUE(jwt::is_signed_by(token, jwt::key_from_jwk(key).value()));
     const std::string text = token.signed_part + '.' + jwt::to_base64url(token.signature);
     EXPECT_EQ(server.send("GET", "policy/self", "", text).status, 403U);
@@ -403,7 +403,7 @@ TEST_F(ProviderDocuments, a_document_is_fetched_again_only_when_it_is_too_old) {
     EXPECT_EQ(provider.key_fetches(), 1);
 
     const Document second = keys(fresh).value();
-    EXPECT_EQ(string_in(second->find("keys")->array()->at(1), "kid"), "second");
+    EXPECT_EQ(text_member(second->find("keys")->array()->at(1), "kid"), "second");
     EXPECT_EQ(keys(any_age).value(), second);
     EXPECT_EQ(provider.key_fetches(), 2);
 }

@@ -52,8 +52,8 @@ TEST_F(Methods, they_have_the_json_of_nomads_api) {
     EXPECT_EQ(keys_of(made),
               "Name Type TokenLocality TokenNameFormat MaxTokenTTL Default Config Hash CreateTime "
               "ModifyTime CreateIndex ModifyIndex");
-    EXPECT_EQ(string_in(made, "MaxTokenTTL"), "15m0s");
-    EXPECT_EQ(string_in(made, "TokenNameFormat"), "${auth_method_type}-${auth_method_name}");
+    EXPECT_EQ(text_member(made, "MaxTokenTTL"), "15m0s");
+    EXPECT_EQ(text_member(made, "TokenNameFormat"), "${auth_method_type}-${auth_method_name}");
     EXPECT_EQ(json_of(server.send("GET", "auth-method/idp").body), made);
     EXPECT_EQ(keys_of(json_of(server.send("GET", "auth-methods", "", "").body).array()->at(0)),
               "Name Type Default Hash CreateIndex ModifyIndex");
@@ -67,7 +67,7 @@ TEST_F(Methods, they_have_the_json_of_nomads_api) {
               "CreateIndex ModifyIndex");
     EXPECT_EQ(keys_of(json_of(server.send("GET", "binding-rules").body).array()->at(0)),
               "ID Description AuthMethod Hash CreateIndex ModifyIndex");
-    const std::string path = "binding-rule/" + string_in(rule, "ID");
+    const std::string path = "binding-rule/" + text_member(rule, "ID");
     for (const std::string& closed :
          {path, std::string{"binding-rules"}, std::string{"auth-method/idp"}})
         EXPECT_EQ(server.send("GET", closed, "", "").status, 403U) << closed;
@@ -120,7 +120,7 @@ TEST_F(Methods, a_mistake_is_refused_by_name) {
     EXPECT_TRUE(says(with("Name", "second"), 400, "default method already exists: idp"));
 
     const JsonValue stored = server.add_rule("", "role", "ops");
-    const std::string id = string_in(stored, "ID");
+    const std::string id = text_member(stored, "ID");
     EXPECT_TRUE(says(server.put("binding-rule/" + id, json_of(R"({"Description": "d"})")), 200, id))
         << "the path names the rule where the body does not";
     const auto rule_with = [&](const char* name, const char* value) {
@@ -153,7 +153,7 @@ TEST_F(Methods, the_commands_manage_them_and_log_in_with_a_jwt) {
     EXPECT_TRUE(says(type({"acl", "auth-method", "list"}, ""), 0, "ci    JWT   true"));
     EXPECT_EQ(type({"acl", "auth-method", "info", "-t={{.Type}}", "ci"}).body, "JWT\n");
 
-    const std::string id = string_in(
+    const std::string id = text_member(
         json_of(type({"acl", "binding-rule", "create", "-auth-method=ci", "-bind-type=policy",
                       "-bind-name=read", "-description=first", "-json"})
                     .body),
@@ -178,7 +178,7 @@ TEST_F(Methods, the_commands_manage_them_and_log_in_with_a_jwt) {
 TEST_F(Methods, login_waits_for_the_browser_and_a_redacted_secret_was_kept) {
     const JsonValue shown =
         server.must_put("auth-method", oidc_method(provider, {{"OIDCEnablePKCE", true}}));
-    EXPECT_EQ(string_in(*shown.find("Config"), "OIDCClientSecret"), "redacted");
+    EXPECT_EQ(text_member(*shown.find("Config"), "OIDCClientSecret"), "redacted");
     const JsonValue again = server.must_put("auth-method/idp", shown);
     EXPECT_EQ(*again.find("CreateTime"), *shown.find("CreateTime"));
     EXPECT_EQ(*again.find("CreateIndex"), *shown.find("CreateIndex"));

@@ -113,8 +113,9 @@ private:
     bool knows_client(const io::HttpRequest& request, const io::HttpFields& form) const {
         if (now_.takes_assertion) {
             const auto assertion = jwt::read(value_in(form, "client_assertion"));
-            return assertion && string_in(assertion->claims, "sub") == client &&
-                   string_in(assertion->claims, "aud") == url_ && now_.takes_assertion(*assertion);
+            return assertion && text_member(assertion->claims, "sub") == client &&
+                   text_member(assertion->claims, "aud") == url_ &&
+                   now_.takes_assertion(*assertion);
         }
         const std::string* told = io::find_header(request.headers, "Authorization");
         if (now_.wants_secret_in_form) {

@@ -8,7 +8,6 @@
 
 #include "agent/client/migration.hpp"
 #include "agent/rpc/identity_calls.hpp"
-#include "agent/streams/delimited.hpp"
 #include "agent/streams/migration_token.hpp"
 #include "agent/streams/node_request.hpp"
 #include "engine/base/base64.hpp"
@@ -16,6 +15,7 @@
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/stream.pb.h"
 #include "io/http/web_socket_client.hpp"
+#include "io/transport/delimited.hpp"
 #include "tests/e2e/security/acl/acl_cluster.hpp"
 #include "tests/io/temporary_directory.hpp"
 #include "tests/io/waiting.hpp"
@@ -351,7 +351,7 @@ TEST(Streams, a_migration_is_retried_if_the_servers_had_no_leader) {
             piece.set_failure("refused");
             piece.set_failure_code(static_cast<std::uint32_t>(code));
             stream.start({[](const std::string&) {}, [](const std::optional<Error>&) {}, [] {}});
-            EXPECT_TRUE(stream.write(delimited(piece)));
+            EXPECT_TRUE(stream.write(io::delimited(piece)));
             stream.end();
         };
         const auto holder = std::move(io::Transport::start(options, handlers).value());

@@ -1,5 +1,5 @@
 // See env_file.hpp.
-#include "agent/client/templates/env_file.hpp"
+#include "engine/templates/env_file.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -8,7 +8,7 @@
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/schema/json_value.hpp"
 
-namespace drover::agent {
+namespace drover::templates {
 namespace {
 
 constexpr std::string_view blanks = " \t\r";
@@ -119,4 +119,4 @@ Result<std::map<std::string, std::string>> parse_env(std::string_view bytes) {
     return variables;
 }
 
-}  // namespace drover::agent
+}  // namespace drover::templates

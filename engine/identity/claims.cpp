@@ -1,14 +1,13 @@
-// Builds, signs and verifies the claims of identity JWTs. See identity_claims.hpp.
-#include "agent/server/keyring/identity_claims.hpp"
+// See claims.hpp.
+#include "engine/identity/claims.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json_members.hpp"
 
-namespace drover::agent::secrets {
+namespace drover::identity {
 namespace {
 
 using schema::JsonValue;
@@ -31,7 +30,7 @@ JsonValue common_claims(const Issuer& issuer, const std::string& subject, JsonVa
     claims.set("nbf", now);
     const std::int64_t seconds = std::chrono::ceil<std::chrono::seconds>(ttl).count();
     if (seconds > 0) claims.set("exp", now + seconds);
-    claims.set("jti", random_id().text());
+    claims.set("jti", issuer.token_id.text());
     return claims;
 }
 
@@ -145,47 +144,15 @@ JsonValue node_claims(const Issuer& issuer, const schema::Node& node, Duration t
     return claims;
 }
 
-Result<std::string> sign_claims(const KeySet& keys, const JsonValue& claims) {
-    const auto key = keys.active();
-    if (!key) return tl::unexpected{key.error()};
-    JsonValue::Object header;
-    header.emplace_back("kid", (*key)->id.text());
-    return jwt::sign((*key)->signing, (*key)->signing_algorithm, std::move(header), claims);
-}
-
-JsonValue public_key_set(const KeySet& keys) {
-    JsonValue::Array all;
-    for (const auto& [id, key] : keys.unwrapped) {
-        if (!key) continue;
-        JsonValue& jwk = all.emplace_back(jwt::jwk_of((*key)->signing));
-        jwk.set("kid", (*key)->id.text());
-        jwk.set("alg", (*key)->signing_algorithm);
-        jwk.set("use", "sig");
-    }
-    JsonValue set{JsonValue::Object{}};
-    set.set("keys", std::move(all));
-    return set;
-}
-
-Result<schema::Vouched> verify_identity(const KeySet& keys, std::string_view text, WallTime now) {
-    const auto token = jwt::read(text);
-    const auto key_id = token ? Uuid::from_text(token->key_id) : std::nullopt;
-    if (!key_id) return reject_identity("is not a JWT of this cluster");
-    const auto key = keys.find(key_id->raw());
-    if (!key)
-        return fail(Errc::not_found,
-                    "this server does not have the key that signed the identity token");
-    if (token->algorithm != (*key)->signing_algorithm ||
-        !jwt::is_signed_by(*token, (*key)->signing))
-        return reject_identity("has a wrong signature");
+Result<schema::Vouched> vouch_for(const JsonValue& claims, WallTime now) {
     const std::int64_t second = unix_seconds(now);
-    if (integer_member(token->claims, "nbf").value_or(0) > second + early_seconds_max)
+    if (integer_member(claims, "nbf").value_or(0) > second + early_seconds_max)
         return reject_identity("is not valid yet; compare the servers' clocks");
-    if (const auto end = integer_member(token->claims, "exp"); end && *end <= second)
+    if (const auto end = integer_member(claims, "exp"); end && *end <= second)
         return reject_identity("has expired");
-    if (!is_meant_for_cluster(token->claims))
+    if (!is_meant_for_cluster(claims))
         return reject_identity("does not have the audience nomadproject.io");
-    return vouch_for_claims(token->claims);
+    return vouch_for_claims(claims);
 }
 
-}  // namespace drover::agent::secrets
+}  // namespace drover::identity

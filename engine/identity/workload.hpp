@@ -2,17 +2,18 @@
 // the job or from the server's configuration, never from the requesting node.
 #pragma once
 
-#include "agent/server/keyring/identity_claims.hpp"
+#include "engine/identity/claims.hpp"
+#include "engine/identity/defaults.hpp"
 
-namespace drover::agent::secrets {
+namespace drover::identity {
 
 // Returns the claims for the payload of a workload_identity_call, including those of a task's own
 // `identity` blocks. `allocation` must include its job. Fails with Errc::not_found if the workload
 // has no such identity.
 [[nodiscard]] Result<schema::JsonValue> claims_for_workload(const Issuer& issuer,
-                                                            const ExternalClusters* clusters,
+                                                            const Defaults& defaults,
                                                             const schema::Node& node,
                                                             const schema::Allocation& allocation,
                                                             const schema::JsonValue& payload);
 
-}  // namespace drover::agent::secrets
+}  // namespace drover::identity

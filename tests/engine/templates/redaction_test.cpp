@@ -1,11 +1,11 @@
 // Tests that the values of a task's variables are redacted from messages, in every spelling.
-#include "agent/client/templates/redaction.hpp"
+#include "engine/templates/redaction.hpp"
 
 #include <gtest/gtest.h>
 
 #include "engine/base/quoted.hpp"
 
-namespace drover::agent {
+namespace drover::templates {
 namespace {
 
 // Redacts `message` for a task whose config refers to the variable `name`, which has `value`.
@@ -35,4 +35,4 @@ TEST(Redaction, the_rest_of_a_message_is_unchanged) {
 }
 
 }  // namespace
-}  // namespace drover::agent
+}  // namespace drover::templates

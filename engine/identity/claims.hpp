@@ -1,18 +1,22 @@
-// The claims of the JWTs that the cluster issues, and the verification of such a JWT by a server.
+// The claims of the JWTs that the cluster issues, and what a server concludes from such claims.
 #pragma once
 
 #include <string>
-#include <string_view>
 
-#include "agent/server/keyring/keyring.hpp"
+#include "engine/base/result.hpp"
+#include "engine/base/time.hpp"
+#include "engine/base/uuid.hpp"
+#include "engine/schema/json_value.hpp"
+#include "engine/schema/request.pb.h"
 
-namespace drover::agent::secrets {
+namespace drover::identity {
 
-// The values that all tokens of this server share.
+// What the issuing server contributes to a token.
 struct Issuer {
     std::string region;
     std::string url;  // server.oidc_issuer; may be empty
     WallTime now;
+    Uuid token_id{};  // random
 };
 
 [[nodiscard]] bool has_ended_on_node(const schema::Allocation& allocation);
@@ -35,17 +39,8 @@ struct Issuer {
 [[nodiscard]] schema::JsonValue node_claims(const Issuer& issuer, const schema::Node& node,
                                             Duration ttl);
 
-[[nodiscard]] Result<std::string> sign_claims(const KeySet& keys, const schema::JsonValue& claims);
-// Returns the public parts of all keys that this server can use, as a JWKS.
-[[nodiscard]] schema::JsonValue public_key_set(const KeySet& keys);
+// Checks the times and the audience of claims whose signature is valid. Sets `workload`,
+// `introduction` or `node_id` in the result.
+[[nodiscard]] Result<schema::Vouched> vouch_for(const schema::JsonValue& claims, WallTime now);
 
-// Tells a JWT from an ACL token's secret, which is a UUID and has no dot.
-[[nodiscard]] inline bool looks_like_jwt(std::string_view token) {
-    return token.find('.') != std::string_view::npos;
-}
-// Verifies a JWT and sets `workload`, `introduction` or `node_id` in the result. Fails with
-// Errc::not_found if `keys` lacks the token's signing key.
-[[nodiscard]] Result<schema::Vouched> verify_identity(const KeySet& keys, std::string_view token,
-                                                      WallTime now);
-
-}  // namespace drover::agent::secrets
+}  // namespace drover::identity

@@ -1,10 +1,9 @@
-// Builds the claims of Consul and Vault identities. See identity_external.hpp.
-#include "agent/server/keyring/identity_external.hpp"
+// Builds the claims of Consul and Vault identities. See workload.hpp.
+#include "engine/identity/workload.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "agent/config/consul_vault.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/client/assignment.hpp"
 #include "engine/client/client.hpp"
@@ -12,25 +11,24 @@
 #include "engine/schema/json_members.hpp"
 #include "engine/schema/services.hpp"
 
-namespace drover::agent::secrets {
+namespace drover::identity {
 namespace {
 
-using external::DefaultIdentity;
 using schema::JsonValue;
 
-template <class Cluster>
-Cluster cluster_named(const std::map<std::string, Cluster>& all, const std::string& name) {
-    const auto found = all.find(name);
-    return found == all.end() ? Cluster{} : found->second;
+DefaultIdentity default_of(const std::map<std::string, DefaultIdentity>& all,
+                           const std::string& cluster) {
+    const auto found = all.find(cluster);
+    return found == all.end() ? DefaultIdentity{} : found->second;
 }
 
-class WorkloadSigner {
+class WorkloadClaims {
 public:
-    WorkloadSigner(const Issuer& issuer, const ExternalClusters& clusters, const schema::Node& node,
+    WorkloadClaims(const Issuer& issuer, const Defaults& configured, const schema::Node& node,
                    const schema::Allocation& allocation, const schema::TaskGroup& group,
                    const schema::Task* task)
         : issuer_{issuer},
-          clusters_{clusters},
+          configured_{configured},
           node_{node},
           allocation_{allocation},
           group_{group},
@@ -43,10 +41,10 @@ public:
         const bool is_for_vault = task_->has_vault() && identity == "vault_" + cluster;
         DefaultIdentity defaults;
         if (is_for_vault) {
-            defaults = cluster_named(clusters_.vault, cluster).default_identity;
+            defaults = default_of(configured_.vault, cluster);
             if (defaults.audience.empty()) defaults = {{"vault.io"}, std::chrono::hours{1}};
         } else if (identity == "consul_" + consul) {
-            defaults = cluster_named(clusters_.consul, consul).task_identity;
+            defaults = default_of(configured_.consul_task, consul);
         }
         auto claims = workload_claims(issuer_, allocation_, task_->name(), identity);
         if (!claims && defaults.audience.empty()) return claims;
@@ -81,8 +79,7 @@ public:
                 variables.text(service.port_label()) != port)
                 continue;
             const std::string cluster = schema::consul_cluster_of(service, group_, task_);
-            const DefaultIdentity defaults =
-                cluster_named(clusters_.consul, cluster).service_identity;
+            const DefaultIdentity defaults = default_of(configured_.consul_service, cluster);
             if (!service.has_identity() && defaults.audience.empty()) break;
             schema::WorkloadIdentity block =
                 service.has_identity() ? service.identity() : block_of("", defaults);
@@ -155,7 +152,7 @@ private:
     }
 
     const Issuer& issuer_;
-    const ExternalClusters& clusters_;
+    const Defaults& configured_;
     const schema::Node& node_;
     const schema::Allocation& allocation_;
     const schema::TaskGroup& group_;
@@ -164,11 +161,10 @@ private:
 
 }  // namespace
 
-Result<JsonValue> claims_for_workload(const Issuer& issuer, const ExternalClusters* clusters,
+Result<JsonValue> claims_for_workload(const Issuer& issuer, const Defaults& defaults,
                                       const schema::Node& node,
                                       const schema::Allocation& allocation,
                                       const JsonValue& payload) {
-    static const ExternalClusters none;
     const std::string task_name = text_member(payload, "Task");
     const std::string identity = text_member(payload, "Identity");
     const std::string service = text_member(payload, "Service");
@@ -176,12 +172,11 @@ Result<JsonValue> claims_for_workload(const Issuer& issuer, const ExternalCluste
         if (group.name() != allocation.task_group()) continue;
         const auto found = std::ranges::find(group.tasks(), task_name, &schema::Task::name);
         const schema::Task* const task = found == group.tasks().end() ? nullptr : &*found;
-        const WorkloadSigner signer{issuer, clusters ? *clusters : none, node, allocation, group,
-                                    task};
-        if (!service.empty()) return signer.for_service(service, text_member(payload, "Port"));
-        if (task != nullptr) return signer.for_task(identity);
+        const WorkloadClaims claims{issuer, defaults, node, allocation, group, task};
+        if (!service.empty()) return claims.for_service(service, text_member(payload, "Port"));
+        if (task != nullptr) return claims.for_task(identity);
     }
     return workload_claims(issuer, allocation, task_name, identity);
 }
 
-}  // namespace drover::agent::secrets
+}  // namespace drover::identity

@@ -9,7 +9,7 @@
 
 #include "engine/schema/task.pb.h"
 
-namespace drover::agent {
+namespace drover::templates {
 
 class Redaction {
 public:
@@ -29,4 +29,4 @@ private:
     std::map<std::string, std::string> referenced_, others_;
 };
 
-}  // namespace drover::agent
+}  // namespace drover::templates

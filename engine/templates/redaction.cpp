@@ -1,18 +1,17 @@
 // See redaction.hpp. A message may contain a value truncated, escaped or in another letter case, so
 // the search covers fragments of several spellings.
-#include "agent/client/templates/redaction.hpp"
+#include "engine/templates/redaction.hpp"
 
 #include <algorithm>
 #include <cctype>
 #include <set>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
 
-namespace drover::agent {
+namespace drover::templates {
 namespace {
 
 constexpr std::size_t fragment_bytes = 8;
@@ -140,7 +139,7 @@ private:
     const std::string* message_;
     std::string lower_;
     std::vector<const std::string*> names_;
-    std::unordered_map<std::string_view, std::vector<std::size_t>> fragments_;
+    std::map<std::string_view, std::vector<std::size_t>> fragments_;
 };
 
 }  // namespace
@@ -181,4 +180,4 @@ std::string Redaction::apply(const std::string& message) const {
     return marks.text();
 }
 
-}  // namespace drover::agent
+}  // namespace drover::templates

@@ -1,0 +1,1 @@
+drover_room(engine_identity engine_client)
