@@ -16,6 +16,9 @@ namespace {
 // state.
 constexpr Duration audit_pause = std::chrono::seconds{10};
 constexpr Duration status_pause = std::chrono::seconds{1};
+// A registration that got no response, or that a killed agent sent, may take effect this much
+// later.
+constexpr Duration late_write_time = std::chrono::seconds{15};
 constexpr int forbidden = 403;
 constexpr int no_such_entry = 404;
 
@@ -35,10 +38,11 @@ std::string ConsulServices::record_key(const std::string& id) const {
     return place_.first + '\0' + place_.second + '\0' + id;
 }
 
-void ConsulServices::restore(const Json& record) {
+void ConsulServices::restore(const Turn& turn, const Json& record) {
     entries_[text_in(record, "ID")] = {.allocation = text_in(record, "Allocation"),
                                        .token = Token::of(member(record, "Token")),
-                                       .is_recorded = true};
+                                       .is_recorded = true,
+                                       .may_register_until = turn.now + late_write_time};
 }
 
 void ConsulServices::withdraw(Turn& turn, Entry& entry) {
@@ -225,6 +229,7 @@ void ConsulServices::write(Turn& turn, const std::string& id, Call call, bool is
             if (is_lost && entry.failures > 1 && entry.token)
                 later.parts.revocations.revoke(later, *std::exchange(entry.token, {}));
             entry.has_changed = true;
+            if (!answer.is_refusal()) entry.may_register_until = later.now + late_write_time;
             self.note_failure(later, id, entry, answer.error);
         }
         self.end_step(later);
@@ -261,11 +266,13 @@ void ConsulServices::put(Turn& turn, const std::string& id, Entry& entry, const 
 }
 
 // The service is deregistered even if it is not listed, because the agent's token may lack
-// permission to see it.
+// permission to see it. While a late registration is possible, the record stays, and the service is
+// deregistered once more afterwards.
 void ConsulServices::remove(Turn& turn, const std::string& id, const Entry& entry, bool is_listed) {
     Call call = call_for(turn, entry, "/v1/agent/service/deregister/" + percent_encoded(id));
     // Every second attempt uses the agent's token, because the service's token may have expired.
     if (entry.failures % 2 == 1) call.token = agent_token(turn);
+    const bool is_final = turn.now >= entry.may_register_until;
     ++open_steps_;
     send(turn, std::move(call), [=](Turn& later, ConsulServices& self, const Answer& answer) {
         Entry& same = self.entries_.at(id);
@@ -274,9 +281,13 @@ void ConsulServices::remove(Turn& turn, const std::string& id, const Entry& entr
         if (!answer.ok() && (is_listed || !is_unknown)) {
             self.note_failure(later, id, same, answer.error);
         } else if (same.desired == Entry::Desired::absent) {
-            if (same.token) later.parts.revocations.revoke(later, *same.token);
-            later.remove(RecordKind::service, self.record_key(id));
-            self.entries_.erase(id);
+            if (same.token) later.parts.revocations.revoke(later, *std::exchange(same.token, {}));
+            if (is_final) {
+                later.remove(RecordKind::service, self.record_key(id));
+                self.entries_.erase(id);
+            } else {
+                same.not_before = same.may_register_until;
+            }
         }
         self.end_step(later);
     });

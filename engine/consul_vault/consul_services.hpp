@@ -19,7 +19,7 @@ public:
 
     // Restores a service that was registered before the agent restarted. The service stays
     // untouched until its allocation is announced.
-    void restore(const Json& record);
+    void restore(const Turn& turn, const Json& record);
     // Sets the complete list of the allocation's services in this namespace.
     void announce(Turn& turn, const Uuid& allocation,
                   const std::vector<client::ServiceInstancePtr>& instances);
@@ -44,6 +44,7 @@ private:
         bool is_synced{};
         unsigned failures{};
         Instant not_before{};
+        Instant may_register_until{};  // a registration whose outcome is unknown may be under way
         std::map<std::string, Json> unsent_results{};  // script results, by check id
     };
     struct StatusRequest {

@@ -22,7 +22,7 @@ void Integrations::start(Instant now, WallTime wall, SavedRecords records, Effec
         // In a record, an empty namespace means Consul's default namespace, not the one in the
         // agent's configuration.
         const std::string space = token->space.empty() ? "default" : token->space;
-        if (auto* const found = services_in(token->cluster, space)) found->restore(one);
+        if (auto* const found = services_in(token->cluster, space)) found->restore(turn, one);
     }
 }
 

@@ -182,5 +182,30 @@ TEST(Integrations, AScriptResultWaitsForTheRegistrationAndLeavingRemovesTheServi
     EXPECT_TRUE(node.engine.has_left());
 }
 
+TEST(Integrations, AServiceIsDeregisteredAgainIfItsRegistrationMayHaveArrivedLate) {
+    Node node;
+    auto service = std::make_shared<client::ServiceInstance>();
+    service->id = "s";
+    service->service.set_cluster("default");
+    node.step(client::AnnounceServices{Uuid{}, {service}});
+    node.sign(fail(Errc::not_found, "no identity"));
+    const auto pass = [](Node& one, const std::string& write, int status) {
+        one.answer("/v1/agent/services");
+        one.answer("/v1/agent/checks");
+        one.answer("/v1/agent/service/" + write, "{}", status);
+    };
+    pass(node, "register", 0);
+    Node restarted{{{RecordKind::service, {node.take<SaveRecord>().back().record}}}};
+    node.step(client::AnnounceServices{Uuid{}, {}});
+
+    for (Node* const one : {&node, &restarted}) {
+        pass(*one, "deregister/s", 404);
+        EXPECT_TRUE(one->take<RemoveRecord>().empty());
+        one->wait(seconds{15});
+        pass(*one, "deregister/s", 200);
+        EXPECT_EQ(one->take<RemoveRecord>().size(), 1U);
+    }
+}
+
 }  // namespace
 }  // namespace drover::consul_vault
