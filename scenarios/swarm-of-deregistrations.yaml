@@ -10,6 +10,7 @@ cluster:
 
 swarm:
   families: [agent-crash, task-exit]
+  share: 100%
   stability: {min: 5s, max: 20s}
 
 load:
