@@ -11,6 +11,7 @@
 #include "agent/streams/remote_exec.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/stream.pb.h"
+#include "io/runtime/worker_pool.hpp"
 #include "io/transport/delimited.hpp"
 #include "io/transport/stream_proxy.hpp"
 
@@ -44,6 +45,7 @@ struct NodeService::Impl {
     std::atomic<bool> is_closed{};
     io::Strand strand;
     StreamAuthorizer access;
+    io::WorkerPool closing{{.threads = 1}};
     std::map<std::uint64_t, std::shared_ptr<void>> served;
     std::uint64_t last_served{};
 };
@@ -113,12 +115,17 @@ void NodeService::Impl::serve_here(const io::Stream& stream, const Begin& begin)
         if (written) return ChunkResult::yes;
         return written.error().code == Errc::overloaded ? ChunkResult::later : ChunkResult::never;
     };
+    // A file stream's destructor may wait for a disk, which must not delay the strand.
+    const auto close_later = [this](FileStream* reading) {
+        closing.deliver([last_owner = std::shared_ptr<FileStream>{reading}] {});
+    };
     keep([&](const std::function<void()>& done) {
         stream.start({[](const std::string&) {}, [done](const auto&) { done(); }, [] {}});
-        return begin({on_chunk, [stream, done](const std::optional<Error>& error) {
-                          end_with(stream, error);
-                          done();
-                      }});
+        const auto on_end = [stream, done](const std::optional<Error>& error) {
+            end_with(stream, error);
+            done();
+        };
+        return std::shared_ptr<FileStream>{begin({on_chunk, on_end}).release(), close_later};
     });
 }
 
@@ -190,6 +197,7 @@ void NodeService::close() {
     impl_->is_closed = true;
     impl_->strand.stop();
     impl_->served.clear();
+    impl_->closing.stop();
 }
 
 void NodeService::serve(io::Transport& transport, const std::string& bytes, io::Stream stream) {

@@ -69,7 +69,7 @@ struct CurlClient::Transfer {
 
     void set_destination(CURL* curl) {
         ::curl_easy_setopt(curl, CURLOPT_URL, request.url.c_str());
-        ::curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L);
+        ::curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, request.is_path_literal ? 1L : 0L);
         ::curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
         ::curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS_STR, "https");
         ::curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, request.redirects_max > 0 ? 1L : 0L);

@@ -44,6 +44,7 @@ struct CurlRequest {
     std::string user_password{}, unix_socket{};
     std::string connect_to{};  // "host:port" that is dialled in place of the URL's
     bool uses_proxy{true};     // the one that the environment names
+    bool is_path_literal{};    // "/./" and "/../" are sent as they are
     long redirects_max{};      // redirects are followed only to https
     Tls tls{};
     // Requests of one lane share a concurrency limit. The timeout starts when a request's turn

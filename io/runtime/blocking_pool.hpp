@@ -1,6 +1,7 @@
 // The one pool for work that may block. It starts a thread when no thread is idle, and a thread
 // exits after a second without work. Components do not use it directly. They use a Strand, a
-// WorkerPool or an ElasticPool, which limit how many threads one component can occupy.
+// WorkerPool or an ElasticPool, which limit how many threads one component can occupy. For a
+// single call they use background.hpp.
 #pragma once
 
 #include <chrono>

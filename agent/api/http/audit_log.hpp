@@ -1,4 +1,4 @@
-// The audit log. Requests add their lines to a bounded buffer and a dedicated thread writes them,
+// The audit log. Requests add their lines to a bounded buffer and a strand writes them,
 // so no request waits for the disk.
 #pragma once
 

@@ -37,6 +37,7 @@ io::CurlRequest curl_request(const Endpoint& endpoint, const Call& call) {
     // Consul adds up to 1/16 of the wait as jitter.
     io::CurlRequest request{{}, endpoint.timeout + call.wait + call.wait / 16, answer_bytes_max};
     request.connect_timeout = endpoint.timeout;
+    request.is_path_literal = true;
     request.user_password = endpoint.auth;
     request.tls = {endpoint.ca_file,   endpoint.ca_path,  {},
                    endpoint.cert_file, endpoint.key_file, endpoint.verifies};
