@@ -266,8 +266,8 @@ void ConsulServices::put(Turn& turn, const std::string& id, Entry& entry, const 
 }
 
 // The service is deregistered even if it is not listed, because the agent's token may lack
-// permission to see it. While a late registration is possible, the record stays, and the service is
-// deregistered once more afterwards.
+// permission to see it. While a late registration is possible, the record and the token stay, and
+// the service is deregistered once more afterwards.
 void ConsulServices::remove(Turn& turn, const std::string& id, const Entry& entry, bool is_listed) {
     Call call = call_for(turn, entry, "/v1/agent/service/deregister/" + percent_encoded(id));
     // Every second attempt uses the agent's token, because the service's token may have expired.
@@ -280,14 +280,12 @@ void ConsulServices::remove(Turn& turn, const std::string& id, const Entry& entr
                                 answer.status == no_such_entry || answer.is_refusal();
         if (!answer.ok() && (is_listed || !is_unknown)) {
             self.note_failure(later, id, same, answer.error);
+        } else if (same.desired == Entry::Desired::absent && !is_final) {
+            same.not_before = same.may_register_until;
         } else if (same.desired == Entry::Desired::absent) {
-            if (same.token) later.parts.revocations.revoke(later, *std::exchange(same.token, {}));
-            if (is_final) {
-                later.remove(RecordKind::service, self.record_key(id));
-                self.entries_.erase(id);
-            } else {
-                same.not_before = same.may_register_until;
-            }
+            if (same.token) later.parts.revocations.revoke(later, *same.token);
+            later.remove(RecordKind::service, self.record_key(id));
+            self.entries_.erase(id);
         }
         self.end_step(later);
     });

@@ -33,6 +33,7 @@ void NodeIntegrations::start(World& world) {
     consul_vault::SavedRecords saved;
     for (const auto& [key, record] : records_) saved[key.first].push_back(record);
     consul_vault::Effects effects;
+    agent_.started_at = world.now();
     agent_.engine.emplace(std::move(settings)).start(world.now(), world.wall(), saved, effects);
     agent_.disturbed_at = world.now();
     finish_step(world, effects);

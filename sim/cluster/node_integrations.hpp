@@ -78,6 +78,7 @@ private:
     std::optional<Instant> lost_records_at_;
     struct Agent {
         std::optional<consul_vault::Integrations> engine;
+        Instant started_at;
         std::optional<Instant> wake_at;
         consul_vault::RequestId last_request{};
         std::map<consul_vault::RequestId, client::TaskKey> logins;
