@@ -45,9 +45,11 @@ Result<void> check_departure(const state::StateView& view) {
     return check_level(view, note);
 }
 
-// A node's registration is not listed: its next heartbeat creates the missing node pool.
+// Other nodes need not wait: their next heartbeat creates a missing node pool.
 bool needs_first_level(const state::StateView& view, const schema::Request& request) {
-    return view.feature_level() == 0 && !request.register_job().submission().source().empty();
+    return view.feature_level() == 0 &&
+           (!request.register_job().submission().source().empty() ||
+            request.register_node().node().scheduling_eligibility() == "ineligible");
 }
 
 // Members are consensus' business and not in the tables, so apply() cannot see that one of them

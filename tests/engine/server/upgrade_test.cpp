@@ -104,6 +104,20 @@ TEST(Upgrade, the_first_job_of_a_new_cluster_keeps_its_source) {
     }
 }
 
+TEST(Upgrade, the_first_node_of_a_new_cluster_may_begin_as_ineligible) {
+    for (const std::size_t servers : {1U, 3U}) {
+        Cluster cluster{{.servers = servers}};
+        cluster.set_round_trip(20ms);
+        schema::Request request = register_node(1);
+        schema::Node& node = *request.mutable_register_node()->mutable_node();
+        const Uuid id = state::to_uuid(node.id());
+        node.set_scheduling_eligibility("ineligible");
+        ASSERT_EQ(failure_of(cluster.call(0, request)), std::nullopt);
+        cluster.run_for(1s);
+        EXPECT_EQ(cluster.server(0).view().node(id)->scheduling_eligibility(), "ineligible");
+    }
+}
+
 TEST(Upgrade, a_cluster_that_cannot_agree_on_a_level_accepts_a_job_with_a_warning) {
     Cluster cluster;
     cluster.crash(2);
