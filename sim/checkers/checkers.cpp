@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "sim/checkers/durable_votes.hpp"
+#include "sim/checkers/entry_levels.hpp"
 #include "sim/checkers/service_catalog.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/workloads/history.hpp"
@@ -60,6 +61,7 @@ void Checkers::log_written(World& world, const ServerProcess& server, const raft
         const std::string fault = changed_vote(server.disk(), *write.hard);
         if (!fault.empty()) world.fail("election-safety", name(server) + fault);
     }
+    check_entry_levels(world, server, write);
     placement_.log_written(write);
 }
 
@@ -93,7 +95,11 @@ void Checkers::snapshot_part_sent(World& world, const server::SnapshotPart& part
 }
 
 // The checkers' records describe a log that no longer exists.
-void Checkers::servers_replaced(World& /*world*/) { *this = Checkers{}; }
+void Checkers::servers_replaced(World& /*world*/) {
+    Checkers fresh;
+    fresh.task_order_ = std::move(task_order_);
+    *this = fresh;
+}
 
 void Checkers::write_acknowledged(World& world, const schema::Response& response) {
     world.marks.add("write.acknowledged");
@@ -104,7 +110,13 @@ void Checkers::write_acknowledged(World& world, const schema::Response& response
 
 void Checkers::task_started(World& world, const NodeProcess& node,
                             const schema::Allocation& allocation, const client::TaskKey& key) {
+    if (world.scenario.has_job_files) task_order_.task_started(world, node, key);
     placement_.task_started(world, node, allocation, key);
+}
+
+void Checkers::task_ended(World& world, const NodeProcess& /*node*/, const client::TaskKey& key,
+                          const client::ExitStatus& /*status*/) {
+    if (world.scenario.has_job_files) task_order_.task_ended(key);
 }
 
 void Checkers::poll(World& world) {

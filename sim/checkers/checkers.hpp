@@ -19,6 +19,7 @@
 #include "sim/checkers/rolling_restarts.hpp"
 #include "sim/checkers/state_checker.hpp"
 #include "sim/checkers/summaries.hpp"
+#include "sim/checkers/task_order.hpp"
 #include "sim/checkers/variable_keys.hpp"
 #include "sim/cluster/observer.hpp"
 
@@ -48,6 +49,8 @@ public:
     void write_acknowledged(World& world, const schema::Response& response) override;
     void task_started(World& world, const NodeProcess& node, const schema::Allocation& allocation,
                       const client::TaskKey& key) override;
+    void task_ended(World& world, const NodeProcess& node, const client::TaskKey& key,
+                    const client::ExitStatus& status) override;
     void poll(World& world) override;
     void finish(World& world) override;
 
@@ -69,6 +72,7 @@ private:
     StateChecker state_;
     DurabilityChecker durability_;
     PlacementChecker placement_;
+    TaskOrderChecker task_order_;
     DrainChecker drains_;
     RollingRestartChecker rolling_restarts_;
     LivenessChecker liveness_;

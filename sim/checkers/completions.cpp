@@ -6,6 +6,7 @@
 
 #include "engine/schema/job.pb.h"
 #include "engine/state/report_order.hpp"
+#include "sim/checkers/stored_job.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -25,6 +26,7 @@ void CompletionChecker::check(World& world, const state::StateView& view,
         if (row->server_terminal() || row->body.create_index() <= checked_after_) continue;
         if (row->job->type() != "batch" && row->job->type() != "sysbatch") continue;
         if (world.nodes[nodes_.at(row->node_id)].has_exited_with_zero(id)) continue;
+        if (group_named(*row->job, row->body.task_group())->max_run_duration() > 0) continue;
         world.fail("complete", "allocation " + id.text() + " (" + std::string{row->body.name()} +
                                    ") is complete, but its task has never exited with 0");
     }

@@ -14,6 +14,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/placement_batch.hpp"
 #include "engine/schema/task.pb.h"
+#include "sim/checkers/ports.hpp"
 #include "sim/checkers/stored_job.hpp"
 #include "sim/checkers/summaries.hpp"
 #include "sim/cluster/world.hpp"
@@ -134,6 +135,7 @@ void PlacementChecker::check(World& world, const state::StateView& view,
     for (const Uuid& node : nodes) {
         check_capacity(world, view, node);
         if (needed(world).devices) check_devices(world, view, node);
+        if (world.scenario.has_job_files) check_ports(world, view, node);
         if (needed(world).cores) check_cores(world, view, node);
     }
 }
@@ -151,9 +153,19 @@ const PlacementChecker::Needed& PlacementChecker::needed(const World& world) {
 
 namespace {
 
-// Of the allocation's own version of the job. A simulated group has one task.
-const schema::Resources& resources_asked_by(const state::AllocationRow& row) {
-    return group_named(*row.job, row.body.task_group())->tasks(0).resources();
+// The sum of all tasks, in the allocation's own version of the job. A NUMA affinity is kept only if
+// a single task has cores or devices.
+schema::Resources resources_asked_by(const state::AllocationRow& row) {
+    schema::Resources sum;
+    int tasks = 0;
+    for (const schema::Task& task : group_named(*row.job, row.body.task_group())->tasks()) {
+        const schema::Resources& own = task.resources();
+        if (own.cores() == 0 && own.devices().empty()) continue;
+        sum.set_cores(sum.cores() + own.cores());
+        sum.mutable_devices()->MergeFrom(own.devices());
+        *sum.mutable_numa() = ++tasks == 1 ? own.numa() : schema::NUMAResource{};
+    }
+    return sum;
 }
 
 bool is_canary(const state::StateView& view, const state::AllocationRow& row) {
@@ -254,7 +266,8 @@ void PlacementChecker::check_devices(World& world, const state::StateView& view,
             }
         }
         std::uint64_t asked = 0;
-        for (const auto& device : resources_asked_by(*row).devices()) asked += device.count();
+        const schema::Resources sum = resources_asked_by(*row);
+        for (const auto& device : sum.devices()) asked += device.count();
         if (given == asked) continue;
         world.fail("devices", "allocation " + std::string{row->body.name()} + " has " +
                                   std::to_string(given) + " devices instead of " +
@@ -285,7 +298,7 @@ std::string fault_of_cores(const schema::AllocatedResources& resources,
             used.insert(found->second->node_id());
             free.erase(found);
         }
-        if (asked.cores() > 0 && task.cpu().cpu_shares() != mhz) {
+        if (mhz > 0 && task.cpu().cpu_shares() != mhz) {
             return std::to_string(task.cpu().cpu_shares()) + " MHz with cores of " +
                    std::to_string(mhz);
         }
@@ -293,7 +306,8 @@ std::string fault_of_cores(const schema::AllocatedResources& resources,
             for (const std::string& id : device.device_ids()) {
                 // "slot-3": slots are dealt out over the memory nodes in turn.
                 const auto slot = static_cast<std::uint32_t>(std::stoul(id.substr(5)));
-                if (memory_nodes > 0) used.insert(slot % memory_nodes);
+                if (memory_nodes > 0 && !asked.numa().devices().empty())
+                    used.insert(slot % memory_nodes);
             }
         }
     }
@@ -334,7 +348,8 @@ void PlacementChecker::check_constraints(World& world, const state::StateView& v
     if (!node) return;
     const bool shared =
         needs_distinct_hosts(*row.job) && ledger_.count(row.job->id(), row.node_id) > 1;
-    if (!shared && allows_node(*row.job, *node)) return;
+    const schema::TaskGroup& group = *group_named(*row.job, row.body.task_group());
+    if (!shared && node_fits(*row.job, group, *node) != Fit::no) return;
     world.fail("constraints", "allocation " + std::string{row.body.name()} + " stands on node " +
                                   row.node_id.text() +
                                   (shared ? " beside another one of its job"

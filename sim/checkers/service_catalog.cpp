@@ -21,10 +21,16 @@ const NodeProcess& machine_of(const World& world, const Instance& instance) {
     return world.node_with_id(state::to_uuid(instance.node_id()));
 }
 
-// A simulated task group has at most one service, defined either on the group or on its only task.
-const schema::Service* service_in(const schema::TaskGroup& group) {
-    if (!group.services().empty()) return &group.services(0);
-    return group.tasks(0).services().empty() ? nullptr : &group.tasks(0).services(0);
+// The services that a running task must have registered: its own, and those of its group.
+std::vector<const schema::Service*> services_of(const schema::TaskGroup& group,
+                                                const std::string& name) {
+    std::vector<const schema::Service*> services;
+    for (const schema::Task& task : group.tasks()) {
+        if (task.name() != name || task.has_lifecycle()) continue;
+        for (const auto& service : group.services()) services.push_back(&service);
+        for (const auto& service : task.services()) services.push_back(&service);
+    }
+    return services;
 }
 
 std::string why_outlived(const World& world, const state::StateView& view,
@@ -50,18 +56,24 @@ std::string difference_of_task(const World& world, const state::StateView& view,
     if (!row || row->terminal()) return {};
     const std::string name = "allocation " + row->id.text() + " of " + task.job;
     if (row->body.restart_wish() != 0) return name + " is in a rolling restart";
-    const schema::Service* const service =
-        service_in(*group_named(*row->job, row->body.task_group()));
-    if (service == nullptr) return {};
-    if (service->provider() == "consul") {
-        if (!node.integrations().is_running() || world.external.consul.has_service_of(row->id))
-            return {};
-        return name + " is running, but is not registered in Consul";
+    std::size_t expected = 0, listed = 0, failing = 0;
+    bool passes = true;
+    for (const schema::Service* const service :
+         services_of(*group_named(*row->job, row->body.task_group()), task.key.task)) {
+        if (service->provider() == "nomad") {
+            ++expected;
+            passes = passes && (service->checks().empty() || node.answers(row->id, world.now()));
+        } else if (node.integrations().is_running() &&
+                   !world.external.consul.has_service_of(row->id)) {
+            return name + " is running, but is not registered in Consul";
+        }
     }
-    const auto instances = state::instances_of(view.tables(), row->id);
-    if (instances.empty()) return name + " is running, but is not in the service catalog";
-    const bool passes = service->checks().empty() || node.answers(row->id, world.now());
-    if (passes == (instances.first().row()->health() == Instance::PASSING)) return {};
+    for (const auto& instance : state::instances_of(view.tables(), row->id)) {
+        ++listed;
+        if (instance->health() != Instance::PASSING) ++failing;
+    }
+    if (listed < expected) return name + " is running, but is not in the service catalog";
+    if (passes ? listed - failing >= expected : failing > 0) return {};
     return name + (passes ? " passes its check" : " fails its check") +
            ", but the service catalog reports the opposite";
 }

@@ -6,6 +6,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "sim/checkers/stored_job.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -27,6 +28,21 @@ bool holds_up_drain(const state::AllocationRow& row) {
            row.body.alloc_states().empty();
 }
 
+// A replacement may forget only the attempts that its policy no longer counts.
+bool keeps_history(const state::AllocationRow& previous, const state::AllocationRow& row) {
+    const schema::RescheduleTracker before = previous.body.reschedule_tracker();
+    const schema::RescheduleTracker after = row.body.reschedule_tracker();
+    if (before.events().empty()) return true;
+    if (after.events().empty()) return false;
+    const schema::RescheduleEvent& last = *before.events().rbegin();
+    const auto& policy = group_named(*row.job, row.body.task_group())->reschedule_policy();
+    const std::int64_t age = after.events().rbegin()->reschedule_time() - last.reschedule_time();
+    if (!policy.unlimited() && age >= policy.interval()) return true;
+    return std::ranges::any_of(after.events(), [&](const auto& one) {
+        return one.prev_alloc_id() == last.prev_alloc_id();
+    });
+}
+
 }  // namespace
 
 void check_tracker(World& world, const state::StateView& view, const state::AllocationRow& row) {
@@ -34,8 +50,7 @@ void check_tracker(World& world, const state::StateView& view, const state::Allo
     if (!world.scenario.cluster.release.empty()) return;  // earlier releases lose some attempts
     const auto previous = view.allocation(state::to_uuid(row.body.previous_allocation()));
     if (!previous || previous->body.job_version() != row.body.job_version()) return;
-    if (previous->body.reschedule_tracker().events().empty()) return;
-    if (!row.body.reschedule_tracker().events().empty()) return;
+    if (keeps_history(*previous, row)) return;
     world.fail("tracker", "allocation " + row.id.text() + " replaces " + previous->id.text() +
                               " and has lost its reschedule attempts");
 }

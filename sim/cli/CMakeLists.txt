@@ -1,5 +1,6 @@
 find_package(CLI11 REQUIRED)
 
-add_executable(sim main.cpp proof_command.cpp)
+drover_sources(sources *.cpp)
+add_executable(sim ${sources})
 target_link_libraries(sim PRIVATE drover_sim CLI11::CLI11 project_warnings)
 drover_malloc(sim)  # a world allocates as much as a cluster does

@@ -12,25 +12,15 @@
 
 #include "engine/base/near.hpp"
 #include "engine/base/release.hpp"
+#include "sim/cli/arguments.hpp"
 
 namespace drover::sim {
-
-struct Arguments {
-    std::vector<std::string> files;
-    std::string seed, seeds, trace, engines;
-    std::string from, to, like, keep;  // used by upgrade-proof only
-    unsigned threads{std::max(1U, std::thread::hardware_concurrency())};
-    bool has_threads_option{};
-    bool twice{}, verbose{}, progress{}, json{};
-};
 
 struct ExitCode {
     int code;
     std::string_view meaning;
 };
 
-inline constexpr int exit_usage = 2;
-inline constexpr int exit_proof = 10;  // upgrade-proof found an upgrade path that fails
 inline constexpr std::array exit_codes{
     ExitCode{0, "every run ended as its scenario expects"},
     ExitCode{exit_usage, "an argument or a scenario is invalid"},
@@ -77,7 +67,67 @@ inline void describe_proof(CLI::App& app, Arguments& arguments) {
     proof->footer(exit_codes_text());
 }
 
-// Defines the subcommands "run", "check" and "upgrade-proof".
+inline CLI::App& describe_single_run(CLI::App& app, Arguments& arguments, const char* name,
+                                     const char* summary) {
+    CLI::App& command = *app.add_subcommand(name, summary);
+    command.add_option("FILE", arguments.files, "a scenario file (format sim/1)")
+        ->required()
+        ->expected(1)
+        ->allow_extra_args(false);
+    command.add_option("--seed", arguments.seed, "the seed of the run, such as 7 or 0x5eed");
+    describe_engines(command, arguments);
+    return command;
+}
+
+inline void describe_threads(CLI::App& command, Arguments& arguments) {
+    command
+        .add_option("--threads", arguments.threads, "parallel runs (default: one for each core)")
+        ->check(CLI::Range(1, 256));
+}
+
+inline void describe_explanations(CLI::App& app, Arguments& arguments) {
+    const auto add_output = [&](CLI::App& command) {
+        command.add_option("-o,--output", arguments.output,
+                           "the file to write (default: standard output)");
+    };
+    add_output(describe_single_run(app, arguments, "expand",
+                                   "Write what a swarm draws for a seed as plain steps"));
+    auto& shrink = describe_single_run(app, arguments, "shrink",
+                                       "Write the smallest scenario that fails in the same way");
+    add_output(shrink);
+    shrink.add_option("--limit", arguments.limit, "stop after this time, with the best result")
+        ->default_str("4m");
+    add_output(describe_single_run(app, arguments, "timeline",
+                                   "Write a run as one self-contained HTML page"));
+    auto& state = describe_single_run(app, arguments, "state",
+                                      "Print the state of the cluster at one moment of a run");
+    state.add_option("--at", arguments.at, "the simulated time, such as 82s (default: the end)");
+    state.add_option("--job", arguments.job, "print only this job");
+    state.add_option("--server", arguments.server, "whose state to print (default: the newest)")
+        ->check(CLI::Range(1, 9));
+    state.add_flag("--json", arguments.json, "print JSON");
+}
+
+inline void describe_searches(CLI::App& app, Arguments& arguments) {
+    auto& points = describe_single_run(app, arguments, "crash-points",
+                                       "Repeat a run with a crash at every write and every send");
+    points.add_option("--max", arguments.most, "try only this many, evenly spread (default: all)");
+    points.add_flag("--keep-going", arguments.keep_going, "continue after a failure");
+    points.add_option("-o,--output", arguments.output, "write the first failure as a scenario");
+    points.add_flag("--json", arguments.json, "print JSON");
+    describe_threads(points, arguments);
+    points.footer(exit_codes_text());
+    auto& coverage = *app.add_subcommand(
+        "coverage", "List the probes, requests and inputs that scenarios never reach");
+    coverage.add_option("FILE", arguments.files, "scenario files (format sim/1)")->required();
+    coverage.add_option("--seeds", arguments.seeds, "a range of seeds: A..B");
+    coverage.add_flag("-v,--verbose", arguments.verbose, "also list what was reached");
+    coverage.add_flag("--json", arguments.json, "print JSON");
+    describe_threads(coverage, arguments);
+    describe_engines(coverage, arguments);
+}
+
+// Defines all subcommands.
 inline void describe(CLI::App& app, Arguments& arguments) {
     app.name("sim");
     app.description(
@@ -99,6 +149,8 @@ inline void describe(CLI::App& app, Arguments& arguments) {
                     "each core)")
         ->check(CLI::Range(1, 256))
         ->each([&arguments](const std::string&) { arguments.has_threads_option = true; });
+    run->add_flag("--keep-going", arguments.keep_going, "run all seeds, and report every failure");
+    run->add_flag("--json", arguments.json, "print one JSON object instead of text");
     run->add_flag("--twice", arguments.twice, "run every seed twice and compare");
     run->add_flag("--progress", arguments.progress,
                   "print the progress of a single run every few seconds (always on for a "
@@ -109,6 +161,8 @@ inline void describe(CLI::App& app, Arguments& arguments) {
     auto* const check =
         app.add_subcommand("check", "Read scenarios and report errors, without running");
     check->add_option("FILE", arguments.files, "scenario files (format sim/1)")->required();
+    describe_explanations(app, arguments);
+    describe_searches(app, arguments);
     describe_proof(app, arguments);
 }
 

@@ -15,7 +15,10 @@
 #include <thread>
 
 #include "sim/cli/command_line.hpp"
+#include "sim/cli/commands.hpp"
 #include "sim/cli/proof_command.hpp"
+#include "sim/cli/run_json.hpp"
+#include "sim/cli/shared.hpp"
 #include "sim/kernel/current_run.hpp"
 #include "sim/releases/releases.hpp"
 #include "sim/run/scenario_file.hpp"
@@ -30,43 +33,6 @@
 namespace drover::sim {
 namespace {
 
-int exit_code(Class verdict) {
-    switch (verdict) {
-        case Class::pass:
-            return 0;
-        case Class::safety:
-            return 10;
-        case Class::liveness:
-            return 11;
-        case Class::vacuous:
-            return 12;
-        case Class::nondeterministic:
-            return 13;
-        case Class::budget:
-            return 14;
-        case Class::crash:
-            return 15;
-    }
-    return exit_usage;
-}
-
-std::string seconds(Duration time) {
-    std::array<char, 32> text{};
-    std::snprintf(text.data(), text.size(), "%.3fs", static_cast<double>(time.count()) / 1e9);
-    return text.data();
-}
-
-std::string hex(std::uint64_t hash) {
-    std::array<char, 24> text{};
-    std::snprintf(text.data(), text.size(), "%016llx", static_cast<unsigned long long>(hash));
-    return text.data();
-}
-
-std::string seed_text(SeedRange seeds) {
-    return std::to_string(seeds.first) +
-           (seeds.first == seeds.last ? "" : ".." + std::to_string(seeds.last));
-}
-
 std::optional<std::vector<Scenario>> read_all(const std::vector<std::string>& files) {
     std::vector<Scenario> scenarios;
     for (const auto& file : files) {
@@ -75,6 +41,7 @@ std::optional<std::vector<Scenario>> read_all(const std::vector<std::string>& fi
             std::cerr << read.error().message << "\n";
             return std::nullopt;
         }
+        print_warnings(read->scenario);
         scenarios.push_back(std::move(read->scenario));
     }
     return scenarios;
@@ -86,61 +53,6 @@ std::vector<std::filesystem::path> usual_engines() {
     const auto program = std::filesystem::read_symlink("/proc/self/exe", ignored);
     const auto above = program.parent_path().parent_path();
     return {above / "engines", above / "lib/drover/engines"};
-}
-
-// A release whose engine is not there is told before anything runs.
-bool find_releases(const std::vector<Scenario>& scenarios) {
-    for (const auto& scenario : scenarios) {
-        for (const auto& release : scenario.releases()) {
-            if (const auto found = Releases::all().find(release); !found) {
-                std::cerr << scenario.file << ": " << found.error().message << "\n";
-                return false;
-            }
-        }
-    }
-    return true;
-}
-
-// A sweep keeps a report of every run until its end.
-constexpr std::uint64_t sweep_max = 100'000;
-
-std::optional<SeedRange> bounded(const SeedRange& range) {
-    if (range.last - range.first < sweep_max) return range;
-    std::cerr << "sim: seeds " << seed_text(range) << ": no more than " << sweep_max
-              << " in one sweep; run it in parts\n";
-    return std::nullopt;
-}
-
-// Command line first, then the file, then seed 1.
-std::optional<SeedRange> seeds_for(const Scenario& scenario, const Arguments& arguments) {
-    const std::string& text = arguments.seeds.empty() ? arguments.seed : arguments.seeds;
-    if (!text.empty()) {
-        const auto range =
-            arguments.seeds.empty()
-                ? parse_count(text).map([](std::uint64_t one) { return SeedRange{one, one}; })
-                : parse_seed_range(text);
-        if (!range) {
-            std::cerr << "sim: " << range.error().message << "\n";
-            return std::nullopt;
-        }
-        return bounded(*range);
-    }
-    if (scenario.seeds) return bounded(*scenario.seeds);
-    const std::uint64_t seed = scenario.seed.value_or(1);
-    return SeedRange{seed, seed};
-}
-
-void print_failure(const Scenario& scenario, const RunReport& failure) {
-    std::cout << "\n" << scenario.file << ": " << word_of(class_words, failure.verdict);
-    if (!failure.check.empty()) std::cout << " (" << failure.check << ")";
-    std::cout << " at " << seconds(failure.failed_at) << "\n  " << failure.message << "\n";
-    if (scenario.expect.verdict != Class::pass) {
-        std::cout << "  expected: fail(class=" << word_of(class_words, scenario.expect.verdict)
-                  << (scenario.expect.check.empty() ? "" : "; check=" + scenario.expect.check)
-                  << ")\n";
-    }
-    if (!failure.drawn.empty()) std::cout << failure.drawn;
-    std::cout << "replay: sim run " << scenario.file << " --seed " << failure.seed << "\n";
 }
 
 struct Totals {
@@ -186,30 +98,22 @@ void print_line(const std::string& name, const Totals& totals) {
     std::cout << std::endl;
 }
 
+void print_failures(const Scenario& scenario, const SweepReport& report) {
+    if (report.failure) print_failure(scenario, *report.failure);
+    if (report.later_failures.empty()) return;
+    std::map<std::string, std::size_t> by_check{{report.failure->check, 1}};
+    for (const RunReport& failure : report.later_failures) {
+        print_failure(scenario, failure);
+        ++by_check[failure.check];
+    }
+    std::cout << "\n" << report.later_failures.size() + 1 << " of " << report.runs << " failed\n";
+    for (const auto& [check, count] : by_check) std::cout << "  " << check << " " << count << "\n";
+}
+
 void print_marks(const Marks& marks) {
     for (const auto& [name, count] : marks.all()) {
         if (count != 0) std::cout << "  " << name << " " << count << "\n";
     }
-}
-
-// Whether it is time for another line about how far a command has come.
-class Pace {
-public:
-    bool is_due() {
-        const auto now = std::chrono::steady_clock::now();
-        if (now - last_ < std::chrono::seconds{5}) return false;
-        last_ = now;
-        return true;
-    }
-
-private:
-    std::chrono::steady_clock::time_point last_ = std::chrono::steady_clock::now();
-};
-
-Progress progress_reporter(const std::string& name) {
-    return [name, pace = std::make_shared<Pace>()](std::uint64_t done, std::uint64_t all) {
-        if (pace->is_due()) std::cerr << name << ": " << done << " of " << all << " runs\n";
-    };
 }
 
 // Within a run: for whoever watches, or asks for it.
@@ -246,6 +150,7 @@ int run_all(const Arguments& arguments) {
         }
     }
     Totals all;
+    schema::JsonValue::Array sweeps;
     for (const auto& scenario : *scenarios) {
         const auto seeds = seeds_for(scenario, arguments);
         if (!seeds) return exit_usage;
@@ -254,7 +159,8 @@ int run_all(const Arguments& arguments) {
             return exit_usage;
         }
         if (scenario.large && (scenarios->size() != 1 || seeds->first != seeds->last)) {
-            std::cout << "skip " << scenario.name << " (large: run it alone, with one seed)\n";
+            (arguments.json ? std::cerr : std::cout)
+                << "skip " << scenario.name << " (large: run it alone, with one seed)\n";
             continue;
         }
         if (arguments.has_threads_option && !scenario.releases().empty()) {
@@ -267,19 +173,24 @@ int run_all(const Arguments& arguments) {
         const SweepReport report =
             sweep(scenario, *seeds,
                   {arguments.threads, arguments.twice, trace.is_open() ? &trace : nullptr,
-                   run_progress_reporter(scenario.name, arguments)},
+                   run_progress_reporter(scenario.name, arguments), arguments.keep_going},
                   progress_reporter(scenario.name));
         Totals one;
         add(one, report, std::chrono::steady_clock::now() - began);
         add(all, report, std::chrono::steady_clock::now() - began);
+        if (arguments.json) {
+            sweeps.push_back(sweep_json(scenario, report));
+            continue;
+        }
         if (arguments.verbose) {
             if (report.only) std::cout << report.only->drawn;
             print_marks(report.marks);
         }
-        if (report.failure) print_failure(scenario, *report.failure);
+        print_failures(scenario, report);
         if (scenarios->size() > 1) print_line(scenario.name, one);
     }
-    print_line(scenarios->size() == 1 ? scenarios->front().name : "", all);
+    if (arguments.json) print_run_json(all.verdict, std::move(sweeps));
+    if (!arguments.json) print_line(scenarios->size() == 1 ? scenarios->front().name : "", all);
     return all.as_expected ? 0 : exit_code(all.verdict);
 }
 
@@ -291,10 +202,18 @@ int check_all(const Arguments& arguments) {
     return 0;
 }
 
+bool prints_json = false;
+
 // A broken invariant aborts. Say which run it was before the process ends.
 extern "C" void report_crash(int) {
     const CurrentRun run = current_run;
-    if (run.scenario != nullptr) {
+    if (run.scenario != nullptr && prints_json) {
+        SweepReport report;
+        report.seeds = {run.seed, run.seed};
+        report.failure.emplace().seed = run.seed;
+        report.failure->verdict = Class::crash;
+        print_run_json(Class::crash, {sweep_json(*run.scenario, report)});
+    } else if (run.scenario != nullptr) {
         std::printf(
             "\n%s: crash\nreplay: sim run %s --seed %llu\nFAIL crash %s seed=%llu hash=%016x\n",
             run.scenario->file.c_str(), run.scenario->file.c_str(),
@@ -318,10 +237,17 @@ int main_(int argc, char** argv) {
         std::cerr << (argc > 1 ? wrong + "\n" : app.help());
         return exit_usage;
     }
+    prints_json = arguments.json;
     std::signal(SIGABRT, report_crash);
     Releases::all().search_in(arguments.engines.empty()
                                   ? usual_engines()
                                   : std::vector<std::filesystem::path>{arguments.engines});
+    if (app.got_subcommand("coverage")) return coverage_command(arguments);
+    if (app.got_subcommand("crash-points")) return crash_points_command(arguments);
+    if (app.got_subcommand("expand")) return expand_command(arguments);
+    if (app.got_subcommand("shrink")) return shrink_command(arguments);
+    if (app.got_subcommand("state")) return state_command(arguments);
+    if (app.got_subcommand("timeline")) return timeline_command(arguments);
     if (app.got_subcommand("upgrade-proof")) return prove_upgrade(arguments);
     return app.got_subcommand("check") ? check_all(arguments) : run_all(arguments);
 }

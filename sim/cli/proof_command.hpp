@@ -1,7 +1,7 @@
 // Implements the `sim upgrade-proof` command.
 #pragma once
 
-#include "sim/cli/command_line.hpp"
+#include "sim/cli/arguments.hpp"
 
 namespace drover::sim {
 

@@ -204,6 +204,7 @@ void NodeProcess::task_ends(World& world, const client::TaskKey& key, std::uint6
     if (status.signal == 0 && status.exit_code == 0) exited_with_zero_.insert(key.allocation);
     world.trace.event(world.now(), "task.ended", number_ + 1, fingerprint(handle_text(key)),
                       static_cast<std::uint64_t>(status.exit_code));
+    world.notify(&Observer::task_ended, *this, key, status);
     tell(world, client::TaskExited{key, status});
 }
 

@@ -53,6 +53,19 @@ public:
     virtual void task_started(World& /*world*/, const NodeProcess& /*node*/,
                               const schema::Allocation& /*allocation*/,
                               const client::TaskKey& /*key*/) {}
+    virtual void task_ended(World& /*world*/, const NodeProcess& /*node*/,
+                            const client::TaskKey& /*key*/, const client::ExitStatus& /*status*/) {}
+    // `from` is the network endpoint of a node, or absent for a client beside the server. The
+    // server receives `id` as the request's ticket.
+    virtual void request_sent(World& /*world*/, std::uint64_t /*id*/,
+                              std::optional<std::uint32_t> /*from*/, std::uint32_t /*server*/,
+                              const schema::Request& /*request*/) {}
+    // `response` is null if none came.
+    virtual void request_closed(World& /*world*/, std::uint64_t /*id*/,
+                                const schema::Response* /*response*/) {}
+    // Runs before a timeline step acts on one machine (a network endpoint), or on no machine.
+    virtual void step_performed(World& /*world*/, const Step& /*step*/,
+                                std::optional<std::uint32_t> /*machine*/) {}
     virtual void allocation_files_deleted(World& /*world*/, const Uuid& /*allocation*/) {}
     // Runs between two events, at most once per 100 ms of simulated time.
     virtual void poll(World& /*world*/) {}

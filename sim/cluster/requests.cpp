@@ -49,6 +49,7 @@ std::uint64_t Requests::ask(World& world, std::optional<Endpoint> from, std::uin
     open_.emplace(id, Open{from, server, std::move(on_answer), false, false});
     world.trace.event(world.now(), "request.sent", from ? *from + 1 : 0, id, server + 1,
                       kind_of(*request));
+    world.notify(&Observer::request_sent, id, from, server, *request);
     world.after(timeout, [id](World& later) { later.requests.time_out(later, id); });
     const auto delays = from ? world.network.send(*from, server) : Arrivals{Duration{}};
     if (delays.empty()) {
@@ -115,6 +116,7 @@ void Requests::close(World& world, std::uint64_t id, Answer answer) {
     open_.erase(open);
     world.trace.event(world.now(), "request.closed", from ? *from + 1 : 0, id,
                       answer.response ? answer.response->index() : 0, outcome_of(answer));
+    world.notify(&Observer::request_closed, id, answer.response.get());
     on_answer(world, answer);
 }
 

@@ -20,128 +20,10 @@
 #include "engine/state/names.hpp"
 #include "engine/state/view.hpp"
 #include "sim/cluster/job_revision.hpp"
+#include "sim/cluster/machines.hpp"
 
 namespace drover::sim {
 namespace {
-
-constexpr std::uint32_t core_mhz = 1000;
-
-server::ServerInfoPtr make_server(const Scenario& scenario, Prng& prng, std::uint32_t number) {
-    auto info = std::make_shared<schema::ServerInfo>();
-    info->set_raft_id(number + 1ULL);
-    info->set_id(Uuid::mint(first_wall_time, prng).raw());
-    info->set_name("server-" + std::to_string(number + 1) + ".global");
-    info->set_address(first_address(number));
-    info->set_region("global");
-    info->set_datacenter("dc1");
-    info->set_release(std::string{own_release});
-    info->set_raft_protocol(scenario.cluster.raft_protocol);
-    info->set_schedulers(scenario.cluster.knobs.schedulers.value_or(1));
-    info->set_level_max(scenario.cluster.level != 0 ? scenario.cluster.level : state::newest_level);
-    return info;
-}
-
-void set_pair(schema::Node& node, const std::string& key, const std::string& value) {
-    auto* const pair = node.add_attributes();
-    pair->set_key(key);
-    pair->set_value(value);
-}
-
-std::string slot_address(std::uint32_t slot) {
-    return "0000:" + std::to_string(10 + slot) + ":00.0";
-}
-
-void add_devices(schema::Node& node, const NodeClass& nodes) {
-    if (nodes.devices + nodes.sick_devices == 0) return;
-    auto& devices = *node.mutable_node_resources()->add_devices();
-    const auto vendor_end = nodes.device.find('/');
-    const auto type_end = nodes.device.find('/', vendor_end + 1);
-    devices.set_vendor(nodes.device.substr(0, vendor_end));
-    devices.set_type(nodes.device.substr(vendor_end + 1, type_end - vendor_end - 1));
-    devices.set_name(nodes.device.substr(type_end + 1));
-    // Alike on all nodes, as slots of a bus are: an id is only unique on its own node.
-    for (std::uint32_t i = 0; i < nodes.devices + nodes.sick_devices; ++i) {
-        auto& instance = *devices.add_instances();
-        instance.set_id("slot-" + std::to_string(i));
-        instance.set_healthy(i >= nodes.sick_devices);
-        if (nodes.memory_nodes > 0) instance.mutable_locality()->set_pci_bus_id(slot_address(i));
-    }
-}
-
-void add_cores(schema::Node& node, const NodeClass& nodes) {
-    if (nodes.memory_nodes == 0) return;
-    auto& cpu = *node.mutable_node_resources()->mutable_cpu();
-    auto& reserved = *node.mutable_reserved_resources()->mutable_cpu();
-    auto& topology = *node.mutable_node_resources()->mutable_processors()->mutable_topology();
-    for (std::uint32_t i = 0; i < nodes.memory_nodes; ++i) topology.add_nodes(i);
-    const auto count = static_cast<std::uint32_t>(nodes.cpu_mhz / core_mhz);
-    cpu.set_total_cpu_cores(count);
-    for (std::uint32_t id = 0; id < count; ++id) {
-        auto& core = *topology.add_cores();
-        core.set_id(id);
-        core.set_node_id(id * nodes.memory_nodes / count);
-        core.set_base_speed(core_mhz);
-        core.set_disable(id < nodes.system_cores);
-        if (core.disable()) {
-            reserved.add_reserved_cpu_cores(id);
-        } else {
-            cpu.add_reservable_cpu_cores(id);
-        }
-    }
-    reserved.set_cpu_shares(std::uint64_t{core_mhz} *
-                            static_cast<std::uint64_t>(reserved.reserved_cpu_cores_size()));
-    // Slots are dealt out in turn.
-    for (std::uint32_t i = 0; i < nodes.memory_nodes; ++i) {
-        std::string addresses;
-        for (std::uint32_t slot = i; slot < nodes.devices + nodes.sick_devices;
-             slot += nodes.memory_nodes) {
-            addresses += (addresses.empty() ? "" : ",") + slot_address(slot);
-        }
-        set_pair(node, "unique.numa.node" + std::to_string(i) + ".devices", addresses);
-    }
-}
-
-void add_bridge(schema::Node& node, const NodeClass& nodes) {
-    if (!nodes.bridge) return;
-    node.mutable_node_resources()->add_node_networks()->set_mode("bridge");
-    for (const std::string plugin : {"bridge", "firewall", "host-local", "loopback", "portmap"})
-        set_pair(node, "plugins.cni.version." + plugin, "1.1.1");
-}
-
-// `number` counts all nodes, `of_class` those of its class.
-std::shared_ptr<const schema::Node> make_node(const NodeClass& nodes, Prng& prng,
-                                              std::uint32_t number, std::uint32_t of_class) {
-    auto node = std::make_shared<schema::Node>();
-    node->set_id(Uuid::mint(first_wall_time, prng).raw());
-    node->set_secret_id(Uuid::mint(first_wall_time, prng).text());
-    node->set_name("node-" + std::to_string(number + 1));
-    node->set_datacenter(nodes.datacenter);
-    node->set_node_pool(nodes.pool);
-    node->set_node_class(nodes.kind);
-    if (nodes.racks > 0) {
-        auto* const rack = node->add_meta();
-        rack->set_key("rack");
-        rack->set_value(rack_name(of_class % nodes.racks + 1));
-    }
-    node->set_scheduling_eligibility("eligible");
-    node->set_status("initializing");
-    set_pair(*node, "driver.mock_driver", "1");  // attributes are sorted by key
-    set_pair(*node, "kernel.name", "linux");
-    if (nodes.memory_nodes > 0) set_pair(*node, "nomad.version", "1.10.5");
-    auto* const driver = node->add_drivers();
-    driver->set_name("mock_driver");
-    driver->set_detected(true);
-    driver->set_healthy(true);
-    node->mutable_node_resources()->mutable_cpu()->set_cpu_shares(nodes.cpu_mhz);
-    node->mutable_node_resources()->mutable_memory()->set_memory_mb(nodes.memory_mib);
-    node->mutable_node_resources()->mutable_disk()->set_disk_mb(100 * 1024);
-    node->mutable_node_resources()->set_min_dynamic_port(20000);
-    node->mutable_node_resources()->set_max_dynamic_port(32000);
-    add_devices(*node, nodes);
-    add_bridge(*node, nodes);
-    add_cores(*node, nodes);
-    return node;
-}
 
 std::optional<std::uint64_t> number_of(std::string_view text) {
     std::uint64_t number = 0;
@@ -278,7 +160,7 @@ World::World(const Scenario& told, std::uint64_t seed, Trace written, Background
     for (const auto& nodes_told : told.cluster.nodes) {
         for (std::uint32_t i = 0; i < nodes_told.count; ++i) {
             const auto number = static_cast<std::uint32_t>(nodes.size());
-            nodes.emplace_back(number, make_node(nodes_told, identities, number, i), root_);
+            nodes.emplace_back(number, make_node(told, nodes_told, identities, number, i), root_);
             nodes.back().configure_release(nodes_told.release);
         }
     }

@@ -69,9 +69,10 @@ Faults::Faults(const Scenario& scenario, const Prng& root)
       progress_(scenario.timeline.size()),
       rounds_{scenario.timeline} {}
 
-void Faults::start(World& world) {
+void Faults::begin_round(World& world, std::uint32_t round) {
     for (std::size_t i = 0; i < scenario_->timeline.size(); ++i) {
         const Step& step = scenario_->timeline[i];
+        if (step.round != round) continue;
         if (step.when) {
             progress_[i].armed = true;
         } else if (step.at || (step.every && !step.after)) {
@@ -132,6 +133,8 @@ void Faults::perform(World& world, std::size_t number) {
     const Step& step = scenario_->timeline[number];
     world.trace.event(world.now(), "timeline", static_cast<std::uint32_t>(number + 1), 0, 0,
                       step.id);
+    if (step.targets.empty() || step.verb == Verb::partition)
+        world.notify(&Observer::step_performed, step, std::nullopt);
     bool lacks_target = false, has_effect = true;
     switch (step.verb) {
         case Verb::partition:
@@ -145,8 +148,7 @@ void Faults::perform(World& world, std::size_t number) {
             perform_disturbance(world, step);
             break;
         case Verb::register_job:
-            world.part<Workload>().register_again(world, step.job, step.count, step.broken,
-                                                  step.pool);
+            world.part<Workload>().register_again(world, step);
             break;
         case Verb::change_templates:
             has_effect = change_all_templates(world, step);
@@ -164,7 +166,7 @@ void Faults::perform(World& world, std::size_t number) {
             for (NodeProcess& node : world.nodes) node.poison(step.job);
             break;
         case Verb::stop_job:
-            world.part<Workload>().stop_job(world, step.job);
+            world.part<Workload>().stop_job(world, step);
             break;
         case Verb::promote:
         case Verb::fail_deployment:
@@ -230,6 +232,8 @@ void Faults::perform_on_targets(World& world, std::size_t number) {
 void Faults::perform_on_target(World& world, const Target& target) {
     if (over_) return;
     const Step& step = scenario_->timeline[target.step];
+    world.notify(&Observer::step_performed, step,
+                 target.is_node ? world.endpoint_of_node(target.number) : target.number);
     if (target.is_node) {
         perform_on_node(world, step, target);
     } else {

@@ -26,7 +26,9 @@ class Faults final : public FaultInjector {
 public:
     Faults(const Scenario& scenario, const Prng& root);
 
-    void start(World& world) override;
+    void start(World& world) override { begin_round(world, 1); }
+    // Schedules the steps of one chaos phase.
+    void begin_round(World& world, std::uint32_t round);
     // Performs the first step whose condition has come true; false if there is none.
     bool look(World& world, const Facts& facts);
     // The chaos is over: the network is whole, and every server that crashed comes back.

@@ -43,7 +43,7 @@ std::string StepProgress::problem_of(std::size_t step) const {
 std::string StepProgress::describe_unfinished() const {
     std::string never, text;
     for (std::size_t step = 0; step < outcomes_.size(); ++step) {
-        if (outcomes_[step].is_finished) continue;
+        if (outcomes_[step].is_finished || (*steps_)[step].is_optional) continue;
         const std::string& id = (*steps_)[step].id;
         const std::string problem = problem_of(step);
         if (problem.empty()) {

@@ -18,8 +18,8 @@
 
 namespace drover::sim {
 
-World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace,
-                 Background& background) {
+World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Background& background,
+                 const std::function<void(Parts&)>& add_parts) {
     const Prng root{seed};
     // Parts are started and notified in this order, so reordering them can change trace hashes.
     Parts parts;
@@ -37,6 +37,7 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace,
     parts.add(Backups{});
     parts.add(VariableWriters{scenario, root});
     parts.add(Operators{scenario, root});
+    if (add_parts) add_parts(parts);
     return World{scenario, seed, trace, background, std::move(parts)};
 }
 

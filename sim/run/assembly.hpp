@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 
 #include "sim/cluster/world.hpp"
 
@@ -9,6 +10,7 @@ namespace drover::sim {
 
 // The new world has no events yet: neither its machines nor its parts have been started.
 [[nodiscard]] World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace,
-                               Background& background);
+                               Background& background,
+                               const std::function<void(Parts&)>& add_parts = {});
 
 }  // namespace drover::sim

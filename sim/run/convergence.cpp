@@ -167,8 +167,9 @@ bool was_given_up(const state::AllocationRow& row) {
 bool may_be_gone(const World& world, const JobLoad& load) {
     const auto seen = [&](MarkName mark) { return world.marks.count(mark.text()) > 0; };
     if (!world.part<Workload>().must_exist(load.id)) return true;
+    if (world.part<Workload>().was_purged(load.id)) return true;  // a late purge may come last
     if (seen("cluster.restored") || seen("cluster.replaced")) return true;
-    const bool can_end = load.type != "service" || seen("job.stopped");
+    const bool can_end = load.type != "service" || load.spec || seen("job.stopped");
     return can_end && seen("garbage.collected");
 }
 
@@ -179,7 +180,7 @@ std::string job_settled(const Sight& sight, const JobLoad& load) {
     const state::JobKey key = world.key_of(load.id);
     const auto job = view.job(key);
     if (!job) return may_be_gone(world, load) ? "" : "job " + load.id + " is not in the state";
-    if (job->stop()) return {};
+    if (job->stop() || load.spec) return {};
     if (job->has_periodic() || job->has_parameterized_job()) return children_served(sight, *job);
     if (runs_on_every_node(*job)) return served_everywhere(sight, *job);
     const std::uint32_t wanted = desired_count(*job);
@@ -265,6 +266,7 @@ std::string Convergence::missing(const World& world, bool in_full) {
     for (const auto& load : world.scenario.jobs) {
         if (auto reason = job_settled(sight, load); !reason.empty()) return reason;
     }
+    if (auto reason = job_files_.missing(world, view, in_full); !reason.empty()) return reason;
     if (world.scenario.checks.orphans) {
         if (auto reason = no_orphans(sight); !reason.empty()) return reason;
     }

@@ -7,12 +7,17 @@
 #include <optional>
 #include <string>
 
+#include "sim/run/job_rest.hpp"
+
 namespace drover::sim {
 
 class World;
 
 class Convergence {
 public:
+    // The faults have ended at this moment.
+    explicit Convergence(const World& world) : job_files_{world} {}
+
     // Empty when everything is as it should be; else the first thing that is not. Asked again and
     // again, it says so in few words; `in_full`, with what is known of the jobs that it is about.
     [[nodiscard]] std::string missing(const World& world, bool in_full = false);
@@ -28,6 +33,7 @@ private:
     static Standing standing_of(const World& world, std::uint64_t applied_index);
 
     std::optional<Standing> settled_;
+    JobRest job_files_;
 };
 
 }  // namespace drover::sim

@@ -12,6 +12,7 @@
 #include "sim/run/convergence.hpp"
 #include "sim/run/fact_cache.hpp"
 #include "sim/run/quiescence.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
@@ -32,31 +33,35 @@ using WallClock = std::chrono::steady_clock;
 
 class Run {
 public:
-    Run(const Scenario& scenario, std::uint64_t seed, std::ostream* trace,
-        const RunProgress& progress, unsigned threads)
+    Run(const Scenario& scenario, std::uint64_t seed, const RunOptions& options)
         : scenario_{scenario},
-          progress_{progress},
+          options_{options},
           seed_{seed},
           began_{WallClock::now()},
-          background_{threads - 1},
-          world_{make_world(scenario, seed, Trace{trace}, background_)},
+          background_{options.threads - 1},
+          world_{make_world(scenario, seed, Trace{options.trace}, background_, options.add_parts)},
           facts_{world_},
           assertions_{scenario.checks} {}
 
     RunReport report() {
+        if (options_.at_start) options_.at_start(world_);
         start();
         live_until(Instant{scenario_.phases.chaos});
-        if (!world_.failure()) heal();
-        if (!world_.failure() && !scenario_.swarm.unlimited) converge();
-        if (!world_.failure() && !scenario_.swarm.unlimited) stay_idle();
-        if (!world_.failure() && !scenario_.swarm.unlimited) await_final_conditions();
-        if (!world_.failure()) world_.notify(&Observer::finish);
-        if (!world_.failure()) assertions_.look(world_, facts_);  // checkers leave marks too
-        if (!world_.failure()) check_that_it_happened();
+        live_later_rounds();
+        if (goes_on()) heal();
+        if (goes_on() && !scenario_.swarm.unlimited) converge(scenario_.phases.converge);
+        if (goes_on() && !scenario_.swarm.unlimited) stay_idle();
+        if (goes_on() && !scenario_.swarm.unlimited) await_final_conditions();
+        if (goes_on()) world_.notify(&Observer::finish);
+        if (goes_on()) assertions_.look(world_, facts_);  // checkers leave marks too
+        if (goes_on()) check_that_it_happened();
+        if (options_.at_end) options_.at_end(world_);
         return make_report();
     }
 
 private:
+    [[nodiscard]] bool goes_on() const { return !world_.failure() && !is_cut_short_; }
+
     void start() {
         for (auto& server : world_.servers) {
             world_.after(
@@ -77,8 +82,9 @@ private:
 
     // Lets the world live until then, a failure, or the end of the budget.
     void live_until(Instant end) {
+        if (options_.until) end = std::min(end, Instant{*options_.until});
         assertions_.look(world_, facts_);
-        while (!world_.failure() && world_.has_future() && world_.next_event_at() <= end) {
+        while (goes_on() && world_.has_future() && world_.next_event_at() <= end) {
             if (world_.next_event_at() >= next_look_) {
                 world_.notify(&Observer::poll);
                 next_look_ = world_.next_event_at() + look_interval;
@@ -89,8 +95,9 @@ private:
         }
         // A quiet world has no events; its time passes all the same.
         world_.at(end, [](World&) {});
-        while (!world_.failure() && world_.has_future() && world_.next_event_at() <= end) advance();
+        while (goes_on() && world_.has_future() && world_.next_event_at() <= end) advance();
         assertions_.check_deadlines(world_);
+        is_cut_short_ = options_.until == end.time_since_epoch();
     }
 
     // A step whose condition has come true is an event of its own.
@@ -105,7 +112,8 @@ private:
         if ((++steps_ & 0xfff) == 0) {
             if (WallClock::now() - began_ > scenario_.budget.wall)
                 world_.fail("wall", "the budget of wall time is used up");
-            if (progress_) progress_(world_.now().time_since_epoch(), world_.trace.count());
+            if (options_.progress)
+                options_.progress(world_.now().time_since_epoch(), world_.trace.count());
         }
         if (world_.trace.count() > scenario_.budget.events) {
             world_.fail("events", "the budget of events is used up");
@@ -118,7 +126,22 @@ private:
         }
     }
 
+    // A rest heals nothing: the faults of the round before it must end by themselves.
+    void live_later_rounds() {
+        std::uint32_t number = 1;
+        for (const Phases::Round& round : scenario_.phases.later_rounds) {
+            world_.part<Workload>().rest(true);
+            converge(round.converge);
+            if (!goes_on()) return;
+            world_.part<Workload>().rest(false);
+            world_.trace.event(world_.now(), "round", 0, ++number);
+            world_.part<Faults>().begin_round(world_, number);
+            live_until(world_.now() + round.chaos);
+        }
+    }
+
     void heal() {
+        healed_at_ = world_.now();
         world_.part<SwarmFaults>().stop(world_);
         world_.part<Workload>().stop();
         if (scenario_.phases.core_is_quorum) freeze_all_but_a_quorum();
@@ -136,20 +159,21 @@ private:
         for (const std::uint32_t server : others) world_.freeze(server);
     }
 
-    void converge() {
-        const Instant end = world_.now() + scenario_.phases.converge;
-        Convergence convergence;
+    void converge(Duration limit) {
+        const Instant end = world_.now() + limit;
+        Convergence convergence{world_};
         std::optional<Instant> since;
-        while (!world_.failure() && world_.now() < end) {
+        while (goes_on() && world_.now() < end) {
             live_until(world_.now() + look_interval);
             const bool at_rest = convergence.missing(world_).empty();
-            if (!at_rest || !assertions_.outstanding(world_).empty()) {
+            if (!at_rest || (healed_at_ && !assertions_.outstanding(world_).empty())) {
                 since.reset();
                 continue;
             }
             if (!since) since = world_.now();
             if (world_.now() - *since >= rest) return;
         }
+        if (!goes_on()) return;
         std::string reason = convergence.missing(world_, true);
         if (reason.empty()) reason = assertions_.outstanding(world_);
         world_.fail("converge", "the healed cluster did not converge: " +
@@ -158,21 +182,21 @@ private:
 
     void stay_idle() {
         std::string work;
-        for (int attempt = 0; attempt < idle_attempts && !world_.failure(); ++attempt) {
+        for (int attempt = 0; attempt < idle_attempts && goes_on(); ++attempt) {
             const IdleCheck since{world_};
             live_until(world_.now() + idle_time);
             work = since.work_done(world_);
             if (work.empty()) return;
         }
-        world_.fail("idle", "the idle cluster wrote these log entries: " + work);
+        if (goes_on()) world_.fail("idle", "the idle cluster wrote these log entries: " + work);
     }
 
     // A condition under `eventually` may come and go, as with tasks that exit by chance.
     void await_final_conditions() {
-        const Instant end = Instant{scenario_.phases.chaos} + scenario_.phases.converge;
-        while (!world_.failure() && world_.now() < end && assertions_.false_now(facts_) != nullptr)
+        const Instant end = *healed_at_ + scenario_.phases.converge;
+        while (goes_on() && world_.now() < end && assertions_.false_now(facts_) != nullptr)
             live_until(world_.now() + look_interval);
-        assertions_.check_end(world_, facts_);
+        if (goes_on()) assertions_.check_end(world_, facts_);
     }
 
     void check_that_it_happened() {
@@ -210,13 +234,15 @@ private:
     }
 
     const Scenario& scenario_;
-    const RunProgress& progress_;
+    const RunOptions& options_;
     std::uint64_t seed_;
     WallClock::time_point began_;
     Background background_;
     World world_;
     FactCache facts_;
     Assertions assertions_;
+    std::optional<Instant> healed_at_;
+    bool is_cut_short_{};
     Instant next_look_{};
     std::uint64_t steps_{0};
     std::uint64_t at_this_moment_{0};  // steps
@@ -226,7 +252,19 @@ private:
 
 RunReport run(const Scenario& scenario, std::uint64_t seed, std::ostream* trace,
               const RunProgress& progress, unsigned threads) {
-    return Run{scenario, seed, trace, progress, threads}.report();
+    return run(scenario, seed, RunOptions{trace, progress, threads});
+}
+
+RunReport run(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
+    if (!scenario.swarm.draws_everything) return Run{scenario, seed, options}.report();
+    const auto drawn = drawn_scenario(scenario, seed);
+    if (drawn) return Run{drawn->scenario, seed, options}.report();
+    RunReport invalid;
+    invalid.seed = seed;
+    invalid.verdict = Class::crash;
+    invalid.check = CheckName{"workload"}.text();
+    invalid.message = drawn.error().message;
+    return invalid;
 }
 
 }  // namespace drover::sim

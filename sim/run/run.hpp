@@ -14,6 +14,9 @@
 
 namespace drover::sim {
 
+class Parts;
+class World;
+
 struct RunReport {
     std::uint64_t seed{};
     Class verdict{};     // what the run came to
@@ -38,5 +41,19 @@ using RunProgress = std::function<void(Duration simulated, std::uint64_t events)
 // "budget" where the wall clock ran out. More threads are of use where steps take time.
 [[nodiscard]] RunReport run(const Scenario& scenario, std::uint64_t seed, std::ostream* trace,
                             const RunProgress& progress = {}, unsigned threads = 1);
+
+struct RunOptions {
+    std::ostream* trace{};
+    RunProgress progress{};
+    unsigned threads{1};
+    // Appends further observers to the world's parts.
+    std::function<void(Parts&)> add_parts{};
+    // The run ends at this simulated time, without its final checks.
+    std::optional<Duration> until{};
+    // `at_start` runs before the first event, and `at_end` after the last one.
+    std::function<void(World&)> at_start{}, at_end{};
+};
+
+[[nodiscard]] RunReport run(const Scenario& scenario, std::uint64_t seed, const RunOptions& options);
 
 }  // namespace drover::sim

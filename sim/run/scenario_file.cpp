@@ -3,6 +3,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "sim/draw/draw.hpp"
 #include "sim/run/job_check.hpp"
 #include "sim/scenario/scenario_reader.hpp"
 
@@ -18,6 +19,17 @@ Result<ScenarioFile> read_scenario_file(const std::string& file) {
     if (!scenario) return tl::unexpected{scenario.error()};
     if (const auto sound = check_jobs(*scenario); !sound) return tl::unexpected{sound.error()};
     return ScenarioFile{text.str(), std::move(*scenario)};
+}
+
+Result<ScenarioFile> drawn_scenario(const Scenario& swarm, std::uint64_t seed) {
+    std::string text = draw_scenario(swarm, seed);
+    auto scenario = read_scenario(text, swarm.file);
+    if (!scenario)
+        return fail(Errc::internal, "the drawn scenario is invalid: " + scenario.error().message);
+    scenario->sabotage = swarm.sabotage;
+    scenario->expect = swarm.expect;
+    scenario->warnings.clear();
+    return ScenarioFile{std::move(text), std::move(*scenario)};
 }
 
 }  // namespace drover::sim

@@ -57,7 +57,8 @@ private:
                 run_once(scenario_, seeds_.first + i, options_,
                          alone ? options_.progress : RunProgress{}, alone ? options_.threads : 1);
             const std::lock_guard lock{mutex_};
-            if (!reports_[i].as_expected) stop_at_ = std::min(stop_at_.load(), i);
+            if (!reports_[i].as_expected && !options_.keep_going)
+                stop_at_ = std::min(stop_at_.load(), i);
             if (progress_) progress_(++done_, reports_.size());
         }
     }
@@ -75,10 +76,12 @@ private:
             sum.simulated += one.simulated;
             sum.wall += one.wall;
             sum.marks.add_all(one.marks);
+            sum.coverage.add(one.coverage);
             for (std::size_t k = 0; k < one.sometimes.size(); ++k) {
                 if (one.sometimes[k]) sometimes[k] = true;
             }
-            if (!one.as_expected) sum.failure = one;
+            if (!one.as_expected && sum.failure) sum.later_failures.push_back(one);
+            if (!one.as_expected && !sum.failure) sum.failure = one;
         }
         if (!sum.failure) sum.failure = never_seen(sometimes, sum);
         if (reports_.size() == 1) sum.only = reports_.front();

@@ -18,6 +18,7 @@ struct SweepOptions {
     bool twice{};            // run every seed a second time; another hash is a failure
     std::ostream* trace{};   // only where there is a single run
     RunProgress progress{};  // of the run, where there is a single one
+    bool keep_going{};       // run all seeds, also after a failure
 };
 
 // The sum of all runs of one scenario, up to and with its first failure.
@@ -29,8 +30,10 @@ struct SweepReport {
     Duration simulated{};
     Duration wall{};  // spent in runs, added up
     Marks marks;
+    Coverage coverage;
     // The run with the lowest seed that was not as expected, or what was never seen in any run.
     std::optional<RunReport> failure;
+    std::vector<RunReport> later_failures;  // with keep_going
     // Of a sweep of one run: that run.
     std::optional<RunReport> only;
 };

@@ -18,6 +18,7 @@ std::set<std::string> Scenario::releases() const {
     std::set<std::string> named{cluster.release};
     for (const auto& nodes : cluster.nodes) named.insert(nodes.release);
     for (const auto& step : timeline) named.insert(step.release.value_or(""));
+    named.insert(swarm.releases.begin(), swarm.releases.end());
     named.erase("");
     return named;
 }
@@ -133,14 +134,13 @@ void check_condition(const Scenario& scenario, const Predicate& condition, Posit
 }
 
 // Rejects a time after the chaos phase, because no job or step starts after that phase.
-void check_moment(Duration at, const Scenario& scenario, const std::string& what,
-                  Position position) {
-    if (at <= scenario.phases.chaos) return;
+void check_moment(Duration at, Duration chaos, const std::string& what, Position position) {
+    if (at <= chaos) return;
     const auto seconds = [](Duration time) {
         return std::to_string(std::chrono::ceil<std::chrono::seconds>(time).count()) + "s";
     };
     throw ReadingError{position, what + " would never happen: the phase chaos ends after " +
-                                     seconds(scenario.phases.chaos) +
+                                     seconds(chaos) +
                                      "; write phases: [{name: chaos, for: " + seconds(at) + "}]"};
 }
 
@@ -149,10 +149,19 @@ void check_jobs_and_steps_happen(const Scenario& scenario) {
     for (const auto& job : scenario.jobs) {
         if (!ids.insert(job.id).second)
             throw ReadingError{job.position, "two jobs under load have the id \"" + job.id + "\""};
-        check_moment(job.at, scenario, "job \"" + job.id + "\"", job.position);
+        check_moment(job.at, scenario.phases.chaos, "job \"" + job.id + "\"", job.position);
     }
     for (const auto& step : scenario.timeline) {
-        if (step.at) check_moment(*step.at, scenario, "step \"" + step.id + "\"", step.position);
+        const auto& later = scenario.phases.later_rounds;
+        if (step.round > later.size() + 1) {
+            throw ReadingError{step.position, "there is no round " + std::to_string(step.round) +
+                                                  "; add {name: rest} and another chaos to phases"};
+        }
+        if (step.round > 1 && step.after)
+            throw ReadingError{step.position, "a step with after follows its step; remove round"};
+        const Duration chaos =
+            step.round == 1 ? scenario.phases.chaos : later[step.round - 2].chaos;
+        if (step.at) check_moment(*step.at, chaos, "step \"" + step.id + "\"", step.position);
     }
 }
 
@@ -197,18 +206,15 @@ void check_target(const Scenario& scenario, const Selector& target, Position pos
             throw ReadingError{position, "no node is in " + target.place};
         case Kind::holder:
             return check_job(scenario, target.job, position);
-        case Kind::server_of_release:
-        case Kind::follower_of_release:
-        case Kind::leader:
-        case Kind::servers:
-        case Kind::majority:
-        case Kind::minority:
+        default:
             return;
     }
 }
 
 void check_references(const Scenario& scenario) {
     check_jobs_and_steps_happen(scenario);
+    if (scenario.swarm.enabled && !scenario.phases.later_rounds.empty())
+        throw ReadingError{{}, "a swarm's faults go on during a phase rest; remove one of the two"};
     for (const auto& step : scenario.timeline) {
         if (!step.job.empty()) check_job(scenario, step.job, step.position);
         check_outage(scenario, step);

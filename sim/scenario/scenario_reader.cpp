@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "engine/base/text.hpp"
 #include "engine/cron/expression.hpp"
 #include "engine/state/features.hpp"
+#include "sim/scenario/job_file.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/references.hpp"
 #include "sim/scenario/scalars.hpp"
@@ -12,6 +14,7 @@
 #include "sim/scenario/timeline_reader.hpp"
 #include "sim/scenario/vault_reader.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/scenario/world_reader.hpp"
 #include "sim/scenario/yaml_document.hpp"
 
 namespace drover::sim {
@@ -20,15 +23,6 @@ namespace {
 constexpr std::size_t text_size_max = 1 << 20;
 constexpr std::uint64_t nodes_max = 10'000;
 constexpr std::size_t loads_max = 2000;
-
-// Calls read(section) on the mapping under the key, where there is one.
-template <class Read>
-void inside(Section& parent, std::string_view key, Read read) {
-    if (!parent.has(key)) return;
-    Section section{parent.child(key), parent.path() + "." + std::string{key}};
-    read(section);
-    section.finish();
-}
 
 void read_budget(Section& section, Budget& budget) {
     budget.sim = section.parsed("sim", parse_duration).value_or(budget.sim);
@@ -61,19 +55,11 @@ NodeClass read_node_class(const YAML::Node& node, std::size_t number) {
     nodes.system_cores =
         static_cast<std::uint32_t>(section.number("system_cores", 0, 64).value_or(0));
     nodes.bridge = section.boolean("bridge").value_or(false);
+    nodes.attributes = section.pairs("attributes");
+    nodes.meta = section.pairs("meta");
     nodes.release = read_release(section).value_or("");
     section.finish();
     return nodes;
-}
-
-// A duration that engines add to others: bounded, so that no sum of times overflows.
-std::optional<Duration> timer(Section& section, std::string_view key, Duration most) {
-    const auto value = section.parsed(key, parse_duration);
-    if (value && *value > most) {
-        const auto minutes = std::chrono::duration_cast<std::chrono::minutes>(most);
-        section.refuse(key, "at most " + std::to_string(minutes.count()) + "m");
-    }
-    return value;
 }
 
 void read_knobs(Section& section, Knobs& knobs) {
@@ -112,6 +98,18 @@ void read_knobs(Section& section, Knobs& knobs) {
     }
 }
 
+void read_datacenters(Section& section, Cluster& cluster) {
+    if (!section.has("datacenters")) return;
+    cluster.datacenters.clear();
+    section.each("datacenters", [&](const YAML::Node& item) {
+        cluster.datacenters.push_back(scalar_text(item, "a datacenter"));
+        if (cluster.datacenters.back().empty() || !is_utf8(cluster.datacenters.back()))
+            throw ReadingError{position_of(item), "a datacenter needs a name in UTF-8"};
+    });
+    if (cluster.datacenters.empty() || cluster.datacenters.size() > cluster.servers)
+        section.refuse("datacenters", "list at least one, and at most one for each server");
+}
+
 void read_cluster(Section& section, Cluster& cluster) {
     if (section.has("servers") && section.child("servers").IsScalar()) {
         cluster.servers = static_cast<std::uint32_t>(section.number("servers", 1, 9).value_or(3));
@@ -125,6 +123,7 @@ void read_cluster(Section& section, Cluster& cluster) {
             cluster.release = read_release(servers).value_or("");
             if (!cluster.release.empty() && cluster.level != 0)
                 servers.refuse("level", "a release implies its level; set either release or level");
+            read_datacenters(servers, cluster);
             cluster.joins_names = servers.choice("retry_join", {"addresses", "names"}) == "names";
             cluster.bootstrap_expect = static_cast<std::uint32_t>(
                 servers.number("bootstrap_expect", 0, 9).value_or(0));
@@ -146,89 +145,25 @@ void read_cluster(Section& section, Cluster& cluster) {
     inside(section, "knobs", [&](Section& knobs) { read_knobs(knobs, cluster.knobs); });
 }
 
-void read_link(Section& section, LinkOptions& link) {
-    link.delay = section.parsed("delay", parse_distribution).value_or(link.delay);
-    link.loss = section.parsed("loss", parse_chance).value_or(link.loss);
-    link.duplicate = section.parsed("dup", parse_chance).value_or(link.duplicate);
-    link.reorder = section.parsed("reorder", parse_chance).value_or(link.reorder);
-}
-
-void read_tasks(Section& section, TaskOptions& tasks) {
-    tasks.start = section.parsed("start", parse_distribution).value_or(tasks.start);
-    tasks.stop = section.parsed("stop", parse_distribution).value_or(tasks.stop);
-    tasks.pull = section.parsed("pull", parse_distribution).value_or(tasks.pull);
-    tasks.pull_failure = section.parsed("pull_fail", parse_chance).value_or(tasks.pull_failure);
-    tasks.start_failure = section.parsed("start_fail", parse_chance).value_or(tasks.start_failure);
-    tasks.fetch = section.parsed("fetch", parse_distribution).value_or(tasks.fetch);
-    tasks.download = section.parsed("download", parse_distribution).value_or(tasks.download);
-    tasks.download_failure =
-        section.parsed("download_fail", parse_chance).value_or(tasks.download_failure);
-    tasks.render = section.parsed("render", parse_distribution).value_or(tasks.render);
-    tasks.destroy = section.parsed("destroy", parse_distribution).value_or(tasks.destroy);
-    tasks.network_failure =
-        section.parsed("network_fail", parse_chance).value_or(tasks.network_failure);
-    inside(section, "exit", [&](Section& exit) {
-        tasks.exit_chance = exit.parsed("p", parse_chance).value_or(tasks.exit_chance);
-        if (!exit.has("code")) return;
-        tasks.exit_codes.clear();
-        exit.each("code", [&](const YAML::Node& item) {
-            const auto code = parse_count(scalar_text(item, "an exit code"));
-            if (!code || *code > 255) {
-                throw ReadingError{position_of(item), "an exit code is a number from 0 to 255"};
-            }
-            tasks.exit_codes.push_back(static_cast<int>(*code));
-        });
-        if (tasks.exit_codes.empty()) exit.refuse("code", "the list is empty");
+void read_drawing(Section& section, Swarm& swarm) {
+    swarm.draws_everything = section.choice("draw", {"everything"}).has_value();
+    section.each("releases", [&](const YAML::Node& item) {
+        if (!swarm.draws_everything) section.refuse("releases", "only with draw: everything");
+        swarm.releases.push_back(scalar_text(item, "a release"));
+        const auto earlier = state::feature_levels().first(state::newest_level - 1);
+        if (std::ranges::count(earlier, swarm.releases.back(), &state::FeatureLevel::release) == 0)
+            throw ReadingError{position_of(item), "name an earlier release, such as 0.3.0"};
     });
-}
-
-// Links between certain servers: what is not said of them is as on every other one.
-FarLink read_far(const YAML::Node& node, const WorldOptions& world) {
-    Section section{node, "world.net.far[" + std::to_string(world.far.size() + 1) + "]"};
-    FarLink far{{}, world.servers, section.position()};
-    section.each("between", [&](const YAML::Node& item) {
-        const auto number = parse_count(scalar_text(item, "a server's number"));
-        if (!number || *number == 0 || *number > 9) {
-            throw ReadingError{position_of(item), "a server's number is from 1 to 9"};
-        }
-        far.between.push_back(static_cast<std::uint32_t>(*number));
-    });
-    if (far.between.size() < 2) {
-        throw ReadingError{position_of(node), section.path() +
-                                                  " needs the key \"between\", a list of at least "
-                                                  "two servers, such as [1, 3]"};
+    for (const char* const key : {"families", "share", "faults", "stability"}) {
+        if (swarm.draws_everything && section.has(key))
+            section.refuse(key, "draw: everything chooses the faults itself; remove this key");
     }
-    read_link(section, far.link);
-    section.finish();
-    return far;
-}
-
-void read_world(Section& section, WorldOptions& world) {
-    inside(section, "net", [&](Section& net) {
-        inside(net, "default", [&](Section& link) { read_link(link, world.servers); });
-        world.clients = world.servers;
-        inside(net, "clients", [&](Section& link) { read_link(link, world.clients); });
-        net.each("far",
-                 [&](const YAML::Node& item) { world.far.push_back(read_far(item, world)); });
-    });
-    inside(section, "disk", [&](Section& disk) {
-        inside(disk, "default", [&](Section& options) {
-            world.disk.read = options.parsed("read", parse_distribution).value_or(world.disk.read);
-            world.disk.write =
-                options.parsed("write", parse_distribution).value_or(world.disk.write);
-            world.disk.fsync =
-                options.parsed("fsync", parse_distribution).value_or(world.disk.fsync);
-        });
-    });
-    inside(section, "scheduler", [&](Section& scheduler) {
-        world.plan = scheduler.parsed("plan", parse_distribution).value_or(world.plan);
-    });
-    inside(section, "tasks", [&](Section& tasks) { read_tasks(tasks, world.tasks); });
-    world.step = section.parsed("step", parse_duration).value_or(world.step);
 }
 
 void read_swarm(Section& section, Swarm& swarm) {
     swarm.enabled = true;
+    read_drawing(section, swarm);
+    if (swarm.draws_everything) return;
     section.each("families", [&](const YAML::Node& item) {
         const std::string word = scalar_text(item, "a family");
         const Family* const family = find_word(family_words, word);
@@ -238,9 +173,10 @@ void read_swarm(Section& section, Swarm& swarm) {
         }
         swarm.families.push_back(*family);
     });
-    if (swarm.families.empty()) section.refuse("families", "at least one family is needed");
     swarm.share = section.parsed("share", parse_chance).value_or(swarm.share);
     swarm.unlimited = section.choice("faults", {"atlas", "unlimited"}) == "unlimited";
+    if (swarm.families.empty() && !swarm.unlimited)
+        section.refuse("families", "at least one family is needed");
     inside(section, "stability", [&](Section& stability) {
         swarm.stability_min = stability.parsed("min", parse_duration).value_or(swarm.stability_min);
         swarm.stability_max = stability.parsed("max", parse_duration).value_or(swarm.stability_max);
@@ -297,17 +233,12 @@ void read_setup(Section& section, JobLoad& job) {
 
 JobLoad read_job(Section& section) {
     JobLoad job;
-    job.position = section.position();
     job.id = section.required_text("id");
     job.type =
         section.choice("type", {"service", "batch", "system", "sysbatch"}).value_or(job.type);
     job.count = static_cast<std::uint32_t>(section.number("count", 0, 50'000).value_or(1));
     job.groups = static_cast<std::uint32_t>(section.number("groups", 1, 8).value_or(1));
     job.priority = static_cast<std::int32_t>(section.number("priority", 1, 100).value_or(50));
-    job.at = section.parsed("at", parse_duration).value_or(Duration{});
-    job.every = section.parsed("every", parse_duration);
-    if (job.every && *job.every < std::chrono::milliseconds{1})
-        section.refuse("every", "at least 1ms");
     job.cpu_mhz = static_cast<std::int64_t>(section.number("cpu", 1, 1'000'000).value_or(100));
     job.memory_mib = section.parsed("mem", parse_mebibytes).value_or(job.memory_mib);
     job.disk_mib = section.parsed("disk", parse_mebibytes);
@@ -360,11 +291,18 @@ JobLoad read_job(Section& section) {
 }
 
 // `copies: 3` of the id "a" are "a-1" to "a-3", with `apart: 1s` one second after the other.
-void read_jobs(Section& section, std::vector<JobLoad>& jobs) {
+void read_jobs(Section& section, Scenario& scenario) {
+    std::vector<JobLoad>& jobs = scenario.jobs;
     const auto copies = section.number("copies", 1, loads_max);
     const auto apart = timer(section, "apart", std::chrono::hours{1});
     if (apart && !copies) section.refuse("apart", "only with copies");
-    JobLoad job = read_job(section);
+    const bool has_file = section.has("file") || section.has("hcl");
+    JobLoad job = has_file ? read_job_file(section, scenario) : read_job(section);
+    job.position = section.position();
+    job.at = section.parsed("at", parse_duration).value_or(Duration{});
+    job.every = section.parsed("every", parse_duration);
+    if (job.every && *job.every < std::chrono::milliseconds{1})
+        section.refuse("every", "at least 1ms");
     if (!copies) return jobs.push_back(job);
     for (std::uint64_t number = 1; number <= *copies; ++number) {
         jobs.push_back(job);
@@ -378,7 +316,7 @@ ClientLoad read_client(Section& section) {
     client.position = section.position();
     client.kind = section.required_text("kind");
     (void)section.choice("kind", {"cas-register", "watcher", "subscriber", "token-holder",
-                                  "lock-holder", "variable-writer", "operator"});
+                                  "lock-holder", "variable-writer", "operator", "administrator"});
     if (client.kind != "cas-register" && client.kind != "variable-writer" && section.has("keys"))
         section.refuse("keys", "only with kind cas-register or variable-writer");
     client.count = static_cast<std::uint32_t>(section.number("count", 1, 1000).value_or(1));
@@ -391,7 +329,7 @@ ClientLoad read_client(Section& section) {
 
 void read_load(const YAML::Node& item, Scenario& scenario) {
     Section section{item, "load"};
-    inside(section, "job", [&](Section& job) { read_jobs(job, scenario.jobs); });
+    inside(section, "job", [&](Section& job) { read_jobs(job, scenario); });
     inside(section, "client",
            [&](Section& client) { scenario.clients.push_back(read_client(client)); });
     if (scenario.jobs.size() > loads_max || scenario.clients.size() > loads_max) {
@@ -404,13 +342,18 @@ void read_phase(const YAML::Node& item, Phases& phases) {
     Section section{item, "phases"};
     const std::string name = section.required_text("name");
     if (name == "chaos") {
-        phases.chaos = section.parsed("for", parse_duration).value_or(phases.chaos);
+        auto& rounds = phases.later_rounds;
+        Duration& chaos = rounds.empty() ? phases.chaos : rounds.back().chaos;
+        chaos = section.parsed("for", parse_duration).value_or(chaos);
+    } else if (name == "rest") {
+        Duration& converge = phases.later_rounds.emplace_back().converge;
+        converge = section.parsed("converge", parse_duration).value_or(converge);
     } else if (name == "liveness") {
         phases.converge = section.parsed("converge", parse_duration).value_or(phases.converge);
         phases.core_is_quorum = section.choice("core", {"all", "random-quorum"}) == "random-quorum";
         (void)section.choice("others", {"frozen"});
     } else {
-        section.refuse("name", "unknown phase \"" + name + "\"; known: chaos, liveness");
+        section.refuse("name", "unknown phase \"" + name + "\"; known: chaos, liveness, rest");
     }
     section.finish();
 }
@@ -553,6 +496,10 @@ Scenario read_document(const YAML::Node& document, const std::string& file) {
     }
     section.each("phases", [&](const YAML::Node& item) { read_phase(item, scenario.phases); });
     inside(section, "check", [&](Section& check) { read_checks(check, scenario.checks); });
+    for (const char* const key : {"cluster", "world", "load", "timeline", "phases", "check"}) {
+        if (scenario.swarm.draws_everything && section.has(key))
+            section.refuse(key, "each seed draws this section; remove it, or remove swarm.draw");
+    }
     read_expectation(section, scenario.expect);
     section.finish();
     check_references(scenario);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/quoted.hpp"
+#include "engine/base/text.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/suggestion.hpp"
 
@@ -25,6 +27,15 @@ std::string scalar_text(const YAML::Node& node, const std::string& what) {
                                                   std::to_string(scalar_size_max) + " characters"};
     }
     return node.Scalar();
+}
+
+std::optional<Duration> timer(Section& section, std::string_view key, Duration most) {
+    const auto value = section.parsed(key, parse_duration);
+    if (value && *value > most) {
+        const auto minutes = std::chrono::duration_cast<std::chrono::minutes>(most);
+        section.refuse(key, "at most " + std::to_string(minutes.count()) + "m");
+    }
+    return value;
 }
 
 Section::Section(YAML::Node node, std::string path)
@@ -108,6 +119,19 @@ void Section::each(std::string_view key, const std::function<void(const YAML::No
         return;
     }
     for (const auto& item : list) visit(item);
+}
+
+std::map<std::string, std::string> Section::pairs(std::string_view key) {
+    std::map<std::string, std::string> all;
+    if (!has(key)) return all;
+    if (!child(key).IsMap()) refuse(key, "write names with values, such as {zone: east}");
+    for (const auto& pair : child(key)) {
+        const std::string name = scalar_text(pair.first, "a name");
+        const std::string value = scalar_text(pair.second, drover::quoted(name));
+        if (!is_utf8(name) || !is_utf8(value)) refuse(key, drover::quoted(name) + " is not UTF-8");
+        if (!all.emplace(name, value).second) refuse(key, drover::quoted(name) + " appears twice");
+    }
+    return all;
 }
 
 void Section::finish() {

@@ -6,6 +6,7 @@
 #include <yaml-cpp/yaml.h>
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "engine/base/result.hpp"
+#include "engine/base/time.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace drover::sim {
@@ -55,6 +57,8 @@ public:
                                         std::uint64_t high);
     // The list under a key (a single value stands for a list of one), each item in turn.
     void each(std::string_view key, const std::function<void(const YAML::Node&)>& visit);
+    // Reads a mapping whose keys the user chooses.
+    [[nodiscard]] std::map<std::string, std::string> pairs(std::string_view key);
     // From now on other keys than these, which are those of `whose`, count as unknown: whoever asks
     // for one does not get it.
     void allow_only(std::set<std::string, std::less<>> keys, std::string whose) {
@@ -75,6 +79,18 @@ private:
     std::optional<std::set<std::string, std::less<>>> allowed_;
     std::string whose_;
 };
+
+// Calls read(section) on the mapping under the key, where there is one.
+template <class Read>
+void inside(Section& parent, std::string_view key, Read read) {
+    if (!parent.has(key)) return;
+    Section section{parent.child(key), parent.path() + "." + std::string{key}};
+    read(section);
+    section.finish();
+}
+
+// A duration that engines add to others: bounded, so that no sum of times overflows.
+std::optional<Duration> timer(Section& section, std::string_view key, Duration most);
 
 std::string scalar_text(const YAML::Node& node, const std::string& what);
 

@@ -84,6 +84,7 @@ void read_after(Section& section, Step& step) {
 }
 
 void read_moment(Section& section, Step& step) {
+    step.round = static_cast<std::uint32_t>(section.number("round", 1, 100).value_or(1));
     step.at = section.parsed("at", parse_duration);
     step.every = section.parsed("every", parse_duration);
     if (const auto text = section.text("when")) {
@@ -181,6 +182,8 @@ void read_details(Section& section, const VerbForm& form, Step& step) {
         section.refuse("outage", "only Vault can be sealed");
     if (step.outage == Outage::data_loss && section.has("for"))
         section.refuse("for", "a data loss has no duration");
+    step.purge = section.boolean("purge").value_or(false);
+    step.in_place = section.boolean("in_place").value_or(false);
     step.full = section.boolean("full").value_or(false);
     step.chance = section.parsed("p", parse_chance).value_or(Chance{});
     step.distribution = section.parsed("delay", parse_distribution);
@@ -227,6 +230,7 @@ Step read_step(const YAML::Node& node, std::size_t number, const Scenario& known
     if (form == nullptr) section.refuse("do", "unknown \"" + verb + "\"; known: " + verb_list());
     section.allow_only(keys_of(*form), verb);
     step.verb = form->verb;
+    step.is_optional = section.boolean("optional").value_or(false);
     read_moment(section, step);
     const TargetReader targets{*form, known};
     step.targets = targets.read(section, "target");

@@ -23,8 +23,8 @@ struct VerbForm {
     }
 };
 
-inline constexpr std::array<std::string_view, 6> step_keys{"id",    "do",   "at",
-                                                           "every", "when", "after"};
+inline constexpr std::array<std::string_view, 8> step_keys{"id",   "do",    "at",       "every",
+                                                           "when", "after", "optional", "round"};
 
 inline constexpr std::array verb_forms{
     VerbForm{"crash", Verb::crash, Actors::both, {"restart", "for", "persist", "gap"}},
@@ -67,9 +67,11 @@ inline constexpr std::array verb_forms{
     VerbForm{"undrain", Verb::undrain, Actors::nodes, {"gap"}},
     VerbForm{"make-eligible", Verb::make_eligible, Actors::nodes, {"gap"}},
     VerbForm{"make-ineligible", Verb::make_ineligible, Actors::nodes, {"gap"}},
-    VerbForm{
-        "register-job", Verb::register_job, Actors::nobody, {"job", "count", "pool", "broken"}},
-    VerbForm{"stop-job", Verb::stop_job, Actors::nobody, {"job"}},
+    VerbForm{"register-job",
+             Verb::register_job,
+             Actors::nobody,
+             {"job", "count", "pool", "broken", "in_place"}},
+    VerbForm{"stop-job", Verb::stop_job, Actors::nobody, {"job", "purge"}},
     VerbForm{"scale-job", Verb::scale_job, Actors::nobody, {"job", "count"}},
     VerbForm{"revert-job", Verb::revert_job, Actors::nobody, {"job", "version"}},
     VerbForm{"note-scaling", Verb::note_scaling, Actors::nobody, {"job"}},

@@ -7,6 +7,7 @@
 
 #include "engine/state/features.hpp"
 #include "sim/releases/releases.hpp"
+#include "sim/scenario/job_source.hpp"
 #include "sim/scenario/scenario_reader.hpp"
 #include "sim/scenario/yaml_document.hpp"
 
@@ -331,6 +332,7 @@ Result<std::vector<ProofCase>> proof_cases(const Proof& proof) {
         nodes = 0;
         for (const NodeClass& one : like->cluster.nodes) nodes += one.count;
         const YAML::Node file = load_document(proof.like_text);
+        move_job_paths(file, proof.like_file, {});
         base = YAML::Node{};
         for (const char* section : {"cluster", "load", "world", "check", "budget"}) {
             if (file[section]) base[section] = file[section];

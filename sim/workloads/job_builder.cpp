@@ -8,6 +8,7 @@
 #include "engine/schema/value.pb.h"
 #include "sim/cluster/job_revision.hpp"
 #include "sim/cluster/node_templates.hpp"
+#include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
 namespace {
@@ -30,12 +31,6 @@ schema::Task* add_group_with_task(schema::Job& job, std::uint32_t count) {
     task->set_name("task");
     task->set_driver("mock_driver");
     return task;
-}
-
-void add_variable(schema::Task& task, const std::string& name, std::int64_t value) {
-    schema::StringPair* pair = task.add_env();
-    pair->set_key(name);
-    pair->set_value(std::to_string(value));
 }
 
 void add_constraint(schema::Job& job, const char* left, const std::string& operand,
@@ -82,9 +77,9 @@ void fill_service(schema::TaskGroup& group, const JobLoad& job, bool broken) {
         check.mutable_check_restart()->set_limit(static_cast<std::int32_t>(load.restart_limit));
         check.mutable_check_restart()->set_grace((load.ready_after + *load.check).count());
     }
-    add_variable(task, "SIM_READY_AFTER_NS", load.ready_after.count());
+    set_variable(task, "SIM_READY_AFTER_NS", load.ready_after.count());
     if (broken || load.hangs_after) {
-        add_variable(task, "SIM_HANGS_AFTER_NS", broken ? 0 : load.hangs_after->count());
+        set_variable(task, "SIM_HANGS_AFTER_NS", broken ? 0 : load.hangs_after->count());
     }
 }
 
@@ -161,13 +156,13 @@ void fill_policies(schema::Job& job, const JobLoad& load) {
     reschedule->set_delay_function("constant");
 }
 
-}  // namespace
+void break_task(schema::Task& task) {
+    set_variable(task, "SIM_EXIT_CODE", 1);
+    set_variable(task, "SIM_RUN_FOR_NS", Duration{std::chrono::milliseconds{200}}.count());
+}
 
-server::RequestPtr register_request(const Uuid& id, const JobLoad& load, std::uint32_t count,
-                                    std::uint64_t revision, bool broken) {
-    auto request = envelope(id);
-    schema::Job& job = *request->mutable_register_job()->mutable_job();
-    request->set_namespace_(load.namespace_);
+void fill_from_keys(schema::Job& job, const JobLoad& load, std::uint32_t count,
+                    std::uint64_t revision, bool broken) {
     job.set_id(load.id);
     job.set_type(load.type);
     schema::Task* task = add_group_with_task(job, count);
@@ -187,24 +182,23 @@ server::RequestPtr register_request(const Uuid& id, const JobLoad& load, std::ui
     }
     if (load.network != "host") {
         job.mutable_task_groups(0)->add_networks()->set_mode(load.network);
-        add_variable(*task, "SIM_BRIDGE", 1);
+        set_variable(*task, "SIM_BRIDGE", 1);
     }
     // Another revision is another job version; an operator's retry of one revision is not.
-    add_variable(*task, std::string{revision_key}, static_cast<std::int64_t>(revision));
+    set_variable(*task, std::string{revision_key}, static_cast<std::int64_t>(revision));
     if (load.service) fill_service(*job.mutable_task_groups(0), load, broken);
     fill_setup(*task, load);
     if (broken && !(load.service && load.service->check)) {
-        add_variable(*task, "SIM_EXIT_CODE", 1);
-        add_variable(*task, "SIM_RUN_FOR_NS", Duration{std::chrono::milliseconds{200}}.count());
+        break_task(*task);
     } else if (load.run_for || load.type == "batch" || load.type == "sysbatch") {
-        add_variable(*task, "SIM_EXIT_CODE", load.exit_code);
-        add_variable(*task, "SIM_RUN_FOR_NS",
+        set_variable(*task, "SIM_EXIT_CODE", load.exit_code);
+        set_variable(*task, "SIM_RUN_FOR_NS",
                      load.run_for.value_or(std::chrono::seconds{2}).count());
     }
     if (load.migrates) {
         job.mutable_task_groups(0)->mutable_ephemeral_disk()->set_sticky(true);
         job.mutable_task_groups(0)->mutable_ephemeral_disk()->set_migrate(true);
-        add_variable(*task, "SIM_KEEPS_DATA", 1);
+        set_variable(*task, "SIM_KEEPS_DATA", 1);
     }
     if (load.disk_mib) {
         job.mutable_task_groups(0)->mutable_ephemeral_disk()->set_size_mb(
@@ -225,13 +219,48 @@ server::RequestPtr register_request(const Uuid& id, const JobLoad& load, std::ui
         job.mutable_periodic()->set_prohibit_overlap(load.prohibit_overlap);
     }
     if (load.parameterized) job.mutable_parameterized_job()->set_payload("optional");
+}
+
+void fill_from_file(schema::Job& job, const JobLoad& load, std::uint32_t count,
+                    std::uint64_t revision, bool broken) {
+    job = *load.spec;
+    if (job.name() == job.id()) job.set_name(load.id);
+    job.set_id(load.id);
+    job.set_node_pool(load.pool);
+    job.mutable_task_groups(0)->set_count(static_cast<std::int32_t>(count));
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
+        for (schema::Task& task : *group.mutable_tasks()) {
+            set_variable(task, revision_key, static_cast<std::int64_t>(revision));
+            if (task.has_vault()) task.mutable_vault()->set_role(load.id);
+            if (broken && !task.has_lifecycle()) break_task(task);
+        }
+    }
+}
+
+}  // namespace
+
+server::RequestPtr register_request(const Uuid& id, const JobLoad& load, std::uint32_t count,
+                                    std::uint64_t revision, bool broken) {
+    auto request = envelope(id);
+    schema::Job& job = *request->mutable_register_job()->mutable_job();
+    request->set_namespace_(load.namespace_);
+    (load.spec ? fill_from_file : fill_from_keys)(job, load, count, revision, broken);
     return request;
 }
 
-server::RequestPtr deregister_request(const Uuid& id, const state::JobKey& job) {
+server::RequestPtr changed_in_place(server::RequestPtr registration, std::uint64_t changes) {
+    if (changes == 0) return registration;
+    auto request = std::make_shared<schema::Request>(*registration);
+    add_constraint(*request->mutable_register_job()->mutable_job(), "${attr.kernel.name}", "!=",
+                   "change-" + std::to_string(changes));
+    return request;
+}
+
+server::RequestPtr deregister_request(const Uuid& id, const state::JobKey& job, bool purge) {
     auto request = envelope(id);
     request->set_namespace_(job.namespace_);
     request->mutable_deregister_job()->set_job_id(job.id);
+    request->mutable_deregister_job()->set_purge(purge);
     return request;
 }
 
@@ -311,30 +340,38 @@ server::RequestPtr revert_request(const std::string& job, std::uint64_t version,
     return request;
 }
 
-server::RequestPtr scale_request(const std::string& job, std::uint32_t count) {
+server::RequestPtr scale_request(const schema::Job& job, std::uint32_t count) {
     auto request = envelope({});
     schema::ScaleJobRequest& scale = *request->mutable_scale_job();
-    scale.set_job_id(job);
-    scale.set_group("group");
+    scale.set_job_id(job.id());
+    scale.set_group(job.task_groups(0).name());
     scale.set_count(count);
     return request;
 }
 
-server::RequestPtr note_scaling_request(const std::string& job) {
+server::RequestPtr note_scaling_request(const schema::Job& job) {
     auto request = envelope({});
     schema::ScaleJobRequest& scale = *request->mutable_scale_job();
-    scale.set_job_id(job);
-    scale.set_group("group");
+    scale.set_job_id(job.id());
+    scale.set_group(job.task_groups(0).name());
     scale.set_only_note(true);
     scale.set_error(true);
     scale.set_message("no metrics");
     return request;
 }
 
-server::RequestPtr dispatch_request(const std::string& job, const std::string& token) {
+server::RequestPtr dispatch_request(const JobLoad& job, const std::string& token) {
     auto request = envelope({});
-    request->mutable_dispatch_job()->set_job_id(job);
+    request->mutable_dispatch_job()->set_job_id(job.id);
     request->mutable_dispatch_job()->set_idempotency_token(token);
+    if (!job.spec) return request;
+    const auto& parameters = job.spec->parameterized_job();
+    if (parameters.payload() == "required") request->mutable_dispatch_job()->set_payload("input");
+    for (const std::string& key : parameters.meta_required()) {
+        schema::StringPair& pair = *request->mutable_dispatch_job()->add_meta();
+        pair.set_key(key);
+        pair.set_value("1");
+    }
     return request;
 }
 

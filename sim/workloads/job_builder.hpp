@@ -15,7 +15,9 @@ namespace drover::sim {
 
 server::RequestPtr register_request(const Uuid& id, const JobLoad& load, std::uint32_t count,
                                     std::uint64_t revision, bool broken = false);
-server::RequestPtr deregister_request(const Uuid& id, const state::JobKey& job);
+// Each number of `changes` gives another version of the job, with the same tasks.
+server::RequestPtr changed_in_place(server::RequestPtr registration, std::uint64_t changes);
+server::RequestPtr deregister_request(const Uuid& id, const state::JobKey& job, bool purge);
 // To a server that is about to stop: if it leads, another one is to.
 server::RequestPtr step_aside_request();
 // Named as its Raft protocol has it.
@@ -33,13 +35,13 @@ server::RequestPtr eligibility_request(const Uuid& node, bool eligible);
 server::RequestPtr delete_evaluations_request(const std::vector<Uuid>& evaluations);
 server::RequestPtr revert_request(const std::string& job, std::uint64_t version,
                                   std::uint64_t prior);
-server::RequestPtr scale_request(const std::string& job, std::uint32_t count);
+server::RequestPtr scale_request(const schema::Job& job, std::uint32_t count);
 // Creates or deletes the pool or namespace of this name.
 [[nodiscard]] server::RequestPtr name_request(Verb verb, const std::string& name);
 // Leaves the count as it is, and has an error noted.
-server::RequestPtr note_scaling_request(const std::string& job);
+server::RequestPtr note_scaling_request(const schema::Job& job);
 // Of the scheduler's configuration: no job is registered, or jobs are again.
-[[nodiscard]] server::RequestPtr dispatch_request(const std::string& job, const std::string& token);
+[[nodiscard]] server::RequestPtr dispatch_request(const JobLoad& job, const std::string& token);
 [[nodiscard]] server::RequestPtr force_launch_request(const std::string& job);
 [[nodiscard]] server::RequestPtr collect_garbage_request();
 server::RequestPtr reject_request(bool rejects);

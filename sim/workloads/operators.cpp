@@ -82,6 +82,41 @@ constexpr std::array<FillRequest, 10> maintenance_requests{
     },
 };
 
+// An administrator changes the cluster's settings, and overrides the scheduler.
+void fill_administration(schema::Request& request, const Subject& subject, Prng& prng) {
+    const auto coin = [&] { return prng.chance(1, 2); };
+    switch (prng.below(6)) {
+        case 0: {
+            auto& scheduler =
+                *request.mutable_set_scheduler_configuration()->mutable_configuration();
+            scheduler.set_scheduler_algorithm(coin() ? "binpack" : "spread");
+            scheduler.set_memory_oversubscription_enabled(coin());
+            auto& preemption = *scheduler.mutable_preemption_config();
+            preemption.set_system_scheduler_enabled(true);
+            preemption.set_sys_batch_scheduler_enabled(coin());
+            preemption.set_service_scheduler_enabled(coin());
+            return preemption.set_batch_scheduler_enabled(coin());
+        }
+        case 1: {
+            auto& autopilot = *request.mutable_change_autopilot()->mutable_configuration();
+            autopilot.set_cleanup_dead_servers(coin());
+            autopilot.set_last_contact_threshold_ns(Duration{std::chrono::seconds{2}}.count());
+            return autopilot.set_max_trailing_logs(prng.between(100, 500));
+        }
+        case 2:
+            request.mutable_evaluate_job()->set_job_id(subject.job->id());
+            return request.mutable_evaluate_job()->set_force_reschedule(true);
+        case 3:
+            request.mutable_stop_allocation()->set_allocation_id(subject.allocation->id());
+            return request.mutable_stop_allocation()->set_no_shutdown_delay(coin());
+        case 4:
+            return request.mutable_transfer_leadership()->set_raft_id(prng.below(4));
+        default:
+            return maintenance_requests.at(prng.below(maintenance_requests.size()))(request,
+                                                                                    subject);
+    }
+}
+
 state::AllocationPtr random_allocation(const World& world, Prng& prng) {
     const ServerProcess* const server = world.most_advanced();
     if (server == nullptr) return nullptr;
@@ -96,30 +131,34 @@ state::AllocationPtr random_allocation(const World& world, Prng& prng) {
 
 Operators::Operators(const Scenario& scenario, const Prng& root) : prng_{root.stream("operators")} {
     for (const ClientLoad& load : scenario.clients) {
-        if (load.kind == "operator") intervals_.insert(intervals_.end(), load.count, load.interval);
+        const Client client{load.interval, load.kind == "administrator"};
+        if (client.is_administrator || load.kind == "operator")
+            clients_.insert(clients_.end(), load.count, client);
     }
 }
 
 void Operators::start(World& world) {
-    for (const Duration interval : intervals_) act_later(world, interval);
+    for (const Client client : clients_) act_later(world, client);
 }
 
-void Operators::act_later(World& world, Duration interval) {
-    world.after(prng_.between(interval / 2, interval * 3 / 2),
-                [interval](World& later) { later.part<Operators>().act(later, interval); });
+void Operators::act_later(World& world, Client client) {
+    world.after(prng_.between(client.interval / 2, client.interval * 3 / 2),
+                [client](World& later) { later.part<Operators>().act(later, client); });
 }
 
-void Operators::act(World& world, Duration interval) {
+void Operators::act(World& world, Client client) {
     if (world.part<Workload>().stopped()) return;
-    act_later(world, interval);
+    act_later(world, client);
     const state::AllocationPtr row = random_allocation(world, prng_);
-    if (!row) return;
+    if (!row || world.part<Workload>().resting()) return;
     const schema::Allocation allocation = row->body.unpack();
     const Subject subject{row->job, &allocation};
     auto request = std::make_shared<schema::Request>();
     request->set_request_id(Uuid::mint(world.wall(), prng_).raw());
     request->set_namespace_(subject.job->namespace_());
-    if (prng_.chance(1, 8)) {
+    if (client.is_administrator) {
+        fill_administration(*request, subject, prng_);
+    } else if (prng_.chance(1, 8)) {
         const auto turn = static_cast<std::size_t>(requests_++) % maintenance_requests.size();
         maintenance_requests.at(turn)(*request, subject);
     } else {

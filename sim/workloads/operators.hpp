@@ -19,10 +19,15 @@ public:
     void start(World& world) override;
 
 private:
-    void act_later(World& world, Duration interval);
-    void act(World& world, Duration interval);
+    struct Client {
+        Duration interval;
+        bool is_administrator;
+    };
 
-    std::vector<Duration> intervals_;  // one for each client
+    void act_later(World& world, Client client);
+    void act(World& world, Client client);
+
+    std::vector<Client> clients_;
     Prng prng_;
     int queries_{};  // each kind of query, and each kind of request, comes in its turn
     int requests_{};

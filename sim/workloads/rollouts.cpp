@@ -88,7 +88,10 @@ server::RequestPtr request_for(const World& world, const Step& step) {
         return reject_request(step.verb == Verb::reject_jobs);
     }
     if (step.verb == Verb::collect_garbage) return collect_garbage_request();
-    if (step.verb == Verb::dispatch) return dispatch_request(step.job, step.content);
+    if (step.verb == Verb::dispatch) {
+        const auto load = std::ranges::find(world.scenario.jobs, step.job, &JobLoad::id);
+        return load == world.scenario.jobs.end() ? nullptr : dispatch_request(*load, step.content);
+    }
     if (step.verb == Verb::force_launch) return force_launch_request(step.job);
     if (!step.name.empty()) return name_request(step.verb, step.name);
     const ServerProcess* const server = world.most_advanced();
@@ -101,8 +104,8 @@ server::RequestPtr request_for(const World& world, const Step& step) {
         return revert_request(step.job, step.version, job->version());
     }
     if (step.verb == Verb::delete_evaluations) return deletion_of_pending(view, key);
-    if (step.verb == Verb::scale_job) return scale_request(step.job, step.count.value_or(0));
-    if (step.verb == Verb::note_scaling) return note_scaling_request(step.job);
+    if (step.verb == Verb::scale_job) return scale_request(*job, step.count.value_or(0));
+    if (step.verb == Verb::note_scaling) return note_scaling_request(*job);
     const state::DeploymentPtr deployment = view.latest_deployment(key);
     if (!deployment) return nullptr;
     const Uuid id = state::to_uuid(deployment->id());

@@ -30,6 +30,11 @@ bool failed_with(const Answer& answer, Errc code) {
            answer.response->failure().code() == static_cast<std::uint32_t>(code);
 }
 
+bool lacks_names(const World& world, const JobLoad& load) {
+    return world.fact("namespace.exists", load.namespace_) == 0 ||
+           world.fact("pool.exists", load.pool) == 0;
+}
+
 }  // namespace
 
 Workload::Workload(const Scenario& scenario, const Prng& root)
@@ -77,31 +82,44 @@ std::size_t Workload::load_of(const std::string& job) const {
 void Workload::wish(World& world, std::size_t load) {
     if (stopped_) return;
     JobState& job = jobs_[load];
-    job.stopped = false;
-    ++job.revision;
-    try_job(world, load, job.revision);
+    if (!resting_) {
+        job.stopped = false;
+        try_job(world, load, ++job.revision);
+    }
     if (const auto every = scenario_->jobs[load].every) {
         world.after(*every, [load](World& later) { later.part<Workload>().wish(later, load); });
     }
 }
 
-void Workload::register_again(World& world, const std::string& job,
-                              std::optional<std::uint32_t> count, bool broken,
-                              const std::string& pool) {
-    const std::size_t load = load_of(job);
-    jobs_[load].count = count.value_or(jobs_[load].count);
+void Workload::register_again(World& world, const Step& step) {
+    const std::size_t load = load_of(step.job);
+    jobs_[load].count = step.count.value_or(jobs_[load].count);
     jobs_[load].stopped = false;
-    jobs_[load].broken = broken;
+    if (step.in_place) ++jobs_[load].in_place;
+    jobs_[load].broken = step.broken;
     ++jobs_[load].revision;
-    if (!pool.empty()) jobs_[load].pool = pool;
+    if (!step.pool.empty()) jobs_[load].pool = step.pool;
     try_job(world, load, jobs_[load].revision);
 }
 
-void Workload::stop_job(World& world, const std::string& job) {
-    const std::size_t load = load_of(job);
+void Workload::stop_job(World& world, const Step& step) {
+    const std::size_t load = load_of(step.job);
     jobs_[load].stopped = true;
+    jobs_[load].purged = step.purge;
+    jobs_[load].was_purged |= step.purge;
     ++jobs_[load].revision;
     try_job(world, load, jobs_[load].revision);
+}
+
+// A job file's user has created its namespace and its node pool before.
+void Workload::create_names(World& world, const JobLoad& load) {
+    const auto create = [&](Verb verb, const std::string& name) {
+        if (name == "default" || name == "all") return;
+        world.requests.ask(world, std::nullopt, pick_server(world), name_request(verb, name),
+                           job_timeout, [](World&, const Answer&) {});
+    };
+    create(Verb::create_namespace, load.namespace_);
+    create(Verb::create_pool, load.pool);
 }
 
 void Workload::try_job(World& world, std::size_t load, std::uint64_t revision) {
@@ -110,8 +128,15 @@ void Workload::try_job(World& world, std::size_t load, std::uint64_t revision) {
     const Uuid id = Uuid::mint(world.wall(), prng_);
     JobLoad told = scenario_->jobs[load];
     told.pool = job.pool;
-    auto request = job.stopped ? deregister_request(id, {told.namespace_, told.id})
-                               : register_request(id, told, job.count, revision, job.broken);
+    auto request = job.stopped ? deregister_request(id, {told.namespace_, told.id}, job.purged)
+                               : changed_in_place(register_request(id, told, job.count,
+                                                                   revision - job.in_place,
+                                                                   job.broken),
+                                                  job.in_place);
+    if (told.spec && !job.stopped && lacks_names(world, told)) {
+        create_names(world, told);
+        return job_answered(world, load, revision, {});
+    }
     world.requests.ask(world, std::nullopt, pick_server(world), std::move(request), job_timeout,
                        [load, revision](World& later, const Answer& answer) {
                            later.part<Workload>().job_answered(later, load, revision, answer);

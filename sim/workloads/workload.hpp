@@ -27,17 +27,22 @@ public:
     // No further operation is begun; those under way end as they will.
     void stop() { stopped_ = true; }
     [[nodiscard]] bool stopped() const { return stopped_; }
+    // Between two rounds of chaos, no job is changed.
+    void rest(bool resting) { resting_ = resting; }
+    [[nodiscard]] bool resting() const { return resting_; }
 
     // Registers a job of the scenario again, with another count where one is given.
     // Broken: its tasks fail from now on. It moves to another pool where one is named.
-    void register_again(World& world, const std::string& job, std::optional<std::uint32_t> count,
-                        bool broken, const std::string& pool);
+    void register_again(World& world, const Step& step);
     // Somebody else changed the count.
     void scaled(const std::string& job, std::uint32_t count) { jobs_[load_of(job)].count = count; }
-    void stop_job(World& world, const std::string& job);
+    void stop_job(World& world, const Step& step);
 
     // The job was registered with a count above 0, and no stop has followed.
     [[nodiscard]] bool must_exist(const std::string& job) const;
+    [[nodiscard]] bool was_purged(const std::string& job) const {
+        return jobs_[load_of(job)].was_purged;
+    }
     // Every registration that was asked for has been acknowledged.
     [[nodiscard]] bool settled() const;
     // By register. What is still under way counts as of unknown outcome.
@@ -48,6 +53,8 @@ private:
         std::uint32_t count{};
         std::uint64_t revision{};      // rises with every wish
         std::uint64_t acknowledged{};  // the newest revision that a server has acknowledged
+        std::uint64_t in_place{};      // so many of the revisions have left the tasks as they were
+        bool purged{}, was_purged{};  // by the latest stop, and by any
         bool stopped{};
         bool broken{};
         std::string pool;  // of the next registration
@@ -64,6 +71,7 @@ private:
     };
 
     void wish(World& world, std::size_t load);
+    void create_names(World& world, const JobLoad& load);
     void try_job(World& world, std::size_t load, std::uint64_t revision);
     void job_answered(World& world, std::size_t load, std::uint64_t revision, const Answer& answer);
     void operate(World& world, std::size_t client);
@@ -81,6 +89,7 @@ private:
     std::vector<RegisterClient> clients_;
     std::map<std::uint32_t, std::vector<Operation>> histories_;
     std::uint64_t next_value_{1};
+    bool resting_{};
     bool stopped_{};
 };
 

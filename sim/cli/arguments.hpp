@@ -1,0 +1,27 @@
+// The parsed command line of `sim`. command_line.hpp defines the options.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <thread>
+#include <vector>
+
+namespace drover::sim {
+
+struct Arguments {
+    std::vector<std::string> files;
+    std::string seed, seeds, trace, engines, output;
+    std::string at, job, limit;
+    unsigned server{};  // counts from 1
+    std::uint64_t most{};
+    std::string from, to, like, keep;  // used by upgrade-proof only
+    unsigned threads{std::max(1U, std::thread::hardware_concurrency())};
+    bool has_threads_option{};
+    bool twice{}, verbose{}, progress{}, json{}, keep_going{};
+};
+
+inline constexpr int exit_usage = 2;
+inline constexpr int exit_proof = 10;  // upgrade-proof found an upgrade path that fails
+
+}  // namespace drover::sim

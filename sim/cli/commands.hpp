@@ -1,0 +1,15 @@
+// The subcommands of `sim`. Each has its own source file, and returns the exit code.
+#pragma once
+
+#include "sim/cli/arguments.hpp"
+
+namespace drover::sim {
+
+[[nodiscard]] int coverage_command(const Arguments& arguments);
+[[nodiscard]] int crash_points_command(const Arguments& arguments);
+[[nodiscard]] int expand_command(const Arguments& arguments);
+[[nodiscard]] int shrink_command(const Arguments& arguments);
+[[nodiscard]] int state_command(const Arguments& arguments);
+[[nodiscard]] int timeline_command(const Arguments& arguments);
+
+}  // namespace drover::sim

@@ -1,0 +1,145 @@
+// See shared.hpp.
+#include "sim/cli/shared.hpp"
+
+#include <array>
+#include <cstdio>
+#include <fstream>
+#include <iostream>
+
+#include "engine/base/text.hpp"
+#include "sim/releases/releases.hpp"
+#include "sim/scenario/scalars.hpp"
+#include "sim/scenario/vocabulary.hpp"
+
+namespace drover::sim {
+namespace {
+
+// A sweep keeps a report of every run until its end.
+constexpr std::uint64_t sweep_max = 100'000;
+
+std::optional<SeedRange> bounded(const SeedRange& range) {
+    if (range.last - range.first < sweep_max) return range;
+    std::cerr << "sim: seeds " << seed_text(range) << ": no more than " << sweep_max
+              << " in one sweep; run it in parts\n";
+    return std::nullopt;
+}
+
+}  // namespace
+
+int exit_code(Class verdict) {
+    switch (verdict) {
+        case Class::pass:
+            return 0;
+        case Class::safety:
+            return 10;
+        case Class::liveness:
+            return 11;
+        case Class::vacuous:
+            return 12;
+        case Class::nondeterministic:
+            return 13;
+        case Class::budget:
+            return 14;
+        case Class::crash:
+            return 15;
+    }
+    return exit_usage;
+}
+
+std::string seconds(Duration time) {
+    std::array<char, 32> text{};
+    std::snprintf(text.data(), text.size(), "%.3fs", static_cast<double>(time.count()) / 1e9);
+    return text.data();
+}
+
+std::string hex(std::uint64_t hash) {
+    std::array<char, 24> text{};
+    std::snprintf(text.data(), text.size(), "%016llx", static_cast<unsigned long long>(hash));
+    return text.data();
+}
+
+std::string seed_text(SeedRange seeds) {
+    return std::to_string(seeds.first) +
+           (seeds.first == seeds.last ? "" : ".." + std::to_string(seeds.last));
+}
+
+bool find_releases(const std::vector<Scenario>& scenarios) {
+    for (const auto& scenario : scenarios) {
+        for (const auto& release : scenario.releases()) {
+            if (const auto found = Releases::all().find(release); !found) {
+                std::cerr << scenario.file << ": " << found.error().message << "\n";
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+std::optional<SeedRange> seeds_for(const Scenario& scenario, const Arguments& arguments) {
+    const std::string& text = arguments.seeds.empty() ? arguments.seed : arguments.seeds;
+    if (!text.empty()) {
+        const auto range =
+            arguments.seeds.empty()
+                ? parse_count(text).map([](std::uint64_t one) { return SeedRange{one, one}; })
+                : parse_seed_range(text);
+        if (!range) {
+            std::cerr << "sim: " << range.error().message << "\n";
+            return std::nullopt;
+        }
+        return bounded(*range);
+    }
+    if (scenario.seeds) return bounded(*scenario.seeds);
+    const std::uint64_t seed = scenario.seed.value_or(1);
+    return SeedRange{seed, seed};
+}
+
+void print_warnings(const Scenario& scenario) {
+    for (const std::string& warning : scenario.warnings)
+        std::cerr << scenario.file << ": warning: " << escaped_for_terminal(warning) << "\n";
+}
+
+void print_failure(const Scenario& scenario, const RunReport& failure) {
+    std::cout << "\n" << scenario.file << ": " << word_of(class_words, failure.verdict);
+    if (!failure.check.empty()) std::cout << " (" << failure.check << ")";
+    std::cout << " at " << seconds(failure.failed_at) << "\n  "
+              << escaped_for_terminal(failure.message, Lines::keep) << "\n";
+    if (scenario.expect.verdict != Class::pass) {
+        std::cout << "  expected: fail(class=" << word_of(class_words, scenario.expect.verdict)
+                  << (scenario.expect.check.empty() ? "" : "; check=" + scenario.expect.check)
+                  << ")\n";
+    }
+    if (!failure.drawn.empty()) std::cout << failure.drawn;
+    std::cout << "replay: sim run " << scenario.file << " --seed " << failure.seed << "\n";
+}
+
+Progress progress_reporter(const std::string& name) {
+    return [name, pace = std::make_shared<Pace>()](std::uint64_t done, std::uint64_t all) {
+        if (pace->is_due()) std::cerr << name << ": " << done << " of " << all << " runs\n";
+    };
+}
+
+std::optional<OneRun> read_one_run(const Arguments& arguments) {
+    auto file = read_scenario_file(arguments.files.front());
+    if (!file) {
+        std::cerr << file.error().message << "\n";
+        return std::nullopt;
+    }
+    const auto seeds = seeds_for(file->scenario, arguments);
+    if (!seeds || !find_releases({file->scenario})) return std::nullopt;
+    print_warnings(file->scenario);
+    if (file->scenario.swarm.draws_everything) file = drawn_scenario(file->scenario, seeds->first);
+    if (file) return OneRun{std::move(*file), seeds->first};
+    std::cerr << file.error().message << "\n";
+    return std::nullopt;
+}
+
+bool write_output(const Arguments& arguments, std::string_view text) {
+    if (arguments.output.empty()) return static_cast<bool>(std::cout << text << std::flush);
+    std::ofstream out{arguments.output, std::ios::binary};
+    if (out << text << std::flush) return true;
+    std::cerr << "sim: -o " << arguments.output
+              << ": cannot be written; check the path and its permissions\n";
+    return false;
+}
+
+}  // namespace drover::sim

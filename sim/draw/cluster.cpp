@@ -1,0 +1,111 @@
+// Draws the sections `cluster` and `world`. See sections.hpp.
+#include <algorithm>
+
+#include "engine/state/features.hpp"
+#include "sim/draw/sections.hpp"
+
+namespace drover::sim {
+namespace {
+
+// Long election timeouts make simulated minutes cheap.
+constexpr std::string_view cluster_pattern = R"(
+cluster:
+  servers: {count: <@servers>, <@server keys>}
+  nodes:
+    - {count: <@large>, class: large, cpu: 4, racks: 2, memory_nodes: <1|2>, devices: <2|4>}
+    - {count: <@small>, class: small, cpu: 2, mem: 4GiB, racks: 2, datacenter: <dc1|dc2>}
+  knobs:
+    election_timeout: <1s|2s|2s|3s>
+    tick: 500ms
+    heartbeat_ttl: <5s|10s|10s|20s>
+    <@acl>
+    <@key rotation>
+    <40%snapshot_entries: <12..60>
+    trailing_entries: <0..8>>
+    <20%snapshot_part_bytes: <4096..16000>>
+    <20%max_message_bytes: <0|2000>>
+    <20%max_inflight_messages: <1|2>>
+    <20%plain_elections: true>
+    <25%eager_appends: true>
+    <25%early_apply: true>
+    <30%schedulers: 2>
+    <30%nodes_per_lane: 1>
+    <30%request_timeout: 5s>
+world:
+  net: {default: {delay: exp(min=0.2ms; mean=<1..40>ms)}}
+  <40%disk: {default: {fsync: uniform(1ms..<5..150>ms)}}>
+  <50%scheduler: {plan: uniform(1ms..<100..2000>ms)}>
+  <10%step: <1..10>ms>
+  tasks:
+    start: uniform(5ms..<50..4000>ms)
+    <30%stop: uniform(0s..<1..8>s)>
+    <25%destroy: uniform(0s..<1..6>s)>
+    <20%render: uniform(0s..<1..4>s)>
+    <15%pull: uniform(0s..<1..10>s)>
+    <10%start_fail: 5%>
+    <10%download_fail: 20%>
+    <10%network_fail: 10%>
+)";
+
+void draw_version(Drawer& draw, const std::vector<std::string>& releases, DrawnCluster& cluster) {
+    cluster.level = state::newest_level;
+    if (!draw.percent(releases.empty() ? 15 : 50)) return;
+    cluster.traits.insert("upgrade");
+    cluster.level = static_cast<std::uint32_t>(draw.number(1, state::newest_level - 1));
+    if (releases.empty()) return;
+    cluster.release = draw.one_of(releases);
+    cluster.level =
+        std::ranges::find(state::feature_levels(), cluster.release, &state::FeatureLevel::release)
+            ->level;
+}
+
+void draw_traits(Drawer& draw, DrawnCluster& cluster) {
+    const auto add = [&](const char* trait, std::uint64_t percent) {
+        return draw.percent(percent) && cluster.traits.insert(trait).second;
+    };
+    if (cluster.servers > 1) cluster.traits.insert("peers");
+    if (cluster.servers > 3) cluster.traits.insert("spare server");
+    if (cluster.level > 1) cluster.traits.insert("level 2");
+    add("cas-register", 15);
+    add("watcher", 10);
+    add("operator", 12);
+    add("administrator", 25);
+    if (cluster.level < state::newest_level) return;
+    cluster.traits.insert("current");
+    add("subscriber", 10);
+    if (add("acl", 20)) add("token-holder", 50);
+    // Lock holders bring placeholder root keys, with which no variable can be encrypted.
+    if (!add("lock-holder", 12)) add("variable-writer", 25);
+}
+
+std::string server_keys(const DrawnCluster& cluster) {
+    const std::string keys =
+        cluster.servers > 1 ? "<30%datacenters: [dc1, dc2], >retry_join: names, " : "";
+    if (!cluster.release.empty()) return keys + "release: " + cluster.release;
+    if (cluster.level < state::newest_level)
+        return keys + "level: " + std::to_string(cluster.level);
+    return keys + "<12%bootstrap_expect: " + std::to_string(cluster.servers / 2 + 1) + ">";
+}
+
+}  // namespace
+
+DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases) {
+    constexpr std::array server_counts{1U, 1U, 1U, 3U, 3U, 3U, 3U, 3U, 5U};
+    DrawnCluster cluster;
+    cluster.servers = draw.one_of(server_counts);
+    const std::uint64_t large = draw.number(1, 3);
+    cluster.nodes = large + draw.number(1, 2);
+    draw_version(draw, releases, cluster);
+    draw_traits(draw, cluster);
+    draw.define("servers", std::to_string(cluster.servers));
+    draw.define("large", std::to_string(large));
+    draw.define("small", std::to_string(cluster.nodes - large));
+    draw.define("server keys", server_keys(cluster));
+    draw.define("acl", cluster.traits.contains("acl") ? "acl: true" : "");
+    draw.define("key rotation",
+                cluster.traits.contains("variable-writer") ? "<30%key_rotation: <20..60>s>" : "");
+    cluster.yaml = draw.text(cluster_pattern);
+    return cluster;
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,148 @@
+// See job_features.hpp.
+#include "sim/draw/job_features.hpp"
+
+namespace drover::sim {
+namespace {
+
+using Scope = JobFeature::Scope;
+
+constexpr JobFeature feature_table[]{
+    {"priority", 35, "", Scope::job, "priority = <20|50|70|90>"},
+    {"all at once", 6, "", Scope::job, "all_at_once = true"},
+    {"datacenters", 10, "", Scope::job, "datacenters = [<'dc1'|'dc*'|'dc1', 'dc2'>]"},
+    {"namespace", 10, "current", Scope::job, "namespace = 'team'"},
+    {"pool", 6, "current", Scope::job, "node_pool = 'all'"},
+    {"labels", 4, "", Scope::job,
+     "meta {;owner = 'shop';};ui {;description = 'A drawn job';link {;label = 'Docs';"
+     "url = 'https://example.com';};}"},
+    {"periodic", 25, "finite,level 2", Scope::job,
+     "periodic {;crons = ['<*/30|0> * * * * * *'];prohibit_overlap = <true|false>;}"},
+    {"parameterized", 20, "finite,level 2,!periodic", Scope::job,
+     "parameterized {;payload = '<optional|required>';meta_required = ['input'];"
+     "meta_optional = ['note'];}"},
+    {"payload", 50, "parameterized", Scope::task, "dispatch_payload {;file = 'input';}"},
+    {"class", 12, "", Scope::job,
+     "constraint {;attribute = '${node.class}';<30%operator = '!='>;"
+     "value = '<large|small>';}"},
+    {"rack", 8, "", Scope::group,
+     "constraint {;attribute = '${meta.rack}';operator = '<=|regexp|set_contains>';"
+     "value = 'r1';}"},
+    {"name", 5, "", Scope::task,
+     "constraint {;attribute = '${node.unique.name}';operator = '!=';value = 'node-2';}"},
+    {"distinct", 12, "counted", Scope::job,
+     "constraint {;operator = 'distinct_hosts';value = 'true';}"},
+    {"distinct", 6, "counted", Scope::group,
+     "constraint {;operator = 'distinct_hosts';value = 'true';}"},
+    {"distinct", 6, "counted", Scope::group,
+     "constraint {;operator = 'distinct_property';attribute = '${meta.rack}';"
+     "value = '<1|2>';}"},
+    {"affinity", 5, "counted", Scope::job, "<@affinity>"},
+    {"affinity", 5, "counted", Scope::group, "<@affinity>"},
+    {"affinity", 4, "counted", Scope::task, "<@affinity>"},
+    {"spread", 7, "counted", Scope::job, "spread {;attribute = '${node.datacenter}';}"},
+    {"spread", 7, "counted", Scope::group,
+     "spread {;attribute = '${meta.rack}';weight = 80;target 'r1' {;percent = 70;};}"},
+    {"canary", 35, "!finite", Scope::group,
+     "update {;canary = <1|1|2>;auto_promote = <true|true|false>;<@update>;}"},
+    {"update", 100, "!finite,!canary", Scope::group, "update {;<@update>;}"},
+    {"restart", 100, "", Scope::group,
+     "restart {;<@attempts>;delay = '<1..4>s';interval = '<20s|1m>';"
+     "<20%render_templates = true>;}"},
+    {"reschedule", 8, "counted", Scope::group, "reschedule {;attempts = 0;unlimited = false;}"},
+    {"reschedule", 30, "counted", Scope::group,
+     "reschedule {;attempts = <1|2|3>;interval = '1h';unlimited = false;<@backoff>;}"},
+    {"reschedule", 100, "counted", Scope::group,
+     "reschedule {;attempts = 0;unlimited = true;<@backoff>;}"},
+    {"migrate", 100, "service", Scope::group,
+     "migrate {;max_parallel = <1|2>;min_healthy_time = '<1..5>s';healthy_deadline = '30s';"
+     "}"},
+    {"disconnect", 18, "", Scope::group,
+     "disconnect {;lost_after = '<15..180>s';replace = <true|true|false>;"
+     "reconcile = '<best_score|keep_original|keep_replacement|longest_running>';}"},
+    {"disconnect", 15, "counted", Scope::group,
+     "disconnect {;stop_on_client_after = '<20..90>s';}"},
+    {"disconnect", 3, "counted", Scope::group,
+     "<max_client_disconnect = '1m'|stop_after_client_disconnect = '30s'|"
+     "prevent_reschedule_on_lost = false>"},
+    {"disk", 12, "", Scope::group,
+     "ephemeral_disk {;sticky = true;migrate = <true|false>;size = <500|40000>;}"},
+    {"volume", 6, "", Scope::group,
+     "volume 'data' {;type = 'host';source = 'data';read_only = <true|false>;}"},
+    {"mount", 100, "volume", Scope::task, "volume_mount {;volume = 'data';destination = '/data';}"},
+    {"scaling", 6, "service", Scope::group, "scaling {;min = 0;max = 20;}"},
+    {"group delay", 10, "", Scope::group, "shutdown_delay = '<1..8>s'"},
+    {"run limit", 8, "finite", Scope::group, "max_run_duration = '<3..40>s'"},
+    {"port", 15, "", Scope::group,
+     "network {;mode = 'bridge';<20%hostname = 'app';dns {;servers = ['10.0.0.53'];}>;"
+     "port 'http' {;to = 80;<30%static = 8080>;};}"},
+    {"port", 45, "", Scope::group,
+     "network {;port 'http' {;<30%static = <8080|8081>>;};<30%port 'admin' {;}>;}"},
+    {"catalog", 35, "port,current,!finite", Scope::group, "<@service>"},
+    {"catalog", 55, "port,current,!finite", Scope::task, "<@service>"},
+    {"consul", 50, "port,current,!finite,!catalog", Scope::task,
+     "service {;name = 'api';port = 'http';tags = ['v1'];<50%<@check>>;};consul {;}"},
+    {"ready", 30, "catalog", Scope::load, "ready_after: <1..4>s"},
+    {"prestart", 12, "", Scope::group, "task 'init' {;<@helper>;lifecycle {;hook = 'prestart';};}"},
+    {"sidecar", 12, "", Scope::group,
+     "task 'proxy' {;<@helper>;lifecycle {;hook = '<prestart|poststart>';sidecar = true;};"
+     "}"},
+    {"poststart", 5, "", Scope::group,
+     "task 'announce' {;<@helper>;lifecycle {;hook = 'poststart';};}"},
+    {"poststop", 8, "", Scope::group,
+     "task 'cleanup' {;<@helper>;lifecycle {;hook = 'poststop';};}"},
+    {"second task", 12, "", Scope::group, "task 'worker' {;<@helper>;}"},
+    {"leader", 50, "second task", Scope::task, "leader = true"},
+    {"kill", 15, "", Scope::task, "kill_timeout = '<1..15>s';kill_signal = 'SIGTERM'"},
+    {"task delay", 10, "", Scope::task, "shutdown_delay = '<1..8>s'"},
+    {"process", 4, "", Scope::task,
+     "user = 'app';env {;NODE = '${node.unique.name}';};logs {;max_files = 2;};"
+     "action 'flush' {;command = 'flush';}"},
+    {"artifact", 10, "", Scope::task, "artifact {;source = 'https://example.com/app.tgz';}"},
+    {"identity", 10, "current", Scope::task,
+     "identity {;name = 'api';aud = ['example.com'];file = true;ttl = '<20..60>s';"
+     "<|change_mode = 'signal';change_signal = 'SIGHUP'>;}"},
+    {"vault", 10, "current", Scope::task,
+     "vault {;change_mode = <'restart'|'noop'|'signal';change_signal = 'SIGHUP'>;}"},
+    {"role", 100, "vault", Scope::load, "vault: {token_ttl: <20..60>s, lease_ttl: <15..40>s}"},
+    {"template", 60, "vault", Scope::task, "<@template>"},
+    {"template", 60, "variable-writer", Scope::task, "<@template>"},
+    {"rolling", 25, "service,current", Scope::task,
+     "template {;data = 'settings';destination = 'local/settings';rolling = true;}"},
+    {"cpu", 8, "", Scope::resources, "cores = <1|2>;<40%numa {;affinity = '<prefer|require>';}>"},
+    {"cpu", 100, "", Scope::resources, "cpu = <100|100|500|900|1500|1900>"},
+    {"memory", 100, "", Scope::resources, "memory = <64|64|256|1500|3000>;<10%memory_max = 3500>"},
+    {"device", 8, "", Scope::resources, "device 'gpu' {;count = <1|2>;}"},
+    {"run time", 100, "finite", Scope::load, "run_for: <1..40>s"},
+    {"failing", 10, "finite", Scope::load, "exit_code: 1"},
+};
+
+}  // namespace
+
+std::span<const JobFeature> job_features() { return feature_table; }
+
+void define_job_blocks(Drawer& draw) {
+    draw.define("affinity",
+                "affinity {;attribute = '${meta.rack}';value = 'r2';weight = <50|-50>;}");
+    draw.define("update",
+                "max_parallel = <1|1|2|3>;auto_revert = <true|false>;stagger = '3s';"
+                "min_healthy_time = '<1..5>s';healthy_deadline = '30s';progress_deadline = '50s';"
+                "<15%health_check = '<task_states|manual>'>");
+    draw.define("attempts", "attempts = <0;mode = 'fail'|<1|2>;mode = '<fail|delay>'>");
+    draw.define("backoff",
+                "delay = '<5..15>s';max_delay = '40s';"
+                "delay_function = '<constant|exponential|fibonacci>'");
+    draw.define("check",
+                "check {;type = <'tcp'|'http';path = '/health'>;interval = '<3..6>s';"
+                "timeout = '1s';<50%check_restart {;limit = 2;grace = '10s';}>;}");
+    draw.define("service",
+                "service {;name = 'web';provider = 'nomad';port = 'http';"
+                "<20%canary_tags = ['canary']>;<70%<@check>>;}");
+    draw.define("helper", "driver = 'exec';resources {;cpu = 50;memory = 32;}");
+    draw.define(
+        "template",
+        "template {;data = 'config';destination = 'local/config';splay = '<0..5>s';"
+        "<20%wait {;min = '1s';max = '4s';}>;change_mode = <'restart'|'noop'|"
+        "'signal';change_signal = 'SIGHUP'|'script';change_script {;command = 'reload';}>;}");
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,64 @@
+// Draws the jobs of a scenario as job files in HCL. See sections.hpp.
+#include <algorithm>
+#include <sstream>
+
+#include "sim/draw/job_features.hpp"
+#include "sim/draw/sections.hpp"
+
+namespace drover::sim {
+namespace {
+
+// Lays out the one-line notation of job_features.hpp as indented lines.
+std::string indented(std::string text, std::size_t indent) {
+    std::ranges::replace(text, '\'', '"');
+    std::istringstream lines{text};
+    std::string result;
+    for (std::string line; std::getline(lines, line, ';');) {
+        if (line == "}") indent -= 2;
+        result += std::string(indent, ' ') + line + "\n";
+        if (line.ends_with('{')) indent += 2;
+    }
+    return result;
+}
+
+DrawnJob draw_job(Drawer& draw, const DrawnCluster& cluster, std::uint64_t number) {
+    using enum JobFeature::Scope;
+    const std::string type =
+        draw.text("<service|service|service|service|batch|batch|system|<system|sysbatch>>");
+    DrawnJob drawn{type + "-" + std::to_string(number), cluster.traits, {}};
+    Traits& traits = drawn.traits;
+    traits.insert(type);
+    if (type.ends_with("batch")) traits.insert("finite");
+    if (!type.starts_with("sys")) traits.insert("counted");
+
+    std::map<JobFeature::Scope, std::string> parts;
+    if (traits.contains("counted")) parts[group] = draw.text("count = <1|2|2|3|3|4>;");
+    for (const JobFeature& feature : job_features()) {
+        if (traits.contains(feature.name) || !meets(traits, feature.needs) ||
+            !draw.percent(feature.percent))
+            continue;
+        traits.emplace(feature.name);
+        parts[feature.scope] += draw.text(feature.pattern) + ";";
+    }
+    const std::string body = parts[group] + draw.text("task 'app' {;driver = '<docker|exec>';") +
+                             parts[task] + "resources {;" + parts[resources] + "};};";
+    std::string hcl = "job '" + drawn.id + "' {;type = '" + type + "';" + parts[job] +
+                      "group 'main' {;" + body + "};";
+    if (draw.percent(12)) hcl += "group 'other' {;" + body + "};";
+    const std::string keys = draw.text("at: <1..20>s;may_wait: true;") + parts[load] + "hcl: |";
+    drawn.yaml = "  - job:\n" + indented(keys, 6) + indented(hcl + "}", 8);
+    return drawn;
+}
+
+}  // namespace
+
+std::vector<DrawnJob> draw_jobs(Drawer draw, const DrawnCluster& cluster) {
+    constexpr std::array job_counts{1U, 1U, 2U, 2U, 2U, 3U, 4U};
+    define_job_blocks(draw);
+    const std::uint64_t count = draw.one_of(job_counts);
+    std::vector<DrawnJob> jobs;
+    while (jobs.size() < count) jobs.push_back(draw_job(draw, cluster, jobs.size() + 1));
+    return jobs;
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,38 @@
+// Draws the sections of a scenario as YAML. Each section fits those that were drawn before it.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/draw/pattern.hpp"
+
+namespace drover::sim {
+
+// Properties that a step may require, such as "periodic" of a job or "upgrade" of a cluster.
+using Traits = std::set<std::string, std::less<>>;
+
+// `needs` lists traits with commas. A trait with a leading ! must be absent.
+[[nodiscard]] bool meets(const Traits& traits, std::string_view needs);
+
+struct DrawnCluster {
+    std::uint64_t servers{}, nodes{};
+    std::uint32_t level{};  // the feature level at the start
+    std::string release;    // at the start; empty for this build
+    Traits traits;
+    std::string yaml;  // the sections `cluster` and `world`
+};
+
+struct DrawnJob {
+    std::string id;
+    Traits traits;
+    std::string yaml;  // one item of `load`
+};
+
+[[nodiscard]] DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases);
+[[nodiscard]] std::vector<DrawnJob> draw_jobs(Drawer draw, const DrawnCluster& cluster);
+// Returns the sections `timeline` and `phases`.
+[[nodiscard]] std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
+                                        const std::vector<DrawnJob>& jobs);
+
+}  // namespace drover::sim

@@ -1,0 +1,243 @@
+// See job_rest.hpp.
+#include "sim/run/job_rest.hpp"
+
+#include <algorithm>
+
+#include "engine/cron/schedule.hpp"
+#include "engine/scheduler/plan.hpp"
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/deployment.pb.h"
+#include "engine/schema/entry.pb.h"
+#include "engine/schema/evaluation.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/node.pb.h"
+#include "engine/state/children.hpp"
+#include "sim/checkers/stored_job.hpp"
+#include "sim/cluster/world.hpp"
+#include "sim/run/job_report.hpp"
+
+namespace drover::sim {
+namespace {
+
+using state::ClientStatus;
+
+// A run waits for a periodic job's next launch only if that is due so soon.
+constexpr Duration launch_horizon = std::chrono::minutes{1};
+constexpr Duration reason_lifetime = std::chrono::seconds{5};
+
+bool takes_work(const schema::Node& node) {
+    return node.status() == "ready" && !node.has_drain_strategy() &&
+           node.scheduling_eligibility() == "eligible";
+}
+
+bool is_blocked(const state::StateView& view, const schema::Job& job) {
+    for (const auto& evaluation : view.waiting_evaluations_of(state::key_of(job))) {
+        if (evaluation->status() == "blocked") return true;
+    }
+    return false;
+}
+
+// The rollout has stopped, and only an operator can continue it.
+bool awaits_operator(const schema::Deployment& deployment) {
+    if (deployment.status() == "failed" || deployment.status() == "paused") return true;
+    return deployment.status() == "running" &&
+           std::ranges::any_of(deployment.task_groups(), [](const auto& group) {
+               return group.desired_canaries() > 0 && !group.promoted() && !group.auto_promote();
+           });
+}
+
+// The allocation has ended, and the job's own rules say that nothing replaces it.
+bool is_final(const state::AllocationRow& row) {
+    if (row.job->type() == "sysbatch" || row.body.desired_transition().migrate_disable_placement())
+        return true;
+    if (row.client_status == ClientStatus::complete) return row.job->type() == "batch";
+    if (row.client_status != ClientStatus::failed) return false;
+    if (row.job->type() == "system") return true;
+    const auto& policy = group_named(*row.job, row.body.task_group())->reschedule_policy();
+    return !policy.unlimited() && row.body.reschedule_tracker().events_size() >= policy.attempts();
+}
+
+class JobInspection {
+public:
+    JobInspection(const World& world, const state::StateView& view, const schema::Job& job,
+                  bool may_wait)
+        : world_{world}, view_{view}, job_{job}, may_wait_{may_wait} {
+        for (const auto& row : view.allocations_of(state::key_of(job))) {
+            if (row->body.job_create_index() == job.create_index() || !row->terminal())
+                rows_.push_back(row);
+        }
+        const auto latest = view.latest_deployment(state::key_of(job));
+        if (latest && latest->job_create_index() == job.create_index() &&
+            latest->job_version() == job.version())
+            deployment_ = latest;
+    }
+
+    [[nodiscard]] std::string missing() const {
+        const auto fails = [](const auto& row) {
+            return !row->server_terminal() && is_meant_to_fail(*row->job);
+        };
+        // Tasks that keep failing never come to rest.
+        if (!job_.stop() &&
+            (is_meant_to_fail(job_) || (is_halted() && std::ranges::any_of(rows_, fails))))
+            return {};
+        for (const auto& row : rows_) {
+            if (auto reason = unsettled(*row); !reason.empty())
+                return "has an allocation that " + reason;
+        }
+        if (job_.stop()) return {};
+        const bool waits = may_wait_ && is_blocked(view_, job_);
+        if (deployment_ && deployment_->status() == "running" && !is_halted() && !waits)
+            return "has a deployment that does not end";
+        const schema::SchedulerOutput output = dry_run();
+        if (auto reason = undone_work(output.plan()); !reason.empty()) return reason;
+        if (is_halted()) return {};
+        if (!output.evaluation().failed_tg_allocs().empty() && !runs_on_every_node(job_))
+            return waits       ? ""
+                   : may_wait_ ? "lacks capacity, but has no blocked evaluation"
+                               : "cannot be placed";
+        for (const schema::TaskGroup& group : job_.task_groups()) {
+            if (auto reason = wrong_count(group);
+                !reason.empty() && !(waits && runs_on_every_node(job_)))
+                return reason;
+        }
+        return {};
+    }
+
+private:
+    [[nodiscard]] bool is_halted() const { return deployment_ && awaits_operator(*deployment_); }
+
+    [[nodiscard]] std::string unsettled(const state::AllocationRow& row) const {
+        const NodeProcess& node = world_.node_with_id(row.node_id);
+        if (row.client_terminal() || node.lost()) return {};
+        if (row.server_terminal() || job_.stop()) return "does not stop";
+        const auto& tasks = group_named(*row.job, row.body.task_group())->tasks();
+        if (std::ranges::any_of(tasks, &schema::Task::has_schedule)) return {};
+        if (row.client_status != ClientStatus::running)
+            return "stays " + std::string{row.body.client_status()};
+        return node.runs_task_of(row.id) ? "" : "counts as running, but has no running task";
+    }
+
+    [[nodiscard]] schema::SchedulerOutput dry_run() const {
+        Prng prng{0};
+        schema::Evaluation evaluation;
+        evaluation.set_id(Uuid::mint(world_.wall(), prng).raw());
+        evaluation.set_namespace_(job_.namespace_());
+        evaluation.set_job_id(job_.id());
+        evaluation.set_type(job_.type());
+        evaluation.set_priority(job_.priority());
+        evaluation.set_triggered_by("node-update");
+        scheduler::PlanInputs inputs;
+        inputs.wall = world_.wall();
+        scheduler::take_configuration(inputs, view_, evaluation);
+        inputs.batches = false;
+        inputs.preemption = false;  // enabling it creates no evaluation
+        return scheduler::plan(view_, evaluation, inputs);
+    }
+
+    [[nodiscard]] std::string undone_work(const schema::Plan& plan) const {
+        for (const auto& node : plan.placements()) {
+            for (const schema::Allocation& one : node.allocations()) {
+                if (view_.allocation(state::to_uuid(one.id())) || replaces_failed_system_task(one))
+                    continue;
+                return "lacks an evaluation, which would place " + one.name() + " on " +
+                       one.node_name();
+            }
+        }
+        for (const auto& node : plan.stops()) {
+            for (const schema::Allocation& one : node.allocations()) {
+                const auto row = view_.allocation(state::to_uuid(one.id()));
+                if (!row->terminal())
+                    return "lacks an evaluation, which would stop " + std::string{row->body.name()};
+            }
+        }
+        return {};
+    }
+
+    // As in Nomad, a failed system allocation stays away until its node registers again.
+    [[nodiscard]] bool replaces_failed_system_task(const schema::Allocation& placed) const {
+        if (!runs_on_every_node(job_) || placed.previous_allocation().empty()) return false;
+        const auto previous = view_.allocation(state::to_uuid(placed.previous_allocation()));
+        return previous->client_status == ClientStatus::failed;
+    }
+
+    [[nodiscard]] std::string wrong_count(const schema::TaskGroup& group) const {
+        if (!runs_on_every_node(job_)) return wrong_count(group, nullptr);
+        for (const auto& node : view_.nodes()) {
+            if (!takes_work(*node) || node_fits(job_, group, *node) != Fit::yes) continue;
+            if (auto reason = wrong_count(group, &*node); !reason.empty())
+                return reason + " on " + node->name();
+        }
+        return {};
+    }
+
+    [[nodiscard]] std::string wrong_count(const schema::TaskGroup& group,
+                                          const schema::Node* node) const {
+        std::int32_t live = 0, ended = 0;
+        for (const auto& row : rows_) {
+            if (row->body.task_group() != group.name() ||
+                (node != nullptr && row->node_id.raw() != node->id()))
+                continue;
+            if (row->terminal() || row->client_status == ClientStatus::unknown) {
+                ended += !row->terminal() || is_final(*row) ? 1 : 0;
+                continue;
+            }
+            ++live;
+            if (row->body.job_version() != job_.version()) return "still runs an older version";
+        }
+        if (live <= group.count() && live + ended >= group.count()) return {};
+        return "runs " + std::to_string(live) + " of " + std::to_string(group.count()) +
+               " allocations";
+    }
+
+    const World& world_;
+    const state::StateView& view_;
+    const schema::Job& job_;
+    bool may_wait_;
+    std::vector<state::AllocationPtr> rows_;
+    state::DeploymentPtr deployment_;  // of the job's current version
+};
+
+}  // namespace
+
+JobRest::JobRest(const World& world) : began_{world.wall()} {
+    if (const ServerProcess* const server = world.most_advanced())
+        first_index_ = server->view().applied_index();
+}
+
+std::string JobRest::missing_launch(const state::StateView& view, const schema::Job& job) const {
+    if (!cron::is_launched_by_time(job) || view.feature_level() < 2) return {};
+    const auto due = cron::Schedule::of(job.periodic(), {}).value().next(began_);
+    if (!due || *due - began_ > launch_horizon) return {};
+    for (const auto& child : state::children_of(view.tables(), state::key_of(job))) {
+        if (child->create_index() > first_index_) return {};
+        if (job.periodic().prohibit_overlap() && child->status() != "dead") return {};
+    }
+    return "is periodic, but is not launched any more";
+}
+
+std::string JobRest::missing(const World& world, const state::StateView& view, bool in_full) {
+    if (!in_full && view.applied_index() == reason_index_ && world.now() < reason_expires_)
+        return reason_;
+    for (const JobLoad& load : world.scenario.jobs) {
+        const state::JobPtr top = load.spec ? view.job(world.key_of(load.id)) : nullptr;
+        if (!top) continue;
+        std::vector<state::JobPtr> jobs = state::children_of(view.tables(), state::key_of(*top));
+        jobs.push_back(top);
+        for (const state::JobPtr& job : jobs) {
+            // A system job's child that has ended is not run on nodes that come later.
+            if (job != top && job->status() == "dead" && runs_on_every_node(*job)) continue;
+            const std::string reason =
+                job == top && load.is_parent()
+                    ? missing_launch(view, *job)
+                    : JobInspection{world, view, *job, load.may_wait}.missing();
+            if (reason.empty()) continue;
+            reason_ = "job " + job->id() + " " + reason;
+            reason_index_ = view.applied_index();
+            reason_expires_ = world.now() + reason_lifetime;
+            return in_full ? reason_ + tell_job(world, view, job->id()) : reason_;
+        }
+    }
+    return {};
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,13 @@
+// Reads a job under `load` that comes from a real job file, and the keys beside the file that say
+// how its tasks behave.
+#pragma once
+
+#include "sim/scenario/scenario.hpp"
+#include "sim/scenario/section.hpp"
+
+namespace drover::sim {
+
+// Adds to the warnings of `scenario`. Throws ReadingError.
+[[nodiscard]] JobLoad read_job_file(Section& section, Scenario& scenario);
+
+}  // namespace drover::sim
