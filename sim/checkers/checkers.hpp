@@ -54,6 +54,8 @@ public:
     void poll(World& world) override;
     void finish(World& world) override;
 
+    [[nodiscard]] const PlacementChecker& placements() const { return placement_; }
+
 private:
     // All that the judges of logs, states and placements see of a step.
     struct Standing {

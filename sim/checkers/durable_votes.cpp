@@ -8,12 +8,6 @@
 namespace drover::sim {
 namespace {
 
-raft::HardState synced_state(const Disk& disk) {
-    const auto record = disk.records().find(storage::hard_key);
-    if (record == disk.records().end()) return {};
-    return storage::decode_hard(record->first, record->second).value_or(raft::HardState{});
-}
-
 bool holds(const Disk& disk, raft::Index index) {
     if (index == raft::Index{} || disk.records().contains(storage::log_key(index))) return true;
     return disk.snapshot() && disk.snapshot()->meta.index >= index;
@@ -29,7 +23,7 @@ std::string unsynced_claim(const Disk& disk, const raft::Message& message) {
     const bool votes = vote != nullptr && vote->granted;
     const bool acknowledges = held != nullptr && !held->rejected();
     if (!votes && !acknowledges) return {};
-    const raft::HardState synced = synced_state(disk);
+    const raft::HardState synced = disk.hard_state();
     // The server has persisted a later term, so its messages of earlier terms no longer commit it
     // to anything.
     if (synced.term > message.term) return {};
@@ -45,7 +39,7 @@ std::string unsynced_claim(const Disk& disk, const raft::Message& message) {
 }
 
 std::string changed_vote(const Disk& disk, const raft::HardState& next) {
-    const raft::HardState synced = synced_state(disk);
+    const raft::HardState synced = disk.hard_state();
     if (!synced.vote || synced.term != next.term || synced.vote == next.vote) return {};
     return "changes its persisted vote for server " + std::to_string(synced.vote->value()) +
            in_term(next.term);

@@ -23,7 +23,11 @@ private:
     // The fields are the job's id, create index and revision, and the allocation's name.
     using Work = std::tuple<std::string, std::uint64_t, std::uint64_t, std::string>;
 
-    std::map<Work, std::uint64_t> done_;  // the index at which each completion was first seen
+    struct Completion {
+        std::uint64_t index;  // at which it was first seen
+        std::uint64_t version;
+    };
+    std::map<Work, Completion> done_;
 };
 
 }  // namespace drover::sim

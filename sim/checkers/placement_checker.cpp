@@ -124,6 +124,9 @@ void PlacementChecker::check(World& world, const state::StateView& view,
     for (const Uuid& id : changed) {
         const auto row = view.allocation(id);
         if (!row) continue;
+        if (row->client_status == state::ClientStatus::failed && runs_on_every_node(*row->job) &&
+            failed_.insert(id).second)
+            system_failures_[{row->job->id(), row->node_id}] = world.now();
         if (row->desired_status == state::DesiredStatus::evict) check_preemption(world, view, *row);
         if (row->terminal()) continue;
         if (checks.double_placement) check_return(world, view, *row);
@@ -371,6 +374,22 @@ void PlacementChecker::check_preemption(World& world, const state::StateView& vi
                                  std::to_string(by->job->priority()));
 }
 
+namespace {
+
+// No agent can keep the limit while it is down or paused, or while its task does not end.
+bool is_hindered_from_stopping(const World& world, const NodeProcess& node, const Uuid& id) {
+    constexpr Duration reaction = std::chrono::seconds{6};
+    const auto number = static_cast<std::size_t>(&node - world.nodes.data());
+    if (!world.hardware[world.endpoint_of_node(number)].clock.is_exact()) return true;
+    if (!node.agent_runs() || world.now() <= node.resumes_at()) return true;
+    if (!world.scenario.has_job_files) return false;
+    const auto stops = [&](const auto& one) { return one.id == id && one.stopping; };
+    return world.now() < node.agent_started_at() + reaction ||
+           std::ranges::any_of(node.allocations(), stops);
+}
+
+}  // namespace
+
 // Clients out of reach stop these by themselves: whatever runs in their place comes after that.
 void PlacementChecker::check_alone(World& world, const schema::Allocation& allocation) {
     const ServerProcess* const server = needed(world).alone ? world.most_advanced() : nullptr;
@@ -385,6 +404,7 @@ void PlacementChecker::check_alone(World& world, const schema::Allocation& alloc
             if (runs_on_every_node(*other->job)) continue;  // one name on each node
             const auto* const group = group_named(*other->job, allocation.task_group());
             if (group == nullptr || group->disconnect().stop_on_client_after() == 0) continue;
+            if (is_hindered_from_stopping(world, node, task.key.allocation)) continue;
             world.fail("alone", "a task of " + allocation.name() +
                                     " was started while another one of " +
                                     "that name still runs on node " + node.id().text());

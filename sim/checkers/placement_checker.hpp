@@ -9,6 +9,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,10 @@ public:
     // Everything once more, whatever changed when.
     void finish(World& world);
 
+    // When an allocation of a system job has last failed, by job and node.
+    using Failures = std::map<std::pair<std::string, Uuid>, Instant>;
+    [[nodiscard]] const Failures& system_failures() const { return system_failures_; }
+
 private:
     // The allocations that entries up to this view changed; all of them, and an account begun
     // anew, where that is not known.
@@ -68,6 +73,8 @@ private:
 
     std::uint64_t checked_index_{0};  // of the allocations table, over all servers
     PlacementLedger ledger_;
+    std::set<Uuid> failed_;
+    Failures system_failures_;
     FinishedWorkChecker finished_work_;
     FinalStatusChecker final_ends_;
     CompletionChecker completions_;

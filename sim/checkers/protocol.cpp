@@ -55,8 +55,7 @@ bool has_gap(const raft::MsgApp& append) {
 
 // A server starts with the membership in its snapshot, which may be older than the membership it
 // had before the restart.
-void ProtocolChecker::server_started(World& world, const ServerProcess& server) {
-    peers_.resize(world.servers.back().raft_id().value());
+void ProtocolChecker::server_started(World& /*world*/, const ServerProcess& server) {
     if (const raft::Raft* const member = server.consensus())
         peer(member->id()).members = member->conf();
 }
@@ -73,7 +72,7 @@ void ProtocolChecker::step_begins(World& world, const ServerProcess& server,
     const raft::Message* const message = only_message(inputs);
     if (message == nullptr || !has_rules(*message)) return;
     const MemberState before = state_of(*member);
-    if (before.deadline && *before.deadline <= world.now()) return;
+    if (before.deadline && *before.deadline <= world.now(server.number())) return;
     own.reaction = Reaction{*message, before, {}, server.disk().write_in_flight(), {}};
 }
 

@@ -38,7 +38,7 @@ private:
         raft::ConfState members;
         bool members_changed{};
     };
-    [[nodiscard]] Peer& peer(raft::RaftId id) { return peers_[id.value() - 1]; }
+    [[nodiscard]] Peer& peer(raft::RaftId id) { return peers_[id]; }
     void remember(Instant now, const raft::Message& message);
     // Each check returns the violation as a phrase that follows the server's name, or an empty
     // string.
@@ -49,7 +49,7 @@ private:
     [[nodiscard]] std::string_view check_message(const raft::Raft& sender,
                                                  const raft::Message& message);
 
-    std::vector<Peer> peers_;
+    std::map<raft::RaftId, Peer> peers_;
     // The highest index that any server has applied, and the membership at that index.
     raft::Index newest_applied_;
     raft::ConfState newest_members_;

@@ -96,6 +96,9 @@ std::string catalog_difference(const World& world, const state::StateView& view)
     for (const auto& instance : view.tables().of<state::Services>().all()) {
         if (machine_of(world, *instance).runs_task_of(state::to_uuid(instance->alloc_id())))
             continue;
+        // A group's service stays while the restart policy of a job file delays its task.
+        const auto row = view.allocation(state::to_uuid(instance->alloc_id()));
+        if (world.scenario.has_job_files && row && is_meant_to_fail(*row->job)) continue;
         return instance->id() + " is registered, but its task is not running";
     }
     for (const NodeProcess& node : world.nodes) {

@@ -70,9 +70,7 @@ void Connections::close(World& world, End& end) {
     end.open = false;
     ServerProcess& server = world.servers[end.server];
     if (server.incarnation() != end.incarnation) return;  // the address book ended with the process
-    const auto peer = std::ranges::find_if(
-        world.servers, [&](const ServerProcess& one) { return node_of(one) == end.other.node; });
-    server.book().closed(world.now(), peer->raft_id().value(), end.other);
+    server.book().closed(world.now(server.number()), end.other_id, end.other);
 }
 
 void Connections::dial(World& world, ServerProcess& server) {
@@ -93,9 +91,10 @@ void Connections::dial(World& world, ServerProcess& server) {
         if (is_up) continue;
         ServerProcess* const there = world.listener(place.address);
         if (there == nullptr || cut(world, server.number(), there->number())) {
-            server.book().dial_failed(world.now(), place, "no answer");
+            server.book().dial_failed(world.now(server.number()), place, "no answer");
         } else if (node_of(*there) != place.node) {
-            server.book().dial_failed(world.now(), place, "another agent answers there");
+            server.book().dial_failed(world.now(server.number()), place,
+                                      "another agent answers there");
         } else {
             connect(world, server, *there, place);
         }
@@ -109,11 +108,15 @@ void Connections::connect(World& world, ServerProcess& from, ServerProcess& to,
     connection.dialling = {from.number(),
                            from.incarnation(),
                            from.address(),
-                           {node_of(to), to.address(), place.address, number}};
-    connection.dialled = {
-        to.number(), to.incarnation(), to.address(), {node_of(from), from.address(), "", number}};
-    from.book().opened(world.now(), to.raft_id().value(), connection.dialling.other);
-    to.book().opened(world.now(), from.raft_id().value(), connection.dialled.other);
+                           {node_of(to), to.address(), place.address, number},
+                           to.raft_id().value()};
+    connection.dialled = {to.number(),
+                          to.incarnation(),
+                          to.address(),
+                          {node_of(from), from.address(), "", number},
+                          from.raft_id().value()};
+    from.book().opened(world.now(from.number()), to.raft_id().value(), connection.dialling.other);
+    to.book().opened(world.now(to.number()), from.raft_id().value(), connection.dialled.other);
     open_.push_back(std::move(connection));
     world.marks.add("server.connected");
 }
@@ -123,7 +126,7 @@ void Connections::discover_peers(World& world, ServerProcess& server) const {
     for (const membership::PeerEndpoint& place : server.book().reached()) {
         ServerProcess* const there = world.listener(place.address);
         if (there == nullptr || cut(world, server.number(), there->number())) continue;
-        server.book().heard_of(there->book().members(world.now(), 0));
+        server.book().heard_of(there->book().members(world.now(there->number()), 0));
     }
 }
 

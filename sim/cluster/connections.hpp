@@ -28,6 +28,7 @@ private:
         std::uint64_t incarnation{};
         std::string address;
         membership::PeerConnection other;  // the peer, as this end sees it
+        std::uint64_t other_id{};
         bool open{true};
         std::optional<Instant> silent_since{};
     };

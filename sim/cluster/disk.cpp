@@ -17,11 +17,13 @@ constexpr std::size_t snapshots_kept = 2;
 }  // namespace
 
 void Disk::begin(const raft::WriteLog& write) {
-    unsynced_.push_back(Batch{write.write, storage::encode(write), write.snapshot});
+    unsynced_.push_back(
+        Batch{write.write, storage::encode(write), write.snapshot, storage::last_of(write)});
 }
 
 void Disk::begin(raft::WriteId write, storage::KvBatch changes,
                  std::optional<raft::Snapshot> snapshot) {
+    mark_.reset();  // the boundary to other releases has none
     unsynced_.push_back(Batch{write, std::move(changes), std::move(snapshot)});
 }
 
@@ -46,6 +48,7 @@ raft::WriteId Disk::finish() {
     Batch batch = std::move(unsynced_.front());
     unsynced_.pop_front();
     const raft::WriteId write = batch.write;
+    if (batch.last) mark_ = batch.last;
     apply(std::move(batch));
     return write;
 }
@@ -96,16 +99,21 @@ void Disk::crash(Persist persist, Prng& prng) {
     std::uint64_t kept = 0;
     if (persist == Persist::all) kept = unsynced_.size();
     if (persist == Persist::any) kept = prng.below(unsynced_.size() + 1);
-    for (std::uint64_t i = 0; i < kept; ++i) apply(std::move(unsynced_[i]));
+    keep_unsynced(kept);
+}
+
+void Disk::keep_unsynced(std::uint64_t kept) {
+    for (std::uint64_t i = 0; i < kept && i < unsynced_.size(); ++i) apply(std::move(unsynced_[i]));
     unsynced_.clear();
 }
 
 Result<server::DurableState> Disk::recover(std::size_t& set_aside) {
+    if (is_unreadable_) return fail(Errc::corrupt, "raft store: input/output error");
     storage::Recovery recovery;
     for (const auto& [key, value] : durable_) {
         if (auto fed = recovery.feed(key, value); !fed) return tl::unexpected{fed.error()};
     }
-    auto recovered = recovery.finish({});
+    auto recovered = recovery.finish(mark_);
     if (!recovered) return tl::unexpected{recovered.error()};
     apply(recovered->repair);
     server::DurableState durable;

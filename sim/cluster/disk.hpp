@@ -50,6 +50,18 @@ public:
     bool damage_snapshot();
     // An operator restores the damaged files from a copy. Returns false if none was damaged.
     bool repair_snapshots();
+    // ---- disk_damage.cpp
+    // The verb is rot, misdirect, lose_write, fail_read or wipe. The server must be down.
+    void damage(Verb verb, Prng& prng);
+    // The oldest unsynced batch reaches the disk without the end of its last entry.
+    void tear(Prng& prng);
+    // Where the synced log ends, as the durability mark says.
+    [[nodiscard]] const std::optional<raft::EntryId>& mark() const { return mark_; }
+    [[nodiscard]] raft::HardState hard_state() const;
+
+    // A crash after which exactly so many of the unsynced batches are on the disk.
+    void keep_unsynced(std::uint64_t kept);
+    [[nodiscard]] std::size_t unsynced_count() const { return unsynced_.size(); }
     [[nodiscard]] bool is_empty() const { return durable_.empty() && snapshots_.empty(); }
 
     [[nodiscard]] raft::WriteId oldest_write() const { return unsynced_.front().write; }
@@ -64,6 +76,7 @@ private:
         raft::WriteId write;
         storage::KvBatch changes;
         std::optional<raft::Snapshot> snapshot;
+        std::optional<raft::EntryId> last{};
     };
     struct SnapshotFile {
         std::shared_ptr<const raft::Snapshot> content;
@@ -74,6 +87,8 @@ private:
 
     std::map<std::string, std::string, std::less<>> durable_;
     std::vector<SnapshotFile> snapshots_;  // the newest first
+    std::optional<raft::EntryId> mark_;
+    bool is_unreadable_{};
     std::deque<Batch> unsynced_;
 };
 

@@ -36,7 +36,7 @@ membership::Card card_of(const World& world, const ServerProcess& server) {
     membership::Card card = membership::card_of(
         info, cluster.bootstrap_expect != 0 ? cluster.bootstrap_expect : cluster.servers,
         server.runs(), state::oldest_level, server.supported_level());
-    card.told_at_ns = world.wall().value();
+    card.told_at_ns = world.wall(server.number()).value();
     return card;
 }
 
@@ -58,7 +58,7 @@ JoinHandshakes::Participant JoinHandshakes::participant_of(const World& world,
         server.process(),
         server.address(),
         {std::move(config), saved == promises_.end() ? membership::SavedPromise{} : saved->second,
-         world.now(), prng.stream("process", server.process())}};
+         world.now(server.number()), prng.stream("process", server.process())}};
 }
 
 bool JoinHandshakes::listens(const World& world, std::uint32_t server) const {
@@ -87,14 +87,14 @@ void JoinHandshakes::poll(World& world) {
                  *is_member ? membership::Input{membership::BecameMember{}}
                             : membership::Input{membership::LostMembership{}});
         }
-        if (participant.handshake.next_deadline() <= world.now())
+        if (participant.handshake.next_deadline() <= world.now(number))
             step(world, number, membership::TimePassed{});
     }
 }
 
 void JoinHandshakes::step(World& world, std::uint32_t server, const membership::Input& input) {
     std::vector<membership::Effect> effects;
-    participants_.at(server).handshake.step(world.now(), input, effects);
+    participants_.at(server).handshake.step(world.now(server), input, effects);
     ServerProcess& process = world.servers[server];
     const Match carry_out{
         [&](const membership::SendMessage& one) { send(world, server, one); },
@@ -106,7 +106,7 @@ void JoinHandshakes::step(World& world, std::uint32_t server, const membership::
         [&](const membership::AwaitCluster&) { process.begin_with(world, {}); },
         [&](const membership::AdmitServer& one) { admit(world, server, one.newcomer); },
         [&](const membership::ServerHeardOf& one) {
-            process.book().said(world.now(), one.card.raft_id, one.card.peer_address,
+            process.book().said(world.now(server), one.card.raft_id, one.card.peer_address,
                                 one.card.told_at_ns);
         },
         [&](const membership::Report& one) {
@@ -149,14 +149,19 @@ void JoinHandshakes::send(World& world, std::uint32_t from, const membership::Se
                effect.address == name_of(server.number());
     });
     if (there == world.servers.end()) return;
-    for (const Duration delay : world.network.send(from, there->number())) {
-        world.after(delay, [to = there->number(), address = there->address(),
-                            message = effect.message](World& later) {
-            if (!later.join_handshakes.listens(later, to) || later.servers[to].address() != address)
-                return;
-            later.marks.add("server.greeted");
-            later.join_handshakes.step(later, to, membership::MessageReceived{message});
-        });
+    constexpr std::size_t usual_bytes = 256;
+    const Route route{from, there->number(), MessageKind::join};
+    for (const Duration delay : world.filters.send(world, route, [] { return usual_bytes; })) {
+        world.filters.deliver(world, route, delay,
+                              [to = there->number(), address = there->address(),
+                               message = effect.message](World& later) {
+                                  if (!later.join_handshakes.listens(later, to) ||
+                                      later.servers[to].address() != address)
+                                      return;
+                                  later.marks.add("server.greeted");
+                                  later.join_handshakes.step(later, to,
+                                                             membership::MessageReceived{message});
+                              });
     }
 }
 

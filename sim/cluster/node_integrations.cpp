@@ -34,7 +34,9 @@ void NodeIntegrations::start(World& world) {
     for (const auto& [key, record] : records_) saved[key.first].push_back(record);
     consul_vault::Effects effects;
     agent_.started_at = world.now();
-    agent_.engine.emplace(std::move(settings)).start(world.now(), world.wall(), saved, effects);
+    const Endpoint self = world.endpoint_of_node(node_);
+    agent_.engine.emplace(std::move(settings))
+        .start(world.now(self), world.wall(self), saved, effects);
     agent_.disturbed_at = world.now();
     finish_step(world, effects);
     consul_vault::AllocationsRestored restored;
@@ -113,7 +115,8 @@ void NodeIntegrations::step(World& world, const consul_vault::Input& input) {
     if (!is_running()) return;
     world.coverage.integration_inputs.set(input.index());
     consul_vault::Effects effects;
-    agent_.engine->step(world.now(), world.wall(), input, effects);
+    const Endpoint self = world.endpoint_of_node(node_);
+    agent_.engine->step(world.now(self), world.wall(self), input, effects);
     finish_step(world, effects);
 }
 
@@ -127,7 +130,8 @@ void NodeIntegrations::step_later(World& world, consul_vault::Input input) const
 // No effect steps an engine before this function returns.
 void NodeIntegrations::finish_step(World& world, const consul_vault::Effects& effects) {
     for (const consul_vault::Effect& effect : effects) carry_out(world, effect);
-    const std::optional<Instant> deadline = agent_.engine->next_deadline();
+    const std::optional<Instant> deadline =
+        world.true_time(world.endpoint_of_node(node_), agent_.engine->next_deadline());
     if (!deadline || (agent_.wake_at && *agent_.wake_at <= *deadline)) return;
     agent_.wake_at = deadline;
     world.nodes[node_].after(world, *deadline - world.now(),

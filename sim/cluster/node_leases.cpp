@@ -46,7 +46,12 @@ void NodeIntegrations::note_delays(const World& world) {
     const bool waits_for_servers = std::ranges::any_of(agent_.signings, [&](const auto& one) {
         return world.now() - one.second > usual_signing_time;
     });
-    if (waits_for_servers || world.nodes[node_].is_disk_full(world.now()))
+    const Hardware& hardware = world.hardware[world.endpoint_of_node(node_)];
+    const Instant slowed_until =
+        std::max({world.nodes[node_].resumes_at(), hardware.cpu.until, hardware.disk.until});
+    if (world.now() <= slowed_until) agent_.ended.clear();
+    if (waits_for_servers || world.now() <= slowed_until || !hardware.clock.is_exact() ||
+        world.nodes[node_].is_disk_full(world.now()))
         agent_.disturbed_at = world.now();
 }
 
@@ -122,6 +127,10 @@ std::string NodeIntegrations::overdue_work(const World& world) const {
     }
     for (const HeldGrant& held : held_grants(world)) {
         const Uuid allocation = Uuid::from_text(held.grant->task.first).value_or(Uuid{});
+        // The restart policy of a job file may delay a task again and again.
+        if (world.scenario.has_job_files &&
+            !has_owner_ended(world.nodes[node_].allocations(), held.grant->task))
+            continue;
         if (!world.nodes[node_].runs_task_of(allocation))
             return held.name + " remains, although its task does not run";
     }

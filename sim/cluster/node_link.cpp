@@ -93,7 +93,9 @@ void NodeLink::send(World& world, const Failover::Send& attempt) {
                                    attempt.server + " that another server may have received");
     }
     const OnAnswer done = [node = node_, attempt](World& later, const Answer& answer) {
-        later.nodes[node].link().complete(later, attempt, answer);
+        later.nodes[node].when_awake(later, [attempt, answer](World& last, NodeProcess& same) {
+            same.link().complete(last, attempt, answer);
+        });
     };
     if (const auto server = server_at(world, attempt.server)) {
         question.attempt = world.requests.ask(world, world.endpoint_of_node(node_), *server,

@@ -61,14 +61,15 @@ Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
                                         [](const JobLoad& job) { return job.service.has_value(); });
     std::vector<std::pair<std::string, std::string>> durable;
     for (const auto& [key, value] : durable_) durable.emplace_back(key, *value);
+    const Instant now = world.now(world.endpoint_of_node(number_));
     if (release_.empty()) {
-        return client::Client::restore(config, std::move(durable), world.now(),
+        return client::Client::restore(config, std::move(durable), now,
                                        prng_.stream("agent", agent_incarnation_))
             .map([](client::Client engine) { return Engine{std::move(engine)}; });
     }
     const auto table = Releases::all().find(release_);
     if (!table) return tl::unexpected{table.error()};
-    return ReleasedClient::create(**table, config, durable, world.now(),
+    return ReleasedClient::create(**table, config, durable, now,
                                   prng_.stream("agent", agent_incarnation_).next())
         .map([](ReleasedClient engine) { return Engine{std::move(engine)}; });
 }
@@ -84,6 +85,7 @@ void NodeProcess::start(World& world) {
     }
     engine_.emplace(std::move(*engine));
     ++agent_incarnation_;
+    agent_started_at_ = world.now();
     world.census.add_agents(release_, 1);
     wake_at_.reset();
     link_.start(world, static_cast<std::uint32_t>(prng_.below(world.servers.size())));
@@ -99,6 +101,8 @@ void NodeProcess::kill_agent(World& world) {
     world.census.add_agents(release_, -1);
     data_.fetching.clear();
     in_progress_ = {};
+    resumes_at_ = std::min(resumes_at_, world.now());
+    world.hardware[world.endpoint_of_node(number_)].clock.wake(world.now());
     templates_.stop();
     integrations_.stop(world.now());
     waiting_.clear();
@@ -174,7 +178,7 @@ void NodeProcess::after(World& world, Duration delay,
     world.after(delay, [number = number_, agent = agent_incarnation_,
                         work = std::move(work)](World& later) {
         NodeProcess& node = later.nodes[number];
-        if (node.agent_incarnation_ == agent) work(later, node);
+        if (node.agent_incarnation_ == agent) node.when_awake(later, work);
     });
 }
 
@@ -188,6 +192,8 @@ void NodeProcess::tell_later(World& world, Duration delay, client::Input input) 
 
 void NodeProcess::tell(World& world, client::Input input) {
     if (!agent_runs()) return;
+    if (in_progress_.is_paused)
+        return when_awake(world, [input](World& later, auto& node) { node.tell(later, input); });
     world.coverage.client_inputs.set(input.index());
     note_task_input(world, input);
     waiting_.push_back(std::move(input));
@@ -195,12 +201,14 @@ void NodeProcess::tell(World& world, client::Input input) {
 }
 
 void NodeProcess::step(World& world, std::vector<client::Input> inputs) {
-    const Duration takes =
-        world.scenario.world.step + world.part<Perturbations>().step_delay(prng_);
+    const Endpoint self = world.endpoint_of_node(number_);
+    Duration takes = world.scenario.world.step + world.part<Perturbations>().step_delay(prng_);
+    takes += world.hardware[self].cpu.draw(world.now(), prng_);
     if (takes == Duration{}) {
-        return finish_step(world, engine_.step(world.now(), world.wall(), std::move(inputs)));
+        return finish_step(world,
+                           engine_.step(world.now(self), world.wall(self), std::move(inputs)));
     }
-    engine_.begin_step(world.background, world.now(), world.wall(), std::move(inputs));
+    engine_.begin_step(world.background, world.now(self), world.wall(self), std::move(inputs));
     world.after(takes, [number = number_, agent = agent_incarnation_](World& later) {
         NodeProcess& node = later.nodes[number];
         if (node.agent_incarnation_ == agent) node.finish_step(later, node.engine_.end_step());
@@ -210,6 +218,10 @@ void NodeProcess::step(World& world, std::vector<client::Input> inputs) {
 void NodeProcess::finish_step(World& world, std::vector<client::Effect> effects) {
     for (auto& effect : effects) {
         carry_out(world, effect);
+        if (std::holds_alternative<client::WriteState>(effect) ||
+            std::holds_alternative<client::SendRequest>(effect) ||
+            std::holds_alternative<client::StartTask>(effect))
+            pass_crash_point(world);
         if (!agent_runs()) return;  // it has crashed on this one
     }
     integrations_.look_for_ends(world);
@@ -218,7 +230,8 @@ void NodeProcess::finish_step(World& world, std::vector<client::Effect> effects)
 }
 
 void NodeProcess::wake_later(World& world) {
-    const auto deadline = engine_->next_deadline();
+    const auto deadline =
+        world.true_time(world.endpoint_of_node(number_), engine_->next_deadline());
     if (!deadline || (wake_at_ && *wake_at_ <= *deadline && *wake_at_ > world.now())) return;
     const Instant when = std::max(*deadline, world.now());
     wake_at_ = when;
@@ -293,21 +306,27 @@ void NodeProcess::write_state(World& world, client::WriteState& effect) {
         return tell_later(world, Duration{},
                           client::StateWriteFailed{effect.write, "no space left on device"});
     }
-    const Duration delay = world.scenario.world.disk.fsync.draw(prng_);
+    Duration delay = world.scenario.world.disk.fsync.draw(prng_);
+    delay += world.hardware[world.endpoint_of_node(number_)].disk.draw(world.now(), prng_);
     if (killed_in_write_) die_within(world, delay);
-    world.after(delay, [number = number_, agent = agent_incarnation_,
-                        effect = std::move(effect)](World& later) mutable {
-        NodeProcess& node = later.nodes[number];
-        if (node.agent_incarnation_ != agent) return;  // lost: it was not synced yet
-        for (auto& [key, value] : effect.changes) {
-            if (value) {
-                node.durable_[key] = std::move(value);
-            } else {
-                node.durable_.erase(key);
-            }
-        }
-        node.tell(later, client::StateWritten{effect.write});
+    in_progress_.unsynced.push_back(std::move(effect));
+    after(world, delay, [](World& later, NodeProcess& node) {
+        const client::StateWritten done{node.in_progress_.unsynced.front().write};
+        node.sync_oldest_write();
+        node.pass_crash_point(later);
+        node.tell(later, done);
     });
+}
+
+void NodeProcess::sync_oldest_write() {
+    for (auto& [key, value] : in_progress_.unsynced.front().changes) {
+        if (value) {
+            durable_[key] = std::move(value);
+        } else {
+            durable_.erase(key);
+        }
+    }
+    in_progress_.unsynced.pop_front();
 }
 
 void NodeProcess::die_within(World& world, Duration span) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -61,9 +62,13 @@ public:
     // An operator's request to the agent, about each of its allocations: restart_tasks,
     // signal_tasks, pause_tasks (for so long), collect_allocations or renew_identity. Returns false
     // if there was nothing to ask about.
-    bool operate(World& world, Verb verb, Duration lasting);
+    bool operate(World& world, Verb verb, Duration lasting, bool all_tasks = false);
     // For so long every probe fails.
     void fail_checks(World& world, Duration lasting);
+    // The agent does nothing for so long; its tasks go on. Its inputs wait in their order.
+    void pause(World& world, Duration time);
+    // Returns false if no task runs.
+    bool exit_tasks(World& world, int code);
     void abandon_cluster(World& world);
     // From now on the agent crashes whenever it sets up a task of the job.
     void poison(const std::string& job) { poisoned_jobs_.insert(job); }
@@ -71,6 +76,9 @@ public:
     void lose(World& world);
 
     [[nodiscard]] bool agent_runs() const { return engine_.has_value(); }
+    [[nodiscard]] Instant agent_started_at() const { return agent_started_at_; }
+    // The end of the agent's latest pause, which may lie in the future.
+    [[nodiscard]] Instant resumes_at() const { return resumes_at_; }
     [[nodiscard]] bool lost() const { return lost_; }
     [[nodiscard]] const std::string& pool() const { return pool_; }
     [[nodiscard]] const std::string& datacenter() const;
@@ -122,6 +130,8 @@ public:
     // Both act after the delay, if the same agent process still lives then.
     void after(World& world, Duration delay, std::function<void(World&, NodeProcess&)> work) const;
     void tell_later(World& world, Duration delay, client::Input input);
+    // Acts at once, or at the end of the agent's pause.
+    void when_awake(World& world, std::function<void(World&, NodeProcess&)> work);
     // Ends the step `templates` or `tokens` of a task's setup.
     void end_waiting_step(World& world, const client::TaskKey& key, client::SetupStep step,
                           const std::optional<templates::SetupFailure>& failure);
@@ -150,6 +160,8 @@ private:
     void wake_later(World& world);
     void send_request(World& world, const client::SendRequest& effect);
     void write_state(World& world, client::WriteState& effect);
+    void sync_oldest_write();
+    void pass_crash_point(World& world);
     void measure_disk(World& world);
     // True if the agent has crashed on it.
     [[nodiscard]] bool crashes_on(World& world, const client::StartTask& effect);
@@ -201,8 +213,9 @@ private:
     struct Token {
         WallTime received;
         std::optional<Duration> lifetime;
+        WallTime signed_at;  // by the true time; `received` is by the node's clock
         [[nodiscard]] bool is_expired(WallTime wall) const {
-            return lifetime && received + *lifetime <= wall;
+            return lifetime && signed_at + *lifetime <= wall;
         }
     };
     using TokenKey = std::tuple<Uuid, std::string, std::string>;  // allocation, task, name
@@ -254,6 +267,7 @@ private:
     bool lost_{};
     std::optional<Duration> killed_in_write_;  // and how much later it comes back
     std::optional<Instant> wake_at_;
+    Instant agent_started_at_{}, resumes_at_{};
     NodeLink link_;
     NodeTemplates templates_;
     NodeIntegrations integrations_;
@@ -289,6 +303,9 @@ private:
         std::multiset<Uuid> ended_networks, destroyed_directories;
         std::map<client::TaskKey, Setup> setups;
         std::set<client::AskId> asks;
+        std::deque<client::WriteState> unsynced;
+        bool is_paused{};
+        std::vector<std::function<void(World&, NodeProcess&)>> deferred;
         std::set<client::TaskKey> rendered;  // their templates are known to the watch
     } in_progress_;
     // By allocation.

@@ -31,7 +31,7 @@ void NodeProcess::abandon_cluster(World& world) {
     if (agent_runs()) tell(world, client::AbandonClusterAsked{new_ask()});
 }
 
-bool NodeProcess::operate(World& world, Verb verb, Duration lasting) {
+bool NodeProcess::operate(World& world, Verb verb, Duration lasting, bool all_tasks) {
     if (!agent_runs()) return false;
     const auto ask = [&](client::Input input) { tell_later(world, Duration{}, std::move(input)); };
     if (verb == Verb::renew_identity) {
@@ -40,7 +40,8 @@ bool NodeProcess::operate(World& world, Verb verb, Duration lasting) {
     }
     const std::vector<client::AllocationSummary> all = allocations();
     for (const client::AllocationSummary& one : all) {
-        if (verb == Verb::restart_tasks) ask(client::RestartAsked{new_ask(), one.id, {}});
+        if (verb == Verb::restart_tasks)
+            ask(client::RestartAsked{new_ask(), one.id, {}, all_tasks});
         if (verb == Verb::signal_tasks) ask(client::SignalAsked{new_ask(), one.id, {}, "SIGUSR1"});
         if (verb == Verb::collect_allocations) ask(client::GarbageAsked{new_ask(), one.id});
         if (verb != Verb::pause_tasks) continue;

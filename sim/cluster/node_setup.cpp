@@ -130,9 +130,12 @@ void NodeProcess::finish_setup(World& world, const client::StartTask& effect) {
     in_progress_.setups.erase(key);
     std::string missing = missing_step(*effect.task, setup.done);
     if (setup.running) missing = "the step that still runs";
+    // A node with a wrong clock cannot know when a token expires.
+    const bool knows_time = world.hardware[world.endpoint_of_node(number_)].clock.is_exact();
     for (const std::string& name : setup.identities) {
         const auto token = tokens_.find({key.allocation, key.task, name});
-        if (token == tokens_.end() || token->second.is_expired(world.wall() + -expiry_tolerance))
+        if (token == tokens_.end() ||
+            (knows_time && token->second.is_expired(world.wall() + -expiry_tolerance)))
             missing = "a valid identity " + name;
     }
     if (missing.empty()) return;
@@ -154,7 +157,7 @@ void NodeProcess::fetch_identity(World& world, const client::FetchIdentity& effe
         return tell_later(world, Duration{},
                           client::IdentityFetchFailed{effect.key, name, {Errc::internal, "none"}});
     }
-    const auto& [received, lifetime] = token->second;
+    const auto& [received, lifetime, signed_at] = token->second;
     tell_later(world, Duration{}, client::IdentityFetched{effect.key, name, received, lifetime});
 }
 
@@ -171,7 +174,8 @@ void NodeProcess::store_identity(World& world, const client::FetchIdentity& effe
                                   effect.key.allocation.text());
     }
     const Duration ttl = effect.identity ? Duration{effect.identity->ttl()} : node_identity_ttl;
-    const Token token{world.wall(), ttl == Duration{} ? std::nullopt : std::optional{ttl}};
+    const Token token{world.wall(world.endpoint_of_node(number_)),
+                      ttl == Duration{} ? std::nullopt : std::optional{ttl}, world.wall()};
     tokens_[{effect.key.allocation, effect.key.task, name}] = token;
     world.marks.add(effect.kind == client::FetchIdentity::Kind::renew
                         ? MarkName{"identity.renewed"}

@@ -55,7 +55,7 @@ bool NodeTemplates::add(World& world, const client::TaskKey& key, const schema::
     if (block == task.templates().end()) return false;
     forget(world, key);
     const templates::TaskId id = agent_.watch.add(
-        world.now(),
+        world.now(world.endpoint_of_node(node_)),
         {key, {std::make_shared<const schema::Template>(*block)}, {}, keeps, is_recovered});
     agent_.tasks.emplace(id, Task{key, task.has_vault()});
     agent_.ids.emplace(key, id);
@@ -66,7 +66,7 @@ bool NodeTemplates::add(World& world, const client::TaskKey& key, const schema::
 void NodeTemplates::follow(World& world, const client::TaskKey& key) {
     const auto id = agent_.ids.find(key);
     if (id == agent_.ids.end()) return;
-    agent_.watch.follow(world.now(), id->second);
+    agent_.watch.follow(world.now(world.endpoint_of_node(node_)), id->second);
     step(world);
 }
 
@@ -75,7 +75,7 @@ void NodeTemplates::forget(World& world, const client::TaskKey& key) {
     if (id.empty()) return;
     agent_.tasks.erase(id.mapped());
     templates::Effects effects;
-    agent_.watch.forget(world.now(), id.mapped(), effects);
+    agent_.watch.forget(world.now(world.endpoint_of_node(node_)), id.mapped(), effects);
     step(world, std::move(effects));
 }
 
@@ -85,9 +85,10 @@ void NodeTemplates::remove_files(const Uuid& allocation) {
 
 // No effect steps an engine before this function returns.
 void NodeTemplates::step(World& world, templates::Effects effects) {
-    agent_.watch.step(world.now(), effects);
+    agent_.watch.step(world.now(world.endpoint_of_node(node_)), effects);
     for (const templates::Effect& effect : effects) carry_out(world, effect);
-    const std::optional<Instant> deadline = agent_.watch.next_deadline();
+    const std::optional<Instant> deadline =
+        world.true_time(world.endpoint_of_node(node_), agent_.watch.next_deadline());
     if (!deadline || (agent_.wake_at && *agent_.wake_at <= *deadline)) return;
     agent_.wake_at = deadline;
     world.nodes[node_].after(world, *deadline - world.now(),
@@ -140,7 +141,9 @@ void NodeTemplates::begin_work(World& world, const templates::Work& effect) {
         node.templates().step(later, std::move(effects));
         node.after(later, half, [effect, done](World& last, NodeProcess& same) {
             templates::Effects more;
-            same.templates().agent_.watch.work_done(last.now(), effect.holder.task, done, more);
+            same.templates().agent_.watch.work_done(
+                last.now(last.endpoint_of_node(same.templates().node_)), effect.holder.task, done,
+                more);
             same.templates().step(last, std::move(more));
         });
     });
@@ -183,14 +186,15 @@ void NodeTemplates::end_fetch(World& world, templates::FetchId id,
                               Result<templates::Fetched> fetched) {
     if (agent_.fetches.erase(id) == 0) return;
     templates::Effects effects;
-    agent_.watch.fetched(world.now(), id, std::move(fetched), effects);
+    agent_.watch.fetched(world.now(world.endpoint_of_node(node_)), id, std::move(fetched), effects);
     step(world, std::move(effects));
 }
 
 std::optional<std::string> NodeTemplates::render(const World& world, templates::TaskId id,
                                                  templates::Effects& effects) {
     const auto read = [&](const templates::Lookup& lookup) {
-        return agent_.watch.subscribe(world.now(), id, lookup, effects).value;
+        return agent_.watch.subscribe(world.now(world.endpoint_of_node(node_)), id, lookup, effects)
+            .value;
     };
     if (const Task& task = agent_.tasks.at(id); task.reads_vault) {
         const auto lease = read({task.key.allocation.text() + '/' + task.key.task,

@@ -66,6 +66,10 @@ public:
     // Runs before a timeline step acts on one machine (a network endpoint), or on no machine.
     virtual void step_performed(World& /*world*/, const Step& /*step*/,
                                 std::optional<std::uint32_t> /*machine*/) {}
+    virtual void crash_point_passed(World& /*world*/, std::uint32_t /*machine*/,
+                                    std::size_t /*unsynced_writes*/) {}
+    // `step` describes a random fault in the words of a timeline step.
+    virtual void swarm_struck(World& /*world*/, const std::string& /*step*/) {}
     virtual void allocation_files_deleted(World& /*world*/, const Uuid& /*allocation*/) {}
     // Runs between two events, at most once per 100 ms of simulated time.
     virtual void poll(World& /*world*/) {}

@@ -51,13 +51,21 @@ std::uint64_t Requests::ask(World& world, std::optional<Endpoint> from, std::uin
                       kind_of(*request));
     world.notify(&Observer::request_sent, id, from, server, *request);
     world.after(timeout, [id](World& later) { later.requests.time_out(later, id); });
-    const auto delays = from ? world.network.send(*from, server) : Arrivals{Duration{}};
+    world.filters.pass_wire(world, request);
+    const Action arrival = [id, request](World& later) {
+        later.requests.arrive(later, id, request);
+    };
+    if (!from) {
+        world.after(Duration{}, arrival);
+        return id;
+    }
+    const Route route{*from, server, message_kind(*request)};
+    const auto delays = world.filters.send(world, route, [&] { return request->ByteSizeLong(); });
     if (delays.empty()) {
         connection_breaks(world, id);
         return id;
     }
-    world.after(delays.front(),
-                [id, request](World& later) { later.requests.arrive(later, id, request); });
+    world.filters.deliver(world, route, delays.front(), arrival);
     return id;
 }
 
@@ -92,12 +100,14 @@ void Requests::respond(World& world, std::uint32_t server, server::Ticket ticket
         close(world, id, Answer{response(), false});
         return;
     }
-    const auto delays = world.network.send(server, *open->second.from);
+    const Route route{server, *open->second.from, MessageKind::response};
+    const auto delays =
+        world.filters.send(world, route, [&] { return response()->ByteSizeLong(); });
     if (delays.empty()) {
         connection_breaks(world, id);
         return;
     }
-    world.after(delays.front(), [id, response](World& later) {
+    world.filters.deliver(world, route, delays.front(), [id, response](World& later) {
         later.requests.close(later, id, Answer{response(), false});
     });
 }
@@ -114,6 +124,7 @@ void Requests::close(World& world, std::uint64_t id, Answer answer) {
     const OnAnswer on_answer = std::move(open->second.on_answer);
     const auto from = open->second.from;
     open_.erase(open);
+    world.filters.pass_wire(world, answer.response);
     world.trace.event(world.now(), "request.closed", from ? *from + 1 : 0, id,
                       answer.response ? answer.response->index() : 0, outcome_of(answer));
     world.notify(&Observer::request_closed, id, answer.response.get());

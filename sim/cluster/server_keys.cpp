@@ -53,8 +53,8 @@ void ServerKeys::step_rotator(World& world) {
     const ServerProcess& server = world.servers[server_];
     if (!rotator_ || server.paused(world.now())) return;
     std::vector<control::KeyEffect> effects;
-    rotator_->step(world.now(), world.wall(), server.view(), server.leads(), effects);
-    const std::optional<Instant> deadline = rotator_->next_deadline();
+    rotator_->step(world.now(server_), world.wall(server_), server.view(), server.leads(), effects);
+    const std::optional<Instant> deadline = world.true_time(server_, rotator_->next_deadline());
     carry_out(world, effects);
     if (!deadline || (wake_at_ && *wake_at_ <= *deadline)) return;
     wake_at_ = deadline;
@@ -136,7 +136,7 @@ void ServerKeys::finish(World& world, KeyWorkKind kind, const Result<void>& outc
     if (!rotator_) return;
     if (outcome && kind == KeyWorkKind::reseal_variable) world.marks.add("variable.rekeyed");
     std::vector<control::KeyEffect> effects;
-    rotator_->finish(world.now(), kind, outcome, effects);
+    rotator_->finish(world.now(server_), kind, outcome, effects);
     carry_out(world, effects);
     step_rotator(world);
 }

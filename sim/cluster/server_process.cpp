@@ -12,6 +12,7 @@
 #include "engine/schema/server.pb.h"
 #include "engine/server/raft_version.hpp"
 #include "engine/server/snapshot.hpp"
+#include "engine/server/wire.hpp"
 #include "engine/state/features.hpp"
 #include "sim/cluster/world.hpp"
 
@@ -21,6 +22,7 @@ namespace {
 constexpr std::string_view version_path = "server/raft/version";
 // How long a scheduler run and a snapshot take at the host.
 constexpr Duration snapshot_time = std::chrono::milliseconds{20};
+constexpr Duration supervisor_delay = std::chrono::seconds{5};  // before it restarts a server
 
 std::uint64_t message_fingerprint(const server::PeerMessage& message) {
     const auto mixed = [](std::uint64_t kind, std::uint64_t number) {
@@ -140,14 +142,15 @@ std::optional<ServerProcess::Engine> ServerProcess::todays_engine(World& world) 
         refuse_start(world, durable.error());
         return std::nullopt;
     }
-    auto engine = server::Server::recover(configuration(world), std::move(*durable), world.now(),
-                                          prng_.next());
+    auto engine = server::Server::recover(configuration(world), std::move(*durable),
+                                          world.now(number_), prng_.next());
     if (engine) return Engine{std::move(*engine)};
     refuse_start(world, engine.error());
     return std::nullopt;
 }
 
 void ServerProcess::refuse_start(World& world, const Error& error) {
+    if (disk_health_ != DiskHealth::good) return refuse_disk(world, error.message);
     if (error.code != Errc::unsupported || !left_behind(world)) {
         return world.fail("recovery",
                           "server " + std::to_string(number_ + 1) + ": " + error.message);
@@ -157,9 +160,10 @@ void ServerProcess::refuse_start(World& world, const Error& error) {
 }
 
 void ServerProcess::start(World& world) {
-    if (runs() || is_forming_) return;
+    if (runs() || is_forming_ || disk_health_ == DiskHealth::refused) return;
     ++process_;
-    const std::uint32_t expect = world.scenario.cluster.bootstrap_expect;
+    const Cluster& cluster = world.scenario.cluster;
+    const std::uint32_t expect = is_newcomer_ ? cluster.servers : cluster.bootstrap_expect;
     if (expect == 0) return begin_with(world, all_);
     world.connections.begin(world);
     switch (membership::first_step(!disk_.is_empty(), expect, all_.size() > 1)) {
@@ -187,7 +191,7 @@ void ServerProcess::start_engine(World& world) {
     ++world.census.server_starts;
     ++world.census.server_changes;
     book_ = membership::AddressBook{self_};
-    for (const auto& one : all_) book_.configured(world.now(), one);
+    for (const auto& one : all_) book_.configured(world.now(number_), one);
     paused_until_ = world.now();
     disk_free_at_ = world.now() + world.scenario.world.disk.read.draw(prng_);
     sync_begins_at_ = world.now();
@@ -202,6 +206,7 @@ void ServerProcess::start_engine(World& world) {
 void ServerProcess::crash(World& world, Persist persist) {
     ++process_;
     is_forming_ = false;
+    world.hardware[number_].clock.wake(world.now());
     if (!runs()) return;
     keys_.stop();
     failed_write_.reset();
@@ -279,24 +284,25 @@ void ServerProcess::tell(World& world, server::Input&& input) {
         return begin_slow_step(world, std::move(inputs));
     }
     std::vector<server::Effect> effects = std::move(spare_effects_);
-    engine_.step_one(world.now(), world.wall(), input, effects);
+    engine_.step_one(world.now(number_), world.wall(number_), input, effects);
     finish_step(world, std::move(effects));
 }
 
 void ServerProcess::step(World& world, std::vector<server::Input> inputs) {
     world.notify(&Observer::step_begins, *this, inputs);
     if (step_takes_time(world)) return begin_slow_step(world, std::move(inputs));
-    finish_step(world, engine_.step(world.now(), world.wall(), std::move(inputs)));
+    finish_step(world, engine_.step(world.now(number_), world.wall(number_), std::move(inputs)));
 }
 
 bool ServerProcess::step_takes_time(World& world) {
     step_ends_at_ =
         world.now() + world.scenario.world.step + world.part<Perturbations>().step_delay(prng_);
+    step_ends_at_ += world.hardware[number_].cpu.draw(world.now(), prng_);
     return step_ends_at_ != world.now();
 }
 
 void ServerProcess::begin_slow_step(World& world, std::vector<server::Input> inputs) {
-    engine_.begin_step(world.background, world.now(), world.wall(), std::move(inputs));
+    engine_.begin_step(world.background, world.now(number_), world.wall(number_), std::move(inputs));
     world.at(step_ends_at_, [number = number_, process = incarnation_](World& later) {
         ServerProcess& server = later.servers[number];
         if (server.incarnation_ == process) server.resume(later);
@@ -311,6 +317,10 @@ void ServerProcess::finish_step(World& world, std::vector<server::Effect> effect
     for (auto& effect : effects) {
         world.coverage.server_effects.set(effect.index());
         carry_out(world, effect);
+        if (std::holds_alternative<server::WriteLog>(effect) ||
+            std::holds_alternative<server::SendMessage>(effect) ||
+            std::holds_alternative<server::Respond>(effect))
+            pass_crash_point(world);
         if (incarnation_ != process) return;  // it crashed in the middle of its effects
     }
     effects.clear();
@@ -321,7 +331,7 @@ void ServerProcess::finish_step(World& world, std::vector<server::Effect> effect
 }
 
 void ServerProcess::wake_later(World& world) {
-    const auto deadline = engine_->next_deadline();
+    const auto deadline = world.true_time(number_, engine_->next_deadline());
     if (!deadline || (wake_at_ && *wake_at_ <= *deadline && *wake_at_ > world.now())) return;
     const Instant when = std::max(*deadline, world.now());
     wake_at_ = when;
@@ -360,7 +370,7 @@ void ServerProcess::carry_out(World& world, server::Effect& effect) {
               },
               [&](server::SaveSnapshot& one) { save_snapshot(world, one); },
               [&](server::UpdatePeers& one) {
-                  book_.registered(world.now(), std::move(one.servers));
+                  book_.registered(world.now(number_), std::move(one.servers));
               },
               [&](server::Report& one) {
                   world.trace.remark(world.now(), "server.report", number_ + 1, one.text);
@@ -380,6 +390,7 @@ void ServerProcess::halt(World& world, const std::string& reason) {
         world.marks.add("server.halted");
         return world.part<FaultInjector>().crash(world, number_, Persist::any, failed_write_);
     }
+    if (disk_health_ != DiskHealth::good) return refuse_disk(world, reason);
     if (!left_behind(world)) {
         return world.fail("halt", "server " + std::to_string(number_ + 1) + " halted: " + reason);
     }
@@ -430,14 +441,17 @@ void ServerProcess::begin_sync_when_free(World& world) {
     disk_free_at_ += options.write.draw(prng_);
     disk_free_at_ += options.fsync.draw(prng_);
     disk_free_at_ += world.part<Perturbations>().disk_delay(prng_);
+    disk_free_at_ += world.hardware[number_].disk.draw(sync_begins_at_, prng_);
 }
 
 void ServerProcess::finish_write(World& world) {
     if (failed_write_) return;
     failed_write_ = std::exchange(failing_write_, std::nullopt);
+    if (world.now() < disk_full_until_) failed_write_ = supervisor_delay;
     if (failed_write_) return tell(world, server::WriteFailed{disk_.oldest_write(), "I/O error"});
     const raft::WriteId write = disk_.finish();
     world.trace.event(world.now(), "disk.synced", number_ + 1, write.value());
+    pass_crash_point(world);
     tell(world, server::WriteCompleted{write});
 }
 
@@ -455,25 +469,26 @@ void ServerProcess::save_snapshot(World& world, const server::SaveSnapshot& effe
         ServerProcess& server = later.servers[number];
         if (server.incarnation_ != process) return;
         server.disk_.save_snapshot(raft::Snapshot{meta, bytes});
+        server.pass_crash_point(later);
         server.tell(later, server::SnapshotSaved{work, bytes});
     });
 }
 
 void ServerProcess::send(World& world, server::SendMessage& effect) {
-    const auto to = static_cast<std::uint32_t>(effect.to.value() % raft_id_stride - 1);
+    const std::uint32_t to = server_number(effect.to);
     ENSURE(to < world.servers.size());
     world.notify(&Observer::message_sent, *this, effect.message);
     const membership::PeerEndpoint* const place = book_.place(effect.to.value());
-    if (place == nullptr || place->address != world.servers[to].address()) {
+    if (place == nullptr || place->address != world.servers[to].address() ||
+        effect.to != world.servers[to].raft_id()) {
         return world.marks.add("network.sent_to_an_old_address");
     }
-    auto delays = world.network.send(number_, to);
+    const Route route{number_, to, message_kind(effect.message)};
+    auto delays = world.filters.send(
+        world, route, [&] { return server::encode_peer_message(effect.message).size(); });
     if (delays.empty()) return;
-    // All else expects repetition; what is forwarded travels at most once (the transport's word).
-    if (std::holds_alternative<server::ForwardedRequest>(effect.message) ||
-        std::holds_alternative<server::ForwardedResponse>(effect.message)) {
-        delays.drop_repetition();
-    }
+    world.filters.pass_wire(world, effect.message);
+    if (!may_repeat(route.kind)) delays.drop_repetition();
     ServerProcess& receiver = world.servers[to];
     if (delays.size() > 1)
         receiver.receive_later(world, delays.front(), raft_id(),
@@ -483,11 +498,13 @@ void ServerProcess::send(World& world, server::SendMessage& effect) {
 
 void ServerProcess::receive_later(World& world, Duration delay, raft::RaftId from,
                                   server::PeerMessage&& message) {
+    const Route route{server_number(from), number_, message_kind(message)};
     const std::uint32_t place =
         arriving_.put(std::in_place_type<server::PeerMessageReceived>, from, std::move(message));
-    world.after(delay, [number = number_, place, moves = moves_](World& later) {
-        later.servers[number].receive(later, place, moves);
-    });
+    world.filters.deliver(world, route, delay,
+                          [number = number_, place, moves = moves_](World& later) {
+                              later.servers[number].receive(later, place, moves);
+                          });
 }
 
 // A message is lost if the server has moved since it was sent.

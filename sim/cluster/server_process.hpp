@@ -26,6 +26,9 @@ class World;
 
 // A server's Raft id is its number (from 1), plus this stride for each replacement of all servers.
 constexpr std::uint64_t raft_id_stride = 1000;
+[[nodiscard]] inline std::uint32_t server_number(raft::RaftId id) {
+    return static_cast<std::uint32_t>(id.value() % raft_id_stride - 1);
+}
 
 class ServerProcess {
 public:
@@ -62,6 +65,18 @@ public:
     void fail_next_write(Duration restart_after) { failing_write_ = restart_after; }
     void fail_snapshots(Instant until) { snapshots_fail_until_ = until; }
     bool damage_snapshot() { return disk_.damage_snapshot(); }
+    // Until then every write fails. The server halts each time, and is restarted.
+    void fill_disk(Instant until) { snapshots_fail_until_ = disk_full_until_ = until; }
+    [[nodiscard]] Instant disk_full_until() const { return disk_full_until_; }
+    // A server with a suspect disk may refuse to start, or halt. That fails no check.
+    enum class DiskHealth : std::uint8_t { good, suspect, refused };
+    [[nodiscard]] DiskHealth disk_health() const { return disk_health_; }
+    void set_disk_health(DiskHealth health) { disk_health_ = health; }
+    [[nodiscard]] Disk& disk() { return disk_; }
+    // An operator empties the data directory. The next process joins as a new server.
+    void start_afresh(World& world);
+    // A data directory holds its server's identity, so the two servers exchange their addresses.
+    void swap_disk_with(ServerProcess& other);
     void corrupt_version_file(std::string content) { version_file_ = std::move(content); }
 
     // One input for the engine, now, or when the pause ends. Dropped where no process runs.
@@ -117,6 +132,8 @@ private:
     [[nodiscard]] std::optional<Engine> todays_engine(World& world);
     [[nodiscard]] std::optional<Engine> released_engine(World& world);
     void start_engine(World& world);
+    void refuse_disk(World& world, const std::string& reason);
+    void pass_crash_point(World& world);
     void refuse_start(World& world, const Error& error);
     // What an engine of another release has applied, today's must understand.
     void follow_released(World& world, const ReleasedServer& engine);
@@ -186,6 +203,9 @@ private:
     };
     std::optional<CrashInWrite> crash_in_write_;
     std::optional<Duration> failing_write_, failed_write_;  // each holds the downtime
+    DiskHealth disk_health_{};
+    bool is_newcomer_{};
+    Instant disk_full_until_{};
     Instant snapshots_fail_until_{};
 };
 

@@ -43,7 +43,8 @@ std::optional<ServerProcess::Engine> ServerProcess::released_engine(World& world
                        version_file_,
                        version_path};
     ReleasedRepair repair;
-    auto engine = ReleasedServer::create(**table, config, found, world.now(), prng_.next(), repair);
+    auto engine =
+        ReleasedServer::create(**table, config, found, world.now(number_), prng_.next(), repair);
     if (!engine) {
         const bool of_protocol = engine.error().message.find(version_path) != std::string::npos;
         if (!of_protocol) {

@@ -144,6 +144,7 @@ World::World(const Scenario& told, std::uint64_t seed, Trace written, Background
       background{threads},
       trace{written},
       network{Prng{seed}, told.world.servers, told.world.clients, told.cluster.servers},
+      filters{Prng{seed}.stream("filters"), told.world.wire},
       external{Prng{seed}.stream("external")},
       parts_{std::move(parts)},
       root_{seed} {
@@ -164,6 +165,20 @@ World::World(const Scenario& told, std::uint64_t seed, Trace written, Background
             nodes.back().configure_release(nodes_told.release);
         }
     }
+    hardware.resize(servers.size() + nodes.size());
+}
+
+std::optional<PlannedCrash> World::pass_crash_point(Endpoint machine, std::size_t unsynced_writes) {
+    Hardware& own = hardware[machine];
+    ++own.crash_points;
+    notify(&Observer::crash_point_passed, machine, unsynced_writes);
+    if (!own.planned_crash || own.planned_crash->point != own.crash_points) return std::nullopt;
+    return std::exchange(own.planned_crash, std::nullopt);
+}
+
+std::string World::machine_name(Endpoint machine) const {
+    if (machine < servers.size()) return "server-" + std::to_string(machine + 1);
+    return "node-" + std::to_string(machine - servers.size() + 1);
 }
 
 state::JobKey World::key_of(std::string_view job) const {

@@ -15,7 +15,9 @@
 #include "sim/cluster/census.hpp"
 #include "sim/cluster/connections.hpp"
 #include "sim/cluster/external_services.hpp"
+#include "sim/cluster/hardware.hpp"
 #include "sim/cluster/join_handshakes.hpp"
+#include "sim/cluster/message_filters.hpp"
 #include "sim/cluster/network.hpp"
 #include "sim/cluster/node_process.hpp"
 #include "sim/cluster/parts.hpp"
@@ -34,8 +36,6 @@ namespace drover::sim {
 
 // Where a server listens before it ever moves; they count from 0.
 [[nodiscard]] std::string first_address(std::uint32_t server);
-
-constexpr WallTime first_wall_time{1'767'225'600'000'000'000};  // 2026-01-01T00:00:00Z
 
 struct Failure {
     Class verdict{};
@@ -78,6 +78,18 @@ public:
     }
     [[nodiscard]] Instant now() const { return now_; }
     [[nodiscard]] WallTime wall() const { return first_wall_time + now_.time_since_epoch(); }
+    // These read the clock of one machine. Its engines see no other time.
+    [[nodiscard]] Instant now(Endpoint machine) const {
+        return hardware[machine].clock.monotonic(now_);
+    }
+    [[nodiscard]] WallTime wall(Endpoint machine) const {
+        return hardware[machine].clock.wall(now_);
+    }
+    // Converts an engine's deadline to the true time.
+    [[nodiscard]] std::optional<Instant> true_time(Endpoint machine,
+                                                   std::optional<Instant> deadline) const {
+        return deadline ? hardware[machine].clock.fires_at(*deadline, now_) : deadline;
+    }
     [[nodiscard]] bool has_future() const { return !queue_.empty(); }
     [[nodiscard]] Instant next_event_at() const { return queue_.next_at(); }
     // A task answers probes differently from then on: conditions need an event to see that.
@@ -116,6 +128,12 @@ public:
     void freeze(std::uint32_t server);
     [[nodiscard]] bool frozen(std::uint32_t server) const { return frozen_.contains(server); }
 
+    // Counts a crash point of the machine. If the result is not empty, the caller must crash.
+    [[nodiscard]] std::optional<PlannedCrash> pass_crash_point(Endpoint machine,
+                                                               std::size_t unsynced_writes);
+    // Returns "server-2" or "node-7".
+    [[nodiscard]] std::string machine_name(Endpoint machine) const;
+
     // The first failure stands; later ones are its consequences.
     void fail(CheckName judge, std::string message);
     [[nodiscard]] const std::optional<Failure>& failure() const { return failure_; }
@@ -127,6 +145,8 @@ public:
     Coverage coverage;
     Census census;
     Network network;
+    MessageFilters filters;
+    std::vector<Hardware> hardware;  // by endpoint
     ExternalServices external;
     Requests requests;
     std::vector<ServerProcess> servers;

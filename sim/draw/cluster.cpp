@@ -32,7 +32,8 @@ cluster:
     <30%nodes_per_lane: 1>
     <30%request_timeout: 5s>
 world:
-  net: {default: {delay: exp(min=0.2ms; mean=<1..40>ms)}}
+  net: {default: {delay: exp(min=0.2ms; mean=<1..40>ms)}<25%, wire: true>}
+  <10%clock: {offset: <10..3000>ms, drift_ppm: <10..500>}>
   <40%disk: {default: {fsync: uniform(1ms..<5..150>ms)}}>
   <50%scheduler: {plan: uniform(1ms..<100..2000>ms)}>
   <10%step: <1..10>ms>
@@ -64,7 +65,7 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
         return draw.percent(percent) && cluster.traits.insert(trait).second;
     };
     if (cluster.servers > 1) cluster.traits.insert("peers");
-    if (cluster.servers > 3) cluster.traits.insert("spare server");
+    if (cluster.servers > 3) add("spare server", 70);
     if (cluster.level > 1) cluster.traits.insert("level 2");
     add("cas-register", 15);
     add("watcher", 10);

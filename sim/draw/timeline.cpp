@@ -6,6 +6,7 @@
 #include "engine/state/features.hpp"
 #include "sim/draw/sections.hpp"
 #include "sim/draw/step_kinds.hpp"
+#include "sim/scenario/message_kinds.hpp"
 
 namespace drover::sim {
 namespace {
@@ -41,6 +42,8 @@ public:
             const DrawnJob& other = draw_.one_of(jobs_);
             draw_.define(
                 "job", meets(other.traits, kind.needs) && draw_.percent(50) ? other.id : focus_.id);
+            draw_.define("any job", draw_.one_of(jobs_).id);
+            draw_.define("message", std::string{draw_.one_of(message_kind_names)});
             add(kind.pattern);
         }
     }
@@ -74,14 +77,17 @@ private:
     }
 
     void add(std::string_view pattern) {
-        constexpr std::string_view separator = " & ";
+        bool follows_closely = false;
         for (std::string rest = draw_.text(pattern); !rest.empty();) {
-            const std::string step = rest.substr(0, rest.find(separator));
-            rest.erase(0, step.size() + separator.size());
-            now_ms_ += draw_.number(draw_.percent(25) ? 1 : gap_max_ms_ / 8, gap_max_ms_);
+            const std::string step = rest.substr(0, std::min(rest.find(" & "), rest.find(" + ")));
+            now_ms_ += follows_closely
+                           ? draw_.number(16, 1000)
+                           : draw_.number(draw_.percent(25) ? 1 : gap_max_ms_ / 8, gap_max_ms_);
             steps_ += "  - {round: " + std::to_string(round_) + ", at: " + std::to_string(now_ms_) +
                       "ms, do: " + step + ", optional: true}\n";
             note_duration(step);
+            follows_closely = rest.erase(0, step.size()).starts_with(" + ");
+            rest.erase(0, 3);
         }
     }
 
@@ -110,6 +116,8 @@ private:
 
 std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
                           const std::vector<DrawnJob>& jobs) {
+    draw.define("machine", "<<@server>|<@node>>");
+    draw.define("holder", "'holder(alloc=<@job>[0])'");
     draw.define("short", "<100..8000>ms");
     draw.define("medium", "<2..50>s");
     draw.define("long", "<16..240>s");

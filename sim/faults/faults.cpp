@@ -8,6 +8,8 @@
 #include "engine/schema/request.pb.h"
 #include "engine/state/view.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/faults/disk_faults.hpp"
+#include "sim/faults/machine_faults.hpp"
 #include "sim/scenario/vocabulary.hpp"
 #include "sim/workloads/backups.hpp"
 #include "sim/workloads/drains.hpp"
@@ -54,9 +56,21 @@ bool harm_disk(const World& world, ServerProcess& server, const Step& step) {
     return step.verb != Verb::damage_snapshot || server.damage_snapshot();
 }
 
+// Takes an operator's change back after the step's `for`.
+void undo_later(World& world, const Step& step, std::uint32_t target) {
+    const Verb verb = step.verb;
+    if (verb != Verb::drain && verb != Verb::make_ineligible && verb != Verb::remove_server) return;
+    if (!step.lasting) return;
+    world.after(*step.lasting, [verb, target](World& later) {
+        if (verb == Verb::remove_server) return later.part<Members>().add_for_good(later, target);
+        if (verb == Verb::drain) return later.part<Drains>().wish(later, target, {});
+        later.part<Rollouts>().wish_eligibility(later, target, true);
+    });
+}
+
 // These verbs do nothing to a server that is down.
 bool needs_running_server(Verb verb) {
-    return verb == Verb::pause || verb == Verb::finalize || verb == Verb::rehearse ||
+    return verb == Verb::finalize || verb == Verb::rehearse ||
            verb == Verb::pause_evaluations || verb == Verb::resume_evaluations ||
            verb == Verb::rotate_key;
 }
@@ -137,16 +151,6 @@ void Faults::perform(World& world, std::size_t number) {
         world.notify(&Observer::step_performed, step, std::nullopt);
     bool lacks_target = false, has_effect = true;
     switch (step.verb) {
-        case Verb::partition:
-            if (!perform_partition(world, step, lacks_target)) return;
-            break;
-        case Verb::heal:
-            world.network.heal_steps();
-            break;
-        case Verb::loss:
-        case Verb::delay:
-            perform_disturbance(world, step);
-            break;
         case Verb::register_job:
             world.part<Workload>().register_again(world, step);
             break;
@@ -190,7 +194,9 @@ void Faults::perform(World& world, std::size_t number) {
             if (!world.part<Rollouts>().wish(world, step)) return;
             break;
         default:
-            return perform_on_targets(world, number);
+            const auto on_network = perform_on_network(world, step, lacks_target);
+            if (!on_network) return perform_on_targets(world, number);
+            if (!*on_network) return;
     }
     rounds_.finish_target(rounds_.begin(number, 1, lacks_target), has_effect);
     done(world, number);
@@ -232,14 +238,46 @@ void Faults::perform_on_targets(World& world, std::size_t number) {
 void Faults::perform_on_target(World& world, const Target& target) {
     if (over_) return;
     const Step& step = scenario_->timeline[target.step];
-    world.notify(&Observer::step_performed, step,
-                 target.is_node ? world.endpoint_of_node(target.number) : target.number);
-    if (target.is_node) {
+    const Endpoint machine = target.is_node ? world.endpoint_of_node(target.number) : target.number;
+    world.notify(&Observer::step_performed, step, machine);
+    if (const auto affected = perform_on_hardware(world, step, machine)) {
+        rounds_.finish_target(target.round, *affected);
+    } else if (!step.is_exclusive) {
+        crash_like_a_swarm(world, step, target);
+        rounds_.finish_target(target.round, true);
+    } else if (target.is_node) {
         perform_on_node(world, step, target);
     } else {
         perform_on_server(world, step, target);
     }
+    undo_later(world, step, target.number);
     if (target.is_last) done(world, target.step);
+}
+
+std::optional<bool> Faults::perform_on_hardware(World& world, const Step& step, Endpoint machine) {
+    if (step.verb == Verb::clog || step.verb == Verb::swizzle) {
+        clog(world, step, machine);
+        return true;
+    }
+    const auto affected = MachineFaults::perform(world, step, machine);
+    if (affected || machine >= world.servers.size()) return affected;
+    return world.part<DiskFaults>().perform(world, step, machine);
+}
+
+void Faults::crash_like_a_swarm(World& world, const Step& step, const Target& target) {
+    const Duration downtime = step.restart.value_or(std::chrono::seconds{1});
+    if (step.verb == Verb::crash_after_append)
+        return world.servers[target.number].crash_after_next_append(downtime);
+    if (!target.is_node) return crash(world, target.number, step.persist, step.restart);
+    if (step.verb == Verb::kill) return kill_agent(world, target.number, downtime);
+    lose_node(world, target.number, step.restart);
+}
+
+void Faults::strike(World& world, const Step& step) {
+    bool lacks_target = false;
+    if (perform_on_network(world, step, lacks_target)) return;
+    for (const Endpoint machine : select_endpoints(world, step.targets, lacks_target))
+        perform_on_hardware(world, step, machine);
 }
 
 void Faults::perform_on_server(World& world, const Step& step, const Target& target) {
@@ -258,9 +296,6 @@ void Faults::perform_on_server(World& world, const Step& step, const Target& tar
             keep_dead(world, server, step.restart.value_or(Duration{}));
             crash(world, server, step.persist, step.restart.value_or(std::chrono::seconds{1}));
             if (!process.runs()) restart_server(world, server, step.restart.value_or(Duration{}));
-            break;
-        case Verb::pause:
-            process.pause(world, step.lasting.value_or(std::chrono::seconds{1}));
             break;
         case Verb::upgrade:
         case Verb::downgrade:
@@ -396,8 +431,11 @@ void Faults::perform_on_node(World& world, const Step& step, const Target& targe
         case Verb::pause_tasks:
         case Verb::collect_allocations:
         case Verb::renew_identity:
-            affected =
-                world.nodes[node].operate(world, step.verb, step.lasting.value_or(default_absence));
+            affected = world.nodes[node].operate(
+                world, step.verb, step.lasting.value_or(default_absence), step.all_tasks);
+            break;
+        case Verb::exit_tasks:
+            affected = world.nodes[node].exit_tasks(world, step.exit_code);
             break;
         case Verb::move:
             if (step.restart) kill_agent_for(world, node, *step.restart);
@@ -407,31 +445,6 @@ void Faults::perform_on_node(World& world, const Step& step, const Target& targe
             break;
     }
     rounds_.finish_target(target.round, affected);
-}
-
-bool Faults::perform_partition(World& world, const Step& step, bool& lacks_target) {
-    std::set<Endpoint> inside =
-        select_endpoints(world, step.one_way() ? step.from : step.targets, lacks_target);
-    std::set<Endpoint> outside = select_endpoints(world, step.to, lacks_target);
-    if (!step.one_way()) {
-        outside.clear();
-        for (Endpoint one = 0; one < world.servers.size() + world.nodes.size(); ++one) {
-            if (!inside.contains(one)) outside.insert(one);
-        }
-    }
-    if (inside.empty() || outside.empty()) return false;
-    cut(world, std::move(inside), std::move(outside), step.one_way(), step.lasting);
-    return true;
-}
-
-void Faults::perform_disturbance(World& world, const Step& step) {
-    const Distribution delay = step.distribution.value_or(Distribution{});
-    // Of an exponential, `high` is only the part of the mean above the minimum.
-    const Duration base = delay.kind == Distribution::Kind::exponential ? delay.low : Duration{};
-    const auto id =
-        world.network.add_disturbance({.loss = step.chance, .delay = base + delay.high});
-    if (!step.lasting) return;
-    world.after(*step.lasting, [id](World& later) { later.network.remove_disturbance(id); });
 }
 
 // ---- deeds
@@ -536,6 +549,9 @@ void Faults::cut(World& world, std::set<Endpoint> from, std::set<Endpoint> to, b
 void Faults::heal(World& world) {
     over_ = true;
     world.network.heal();
+    world.filters.heal(world);
+    world.part<MachineFaults>().heal(world);
+    world.part<DiskFaults>().heal(world);
     world.external.heal(world.now());
     for (auto& server : world.servers) {
         if (!world.frozen(server.number()) && !server.runs()) server.start(world);

@@ -46,6 +46,8 @@ public:
     void kill_agent(World& world, std::uint32_t node, Duration back_after) override;
     void cut(World& world, std::set<Endpoint> from, std::set<Endpoint> to, bool one_way,
              std::optional<Duration> lasting);
+    // Performs a step that is not in the timeline: a fault of the network or of the hardware.
+    void strike(World& world, const Step& step);
     void restart_server(World& world, std::uint32_t server, Duration delay);
 
     [[nodiscard]] std::optional<Duration> take_append_crash(std::uint32_t server) override;
@@ -77,6 +79,7 @@ private:
     void perform_on_targets(World& world, std::size_t step);
     void perform_on_target(World& world, const Target& target);
     void perform_on_server(World& world, const Step& step, const Target& target);
+    void crash_like_a_swarm(World& world, const Step& step, const Target& target);
     void upgrade_server(World& world, const Step& step, std::uint32_t server);
     void stop_server(World& world, const Step& step, const Target& target);
     void perform_on_node(World& world, const Step& step, const Target& target);
@@ -84,6 +87,11 @@ private:
     void kill_agent_for(World& world, std::uint32_t node, Duration back_after);
     void start_machine(World& world, std::uint32_t node);
     void stop_in_order(World& world, std::uint32_t server, std::function<void(World&)> then);
+    // These two return whether the step has had an effect, or nothing if the verb is another kind.
+    std::optional<bool> perform_on_hardware(World& world, const Step& step, Endpoint machine);
+    std::optional<bool> perform_on_network(World& world, const Step& step, bool& lacks_target);
+    bool perform_shaped_partition(World& world, const Step& step, bool& lacks_target);
+    void clog(World& world, const Step& step, Endpoint machine);
     // False if one side is empty.
     bool perform_partition(World& world, const Step& step, bool& lacks_target);
     void perform_disturbance(World& world, const Step& step);

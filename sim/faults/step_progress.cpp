@@ -20,7 +20,12 @@ void StepProgress::finish_target(RoundId id, bool affected) {
     if (round.lacks_target) {
         outcome.problem = "one of its targets did not exist at that moment; choose another moment";
     } else if (!round.has_effect) {
-        outcome.problem = "it had no effect, because no target was running; choose another moment";
+        const Verb verb = (*steps_)[round.step].verb;
+        outcome.problem =
+            verb >= Verb::tear_write && verb <= Verb::rollback_disk
+                ? "the other servers had no healthy majority; choose another moment, or write "
+                  "swarm: {faults: unlimited}"
+                : "it had no effect, because no target was running; choose another moment";
     } else {
         outcome.is_finished = true;
     }

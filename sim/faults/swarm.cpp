@@ -6,6 +6,7 @@
 
 #include "sim/cluster/world.hpp"
 #include "sim/faults/faults.hpp"
+#include "sim/faults/step_text.hpp"
 #include "sim/scenario/vocabulary.hpp"
 #include "sim/workloads/members.hpp"
 
@@ -17,6 +18,8 @@ std::uint64_t log_uniform(Prng& prng, std::uint64_t low, std::uint64_t high) {
     const std::uint64_t exponent = prng.between(low, high);
     return (1ULL << exponent) + prng.below(1ULL << exponent);
 }
+
+}  // namespace
 
 bool strikes_at_moments(Family family) {
     switch (family) {
@@ -50,11 +53,9 @@ bool strikes_at_moments(Family family) {
         case Family::consul_outage:
             return true;
         default:
-            return false;
+            return !step_pattern(family).empty();
     }
 }
-
-}  // namespace
 
 SwarmFaults::SwarmFaults(const Scenario& scenario, const Prng& root)
     : options_{scenario.swarm}, prng_{root.stream("swarm.faults")} {
@@ -130,6 +131,7 @@ void SwarmFaults::start(World& world) {
         world.marks.add_family(word_of(family_words, family));
         if (strikes_at_moments(family)) strike_later(world, family);
     }
+    if (has(Family::wire)) world.filters.encode_from_now_on();
     if (has(Family::distance)) make_one_server_distant(world);
 }
 
@@ -162,18 +164,10 @@ void SwarmFaults::strike(World& world, Family family) {
             strike_partition(world, lasting);
             break;
         case Family::pause:
-            world.servers[server].pause(world, lasting);
-            break;
         case Family::crash:
-            world.part<Faults>().crash(world, server, Persist::any, lasting);
-            break;
         case Family::crash_after_append:
-            world.servers[server].crash_after_next_append(lasting);
-            break;
         case Family::crash_in_write:
-            // Back before anybody has missed it: what it forgot matters most then.
-            world.servers[server].crash_in_next_write(
-                std::chrono::milliseconds{log_uniform(prng_, 2, 9)});
+            strike_server(world, family, server, lasting);
             break;
         case Family::agent_crash:
             strike_agent(world);
@@ -219,9 +213,23 @@ void SwarmFaults::strike(World& world, Family family) {
             strike_external(world, family, lasting);
             break;
         default:
-            break;
+            strike_with_step(world, family, lasting);
     }
     strike_later(world, family);
+}
+
+void SwarmFaults::strike_server(World& world, Family family, std::uint32_t server,
+                                Duration lasting) {
+    // Back before anybody has missed it: what it forgot matters most then.
+    if (family == Family::crash_in_write)
+        lasting = std::chrono::milliseconds{log_uniform(prng_, 2, 9)};
+    report_step(world, word_of(family_words, family), server,
+                time_key(family == Family::pause ? "for" : "restart", lasting));
+    ServerProcess& process = world.servers[server];
+    if (family == Family::pause) process.pause(world, lasting);
+    if (family == Family::crash) world.part<Faults>().crash(world, server, Persist::any, lasting);
+    if (family == Family::crash_after_append) process.crash_after_next_append(lasting);
+    if (family == Family::crash_in_write) process.crash_in_next_write(lasting);
 }
 
 // Most agents die while they write: what they had announced and what they had not matters then.
@@ -229,7 +237,10 @@ void SwarmFaults::strike_agent(World& world) {
     if (world.nodes.empty()) return;
     const auto node = static_cast<std::uint32_t>(prng_.below(world.nodes.size()));
     const Duration back_after = std::chrono::milliseconds{log_uniform(prng_, 2, 12)};
-    if (prng_.chance(1, 4)) {
+    const bool at_once = prng_.chance(1, 4);
+    report_step(world, at_once ? "kill" : "crash-in-write", world.endpoint_of_node(node),
+                time_key("restart", back_after));
+    if (at_once) {
         world.part<Faults>().kill_agent(world, node, back_after);
     } else {
         world.nodes[node].kill_agent_in_next_write(back_after);
@@ -239,24 +250,29 @@ void SwarmFaults::strike_agent(World& world) {
 void SwarmFaults::strike_disk(World& world, Family family, std::uint32_t server, Duration lasting) {
     ServerProcess& process = world.servers[server];
     if (family == Family::snapshot_damage) {
+        report_step(world, "damage-snapshot", server);
         (void)process.damage_snapshot();
     } else if (prng_.chance(1, 2)) {
+        report_step(world, "fail-write", server, time_key("restart", lasting));
         process.fail_next_write(lasting);
     } else {
+        report_step(world, "fail-snapshots", server, time_key("for", lasting));
         process.fail_snapshots(world.now() + lasting);
     }
 }
 
 // Three stay in, so that one of those may still fail.
 void SwarmFaults::strike_address(World& world, std::uint32_t server, Duration lasting) {
-    world.part<Faults>().move(world, server,
-                              prng_.chance(1, 2) ? std::optional{lasting} : std::nullopt);
+    const bool restarts = prng_.chance(1, 2);
+    report_step(world, "move", server, restarts ? time_key("restart", lasting) : "");
+    world.part<Faults>().move(world, server, restarts ? std::optional{lasting} : std::nullopt);
 }
 
 void SwarmFaults::strike_membership(World& world, std::uint32_t server, Duration lasting) {
     if (world.part<Members>().out(server) ||
         world.servers.size() < world.part<Members>().out_count() + 4)
         return;
+    report_step(world, "remove-server", server, time_key("for", lasting));
     world.part<Members>().remove(world, server);
     world.after(lasting, [server](World& later) { later.part<Members>().add(later, server); });
 }
@@ -275,7 +291,9 @@ void SwarmFaults::strike_partition(World& world, Duration lasting) {
     for (Endpoint endpoint = 0; endpoint < endpoints; ++endpoint) {
         (prng_.chance(1, 2) ? one : other).insert(endpoint);
     }
-    world.part<Faults>().cut(world, std::move(one), std::move(other), prng_.chance(1, 3), lasting);
+    const bool one_way = prng_.chance(1, 3);
+    report_cut(world, one, other, one_way, lasting);
+    world.part<Faults>().cut(world, std::move(one), std::move(other), one_way, lasting);
 }
 
 void SwarmFaults::strike_place(World& world, Family family, Duration lasting) {
@@ -291,7 +309,10 @@ void SwarmFaults::strike_place(World& world, Family family, Duration lasting) {
         (with_it ? inside : outside).insert(world.endpoint_of_node(node));
         if (with_it) nodes.push_back(node);
     }
-    if (prng_.chance(1, 2))
+    const bool is_cut = prng_.chance(1, 2);
+    report_step(world, (is_cut ? "partition, target: " : "lose, target: ") +
+                           target_text(world, inside) + time_key("for", lasting));
+    if (is_cut)
         return world.part<Faults>().cut(world, std::move(inside), std::move(outside), false,
                                         lasting);
     for (const std::uint32_t node : nodes) world.part<Faults>().lose_node(world, node, lasting);

@@ -17,6 +17,11 @@ namespace drover::sim {
 
 class World;
 
+// The other families change settings for the whole run.
+[[nodiscard]] bool strikes_at_moments(Family family);
+// Returns the pattern (see sim/draw/pattern.hpp) of a family that strikes with a step, or "".
+[[nodiscard]] std::string_view step_pattern(Family family);
+
 class SwarmFaults final : public Perturbations {
 public:
     SwarmFaults(const Scenario& scenario, const Prng& root);
@@ -55,6 +60,8 @@ private:
     void draw(const Scenario& scenario, Prng prng);
     void strike_later(World& world, Family family);
     void strike(World& world, Family family);
+    void strike_with_step(World& world, Family family, Duration lasting);
+    void strike_server(World& world, Family family, std::uint32_t server, Duration lasting);
     void strike_agent(World& world);
     void strike_disk(World& world, Family family, std::uint32_t server, Duration lasting);
     void strike_membership(World& world, std::uint32_t server, Duration lasting);

@@ -4,9 +4,13 @@
 #include <vector>
 
 #include "engine/schema/job.pb.h"
+#include "engine/schema/json_value.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/faults/faults.hpp"
+#include "sim/faults/step_text.hpp"
 #include "sim/faults/swarm.hpp"
+#include "sim/scenario/verbs.hpp"
+#include "sim/scenario/vocabulary.hpp"
 #include "sim/workloads/drains.hpp"
 #include "sim/workloads/rollouts.hpp"
 #include "sim/workloads/variables.hpp"
@@ -46,12 +50,15 @@ Verb verb_of(Family family) {
     }
 }
 
+std::string job_key(const JobLoad& load) { return ", job: " + schema::print_json(load.id); }
+
 }  // namespace
 
 void SwarmFaults::strike_job(World& world, Family family) {
     Step step;
     step.verb = verb_of(family);
     if (family == Family::garbage) {
+        report_step(world, "collect-garbage");
         (void)world.part<Rollouts>().wish(world, step);
         return;
     }
@@ -66,6 +73,7 @@ void SwarmFaults::strike_job(World& world, Family family) {
     const std::uint64_t draw = prng_.next();
     if (family == Family::template_change) {
         const Duration splay{std::chrono::milliseconds{draw % 5000}};
+        report_step(world, "change-templates" + job_key(load) + time_key("for", splay));
         for (NodeProcess& node : world.nodes)
             node.change_templates(world, load.id, splay, ChangeMode::restart);
         return;
@@ -75,21 +83,37 @@ void SwarmFaults::strike_job(World& world, Family family) {
     if (!job) return;
     step.version = job->version() == 0 ? 0 : draw % job->version();
     step.content = std::to_string(draw);
+    const std::string key = family == Family::scale ? ", count: " + std::to_string(*step.count)
+                            : family == Family::revert
+                                ? ", version: " + std::to_string(step.version)
+                                : ", token: " + step.content;
+    report_step(world, std::string{verb_name(step.verb)} + job_key(load) + key);
     (void)world.part<Rollouts>().wish(world, step);
 }
 
 void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
     if (world.nodes.empty()) return;
     const auto node = static_cast<std::uint32_t>(prng_.below(world.nodes.size()));
-    if (family == Family::node_loss) return world.part<Faults>().lose_node(world, node, lasting);
+    const auto report = [&](std::string_view verb, const std::string& keys = {}) {
+        report_step(world, verb, world.endpoint_of_node(node), time_key("for", lasting) + keys);
+    };
+    if (family == Family::node_loss) {
+        report("lose");
+        return world.part<Faults>().lose_node(world, node, lasting);
+    }
     const Duration deadline = std::chrono::milliseconds{prng_.below(deadline_max_ms)};
-    if (family == Family::engine_restart) return world.nodes[node].restart_engine(world, lasting);
+    if (family == Family::engine_restart) {
+        report("restart-engine");
+        return world.nodes[node].restart_engine(world, lasting);
+    }
     if (family == Family::full_disk) {
+        report("fill-disk");
         world.nodes[node].fill_disk(world, lasting);
         // An agent whose write has failed starts no more tasks until it is restarted.
         world.after(lasting, [node](World& later) {
-            if (!later.nodes[node].lost())
-                later.part<Faults>().kill_agent(later, node, agent_restart);
+            if (later.nodes[node].lost()) return;
+            report_step(later, "kill", later.endpoint_of_node(node));
+            later.part<Faults>().kill_agent(later, node, agent_restart);
         });
         return;
     }
@@ -97,8 +121,12 @@ void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
     if (taken_out_.contains(node) || 2 * taken_out_.size() + 2 > world.nodes.size()) return;
     taken_out_.insert(node);
     if (family == Family::drain) {
-        world.part<Drains>().wish(world, node, {true, deadline, prng_.chance(1, 3)});
+        const bool ignores_system = prng_.chance(1, 3);
+        report("drain",
+               time_key("deadline", deadline) + (ignores_system ? ", ignore_system: true" : ""));
+        world.part<Drains>().wish(world, node, {true, deadline, ignores_system});
     } else {
+        report("make-ineligible");
         world.part<Rollouts>().wish_eligibility(world, node, false);
     }
     world.after(lasting, [node, family](World& later) {
@@ -113,33 +141,48 @@ void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
 
 void SwarmFaults::strike_tasks(World& world, Family family, Duration lasting) {
     if (world.nodes.empty()) return;
-    NodeProcess& node = world.nodes[prng_.below(world.nodes.size())];
+    const std::uint64_t number = prng_.below(world.nodes.size());
+    NodeProcess& node = world.nodes[number];
+    const auto operate = [&](Verb verb) {
+        const bool lasts = verb == Verb::disk_pressure || verb == Verb::pause_tasks;
+        report_step(world, verb_name(verb), world.endpoint_of_node(number),
+                    lasts ? time_key("for", lasting) : "");
+        if (verb == Verb::disk_pressure) return node.press_disk(world, lasting);
+        (void)node.operate(world, verb, lasting);
+    };
     if (family == Family::node_garbage) {
-        if (prng_.chance(1, 3)) return node.press_disk(world, lasting);
-        (void)node.operate(world, Verb::collect_allocations, lasting);
-        return;
+        return operate(prng_.chance(1, 3) ? Verb::disk_pressure : Verb::collect_allocations);
     }
     if (!world.scenario.jobs.empty() && prng_.chance(1, 4)) {
         const JobLoad& load = world.scenario.jobs[prng_.below(world.scenario.jobs.size())];
         const ChangeMode mode = prng_.chance(1, 2) ? ChangeMode::signal : ChangeMode::script;
+        report_step(world, "change-templates" + job_key(load) + time_key("for", lasting) +
+                               ", mode: " + std::string{word_of(change_mode_words, mode)});
         return node.change_templates(world, load.id, lasting, mode);
     }
     constexpr std::array verbs{Verb::restart_tasks, Verb::signal_tasks, Verb::pause_tasks,
                                Verb::renew_identity};
-    (void)node.operate(world, verbs.at(prng_.below(verbs.size())), lasting);
+    operate(verbs.at(prng_.below(verbs.size())));
 }
 
 void SwarmFaults::strike_keys(World& world, Family family, std::uint32_t server, Duration lasting) {
-    if (family == Family::key_rotation)
-        return world.part<VariableWriters>().rotate_key(world, server, prng_.chance(1, 2));
-    if (world.servers[server].keys().add_key_file())
-        world.part<Faults>().crash(world, server, Persist::all, lasting);
+    if (family == Family::key_rotation) {
+        const bool full = prng_.chance(1, 2);
+        report_step(world, "rotate-key", server, full ? ", full: true" : "");
+        return world.part<VariableWriters>().rotate_key(world, server, full);
+    }
+    if (!world.servers[server].keys().add_key_file()) return;
+    report_step(world, "add-key-file", server, time_key("restart", lasting));
+    world.part<Faults>().crash(world, server, Persist::all, lasting);
 }
 
 void SwarmFaults::strike_external(World& world, Family family, Duration lasting) {
     const bool is_vault = family == Family::vault_outage;
     const Outage last = is_vault ? Outage::sealed : Outage::data_loss;
     const auto outage = static_cast<Outage>(prng_.below(static_cast<std::uint64_t>(last) + 1));
+    report_step(world, (is_vault ? "fail-vault, outage: " : "fail-consul, outage: ") +
+                           std::string{word_of(outage_words, outage)} +
+                           (outage == Outage::data_loss ? "" : time_key("for", lasting)));
     world.external.fail(world, is_vault ? Product::vault : Product::consul, outage, lasting);
 }
 

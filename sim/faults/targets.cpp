@@ -2,6 +2,8 @@
 #include <algorithm>
 
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/server.pb.h"
 #include "engine/state/view.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/faults/faults.hpp"
@@ -40,6 +42,12 @@ std::set<std::uint32_t> Faults::select_servers(World& world, const Selector& sel
             });
             return found == among.end() ? std::set<std::uint32_t>{} : std::set{*found};
         }
+        case Kind::server_datacenter:
+        case Kind::site:
+            std::erase_if(all, [&](std::uint32_t one) {
+                return world.servers[one].info().datacenter() != selector.place;
+            });
+            [[fallthrough]];
         case Kind::servers:
             return first(all, all.size());
         // The minority includes the leader, because that is the harder case for Raft.
@@ -79,7 +87,8 @@ std::set<std::uint32_t> Faults::select_nodes(World& world, const Selector& selec
             chosen.insert(node);
         }
     }
-    if (selector.kind == Kind::datacenter || selector.kind == Kind::rack) {
+    if (selector.kind == Kind::datacenter || selector.kind == Kind::site ||
+        selector.kind == Kind::rack) {
         for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
             const NodeProcess& one = world.nodes[node];
             const std::string& place = selector.kind == Kind::rack ? one.rack() : one.datacenter();
@@ -89,9 +98,12 @@ std::set<std::uint32_t> Faults::select_nodes(World& world, const Selector& selec
     if (selector.kind != Kind::holder) return chosen;
     const ServerProcess* const server = world.most_advanced();
     if (server == nullptr) return chosen;
-    const std::string name = selector.job + ".group[" + std::to_string(selector.number) + "]";
+    const auto job = server->view().job(world.key_of(selector.job));
+    if (!job) return chosen;
+    const std::string name =
+        "." + job->task_groups(0).name() + "[" + std::to_string(selector.number) + "]";
     for (const auto& row : server->view().allocations_of(world.key_of(selector.job))) {
-        if (row->terminal() || row->body.name() != name) continue;
+        if (row->terminal() || !row->body.name().ends_with(name)) continue;
         for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
             if (world.nodes[node].id() == row->node_id) chosen.insert(node);
         }

@@ -2,7 +2,9 @@
 #include "sim/run/assembly.hpp"
 
 #include "sim/checkers/checkers.hpp"
+#include "sim/faults/disk_faults.hpp"
 #include "sim/faults/faults.hpp"
+#include "sim/faults/machine_faults.hpp"
 #include "sim/faults/swarm.hpp"
 #include "sim/workloads/acl_tokens.hpp"
 #include "sim/workloads/backups.hpp"
@@ -37,6 +39,8 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(Backups{});
     parts.add(VariableWriters{scenario, root});
     parts.add(Operators{scenario, root});
+    parts.add(MachineFaults{});
+    parts.add(DiskFaults{root});
     if (add_parts) add_parts(parts);
     return World{scenario, seed, trace, background, std::move(parts)};
 }

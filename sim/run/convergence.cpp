@@ -17,6 +17,7 @@
 #include "sim/checkers/stored_job.hpp"
 #include "sim/checkers/variable_keys.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/faults/disk_faults.hpp"
 #include "sim/run/job_report.hpp"
 #include "sim/workloads/drains.hpp"
 #include "sim/workloads/members.hpp"
@@ -250,6 +251,7 @@ std::string Convergence::missing(const World& world, bool in_full) {
     const state::StateView& view = leader->view();
     if (auto reason = servers_agree(world, *leader); !reason.empty()) return reason;
     if (!world.part<Members>().settled()) return "a membership change is not acknowledged yet";
+    if (!world.part<DiskFaults>().are_repaired()) return "a damaged server is not repaired yet";
     if (!world.part<Drains>().settled()) return "a drain request is not acknowledged yet";
     if (!world.part<Rollouts>().settled()) return "an operator's request is still pending";
     if (!world.part<Workload>().settled()) return "a job's registration is not acknowledged yet";

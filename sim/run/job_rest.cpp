@@ -12,6 +12,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/state/children.hpp"
+#include "sim/checkers/checkers.hpp"
 #include "sim/checkers/stored_job.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/run/job_report.hpp"
@@ -40,6 +41,10 @@ bool is_blocked(const state::StateView& view, const schema::Job& job) {
 // The rollout has stopped, and only an operator can continue it.
 bool awaits_operator(const schema::Deployment& deployment) {
     if (deployment.status() == "failed" || deployment.status() == "paused") return true;
+    // A system job has lost all its nodes.
+    const auto is_empty = [](const auto& group) { return group.desired_total() == 0; };
+    if (deployment.status() == "running" && std::ranges::all_of(deployment.task_groups(), is_empty))
+        return true;
     return deployment.status() == "running" &&
            std::ranges::any_of(deployment.task_groups(), [](const auto& group) {
                return group.desired_canaries() > 0 && !group.promoted() && !group.auto_promote();
@@ -52,7 +57,7 @@ bool is_final(const state::AllocationRow& row) {
         return true;
     if (row.client_status == ClientStatus::complete) return row.job->type() == "batch";
     if (row.client_status != ClientStatus::failed) return false;
-    if (row.job->type() == "system") return true;
+    if (row.job->type() == "system") return false;
     const auto& policy = group_named(*row.job, row.body.task_group())->reschedule_policy();
     return !policy.unlimited() && row.body.reschedule_tracker().events_size() >= policy.attempts();
 }
@@ -137,7 +142,7 @@ private:
     [[nodiscard]] std::string undone_work(const schema::Plan& plan) const {
         for (const auto& node : plan.placements()) {
             for (const schema::Allocation& one : node.allocations()) {
-                if (view_.allocation(state::to_uuid(one.id())) || replaces_failed_system_task(one))
+                if (view_.allocation(state::to_uuid(one.id())) || has_failed_on(one.node_id()))
                     continue;
                 return "lacks an evaluation, which would place " + one.name() + " on " +
                        one.node_name();
@@ -154,16 +159,20 @@ private:
     }
 
     // As in Nomad, a failed system allocation stays away until its node registers again.
-    [[nodiscard]] bool replaces_failed_system_task(const schema::Allocation& placed) const {
-        if (!runs_on_every_node(job_) || placed.previous_allocation().empty()) return false;
-        const auto previous = view_.allocation(state::to_uuid(placed.previous_allocation()));
-        return previous->client_status == ClientStatus::failed;
+    [[nodiscard]] bool has_failed_on(const std::string& node) const {
+        const Uuid id = state::to_uuid(node);
+        const auto& failures = world_.part<Checkers>().placements().system_failures();
+        const auto failure = failures.find({job_.id(), id});
+        return failure != failures.end() &&
+               failure->second >= world_.node_with_id(id).agent_started_at();
     }
 
     [[nodiscard]] std::string wrong_count(const schema::TaskGroup& group) const {
         if (!runs_on_every_node(job_)) return wrong_count(group, nullptr);
         for (const auto& node : view_.nodes()) {
-            if (!takes_work(*node) || node_fits(job_, group, *node) != Fit::yes) continue;
+            if (!takes_work(*node) || has_failed_on(node->id()) ||
+                node_fits(job_, group, *node) != Fit::yes)
+                continue;
             if (auto reason = wrong_count(group, &*node); !reason.empty())
                 return reason + " on " + node->name();
         }

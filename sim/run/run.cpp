@@ -202,6 +202,10 @@ private:
     void check_that_it_happened() {
         std::string unfinished = world_.part<Faults>().unfinished_steps();
         if (!unfinished.empty()) world_.fail("timeline", std::move(unfinished));
+        for (Endpoint machine = 0; machine < world_.hardware.size(); ++machine) {
+            if (world_.hardware[machine].planned_crash)
+                world_.fail("timeline", world_.machine_name(machine) + " misses its crash point");
+        }
     }
 
     RunReport make_report() {

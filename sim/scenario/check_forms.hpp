@@ -60,6 +60,7 @@ inline constexpr std::array check_forms{
     CheckForm{"term-monotonic", Class::safety},
     CheckForm{"tracker", Class::safety},
     CheckForm{"variables", Class::safety},
+    CheckForm{"wire", Class::safety},
     CheckForm{"converge", Class::liveness},
     CheckForm{"eventually", Class::liveness},
     CheckForm{"idle", Class::liveness},

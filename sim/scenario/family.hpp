@@ -51,7 +51,26 @@ enum class Family : std::uint8_t {
     key_rotation,
     key_file,
     vault_outage,
-    consul_outage
+    consul_outage,
+    clock_jump,
+    clock_drift,
+    suspend,
+    torn,
+    rot,
+    misdirect,
+    lost_write,
+    fsync_lie,
+    wipe,
+    disk_swap,
+    disk_rollback,
+    disk_stall,
+    server_disk_full,
+    filter,
+    replay,
+    clog,
+    bandwidth,
+    partial_partition,
+    wire,
 };
 
 }  // namespace drover::sim

@@ -58,7 +58,7 @@ std::uint64_t count_nodes(const Scenario& scenario, const std::string& pool = {}
 bool has_nodes_in(const Scenario& scenario, const Selector& place) {
     const auto& all = scenario.cluster.nodes;
     return std::any_of(all.begin(), all.end(), [&](const NodeClass& nodes) {
-        if (place.kind == Selector::Kind::datacenter)
+        if (place.kind != Selector::Kind::rack)
             return nodes.count > 0 && nodes.datacenter == place.place;
         for (std::uint32_t rack = 1; rack <= std::min(nodes.racks, nodes.count); ++rack) {
             if (rack_name(rack) == place.place) return true;
@@ -204,6 +204,12 @@ void check_target(const Scenario& scenario, const Selector& target, Position pos
         case Kind::rack:
             if (has_nodes_in(scenario, target)) return;
             throw ReadingError{position, "no node is in " + target.place};
+        case Kind::server_datacenter:
+        case Kind::site:
+            if (std::ranges::count(scenario.cluster.datacenters, target.place) > 0) return;
+            if (target.kind == Kind::site && has_nodes_in(scenario, target)) return;
+            throw ReadingError{
+                position, "no server is in " + target.place + "; see cluster.servers.datacenters"};
         case Kind::holder:
             return check_job(scenario, target.job, position);
         default:

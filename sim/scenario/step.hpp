@@ -9,6 +9,7 @@
 
 #include "engine/base/time.hpp"
 #include "sim/scenario/dice.hpp"
+#include "sim/scenario/message_kinds.hpp"
 #include "sim/scenario/position.hpp"
 #include "sim/scenario/predicate.hpp"
 
@@ -25,6 +26,8 @@ struct Selector {
         random_server,
         server_of_release,    // the first one that runs it
         follower_of_release,  // the same, but for the leader
+        server_datacenter,
+        site,  // the servers and the nodes of a datacenter
         node,
         nodes,
         random_node,
@@ -110,7 +113,34 @@ enum class Verb : std::uint8_t {
     rotate_key,
     add_key_file,
     fail_vault,
-    fail_consul
+    fail_consul,
+    jump_clock,
+    drift_clock,
+    strobe_clock,
+    suspend,
+    slow,
+    crash_in_write,
+    crash_at,
+    exit_tasks,
+    tear_write,
+    rot,
+    misdirect,
+    lose_write,
+    fail_read,
+    wipe,
+    fsync_lie,
+    rollback_disk,
+    swap_disks,
+    stall_disk,
+    drop,
+    hold,
+    release,
+    replay,
+    limit_rate,
+    clog,
+    swizzle,
+    dup,
+    reorder,
 };
 
 // How Vault or Consul fails. `sealed` applies only to Vault.
@@ -124,6 +154,9 @@ enum class ChangeMode : std::uint8_t { restart, signal, script };
 
 // Follows the id of a step with a gap, in `after` and in its mark: its first target is meant.
 inline constexpr std::string_view step_start = ".started";
+
+// How a partition divides its targets.
+enum class Shape : std::uint8_t { split, ring, bridge, groups };
 
 struct Step {
     Position position;
@@ -163,6 +196,16 @@ struct Step {
     bool purge{};             // stop-job
     bool in_place{};          // register-job: the change replaces no task
     bool is_optional{};       // the run is not vacuous if the step finds nothing to act on
+    bool all_tasks{};         // restart-tasks: also those that have ended
+    bool is_exclusive{true};  // no other fault restarts the machine before this one ends
+    bool is_unsafe{};         // the disk forgets writes even if no other server has them
+    Shape shape{};
+    Duration offset{}, period{};  // of a clock
+    std::int64_t drift_ppm{};
+    std::uint64_t point{}, kept_writes{};  // crash-at
+    int exit_code{};
+    MessageKinds messages;
+    std::uint64_t bytes_per_second{}, queue_bytes{};
     Chance chance;
     std::optional<Distribution> distribution;
 };

@@ -81,7 +81,9 @@ Result<Selector> parse_selector(std::string_view text) {
         Selector selector{kind, number_if_none_is_written(kind), {}, {}, {}};
         const bool has_release = kind == Selector::Kind::server_of_release ||
                                  kind == Selector::Kind::follower_of_release;
-        const bool has_place = kind == Selector::Kind::datacenter || kind == Selector::Kind::rack;
+        const bool has_place = kind == Selector::Kind::datacenter || kind == Selector::Kind::rack ||
+                               kind == Selector::Kind::server_datacenter ||
+                               kind == Selector::Kind::site;
         (kind == Selector::Kind::holder ? selector.job
          : has_release                  ? selector.release
          : has_place                    ? selector.place

@@ -32,6 +32,8 @@ inline constexpr std::array target_forms{
     TargetForm{"server(follower; N)", Selector::Kind::follower},
     TargetForm{"server(release=NAME)", Selector::Kind::server_of_release},
     TargetForm{"follower(release=NAME)", Selector::Kind::follower_of_release},
+    TargetForm{"server(datacenter=NAME)", Selector::Kind::server_datacenter},
+    TargetForm{"datacenter(NAME)", Selector::Kind::site},
     TargetForm{"node(N)", Selector::Kind::node},
     TargetForm{"node(all)", Selector::Kind::nodes},
     TargetForm{"nodes", Selector::Kind::nodes},

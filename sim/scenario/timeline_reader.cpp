@@ -8,6 +8,7 @@
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/references.hpp"
 #include "sim/scenario/scalars.hpp"
+#include "sim/scenario/suggestion.hpp"
 #include "sim/scenario/targets.hpp"
 #include "sim/scenario/verbs.hpp"
 #include "sim/scenario/vocabulary.hpp"
@@ -15,7 +16,7 @@
 namespace drover::sim {
 namespace {
 
-constexpr std::size_t steps_max = 1000;
+constexpr std::size_t steps_max = 10'000;
 
 std::string verb_list() {
     std::string list;
@@ -40,6 +41,13 @@ private:
         auto selector = parse_selector(text);
         if (!selector) throw ReadingError{position_of(node), selector.error().message};
         const std::string verb{form_.name};
+        if (selector->kind == Selector::Kind::site &&
+            (form_.actors == Actors::servers || form_.actors == Actors::nodes)) {
+            throw ReadingError{position_of(node),
+                               verb +
+                                   " does not act on both servers and nodes; write "
+                                   "server(datacenter=NAME) or node(datacenter=NAME)"};
+        }
         if (form_.actors == Actors::servers && selector->means_nodes()) {
             throw ReadingError{position_of(node),
                                verb + " acts on servers, and " + text +
@@ -106,8 +114,15 @@ void read_shape(Section& section, const TargetReader& targets, Step& step) {
     if (!section.has("shape")) return;
     const YAML::Node node = section.child("shape");
     if (node.IsScalar()) {
-        if (node.Scalar() != "isolate" && node.Scalar() != "split") {
-            section.refuse("shape", "write isolate, split or {kind: asymmetric, from: …, to: …}");
+        if (node.Scalar() == "ring") step.shape = Shape::ring;
+        if (node.Scalar() == "bridge") step.shape = Shape::bridge;
+        if (node.Scalar() == "groups") step.shape = Shape::groups;
+        if (step.shape != Shape::split && section.has("from"))
+            section.refuse("from", "this shape takes a target");
+        if (step.shape == Shape::split && node.Scalar() != "isolate" && node.Scalar() != "split") {
+            section.refuse(
+                "shape",
+                "write ring, bridge, groups, isolate, split or {kind: asymmetric, from: …, to: …}");
         }
         return;
     }
@@ -189,6 +204,51 @@ void read_details(Section& section, const VerbForm& form, Step& step) {
     step.distribution = section.parsed("delay", parse_distribution);
 }
 
+void read_messages(Section& section, Step& step) {
+    const std::vector<std::string> names{message_kind_names.begin(), message_kind_names.end()};
+    section.each("messages", [&](const YAML::Node& item) {
+        const std::string name = scalar_text(item, "a kind of message");
+        const auto kind = static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
+        if (kind == names.size())
+            section.refuse("messages", "unknown \"" + name + "\"" + suggest(name, names));
+        if (step.verb == Verb::replay && !may_repeat(static_cast<MessageKind>(kind)))
+            section.refuse("messages", "the transport never repeats a " + name + "; use hold");
+        step.messages.set(kind);
+    });
+    if (step.messages.none() && section.has("messages"))
+        section.refuse("messages", "the list is empty");
+    if (step.messages.none()) step.messages.set();
+}
+
+Result<Duration> parse_offset(std::string_view text) {
+    const bool is_negative = text.starts_with('-');
+    if (is_negative || text.starts_with('+')) text.remove_prefix(1);
+    return parse_duration(text).map([&](Duration size) { return is_negative ? -size : size; });
+}
+
+void read_fault_details(Section& section, Step& step) {
+    step.offset = section.parsed("by", parse_offset).value_or(Duration{});
+    if (std::chrono::abs(step.offset) > clock_offset_max) section.refuse("by", "at most 8760h");
+    step.period = section.parsed("period", parse_duration).value_or(std::chrono::seconds{1});
+    if (step.period < std::chrono::milliseconds{1}) section.refuse("period", "at least 1ms");
+    if (const auto text = section.text("ppm")) {
+        const bool is_slow = text->starts_with('-');
+        const auto size = parse_count(text->substr(is_slow ? 1 : 0));
+        if (!size || *size > drift_ppm_max)
+            section.refuse("ppm", "write a number from -500000 to 500000");
+        step.drift_ppm = static_cast<std::int64_t>(*size) * (is_slow ? -1 : 1);
+    }
+    step.point = section.number("point", 1, 1'000'000'000).value_or(0);
+    step.kept_writes = section.number("keep", 0, 1'000'000).value_or(0);
+    step.exit_code = static_cast<int>(section.number("code", 0, 255).value_or(1));
+    step.bytes_per_second = section.number("bytes", 1, 1'000'000'000).value_or(0);
+    step.queue_bytes = section.number("queue", 1, 1'000'000'000).value_or(262'144);
+    step.all_tasks = section.boolean("all_tasks").value_or(false);
+    step.is_exclusive = section.boolean("exclusive").value_or(true);
+    step.is_unsafe = section.boolean("unsafe").value_or(false);
+    if (step.messages.any() && !section.has("p")) step.chance = Chance{1'000'000};
+}
+
 void check_completeness(const Section& section, const VerbForm& form, const Step& step) {
     const auto need = [&](bool there, const char* what) {
         if (there) return;
@@ -206,7 +266,15 @@ void check_completeness(const Section& section, const VerbForm& form, const Step
          "the key \"release\" for a node: levels and Raft protocols apply only to servers");
     need(!step.acl || !has_nodes, "servers for the key \"acl\": only servers enforce ACLs");
     need(step.verb != Verb::scale_job || step.count, "the key \"count\"");
-    need(step.verb != Verb::delay || step.distribution, "the key \"delay\", such as 50ms");
+    need(!form.takes("by") || step.offset != Duration{}, "the key \"by\", such as 24h or -5s");
+    need(!form.takes("ppm") || step.drift_ppm != 0, "the key \"ppm\", such as 500 or -500");
+    need(!form.takes("point") || step.point != 0, "the key \"point\"");
+    need(!form.takes("bytes") || step.bytes_per_second != 0, "the key \"bytes\", per second");
+    need(step.verb == Verb::loss || !form.takes("p") || step.chance.ppm != 0,
+         "the key \"p\", such as 5%");
+    need((step.verb != Verb::delay && step.verb != Verb::slow && step.verb != Verb::replay) ||
+             step.distribution,
+         "the key \"delay\", such as 50ms");
     need(step.verb != Verb::loss || step.chance.ppm != 0 || step.distribution,
          "the key \"p\", such as 5%");
 }
@@ -241,16 +309,23 @@ Step read_step(const YAML::Node& node, std::size_t number, const Scenario& known
         step.to = targets.read(section, "to");
         if (step.to.empty()) section.refuse("from", "a one-way partition needs to as well");
     }
+    if (form->takes("messages")) {
+        step.from = targets.read(section, "from");
+        step.to = targets.read(section, "to");
+        read_messages(section, step);
+    }
     read_details(section, *form, step);
+    read_fault_details(section, step);
     section.finish();
     check_completeness(section, *form, step);
     return step;
 }
 
 void check_ids(const std::vector<Step>& steps) {
+    std::map<std::string_view, int> uses;
+    for (const auto& step : steps) ++uses[step.id];
     for (const auto& step : steps) {
-        if (std::count_if(steps.begin(), steps.end(),
-                          [&](const Step& other) { return other.id == step.id; }) > 1) {
+        if (uses[step.id] > 1) {
             throw ReadingError{step.position,
                                "timeline: two steps have the id \"" + step.id + "\""};
         }
@@ -278,6 +353,10 @@ std::optional<std::string> read_release(Section& section) {
     return written;
 }
 
+Step read_own_step(const std::string& verb_and_keys, const Scenario& known) {
+    return read_step(YAML::Load("{at: 0, do: " + verb_and_keys + "}"), 1, known);
+}
+
 Predicate read_predicate(const YAML::Node& node, std::string_view text) {
     auto predicate = Predicate::parse(text);
     if (!predicate) throw ReadingError{position_of(node), predicate.error().message};
@@ -288,7 +367,7 @@ std::vector<Step> read_timeline(const YAML::Node& list, const Scenario& known) {
     if (!list.IsSequence())
         throw ReadingError{position_of(list), "timeline must be a list of steps"};
     if (list.size() > steps_max) {
-        throw ReadingError{position_of(list), "timeline: no more than 1000 steps"};
+        throw ReadingError{position_of(list), "timeline: no more than 10000 steps"};
     }
     std::vector<Step> steps;
     for (const auto& node : list) steps.push_back(read_step(node, steps.size() + 1, known));

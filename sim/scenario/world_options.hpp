@@ -64,10 +64,22 @@ struct TaskOptions {
     bool operator==(const TaskOptions&) const = default;
 };
 
+inline constexpr Duration clock_offset_max = std::chrono::hours{24 * 365};
+inline constexpr std::int64_t drift_ppm_max = 500'000;
+
+// Each machine draws its own values, up to these sizes in either direction.
+struct ClockOptions {
+    Duration offset{};
+    std::uint64_t drift_ppm{};
+    bool operator==(const ClockOptions&) const = default;
+};
+
 struct WorldOptions {
     LinkOptions servers;
     LinkOptions clients;
     std::vector<FarLink> far;  // the last one that names a link counts
+    bool wire{};               // every message is encoded and decoded
+    ClockOptions clock;
     DiskOptions disk;
     // How long a scheduler works at a plan, while the cluster goes on.
     Distribution plan{

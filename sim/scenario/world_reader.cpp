@@ -68,10 +68,15 @@ FarLink read_far(const YAML::Node& node, const WorldOptions& world) {
 void read_world(Section& section, WorldOptions& world) {
     inside(section, "net", [&](Section& net) {
         inside(net, "default", [&](Section& link) { read_link(link, world.servers); });
+        world.wire = net.boolean("wire").value_or(false);
         world.clients = world.servers;
         inside(net, "clients", [&](Section& link) { read_link(link, world.clients); });
         net.each("far",
                  [&](const YAML::Node& item) { world.far.push_back(read_far(item, world)); });
+    });
+    inside(section, "clock", [&](Section& clock) {
+        world.clock.offset = timer(clock, "offset", clock_offset_max).value_or(Duration{});
+        world.clock.drift_ppm = clock.number("drift_ppm", 0, drift_ppm_max).value_or(0);
     });
     inside(section, "disk", [&](Section& disk) {
         inside(disk, "default", [&](Section& options) {

@@ -19,6 +19,11 @@ public:
 
     void remove(World& world, std::uint32_t server);
     void add(World& world, std::uint32_t server);
+    // Like add(), and a removal that arrives late is undone too.
+    void add_for_good(World& world, std::uint32_t server) {
+        add(world, server);
+        look_again(world);
+    }
     // Whoever is out is let in again, and stays in.
     void add_all(World& world);
 

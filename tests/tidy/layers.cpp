@@ -32,8 +32,8 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
         {"io/", "http transport store address_template > tls > net disk curl > runtime time_zones"},
         {"sim/",
-         "cli > upgrade_proof shrink timeline crash_points coverage > run > faults checkers draw "
-         "narration > workloads > cluster > kernel > scenario releases"},
+         "cli > upgrade_proof shrink timeline crash_points coverage > run > faults checkers "
+         "narration > workloads draw > cluster > kernel > scenario releases"},
     };
     return layers;
 }
