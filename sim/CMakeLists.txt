@@ -5,3 +5,19 @@ add_subdirectory(scenario)
 drover_room(drover_sim drover_scenario drover_releases engine_server engine_client engine_scheduler engine_storage
             engine_membership engine_templates engine_consul_vault yaml-cpp Threads::Threads)
 add_subdirectory(cli)
+
+file(GLOB_RECURSE engine_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/engine/*.cpp)
+set(generated ${CMAKE_BINARY_DIR}/generated)
+add_custom_command(OUTPUT ${generated}/probe_table.cc
+  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/coverage/list_probes.py ${PROJECT_SOURCE_DIR} ${generated}/probe_table.cc
+  DEPENDS coverage/list_probes.py ${engine_sources} VERBATIM)
+find_program(TSC_PROGRAM tsc HINTS /usr/bin REQUIRED)
+set(page ${CMAKE_CURRENT_SOURCE_DIR}/timeline/page)
+file(GLOB page_sources CONFIGURE_DEPENDS ${page}/*)
+add_custom_command(OUTPUT ${generated}/timeline_page.cc ${generated}/timeline.js
+  COMMAND ${TSC_PROGRAM} --project ${page} --outFile ${generated}/timeline.js
+  COMMAND ${CMAKE_COMMAND} -DSCRIPT=${generated}/timeline.js -DOUTPUT=${generated}/timeline_page.cc -P ${page}/embed.cmake
+  DEPENDS ${page_sources} VERBATIM)
+add_library(sim_generated STATIC ${generated}/probe_table.cc ${generated}/timeline_page.cc)
+target_include_directories(sim_generated PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(drover_sim PRIVATE sim_generated)

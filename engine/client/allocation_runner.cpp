@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/duration.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/client/group_network.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/client/task_events.hpp"
@@ -84,6 +85,7 @@ void AllocationRunner::recover(Turn& turn) {
     if (!assignment_.wants_run()) begin_stop(turn);
     if (ground_ != Ground::built || all_tasks_dead() || !has_own_network(assignment_)) return;
     ground_ = Ground::renewing;
+    SOMETIMES("client.network_renewed");
     ask_for_ground(turn);
 }
 
@@ -95,6 +97,7 @@ bool AllocationRunner::servers_reached(const std::string& client_status, Turn& t
     // own disk. The replacement may run by now.
     const bool was_over = client_status == "failed" || client_status == "complete";
     if (was_over && !is_forgotten_end_ && !all_tasks_dead()) {
+        SOMETIMES("client.end_forgotten_by_disk");
         is_forgotten_end_ = changed = true;
         begin_stop(turn);
         if (client_status == "failed") repeat_failure(turn);
@@ -103,6 +106,7 @@ bool AllocationRunner::servers_reached(const std::string& client_status, Turn& t
         if (!task.is_lost()) continue;
         changed = true;
         if (wanted) {
+            SOMETIMES("client.lost_task_restarts");
             task.servers_reached(assignment_, turn);
         } else {
             task.kill(ShutdownDelay::skip, assignment_, turn);
@@ -137,6 +141,7 @@ void AllocationRunner::update(Assignment assignment, Turn& turn) {
     prepare_offer(false);
     ++revision_;
     if (other_deployment) {
+        SOMETIMES("client.joins_other_deployment");
         health_.reset();
         verdict_.reset();
         verdict_deployment_.clear();
@@ -250,6 +255,7 @@ void AllocationRunner::settle(bool clear, Turn& turn) {
     }
     const auto limit = run_limit();
     if (limit && turn.wall >= *limit && !ran_too_long_ && !all_tasks_dead()) {
+        SOMETIMES("client.run_limit_exceeded");
         ran_too_long_ = true;
         kill_poststop_ = true;
         end_tasks(events::ran_too_long(Duration{assignment_.group().max_run_duration()}), turn);
@@ -274,6 +280,7 @@ void AllocationRunner::prepare(bool clear, Turn& turn) {
         if (turn.journal.is_durable(recorded_)) {
             ground_ = Ground::waiting;
         } else if (turn.journal.failure()) {
+            SOMETIMES("client.allocation_not_stored");
             ground_ = Ground::failed;
             for (auto& [name, task] : tasks_) {
                 task.fail_setup(
@@ -339,7 +346,8 @@ void AllocationRunner::settle_tasks(Turn& turn) {
         for (auto& [name, task] : tasks_) {
             const bool admitted = ground_ == Ground::built && !restarting_all_ &&
                                   !may_be_replaced && !awaits_registration() &&
-                                  lifecycle_.admits(task.facts().kind);
+                                  lifecycle_.admits(task.facts().kind) &&
+                                  (!killing_ || is_poststop(task.facts()));
             task.advance(admitted, assignment_, turn);
         }
         if (facts() == before) return;
@@ -349,7 +357,10 @@ void AllocationRunner::settle_tasks(Turn& turn) {
 void AllocationRunner::advance_lifecycle() {
     const bool busy = any_process();
     if (restarting_all_ && busy && !killing_) return;
-    if (std::exchange(restarting_all_, false)) lifecycle_ = Lifecycle{};
+    if (std::exchange(restarting_all_, false)) {
+        SOMETIMES("client.all_tasks_restart");
+        lifecycle_ = Lifecycle{};
+    }
     lifecycle_.advance(facts());
 }
 
@@ -367,10 +378,13 @@ void AllocationRunner::choose_kill(const std::vector<TaskFacts>& tasks, Turn& tu
         return !is_live(task) || is_poststop(task) || is_sidecar(task.kind);
     });
     if (leader_dead) {
+        SOMETIMES("client.leader_task_dead");
         end_tasks(events::leader_dead(), turn);
     } else if (failed != nullptr) {
+        SOMETIMES("client.sibling_failed");
         end_tasks(events::sibling_failed(failed->name), turn);
     } else if (only_sidecars) {
+        SOMETIMES("client.only_sidecars_left");
         end_tasks(events::main_tasks_dead(), turn);
     }
 }
@@ -463,6 +477,7 @@ void AllocationRunner::watch_health(const std::vector<TaskFacts>& tasks, Turn& t
     health_.reset();
     decide_health(judged->healthy, turn);
     if (judged->healthy) return;
+    SOMETIMES("client.allocation_unhealthy");
     for (auto& [name, task] : tasks_) task.note(events::unhealthy(judged->reason), turn);
 }
 

@@ -4,6 +4,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/match.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/client/quarantine.hpp"
 #include "engine/client/records.hpp"
@@ -347,6 +348,7 @@ void Client::Core::on(const StateWritten& news, Turn& turn) {
     const bool had_failed = journal_.failure().has_value();
     if (!journal_.written(news.write)) return;
     if (had_failed) {
+        SOMETIMES("client.disk_writable_again");
         turn.report(Severity::info, "the agent can store its state again");
         publish_disk_problem(turn);
         touch_all();
@@ -402,6 +404,7 @@ void Client::Core::touch_due(Turn& turn) {
         AllocationRunner& runner = runners_.at(id);
         const auto limit = reach_limit(runner);
         if (limit && turn.now >= *limit) {
+            SOMETIMES("client.server_contact_expires");
             runner.stop_out_of_reach(turn);
             touched_.insert(id);
         }
@@ -454,6 +457,7 @@ bool Client::Core::has_its_data(const AllocationRunner& runner, Turn& turn) {
     const Assignment& assignment = runner.assignment();
     const auto previous = runner.awaits_data_of();
     if (previous && !runners_.contains(*previous)) {
+        SOMETIMES("client.predecessor_on_other_node");
         return data_moves_.is_over(
             {assignment.id(), *previous, assignment.allocation()->namespace_()}, turn);
     }

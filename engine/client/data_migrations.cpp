@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/client/assignment.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/node.pb.h"
@@ -56,6 +57,7 @@ void DataMigrations::advance(bool registered, Post& post, Turn& turn) {
         if (turn.now >= move.give_up_at) {
             give_up(move, move.timeout_reason, turn);
         } else if (move.phase == Phase::resting && registered && turn.now >= move.next_at) {
+            SOMETIMES("client.migration_retried");
             ask(move, post, turn);
         }
     }
@@ -129,6 +131,7 @@ bool DataMigrations::on(const ResponseReceived& event, Turn& turn) {
     if (move == nullptr) return false;
     const schema::Response& response = *event.response;
     if (response.has_failure() && !is(response, Errc::not_found)) {
+        SOMETIMES("client.migration_lookup_fails");
         rest(*move, retry_delay(turn.config.retry_first, turn.config.report_retry, 2, turn.prng),
              turn);
     } else if (move->node) {
@@ -148,6 +151,7 @@ void DataMigrations::on_allocation_response(Move& move, const schema::Response& 
     if (previous.node_id() == turn.config.node->id())
         return give_up(move, "they are no longer on this node", turn);
     if (has_ended(previous)) {
+        SOMETIMES("client.migration_source_ended");
         move.node = Uuid::from_raw(previous.node_id());
         return move.node ? rest(move, Duration{}, turn)
                          : give_up(move, "its record names no node", turn);

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
 
@@ -49,6 +50,7 @@ void Failover::try_next(Requests::iterator request, Effects& effects) {
     auto& [id, pending] = *request;
     pending.server = choice_.next(pending.tried);
     if (pending.server.empty()) {
+        SOMETIMES("client.no_server_left");
         effects.emplace_back(Reply{id, nullptr, "no server answers: " + pending.last_error, true});
         requests_.erase(request);
         return;
@@ -81,6 +83,7 @@ void Failover::failed(RequestId id, const std::string& server, std::string reaso
     choice_.failed(server);
     found->second.last_error = reason;
     if (never_sent || is_idempotent(*found->second.request)) {
+        SOMETIMES("client.request_fails_over");
         try_next(found, effects);
     } else {
         effects.emplace_back(Reply{id, nullptr, reason});

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/client/core.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/client/task_events.hpp"
@@ -102,6 +103,7 @@ void Client::Core::on(const GarbageAsked& event, Turn& turn) {
     if (found == runners_.end())
         return turn.ask(Answer{event.ask, Error{Errc::not_found, name + " is not on this node"}});
     if (!found->second.all_tasks_dead()) {
+        SOMETIMES("client.collection_of_live_allocation");
         return turn.ask(
             Answer{event.ask, Error{Errc::conflict, name + " still runs; stop it first"}});
     }
@@ -131,6 +133,7 @@ void Client::Core::answer_garbage_requests(Turn& turn) {
     for (GarbageRequest& request : std::exchange(garbage_requests_, {})) {
         std::erase_if(request.allocations, is_gone);
         if (!request.allocations.empty() && turn.now < request.deadline) {
+            SOMETIMES("client.collection_waits");
             garbage_requests_.push_back(std::move(request));
             continue;
         }

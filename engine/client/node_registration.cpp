@@ -5,6 +5,7 @@
 
 #include "engine/base/match.hpp"
 #include "engine/base/result.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/disk_problem.hpp"
 #include "engine/schema/node.pb.h"
@@ -49,8 +50,10 @@ void add_disk_problem(schema::Node& node, const std::string& problem) {
 
 Duration heartbeat_retry_delay(Duration left, Prng& prng) {
     if (left < -seconds{30}) {
+        SOMETIMES("client.heartbeat_long_overdue");
         left = -left;
     } else if (left < Duration{}) {
+        SOMETIMES("client.heartbeat_overdue");
         return seconds{1} + prng.between(Duration{}, seconds{1});
     }
     const Duration drawn = prng.between(Duration{}, left);
@@ -135,6 +138,7 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
     const bool was_registering = std::holds_alternative<Registering>(phase_);
     const auto& response = *news.response;
     if (was_registering && says_outdated(response) && response.index() > known_index_) {
+        SOMETIMES("client.registration_outdated");
         known_index_ = response.index();
         renew(turn.now);
         return true;
@@ -151,8 +155,10 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
                          response.failure().message(),
                      turn);
         } else if (was_registering) {
+            SOMETIMES("client.registration_rejected");
             registration_failed(response.failure().message(), turn);
         } else if (says_node_unknown(response)) {
+            SOMETIMES("client.node_unknown_to_servers");
             forgotten(turn);
         } else {
             heartbeat_failed(response.failure().message(), no_leader, turn);
@@ -184,6 +190,7 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
 bool NodeRegistration::on(const RequestFailed& news, Turn& turn) {
     if (!awaits(news.ticket)) return false;
     if (std::holds_alternative<Registering>(phase_)) {
+        SOMETIMES("client.registration_unanswered");
         registration_failed(news.reason, turn);
     } else {
         heartbeat_failed(news.reason, false, turn);

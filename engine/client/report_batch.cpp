@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/decoding.hpp"
 
@@ -68,6 +69,7 @@ void ReportBatch::refresh(Slot& slot, Instant now) {
 
 void ReportBatch::queue(const Uuid& id, const Slot& slot) {
     if (slot.waiting_since) {
+        SOMETIMES("client.report_superseded");
         waiting_.insert(id);
     } else {
         waiting_.erase(id);
@@ -125,6 +127,7 @@ void ReportBatch::servers_believe(const schema::Allocation& allocation, std::uin
                slot.acknowledged->client_status == allocation.client_status()) {
         slot.contradicted.clear();
     } else if (slot.acknowledged && slot.contradicted != allocation.client_status()) {
+        SOMETIMES("client.servers_contradict_report");
         // Once per belief of theirs: if they insist, they have their reasons.
         slot.contradicted = allocation.client_status();
         slot.acknowledged.reset();
@@ -185,6 +188,7 @@ ReportBatch::Outcome ReportBatch::on(const ResponseReceived& news, Turn& turn) {
     if (!flight_ || flight_->ticket != news.ticket) return Outcome::not_ours;
     const auto& response = *news.response;
     if (response.has_failure()) {
+        SOMETIMES("client.report_rejected");
         failed(response.failure().message(), turn);
         if (says_outdated(response)) return Outcome::outdated;
         return says_node_unknown(response) ? Outcome::node_unknown : Outcome::refused;

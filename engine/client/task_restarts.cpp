@@ -1,6 +1,7 @@
 // Task restarts that the agent initiates: after a failing check, and during a rolling restart.
 #include <algorithm>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/client/task_events.hpp"
 #include "engine/client/task_runner.hpp"
@@ -12,6 +13,7 @@ void TaskRunner::restart_unhealthy(const std::string& check, const Assignment& a
     if (!serves()) return;
     note(events::restart_signaled("healthcheck: check \"" + check + "\" unhealthy"), turn);
     is_unhealthy_ = true;
+    SOMETIMES("client.check_restarts_task");
     send_stop(assignment, turn);
 }
 
@@ -24,6 +26,7 @@ void TaskRunner::restart_in_turn(const Assignment& assignment, Turn& turn) {
     if (delay <= Duration{}) return send_stop(assignment, turn);
     note(events::waiting_shutdown_delay(delay), turn);
     is_leaving_ = true;
+    SOMETIMES("client.rolling_restart_delayed");
     phase_ = DelayingStop{after(turn.now, delay)};
 }
 

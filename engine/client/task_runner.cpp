@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/client/environment.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/client/records.hpp"
@@ -136,6 +137,7 @@ void TaskRunner::recover(const Assignment& assignment, Turn& turn) {
         if (turn.config.runs_setup_steps) identities_.begin(key(), *asked.task);
         turn.ask(std::move(asked));
     } else if (stage_ == Record::ANNOUNCED) {
+        SOMETIMES("client.start_uncertain_after_restart");
         // Whether it was started nobody knows. Asking for the same attempt again attaches to it
         // if it was; the announcement is on disk already.
         phase_ = Announcing{announced_by_an_earlier_life};
@@ -152,6 +154,7 @@ void TaskRunner::servers_reached(const Assignment& assignment, Turn& turn) {
 
 void TaskRunner::announce(const Assignment& assignment, Turn& turn) {
     if (turn.journal.failure()) {
+        SOMETIMES("client.start_refused_by_full_disk");
         fail_setup("the agent cannot store its state and starts no task until it can: " +
                        *turn.journal.failure(),
                    assignment, turn);
@@ -217,6 +220,7 @@ void TaskRunner::on(const TaskStarted& news, const Assignment& assignment, Turn&
     } else if (kill_) {
         begin_stop(assignment, turn);
     } else if (restart_asked_) {
+        SOMETIMES("client.restart_during_start");
         send_stop(assignment, turn);
     }
 }
@@ -253,6 +257,7 @@ void TaskRunner::follow_files(const Assignment& assignment, Turn& turn) {
     const FileNews news = std::move(file_news_.front());
     file_news_.clear();
     if (news.restart) {
+        SOMETIMES("client.template_restarts_task");
         restart_asked_ = true;
         send_stop(assignment, turn);
         return;
@@ -275,51 +280,6 @@ void TaskRunner::on(const ScriptEnded& news, const Assignment& assignment, Turn&
 
 void TaskRunner::update(const Assignment& assignment) {
     has_hours_ = assignment.task(name_)->has_schedule() || !state().paused().empty();
-}
-
-bool TaskRunner::change_hours(HoursAsked::Wish wish, const Assignment& assignment, Turn& turn) {
-    using Wish = HoursAsked::Wish;
-    if (is<Dead>() || kill_) return false;
-    has_hours_ = true;
-    tell_hours(wish == Wish::pause ? hours::force_pause
-               : wish == Wish::run ? hours::force_run
-                                   : "",
-               turn);
-    keep_hours(assignment, turn);
-    return true;
-}
-
-void TaskRunner::tell_hours(const std::string& told, Turn& turn) {
-    paused_ = keeps_from_running(told);
-    if (state().paused() == told) return;
-    edit().set_paused(told);
-    save(stage_, turn);
-}
-
-void TaskRunner::keep_hours(const Assignment& assignment, Turn& turn) {
-    look_at_hours_.reset();
-    if (!has_hours_ || kill_ || is<Dead>()) return;
-    const std::string& told = state().paused();
-    const bool forced = told == hours::force_pause || told == hours::force_run;
-    const auto task = assignment.task(name_);
-    if (!forced && !task->has_schedule()) tell_hours("", turn);
-    if (!forced && task->has_schedule()) {
-        static const TimeZones none;
-        const auto now = schedule_window(task->schedule(),
-                                         turn.config.zones ? *turn.config.zones : none, turn.wall);
-        if (now.open == paused_ || (told.empty() && !now.open)) {
-            tell_hours(now.open ? hours::inside : hours::outside, turn);
-        }
-        // The wall's clock may jump: it is looked at now and then.
-        constexpr Duration longest = std::chrono::minutes{1};
-        if (now.until) {
-            const Duration left = std::clamp(*now.until - turn.wall, Duration{}, longest);
-            look_at_hours_ = after(turn.now, left + std::chrono::milliseconds{1});
-        }
-    }
-    if (!paused_ || !is<Running>()) return;
-    restart_asked_ = true;  // its exit is no failure, even if the pause ends before it
-    send_stop(assignment, turn);
 }
 
 void TaskRunner::on(const TaskStartFailed& news, const Assignment& assignment, Turn& turn) {
@@ -368,6 +328,7 @@ void TaskRunner::on(const TaskRecoveryFailed& news, Turn& turn) {
         return;
     }
     phase_ = Lost{news.reason};
+    SOMETIMES("client.task_lost_with_machine");
     edit().set_state("pending");
     save(Record::STARTED, turn);
 }
@@ -384,6 +345,7 @@ void TaskRunner::finish_attempt(const ExitStatus& status, const Assignment& assi
         return;
     }
     if (paused_) {
+        SOMETIMES("client.task_paused");
         events::append(edit(), events::paused(), turn.wall, turn.config.task_events_max);
         edit().set_state("pending");
         restart_asked_ = false;
@@ -411,6 +373,7 @@ void TaskRunner::decide(Ending ending, const Assignment& assignment, Turn& turn)
             die(false, turn);
             return;
         case RestartDecision::Kind::give_up:
+            SOMETIMES("client.restarts_exhausted");
             events::append(edit(), events::not_restarting(decision.reason), turn.wall, kept);
             die(true, turn);
             return;
@@ -433,6 +396,7 @@ bool TaskRunner::restart(const Assignment& assignment, Turn& turn) {
     if (restart_asked_) return true;
     note(events::restart_signaled(), turn);
     if (is<BackingOff>()) {
+        SOMETIMES("client.restart_during_backoff");
         phase_ = BackingOff{turn.now};
         return true;
     }
@@ -445,6 +409,7 @@ void TaskRunner::revive(Turn& turn) {
     if (!is<Dead>() || kill_) return;
     edit().set_state("pending");
     edit().set_failed(false);
+    SOMETIMES("client.task_revived");
     edit().set_finished_at(0);
     events::append(edit(), events::restart_signaled(), turn.wall, turn.config.task_events_max);
     phase_ = Waiting{};
@@ -470,6 +435,7 @@ void TaskRunner::kill(ShutdownDelay delay, const Assignment& assignment, Turn& t
         note(events::skipping_shutdown_delay(), turn);
         send_stop(assignment, turn);
     } else if (is<Starting>()) {
+        SOMETIMES("client.kill_during_start");
         turn.ask(StopTask{key(), {}, {}, {}});
     } else if (!may_have_process()) {
         note(events::killed(), turn);
@@ -483,6 +449,7 @@ void TaskRunner::begin_stop(const Assignment& assignment, Turn& turn) {
     if (delay <= Duration{}) {
         send_stop(assignment, turn);
     } else if (*kill_ == ShutdownDelay::skip) {
+        SOMETIMES("client.shutdown_delay_skipped");
         note(events::skipping_shutdown_delay(), turn);
         send_stop(assignment, turn);
     } else {
@@ -535,6 +502,9 @@ void TaskRunner::advance(bool admitted, const Assignment& assignment, Turn& turn
     if (const auto* back = std::get_if<BackingOff>(&phase_)) {
         if (turn.now >= back->until) phase_ = Waiting{};
     }
+    // An allocation that is ending accepts no request to resume, so the pause would last forever.
+    if (admitted && kind_ == TaskKind::poststop && state().paused() == hours::force_pause)
+        tell_hours("", turn);
     keep_hours(assignment, turn);
     if (is<Waiting>() && admitted && !kill_ && !paused_) announce(assignment, turn);
     if (const auto* announcing = std::get_if<Announcing>(&phase_)) {
@@ -555,7 +525,10 @@ void TaskRunner::advance(bool admitted, const Assignment& assignment, Turn& turn
     if (const auto* delaying = std::get_if<DelayingStop>(&phase_)) {
         if (turn.now >= delaying->until) send_stop(assignment, turn);
     } else if (const auto* stopping = std::get_if<Stopping>(&phase_)) {
-        if (turn.now >= stopping->again_at) send_stop(assignment, turn);
+        if (turn.now >= stopping->again_at) {
+            SOMETIMES("client.stop_repeated");
+            send_stop(assignment, turn);
+        }
     }
     // The driver keeps how the task ended until our own record of it is on disk.
     auto* const dead = std::get_if<Dead>(&phase_);

@@ -1,6 +1,7 @@
 // Enforces stop_on_client_after while the node cannot reach any server.
 #include <algorithm>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/client/allocation_runner.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/client/task_events.hpp"
@@ -31,6 +32,7 @@ void AllocationRunner::await_servers(Instant limit, WallTime last_contact, Turn&
     }
     const Duration left = end ? std::max(*end - turn.wall, Duration{}) : restart_grace;
     awaits_servers_until_ = after(turn.now, left);
+    SOMETIMES("client.restart_awaits_servers");
     if (end) return;
     for (auto& [name, task] : tasks_) {
         if (!task.is_dead()) task.note(events::awaiting_servers(restart_grace), turn);
@@ -47,7 +49,10 @@ void AllocationRunner::stop_out_of_reach(Turn& turn) {
         if (task.is_dead()) continue;
         const bool fails = interrupts && task.facts().kind != TaskKind::poststop;
         task.note(events::servers_unreachable(*limit, fails), turn);
-        if (fails) task.fail_when_stopped();
+        if (fails) {
+            SOMETIMES("client.batch_interrupted_without_servers");
+            task.fail_when_stopped();
+        }
     }
     stopping_ = true;
     // Skip shutdown delays: without servers, the services cannot be deregistered anyway.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/percent_encoding.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/client/service_instance.hpp"
 #include "engine/consul_vault/consul_registration.hpp"
 #include "engine/consul_vault/parts.hpp"
@@ -203,10 +204,12 @@ void ConsulServices::compare(Turn& turn, const Json& services, const Json& check
     for (auto& [id, entry] : entries_) {
         if (entry.desired == Entry::Desired::undecided) continue;
         if (entry.not_before > now) {
+            SOMETIMES("consul_vault.service_backs_off");
             pass_within(turn, entry.not_before - now);
         } else if (entry.desired == Entry::Desired::absent) {
             remove(turn, id, entry, listed.contains(id));
         } else if (!entry.token) {
+            SOMETIMES("consul_vault.service_awaits_token");
             log_in(turn, id, entry);
         } else {
             put(turn, id, entry, listed[id], std::move(checks_of[id]));
@@ -279,8 +282,10 @@ void ConsulServices::remove(Turn& turn, const std::string& id, const Entry& entr
         const bool is_unknown = answer.error.find("Unknown service") != std::string::npos ||
                                 answer.status == no_such_entry || answer.is_refusal();
         if (!answer.ok() && (is_listed || !is_unknown)) {
+            SOMETIMES("consul_vault.deregistration_fails");
             self.note_failure(later, id, same, answer.error);
         } else if (same.desired == Entry::Desired::absent && !is_final) {
+            SOMETIMES("consul_vault.deregistration_repeated");
             same.not_before = same.may_register_until;
         } else if (same.desired == Entry::Desired::absent) {
             if (same.token) later.parts.revocations.revoke(later, *same.token);
@@ -332,6 +337,7 @@ void ConsulServices::read_statuses(Turn& turn) {
         Listing listed = by_id(answer.json);
         for (const StatusRequest& request : std::exchange(self.status_requests_, {})) {
             if (!error.empty()) {
+                SOMETIMES("consul_vault.check_status_unreadable");
                 later.effects.emplace_back(
                     CheckRead{request.id, {client::ProbeResult::Outcome::unknown, 0, error}});
                 continue;

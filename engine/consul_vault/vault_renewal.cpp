@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/consul_vault/parts.hpp"
 
 namespace drover::consul_vault {
@@ -64,7 +65,10 @@ void TaskTokens::maintain(Turn& turn, Holder& holder) {
         Holder& same = holder_in(later, name);
         if (renewal.is_lost || same.vault->life_left(later.wall) <= Duration{})
             return replace_and_deliver(later, same);
-        if (!renewal.error.empty()) return retry(later, same, renewal.error);
+        if (!renewal.error.empty()) {
+            SOMETIMES("consul_vault.token_maintenance_fails");
+            return retry(later, same, renewal.error);
+        }
         deliver(later, same);
     });
 }
@@ -77,7 +81,10 @@ void TaskTokens::renew(Turn& turn, Holder& holder, const ThenWith<Renewal>& then
     const auto keep = [name = holder.name, sent_at = turn.wall, then](Turn& later,
                                                                       const Answer& answer) {
         const Json& auth = member(answer.json, "auth");
-        if (!answer.ok()) return then(later, {answer.is_refusal(), answer.error});
+        if (!answer.ok()) {
+            SOMETIMES("consul_vault.renewal_fails");
+            return then(later, {answer.is_refusal(), answer.error});
+        }
         if (auth.object() == nullptr) return then(later, {false, "Vault's answer holds no lease"});
         Holder& same = holder_in(later, name);
         const Duration granted = seconds_in(auth, "lease_duration");

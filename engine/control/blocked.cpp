@@ -5,6 +5,7 @@
 #include <limits>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/group_shape.hpp"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/node.pb.h"
@@ -101,6 +102,7 @@ EvaluationPtr BlockedEvaluations::blocked_of_same_job(const schema::Evaluation& 
 
 void BlockedEvaluations::block(EvaluationPtr evaluation, const state::StateView& view) {
     if (const EvaluationPtr other = blocked_of_same_job(*evaluation)) {
+        SOMETIMES("control.job_blocked_twice");
         if (seen_index(*other) > seen_index(*evaluation)) {
             duplicates_.push_back(std::move(evaluation));
             return;
@@ -110,6 +112,7 @@ void BlockedEvaluations::block(EvaluationPtr evaluation, const state::StateView&
     }
     const Uuid id = id_of(*evaluation);
     if (waits_for_a_node(*evaluation)) {
+        SOMETIMES("control.system_job_blocked");
         by_node_[state::to_uuid(evaluation->node_id())].insert(id);
         blocked_[id] = {std::move(evaluation), {}};
     } else {
@@ -165,6 +168,7 @@ void BlockedEvaluations::remove(const Uuid& id) {
     if (offer != offers_.end()) {
         offer->second.awaited.erase(id);
         if (offer->second.awaited.empty()) {
+            SOMETIMES("control.capacity_offer_answered");
             offer->second.extra = std::max(first_extra, 2 * offer->second.extra);
             touched_.insert(awaiting->second);
         }
@@ -204,7 +208,10 @@ void BlockedEvaluations::explain_by(const schema::Node& node, Uuid id,
                         !eligibility(evaluation, node.computed_class()).has_value();
     if (!blocked.saw_no_node && !is_new) return;
     const state::JobPtr job = view.job(job_of(evaluation));
-    if (job && scheduler::in_reach(*job, node)) wake(id);
+    if (job && scheduler::in_reach(*job, node)) {
+        SOMETIMES("control.new_node_class_unblocks");
+        wake(id);
+    }
 }
 
 void BlockedEvaluations::configuration_changed(const state::StateView& view, std::uint64_t index) {
@@ -221,7 +228,10 @@ void BlockedEvaluations::job_changed(const JobKey& job, std::uint64_t index) {
     const auto found = by_job_.find(job);
     if (found == by_job_.end()) return;
     const Uuid id = found->second;
-    if (blocked_.at(id).evaluation->snapshot_index() < index) wake(id);
+    if (blocked_.at(id).evaluation->snapshot_index() < index) {
+        SOMETIMES("control.job_change_unblocks");
+        wake(id);
+    }
 }
 
 void BlockedEvaluations::retry_failed() {
@@ -253,7 +263,10 @@ void BlockedEvaluations::anything_changed(const state::StateView& view) {
             std::any_of(rooms.begin(), rooms.end(), [&](const auto& pair) {
                 return helped_by(evaluation, pair.first) && share(blocked.asks, pair.second);
             });
-        if (may_be) helped.push_back(id);
+        if (may_be) {
+            SOMETIMES("control.new_leader_or_rule_unblocks");
+            helped.push_back(id);
+        }
     }
     for (const Uuid& id : helped) wake(id);
 }
@@ -297,6 +310,7 @@ void BlockedEvaluations::consider(Pass& pass, Uuid id) {
     if (may_preempt(*pass.view, evaluation)) more += pass.room->preemptible(evaluation.priority());
     auto set_aside = share(blocked.asks, sum(pass.left, more));
     if (!set_aside) {
+        SOMETIMES("control.freed_capacity_too_small");
         if (pass.extra == 0 || !share(blocked.asks, sum(pass.room->free(), more))) return;
         --pass.extra;
         set_aside = state::Usage{};
@@ -304,6 +318,7 @@ void BlockedEvaluations::consider(Pass& pass, Uuid id) {
     pass.left -= *set_aside;
     offers_[pass.node].awaited[id] = *set_aside;
     awaiting_[id] = pass.node;
+    SOMETIMES("control.freed_capacity_unblocks");
     wake(id);
 }
 
@@ -332,7 +347,10 @@ void BlockedEvaluations::offer_what_it_missed(const Uuid& id, const state::State
                                               Rooms& rooms) {
     const schema::Evaluation& evaluation = *blocked_.at(id).evaluation;
     const std::uint64_t seen = evaluation.snapshot_index();
-    if (seen < rules_index_) return wake(id);
+    if (seen < rules_index_) {
+        SOMETIMES("control.rules_changed_during_plan");
+        return wake(id);
+    }
     if (waits_for_a_node(evaluation)) {
         const Uuid node = state::to_uuid(evaluation.node_id());
         const auto change = changes_.find(node);
@@ -341,6 +359,7 @@ void BlockedEvaluations::offer_what_it_missed(const Uuid& id, const state::State
     }
     auto next = changes_by_index_.lower_bound({seen + 1, Uuid{}});
     for (; next != changes_by_index_.end() && blocked_.contains(id); ++next) {
+        SOMETIMES("control.node_changed_during_plan");
         if (auto pass = begin_pass(next->second, view, rooms)) consider(*pass, id);
         if (const state::NodePtr node = view.node(next->second)) explain_by(*node, id, view);
     }

@@ -6,6 +6,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/saturating.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/state/future_times.hpp"
 
@@ -31,6 +32,7 @@ Broker::PendingOrder Broker::pending_order(const schema::Evaluation& evaluation)
 // from that of the leader before make it any longer.
 Duration Broker::delay_of(const schema::Evaluation& evaluation, WallTime wall) {
     if (evaluation.wait_until() != 0) {
+        SOMETIMES("control.evaluation_delayed");
         const WallTime created{evaluation.create_time()};
         return WallTime{evaluation.wait_until()} -
                (state::is_in_future(created, wall) ? created : wall);
@@ -132,6 +134,7 @@ void Broker::remove(const Uuid& id) {
     std::erase_if(cancelable_, same);
     const JobKey job = job_of(*evaluation);
     if (const auto queue = pending_.find(job); queue != pending_.end()) {
+        SOMETIMES("control.queued_evaluation_removed");
         queue->second.erase(pending_order(*evaluation));
         if (queue->second.empty()) pending_.erase(queue);
     }
@@ -153,6 +156,7 @@ void Broker::free_job(const JobKey& job) {
         Known& known = known_.at(std::get<Uuid>(order));
         ENSURE(known.place == Place::pending);
         if (order == *waiting.begin()) {
+            SOMETIMES("control.next_evaluation_of_job");
             admit(known);
         } else {
             known.place = Place::given_up;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/base/saturating.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/control/rescheduling.hpp"
 #include "engine/control/rollback.hpp"
 #include "engine/scheduler/reconcile/holders.hpp"
@@ -300,8 +301,12 @@ std::vector<EntryPtr> Deployments::work(const state::StateView& applied, Moment 
             continue;
         }
         Watch& watch = watches_[id];
-        if (watch.in_flight) continue;
+        if (watch.in_flight) {
+            SOMETIMES("control.deployment_change_in_flight");
+            continue;
+        }
         if (watch.rests_until && *watch.rests_until > moment.now) {
+            SOMETIMES("control.deployment_changes_batched");
             look_again(id, watch.rests_until);
             continue;
         }
@@ -351,20 +356,29 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
             look_again(id, due);
         } else {
             watch.deadline_was_hit = true;  // also where all is well and a promotion is awaited
+            SOMETIMES("control.progress_deadline_passes");
             verdict = judge_progress(deployment, groups);
         }
     }
     if (!verdict.fails) verdict = judge_allocations(deployment, rows, moment.wall);
     if (verdict.fails) {
+        SOMETIMES("control.deployment_fails");
         const char* reason = watch.deadline_was_hit ? "Failed due to progress deadline"
                                                     : "Failed due to unhealthy allocations";
         return failure(deployment, view, reason, verdict.roll_back, mint);
     }
     if (const Rows found = replaceable(view, deployment, rows); !found.empty()) {
+        SOMETIMES("control.deployment_replaces_failure");
         return replacement(deployment, *job, found, mint);
     }
-    if (paused) return nullptr;
-    if (may_be_promoted(deployment, groups)) return promotion(deployment, *job, mint);
+    if (paused) {
+        SOMETIMES("control.deployment_paused");
+        return nullptr;
+    }
+    if (may_be_promoted(deployment, groups)) {
+        SOMETIMES("control.canaries_promote_themselves");
+        return promotion(deployment, *job, mint);
+    }
     if (has_news(view, key, rows)) return next_batch(deployment, *job, mint);
     return nullptr;
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/saturating.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/control/node_changes.hpp"
 #include "engine/scheduler/reconcile/holders.hpp"
 #include "engine/schema/allocation.pb.h"
@@ -53,6 +54,7 @@ Remaining remaining_on(const state::StateView& view, const schema::Node& node) {
         if (!of_every_node(*row)) {
             remaining.ordinary.push_back(row);
         } else if (!node.drain_strategy().ignore_system_jobs()) {
+            SOMETIMES("control.drain_has_system_allocation");
             remaining.of_system.push_back(row);
         }
     }
@@ -142,6 +144,7 @@ EntryPtr completion(const DrainRound::Emptied& emptied, const Mint& mint) {
     body.set_updated_at_ns(mint.wall.value());
     add_node_event(*body.mutable_event(), "Drain", "Node drain complete", mint.wall);
     if (emptied.at_deadline) {
+        SOMETIMES("control.drain_hits_deadline");
         auto& detail = *body.mutable_event()->add_details();
         detail.set_key("deadline_reached");
         detail.set_value("true");
@@ -249,6 +252,7 @@ std::vector<EntryPtr> Drainer::work(const state::StateView& applied, Moment mome
     }
     for (const EntryPtr& entry : entries) in_flight_.insert(state::to_uuid(entry->request_id()));
     if (round.next_deadline) {
+        SOMETIMES("control.drain_awaits_deadline");
         look_at(saturating_add(moment.now, *round.next_deadline - moment.wall));
         for (const auto& [node, limit] : limits_) {
             if (limit.latest > moment.now) look_at(limit.latest);

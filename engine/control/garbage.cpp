@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "engine/base/saturating.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/reconcile/changes.hpp"
 #include "engine/scheduler/reconcile/holders.hpp"
 #include "engine/schema/allocation.pb.h"
@@ -158,6 +159,7 @@ private:
         schema::UnusedJob& unused = *reaping_.add_jobs();
         unused.set_namespace_(key.namespace_);
         unused.set_job_id(key.id);
+        SOMETIMES("control.job_collected");
         unused.set_job_modify_index(job.job_modify_index());
     }
 
@@ -189,6 +191,7 @@ private:
                 reaping_.add_allocation_ids(row->id.raw());
             } else {
                 all = false;
+                SOMETIMES("control.allocation_kept_from_collection");
             }
         }
         if (all) reaping_.add_evaluation_ids(evaluation.id());
@@ -219,19 +222,32 @@ private:
         return known->second;
     }
 
+    // Without its failed deployment, the next evaluation would roll the same version out again.
+    [[nodiscard]] bool halts_its_job(const schema::Deployment& deployment) const {
+        const state::JobPtr job = view_.job({deployment.namespace_(), deployment.job_id()});
+        return deployment.status() == "failed" && job && !job->stop() &&
+               job->create_index() == deployment.job_create_index() &&
+               job->version() == deployment.job_version();
+    }
+
     void deployment(const schema::Deployment& deployment) {
         const std::string& status = deployment.status();
         const bool over = status == "failed" || status == "successful" || status == "cancelled";
         if (!over || !is_old(deployment.modify_time(), ages_.deployment, wall_)) return;
+        if (halts_its_job(deployment)) return;
         const auto rows = view_.allocations_by_deployment(state::to_uuid(deployment.id()));
         count(rows.size());
-        if (all_terminal(rows)) reaping_.add_deployment_ids(deployment.id());
+        if (all_terminal(rows)) {
+            SOMETIMES("control.deployment_collected");
+            reaping_.add_deployment_ids(deployment.id());
+        }
     }
 
     void node(const schema::Node& node) {
         const std::int64_t since = node.status_updated_at() * 1'000'000'000;
         if (node.status() != "down" || !is_old(since, ages_.node, wall_)) return;
         if (all_terminal(view_.allocations_on(state::to_uuid(node.id())))) {
+            SOMETIMES("control.node_collected");
             reaping_.add_node_ids(node.id());
         }
     }

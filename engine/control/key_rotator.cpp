@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/control/key_usage.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/sealed_secrets.hpp"
@@ -113,6 +114,7 @@ void KeyRotator::finish(Instant now, WorkKind kind, const Result<void>& outcome,
     const std::optional<Write> write = std::exchange(in_flight_, std::nullopt);
     not_before_ = kind == WorkKind::reseal_variable ? now + reseal_gap : now;
     if (kind == WorkKind::survey) {
+        SOMETIMES("control.key_survey_ends");
         surveyed_at_ = now;
         all_have_key_file_ = outcome.has_value();
         outcome ? round_at_ = now : survey_at_ = now + survey_interval;
@@ -190,6 +192,7 @@ void KeyRotator::plan_resealing(const std::string& key_id, const Turn& turn) {
 
 std::optional<KeyRotator::Write> KeyRotator::write_for(const Item& item, const Turn& turn) {
     if (!item.variable.empty()) {
+        SOMETIMES("control.variable_resealed");
         const auto variable = turn.view.find<state::Variables>({item.namespace_, item.variable});
         if (!variable || variable->key_id() != item.action.key_id) return std::nullopt;
         return Write{resealing_of(*variable)};
@@ -211,6 +214,7 @@ std::optional<KeyRotator::Write> KeyRotator::key_write_for(const KeyAction& acti
                                                            const Turn& turn) {
     schema::RootKeyChange change;
     if (action.kind == ActionKind::prepublish) {
+        SOMETIMES("control.key_prepublished");
         change.mutable_add()->set_publish_time(action.publish_time.value());
         return Write{key_change(WorkKind::prepublish, change),
                      Report{Severity::info, "a new root key is prepublished"}};
@@ -252,6 +256,7 @@ std::optional<KeyRotator::Write> KeyRotator::key_write_for(const KeyAction& acti
 std::optional<KeyRotator::Write> KeyRotator::wrap(const schema::RootKey& key, const Turn& turn) {
     if (encrypts_a_secret(turn.view, key.id())) return std::nullopt;
     if (turn.view.feature_level() >= state::sealed_secrets_level) {
+        SOMETIMES("control.key_wrapped");
         schema::RootKeyChange change;
         change.mutable_rewrap()->set_id(key.id());
         return Write{key_change(WorkKind::rewrap, change),

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/job.pb.h"
 
 namespace drover::control {
@@ -43,6 +44,7 @@ void add_preemption_evaluations(schema::PlanResult& result, const state::StateVi
     }
     for (const state::JobKey& key : jobs) {
         if (const state::JobPtr job = view.job(key)) {
+            SOMETIMES("control.preempted_job_evaluated");
             *result.add_evaluations() = new_evaluation(mint, *job, "preemption");
         }
     }
@@ -101,6 +103,7 @@ std::optional<PlanWanted> Lanes::take_up(Broker& broker, const state::StateView&
     Run run;
     if (leader_is_idle()) {
         if (!again_.empty()) {
+            SOMETIMES("control.plan_repeated");
             run = std::move(again_.front());
             again_.pop_front();
             return start(std::move(run), future, moment, prng);
@@ -192,6 +195,7 @@ std::vector<EntryPtr> Lanes::plan_computed(std::uint64_t work,
     if (planned == planning_.end()) return {};
     Run run = end(planned);
     if (!run.nodes.is_all() && !scheduler::placed_all(output)) {
+        SOMETIMES("control.partial_fleet_too_small");
         again_on_all_nodes(std::move(run));
         return {};
     }
@@ -212,6 +216,7 @@ std::vector<EntryPtr> Lanes::plan_computed(std::uint64_t work,
     }
     add_preemption_evaluations(result, future, mint);
     if (!checked.complete() && !given_up) {
+        SOMETIMES("control.plan_partly_committed");
         again_on_all_nodes(std::move(run));
         if (!progress) return {};
         result.set_refresh_index(future.applied_index());

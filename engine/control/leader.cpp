@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/control/closing.hpp"
 #include "engine/control/node_changes.hpp"
 #include "engine/schema/allocation.pb.h"
@@ -128,6 +129,7 @@ void Leader::applied(std::uint64_t index, const schema::Entry& entry,
             observe_evaluation(stored, after, moment);
         } else {
             broker_.remove(id_of(*evaluation));
+            SOMETIMES("control.evaluation_collected");
             blocked_.remove(id_of(*evaluation));
         }
     }
@@ -261,6 +263,7 @@ void Leader::expire_heartbeats(const state::StateView& applied, Moment moment) {
         if (!node || node->status() == "down") continue;
         const std::string status = status_after_missed_heartbeat(applied, *node, moment.wall);
         if (status == node->status()) {
+            SOMETIMES("control.node_still_disconnected");
             // Still away, and still awaited: nothing to write down each time.
             (void)heartbeats_.heard_of(id, moment.now);
             continue;
@@ -278,6 +281,7 @@ void Leader::expire_heartbeats(const state::StateView& applied, Moment moment) {
         }
         seal(*entry);
         expiring_[request_of(*entry)] = id;
+        SOMETIMES("control.heartbeat_missed");
         outbox_.push_back(std::move(entry));
     }
 }

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/disconnect.hpp"
 #include "engine/schema/job.pb.h"
@@ -113,7 +114,10 @@ std::string status_after_missed_heartbeat(const state::StateView& view, const sc
                                           WallTime wall) {
     if (node.status() == "initializing") return "down";  // nobody waits for what it never reported
     for (const state::AllocationPtr& row : view.allocations_on(state::to_uuid(node.id()))) {
-        if (may_be_awaited(*row, wall)) return "disconnected";
+        if (may_be_awaited(*row, wall)) {
+            SOMETIMES("control.node_disconnects");
+            return "disconnected";
+        }
     }
     return "down";
 }
@@ -121,11 +125,17 @@ std::string status_after_missed_heartbeat(const state::StateView& view, const sc
 std::string granted_status(const state::StateView& view, const schema::Node& node,
                            const std::string& asked) {
     if (asked != "ready" || node.status() == "ready") return asked;
-    if (node.status() == "disconnected") return "initializing";
+    if (node.status() == "disconnected") {
+        SOMETIMES("control.disconnected_node_returns");
+        return "initializing";
+    }
     // Until the client has told how its allocations stand, placing more on it would be guesswork.
     if (node.last_alloc_update_index() > node.last_missed_heartbeat_index()) return asked;
     for (const state::AllocationPtr& row : view.allocations_on(state::to_uuid(node.id()))) {
-        if (!row->terminal()) return "initializing";
+        if (!row->terminal()) {
+            SOMETIMES("control.returned_node_must_report");
+            return "initializing";
+        }
     }
     return asked;
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/state/children.hpp"
@@ -147,6 +148,7 @@ void Periodic::rewind(Moment moment) {
     for (auto& [job, watched] : watched_) {
         if (launching_.contains(job)) continue;  // it waits anew when its launch is decided
         if (state::is_in_future(watched.launched, moment.wall)) {
+            SOMETIMES("control.launch_dated_in_future");
             watched.ignored = std::exchange(watched.launched, moment.wall);
         }
         if (state::is_in_future(watched.counted_from, moment.wall)) {
@@ -176,7 +178,10 @@ bool Periodic::land(const Uuid& request, bool launched) {
     if (known == watched_.end()) return false;
     Watched& watched = known->second;
     // Below level 4 the state keeps a note that lies in the future.
-    if (launched && watched.ignored) watched.launched = launch;
+    if (launched && watched.ignored) {
+        SOMETIMES("control.launch_after_wrong_clock");
+        watched.launched = launch;
+    }
     wait_after(job, watched, watched.launched);
     return true;
 }
@@ -196,6 +201,7 @@ std::vector<EntryPtr> Periodic::work(const state::StateView& applied, Moment mom
     std::vector<EntryPtr> entries;
     const Moment last = std::exchange(last_work_, moment).value_or(moment);
     if (state::is_in_future(moment.wall, last.wall + (moment.now - last.now))) {
+        SOMETIMES("control.clock_jumps_ahead");
         trust_notes_again(moment.wall);
     }
     if (state::is_in_future(latest_, moment.wall)) rewind(moment);
@@ -209,6 +215,7 @@ std::vector<EntryPtr> Periodic::work(const state::StateView& applied, Moment mom
         const bool missed = following && *following <= moment.wall;
         WallTime launch = missed ? whole_seconds(moment.wall) : due;
         if (job && job->periodic().prohibit_overlap() && has_running_launch(applied, *job)) {
+            SOMETIMES("control.launch_would_overlap");
             wait_after(key, watched, launch);
             continue;
         }

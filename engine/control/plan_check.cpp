@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/schema/allocation.pb.h"
@@ -70,6 +71,7 @@ bool leave_finished_work(const state::StateView& view, schema::Plan& plan,
             google::protobuf::RepeatedPtrField<schema::Allocation> kept;
             for (schema::Allocation& allocation : *group.mutable_allocations()) {
                 if (leaves(allocation)) {
+                    SOMETIMES("control.work_finished_during_plan");
                     any = true;
                 } else {
                     kept.Add(std::move(allocation));
@@ -144,6 +146,7 @@ CheckedPlan check_plan(const state::StateView& view, schema::Plan plan, std::uin
         plan.clear_deployment();
         plan.clear_deployment_updates();
     } else if (!refused.empty()) {
+        SOMETIMES("control.plan_refused_by_node");
         drop_stops(plan, refused);
         drop_nodes(*plan.mutable_placements(), refused);
         drop_nodes(*plan.mutable_preemptions(), refused);

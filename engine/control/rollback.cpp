@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/state/names.hpp"
@@ -53,6 +54,7 @@ Rollback rollback_of(const state::StateView& view, const schema::Deployment& dep
     if (!current || !stable) return {nullptr, " - no stable job version to auto revert to"};
     const std::string number = std::to_string(stable->version());
     if (same_specification(*current, *stable)) {
+        SOMETIMES("control.rollback_to_same_job");
         return {nullptr, " - not rolling back to stable job version " + number +
                              " as current job has same specification"};
     }
@@ -81,6 +83,7 @@ void fill_failure(schema::DeploymentChange& change, const state::StateView& view
     status.set_description(reason + rollback.description);
     change.set_deployment_id(deployment.id());
     if (rollback.job) {
+        SOMETIMES("control.deployment_rolls_back");
         schema::Job& job = *change.mutable_revert_to();
         job = *rollback.job;
         job.set_stable(false);

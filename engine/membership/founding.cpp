@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/membership/membership.hpp"
 
 namespace drover::membership {
@@ -108,12 +109,18 @@ bool Membership::acceptable(const PromiseRequested& request) const {
 
 void Membership::receive(const PromiseRequested& request) {
     remember(request.from, Source::itself);
-    if (request.promise.decided) return hear_decision(request.promise);
+    if (request.promise.decided) {
+        SOMETIMES("membership.founding_already_decided");
+        return hear_decision(request.promise);
+    }
     const bool given = promise_ && !saving_ && same_attempt(*promise_, request.promise);
     // While waiting for a cluster that was announced but not yet formed, repeat the earlier
     // promise.
     if (given && phase_ == Phase::awaiting) return answer_promise(request.from);
-    if (phase_ != Phase::gathering) return greet(request.from.join_address, false);
+    if (phase_ != Phase::gathering) {
+        SOMETIMES("membership.promise_asked_too_late");
+        return greet(request.from.join_address, false);
+    }
     if (!acceptable(request)) {
         return complain("refused to form a first cluster with " + request.from.name +
                         ": its set of servers does not match ours");
@@ -143,6 +150,7 @@ void Membership::receive(const PromiseGiven& given) {
         // The sender is still bound to an abandoned attempt, so its release must have been lost.
         if (sender != nullptr) send_to(*sender, PromiseReleased{config_.self.id, given.attempt});
     } else if (promise_->decided) {
+        SOMETIMES("membership.promise_after_decision");
         if (sender != nullptr) send_to(*sender, PromiseRequested{config_.self, *promise_});
     } else if (phase_ == Phase::gathering && contains(promise_->servers, given.from)) {
         given_.insert(given.from);
@@ -225,6 +233,7 @@ bool Membership::free_to_join() {
     if (!promise_) return true;
     if (promise_->decided) return false;
     if (coordinates()) {
+        SOMETIMES("membership.coordinator_gives_up");
         abandon_attempt();
         return false;
     }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -102,6 +103,7 @@ void Raft::write_completed(Instant now, WriteId write) {
     // which of them is durable is then told by the write that the new term began with.
     if (flight.end && flight.term == term_) log_.stable_to(*flight.end);
     if (flight.snapshot) {
+        SOMETIMES("raft.snapshot_write_completes");
         if (auto snapshot = log_.snapshot_stable(*flight.snapshot)) {
             snapshot_saved(*snapshot);
             if (!config_.explicit_writes) install_ = std::move(snapshot);

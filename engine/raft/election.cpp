@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -87,6 +88,7 @@ void Raft::tally(Instant now, Votes& votes, RaftId from, bool granted) {
             break;
     }
     if (std::holds_alternative<PreCandidate>(role_)) {
+        SOMETIMES("raft.pre_vote_won");
         start_campaign(now, Campaign::election);
     } else {
         become_leader(now);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/sometimes.hpp"
 
 namespace drover::raft {
 
@@ -76,10 +77,12 @@ bool Log::merge(EntryId previous_id, const std::vector<Entry>& entries) {
     if (fresh == entries.end()) return true;
     if (fresh->index <= committed_) return false;
     if (fresh->index <= last_index()) {
+        SOMETIMES("raft.append_truncates_log");
         const Index kept = previous(fresh->index);
         entries_.shorten_to(distance(base_.index, kept));
         stable_ = std::min(stable_, kept);
         if (written_ > kept) {
+            SOMETIMES("raft.truncation_reaches_disk");
             written_ = kept;
             replaces_tail_ = true;
         }

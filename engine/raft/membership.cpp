@@ -1,6 +1,7 @@
 // The configuration changes when the entry that says so is applied, on every member alike.
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -30,12 +31,14 @@ void Raft::switch_to(Instant now, ConfOutcome outcome) {
         leader->progress.emplace(member, std::move(progress));
     }
     if (!conf_.votes(id())) {
+        SOMETIMES("raft.leader_removes_itself");
         if (config_.step_down_on_removal) become_follower(now, term_, std::nullopt);
         return;
     }
     if (leader->transferee && !conf_.votes(*leader->transferee)) leader->transferee.reset();
     // A smaller quorum may have what it needs already; newcomers need not wait for a heartbeat.
     if (maybe_commit()) {
+        SOMETIMES("raft.membership_change_commits_more");
         release_early_reads();
         broadcast_append();
     } else if (config_.coalesce) {

@@ -1,6 +1,7 @@
 // A leader's entries arrive (paper 5.3).
 #include <algorithm>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -20,11 +21,13 @@ bool well_formed(const MsgApp& body) {
 void Raft::on(Instant now, const Message& message, const MsgApp& body) {
     if (!well_formed(body) || !follow(now, message.from)) return;
     if (body.previous.index < log_.committed()) {
+        SOMETIMES("raft.append_below_commit");
         // What is committed agrees; it may even be compacted, so it is not looked at again.
         send_after_write(term_, message.from, MsgAppResp{log_.committed(), std::nullopt});
         return;
     }
     if (!log_.holds(body.previous)) {
+        SOMETIMES("raft.append_does_not_match");
         const Index known = std::min(body.previous.index, log_.last_index());
         send_after_write(
             term_, message.from,

@@ -1,4 +1,5 @@
 // A member accepted or refused what the leader sent. The leader's own disk answers here too.
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -10,6 +11,7 @@ void Raft::on(Instant, const Message& message, const MsgAppResp& body) {
     if (found == leader->progress.end()) return;
     found->second.recent_active = true;
     if (body.rejected()) {
+        SOMETIMES("raft.append_rejected");
         on_rejected(message.from, found->second, body);
     } else if (body.index <= log_.last_index()) {
         on_accepted(message.from, found->second, body.index);
@@ -21,6 +23,7 @@ void Raft::on(Instant, const Message& message, const MsgAppResp& body) {
 void Raft::on_rejected(RaftId from, Progress& progress, const MsgAppResp& body) {
     Index probe = body.hint->index;
     if (body.hint->term > Term{}) {
+        SOMETIMES("raft.rejection_skips_term");
         probe =
             log_.find_conflict_by_term(std::min(probe, log_.last_index()), body.hint->term).index;
     }
@@ -48,6 +51,7 @@ void Raft::on_accepted(RaftId from, Progress& progress, Index index) {
         release_early_reads();
         broadcast_append();
     } else if (from != id() && progress.can_bump_commit(log_.committed())) {
+        SOMETIMES("raft.follower_lacks_commit");
         prompt(from);
     }
     if (from == id()) return;

@@ -1,5 +1,6 @@
 // Heartbeats and their answers: they keep followers quiet, tell the commit index, wake a stuck flow
 // and confirm reads.
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -48,6 +49,7 @@ void Raft::on(Instant now, const Message& message, const MsgHeartbeatResp& body)
         progress.become_probe();
     }
     if (progress.match < log_.last_index() || progress.state == ProgressState::probe) {
+        SOMETIMES("raft.heartbeat_finds_lag");
         send_append(message.from);
     }
     if (body.round != 0) acknowledge_rounds(message.from, body.round);

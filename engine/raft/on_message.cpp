@@ -1,6 +1,7 @@
 // What happens to every message before its kind matters: the rules of terms (paper 5.1), with the
 // lease and the exceptions that pre-vote needs.
 #include "engine/base/match.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -34,7 +35,10 @@ void Raft::receive(Instant now, const Message& message) {
 void Raft::step(Instant now, const Message& message) {
     if (violation_) return;
     now_ = now;
-    if (message.term < term_) return answer_lower_term(message);
+    if (message.term < term_) {
+        SOMETIMES("raft.message_of_older_term");
+        return answer_lower_term(message);
+    }
     if (message.term > term_ && !take_higher_term(now, message)) return;
     std::visit([&](const auto& body) { on(now, message, body); }, message.body);
 }
@@ -71,8 +75,10 @@ void Raft::answer_lower_term(const Message& message) {
     const bool tells_term = config_.check_quorum || config_.pre_vote ||
                             (config_.tell_term_to_unasked_leader && unasked);
     if (tells_term && (is<MsgApp>(message) || is<MsgHeartbeat>(message))) {
+        SOMETIMES("raft.old_leader_learns_term");
         send_after_write(term_, message.from, MsgAppResp{});
     } else if (is<MsgPreVote>(message)) {
+        SOMETIMES("raft.pre_vote_of_older_term");
         // Silence could lock a group whose longer log sits at a lower term.
         send_after_write(term_, message.from, MsgPreVoteResp{false, committed_id()});
     }

@@ -1,4 +1,5 @@
 // A snapshot arrives for a member whose missing entries are gone from the leader's log.
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -10,6 +11,7 @@ void Raft::on(Instant now, const Message& message, const MsgSnap& body) {
     // it comes after.
     const bool news = meta.index > log_.committed();
     if (news && !log_.holds(meta.id())) {
+        SOMETIMES("raft.snapshot_replaces_log");
         log_.restore(body.snapshot);
         // The snapshot's configuration replaces ours whole: one that was only appended, and not
         // committed, must not linger.

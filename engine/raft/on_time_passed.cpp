@@ -1,6 +1,7 @@
 // Timers: elections for those who follow, heartbeats and the quorum check for who leads.
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -37,6 +38,7 @@ void Raft::leader_time_passed(Instant now) {
     if (now >= leader.quorum_check_due) {
         leader.quorum_check_due = now + config_.election_timeout();
         if (config_.check_quorum && !quorum_active()) {
+            SOMETIMES("raft.leader_loses_quorum");
             return become_follower(now, term_, std::nullopt);
         }
         last_contact_ = now;

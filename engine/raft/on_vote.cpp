@@ -1,5 +1,6 @@
 // Being asked for a vote or for a pre-vote (paper 5.2 and 5.4.1). Learners answer too: one that was
 // promoted may not have heard of it, and its vote may be the one that is missing.
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -18,6 +19,7 @@ void Raft::on(Instant now, const Message& message, const MsgVote& body) {
 void Raft::on(Instant, const Message& message, const MsgPreVote& body) {
     const bool free = message.term > term_ || vote_ == message.from || (!vote_ && !leader());
     if (!free || !log_.up_to_date(body.last)) {
+        SOMETIMES("raft.pre_vote_refused");
         send_after_write(term_, message.from, MsgPreVoteResp{false, committed_id()});
         return;
     }

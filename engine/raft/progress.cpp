@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/sometimes.hpp"
 
 namespace drover::raft {
 
@@ -38,6 +39,7 @@ void Progress::become_snapshot(Index index) {
 void Progress::sent_entries(std::uint64_t count, std::uint64_t size_bytes) {
     ENSURE(state != ProgressState::snapshot);
     if (state == ProgressState::probe) {
+        SOMETIMES("raft.follower_probed");
         if (count > 0) paused_flow = true;
         return;
     }
@@ -59,6 +61,7 @@ bool Progress::maybe_update(Index index) {
 
 bool Progress::maybe_decrease(Index rejected, Index match_hint) {
     if (state == ProgressState::replicate) {
+        SOMETIMES("raft.pipelined_append_rejected");
         if (rejected <= match) return false;
         next = raft::next(match);
         sent_commit = std::min(sent_commit, previous(next));

@@ -2,6 +2,7 @@
 // that opens its term.
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -54,6 +55,7 @@ Result<Receipt> Raft::propose(Instant, Payload data) {
         return fail(Errc::not_leader, "this leader was removed from the configuration");
     }
     if (leader->transferee) {
+        SOMETIMES("raft.proposal_during_transfer");
         return fail(Errc::not_leader, "leadership is being transferred to server " +
                                           std::to_string(leader->transferee->value()));
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -40,6 +41,7 @@ void Raft::ask_read(PendingRead read) {
     auto& leader = std::get<Leader>(role_);
     // What earlier leaders have committed is known for sure only with an entry of our own.
     if (!committed_in_own_term()) {
+        SOMETIMES("raft.read_before_own_commit");
         ++leader.pending_reads;
         leader.early_reads.push_back(read);
         return;

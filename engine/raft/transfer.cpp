@@ -1,5 +1,6 @@
 // Handing leadership to a named voter (thesis 3.10): bring its log up to date, stop proposing, and
 // tell it to stand for election at once.
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -28,6 +29,7 @@ Result<void> Raft::transfer_leadership(Instant now, RaftId target) {
     // It has one election timeout to succeed.
     leader->quorum_check_due = now + config_.election_timeout();
     if (leader->progress.at(target).match == log_.last_index()) {
+        SOMETIMES("raft.transfer_target_up_to_date");
         send(target, MsgTimeoutNow{});
     } else {
         send_append(target);

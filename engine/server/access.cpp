@@ -2,6 +2,7 @@
 // authorised on each server before that server proposes or forwards it. See core.hpp.
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/draft.hpp"
 
@@ -44,6 +45,7 @@ bool Server::Core::admit_write(Step& step, RequestKey key) {
 bool Server::Core::admit_read(Step& step, RequestKey key) {
     const std::string& node = requests_.at(key).request->for_node();
     if (!node.empty() && !view().node(state::to_uuid(node))) {
+        SOMETIMES("server.read_of_unknown_node");
         refuse(step, key, {Errc::conflict, "the servers do not know this node"});
         return false;
     }
@@ -77,6 +79,7 @@ void Server::Core::renew_lock(Step& step, RequestKey key) {
     response.set_index(view().applied_index());
     schema::VariableWritten& written = *response.mutable_variable_written();
     if (leadership_ && leadership_->expiries.renew(variable, requested.lock().id(), step.now)) {
+        SOMETIMES("server.lock_renewed");
         (*written.mutable_variable() = *row).clear_sealed();
     } else {
         written.set_conflict(true);

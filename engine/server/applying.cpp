@@ -2,6 +2,7 @@
 // core.hpp.
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/decoding.hpp"
 #include "engine/server/core.hpp"
 
@@ -109,6 +110,7 @@ std::optional<RequestKey> Server::Core::settle_slots(Step& step, const raft::Ent
         if (requests_.find(key) != nullptr) hold(step, key);
     }
     if (settled.committed && requests_.find(*settled.committed) != nullptr) {
+        SOMETIMES("server.proposal_settled");
         return settled.committed;
     }
     return std::nullopt;
@@ -124,6 +126,7 @@ void Server::Core::learn_outcome(Step& step, const schema::Entry& command,
     // The leader alone knows how long a node may be silent.
     const auto body = pending->request->body_case();
     if (body == schema::Request::kRegisterNode || body == schema::Request::kUpdateNodeStatus) {
+        SOMETIMES("server.node_write_settled");
         pending->fate_hidden = true;
         return;
     }

@@ -5,6 +5,7 @@
 // has no row any more. See core.hpp.
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/conf_change.hpp"
 #include "engine/server/core.hpp"
 
@@ -14,9 +15,13 @@ void Server::Core::remove_peer(Step& step, RequestKey key) {
     Pending& pending = requests_.at(key);
     const auto removal = decide_removal(group(), step.now, *pending.request);
     if (!removal) return refuse(step, key, removal.error());
-    if (removal->way == Removal::Way::done) return answer_done(step, key);
+    if (removal->way == Removal::Way::done) {
+        SOMETIMES("server.peer_already_removed");
+        return answer_done(step, key);
+    }
     std::optional<Error> why = removal->why;
     if (removal->way == Removal::Way::hand_over) {
+        SOMETIMES("server.leader_hands_over_before_removal");
         // A group that waits for the next election loses more time than one that is told who comes.
         const auto successor = best_successor(raft_);
         if (successor) (void)raft_.transfer_leadership(step.now, *successor);
@@ -114,6 +119,7 @@ void Server::Core::apply_conf_change(Step& step, const raft::Entry& entry) {
     if (raft_.conf().contains(raft_.id())) {
         belonging_.take_in();
     } else if (before.contains(raft_.id())) {
+        SOMETIMES("server.own_removal_applied");
         leave(step, view().server(raft_.id().value()) != nullptr,
               "by the entry at index " + std::to_string(entry.index.value()));
     }

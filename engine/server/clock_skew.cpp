@@ -6,6 +6,7 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/base/saturating.hpp"
+#include "engine/base/sometimes.hpp"
 
 namespace drover::server {
 namespace {
@@ -25,6 +26,7 @@ void ClockSkew::observe(Step& step, const KnownServers& known, raft::RaftId from
         const auto found = ahead_.find(from);
         if (found == ahead_.end() || step.now - found->second.last_seen < skew_over_after) return;
         if (found->second.reported) {
+            SOMETIMES("server.clock_skew_persists");
             step.report(Severity::info, "the clock of server " + known.title(from) +
                                             " is no longer ahead of this server's");
         }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/match.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/server/feature_level.hpp"
 #include "engine/server/long_job_ids.hpp"
 #include "engine/server/own_region.hpp"
@@ -64,6 +65,7 @@ Result<std::unique_ptr<Server::Core>> Server::Core::recover(Config config, Durab
     state::State state{state_config};
     std::shared_ptr<const KeptSections> kept;
     if (durable.raft.snapshot) {
+        SOMETIMES("server.starts_from_snapshot");
         if (!durable.snapshot_bytes) {
             return fail(Errc::corrupt, "the snapshot at index " +
                                            std::to_string(durable.raft.snapshot->index.value()) +

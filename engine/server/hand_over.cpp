@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/server/core.hpp"
 
 namespace drover::server {
@@ -20,6 +21,7 @@ void Server::Core::hand_over(Step& step, RequestKey key) {
     }
     const auto successor = wanted == raft::RaftId{} ? best_successor(raft_) : wanted;
     if (!successor) {
+        SOMETIMES("server.no_successor");
         return refuse(
             step, key,
             {Errc::conflict, "leadership was not transferred: no other voter can be reached"});
@@ -39,6 +41,7 @@ void Server::Core::settle_hand_overs(Step& step) {
         if (!leader || (raft_.leads() && raft_.transferee() == successor)) continue;
         const bool asked_for = pending.request->transfer_leadership().raft_id() != 0;
         if (raft_.leads() || (asked_for && leader != successor)) {
+            SOMETIMES("server.hand_over_fails");
             const Errc code = raft_.leads() ? Errc::timed_out : Errc::conflict;
             refuse(step, key,
                    {code, "server " + std::to_string(successor->value()) +

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/server/feature_level.hpp"
 
 namespace drover::server {
@@ -39,6 +40,7 @@ std::optional<MemberChange> MemberReconciler::autopilot_change(Instant now, cons
     if (now < autopilot_.next_poll()) return std::nullopt;
     const control::MemberChanges due = autopilot_.poll(now, seen_servers(group, now));
     if (!due.promote.empty()) {
+        SOMETIMES("server.learner_promoted");
         return MemberChange{raft::RaftId{due.promote.front()}, raft::ConfChangeKind::add_voter};
     }
     if (due.remove.empty() || !check_departure(group.view) ||

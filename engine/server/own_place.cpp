@@ -3,6 +3,7 @@
 // them. See core.hpp.
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/routing.hpp"
 
@@ -76,6 +77,7 @@ void Server::Core::on(Step& step, raft::RaftId from, const NoMember& notice) {
         belonging_.hear(notice, {raft_.commit_index(), group().is_member(self), has_row});
     if (result == OwnMembership::NoticeResult::none) return;
     if (result == OwnMembership::NoticeResult::taken_out) {
+        SOMETIMES("server.removal_learnt_from_peer");
         raft_.abstain(step.now);
         const schema::ServerInfo* const teller = known_.find(from);
         leave(step, notice.may_return,

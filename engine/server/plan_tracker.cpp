@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
+
 namespace drover::server {
 
 std::optional<PlanPurpose> PlanTracker::take(WorkId work) {
@@ -30,6 +32,7 @@ std::vector<PlanTracker::Asked> PlanTracker::take_due(raft::Term term, std::uint
         const PlanRequest& request = at->second.request;
         const bool in_term = term == request.term;
         if (term < request.term || (in_term && applied < request.index.value())) {
+            SOMETIMES("server.follower_lags_behind_plan");
             ++at;
             continue;
         }

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/plan_crashes.hpp"
 #include "engine/state/features.hpp"
@@ -56,6 +57,7 @@ void Server::Core::order_plan(Step& step, const control::PlanWanted& wanted) {
 
 void Server::Core::on(Step&, const PlanResponse& response) {
     if (leadership_ && response.term == leadership_->term) {
+        SOMETIMES("server.follower_plan_arrives");
         leadership_->leader.plan_computed(response.work, response.output);
     }
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/jobspec/bounds.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/draft.hpp"
@@ -23,6 +24,7 @@ constexpr Duration read_retry_interval = std::chrono::milliseconds{500};
 void Server::Core::ask_read_index(Step& step, RequestKey key) {
     Pending& pending = requests_.at(key);
     if (!group().leader()) {
+        SOMETIMES("server.read_without_leader");
         if (requests_.is(key, Phase::reading)) {
             pending.hold_until = std::min(pending.deadline, step.now + config_.hold_timeout);
         }
@@ -91,7 +93,10 @@ void Server::Core::finish_read(Step& step, RequestKey key) {
     if (auto within = jobspec::check_bounds(*pending.request); !within) {
         return refuse(step, key, std::move(within.error()));
     }
-    if (pending.request->has_plan_job()) return plan_job(step, key);
+    if (pending.request->has_plan_job()) {
+        SOMETIMES("server.job_planned_dry");
+        return plan_job(step, key);
+    }
     const schema::Query& query = pending.request->query();
     if (answer_own(step, key)) return;
     if (is_about_group(query)) {
@@ -146,6 +151,7 @@ void Server::Core::answer_query(Step& step, RequestKey key) {
     const Pending pending = requests_.at(key);
     std::shared_ptr<const state::EventSlice> events;
     if (pending.request->query().has_events()) {
+        SOMETIMES("server.events_read");
         auto slice = events_.slice(pending.request->query(), view().applied_index());
         if (!slice) return refuse(step, key, std::move(slice.error()));
         events = std::make_shared<const state::EventSlice>(std::move(*slice));
@@ -160,6 +166,7 @@ void Server::Core::answer_query(Step& step, RequestKey key) {
                       pending.caller,
                       std::move(events)};
     if (pending.request->query().has_snapshot()) {
+        SOMETIMES("server.snapshot_read");
         const raft::Index applied{view().applied_index()};
         const raft::Term term = raft_.term_at(applied).value_or(raft_.term());
         query.file = std::make_shared<const SaveSnapshot>(

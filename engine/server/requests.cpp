@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/match.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/decoding.hpp"
 #include "engine/server/core.hpp"
@@ -109,6 +110,7 @@ void Server::Core::execute(Step& step, RequestKey key) {
     Pending& pending = requests_.at(key);
     const RequestPtr request = pending.request;
     if (requests_.has_unapplied_predecessor(key)) {
+        SOMETIMES("server.write_awaits_predecessor");
         return hold(step, key,
                     Error{Errc::overloaded,
                           "an earlier request of this node is not committed yet; try again later"});
@@ -130,6 +132,7 @@ void Server::Core::execute(Step& step, RequestKey key) {
                            "again"});
         }
         if (auto may = check_finalization(group()); !may) {
+            SOMETIMES("server.finalization_refused");
             return refuse(step, key, std::move(may.error()));
         }
     }
@@ -146,6 +149,7 @@ void Server::Core::execute(Step& step, RequestKey key) {
     }
     pending.warnings = std::move(drafted->warnings);
     if (!drafted->entry) {
+        SOMETIMES("server.write_changes_nothing");
         if (!pending.has_caught_up) return confirm_leadership(step, key);
         if (request->has_change_variable()) return renew_lock(step, key);
         schema::Response response = new_response(*request);
@@ -208,6 +212,7 @@ void Server::Core::hold(Step& step, RequestKey key, std::optional<Error> why) {
     const auto not_done_by = std::exchange(pending.forwarded_to, std::nullopt);
     requests_.give_back(key);
     if (step.now >= pending.hold_until) {
+        SOMETIMES("server.held_write_expires");
         // Found out late that it did not happen; there may be a leader by now.
         pending.hold_until = std::min(pending.deadline, step.now + config_.hold_timeout);
     }
@@ -250,7 +255,10 @@ void Server::Core::expire(Step& step, RequestKey key) {
             return refuse(step, key, {Errc::unknown_outcome, unknown_fate});
         case Phase::reading:
             if (!over) return ask_read_index(step, key);
-            if (!group().leader()) return refuse(step, key, {Errc::no_leader, no_leader});
+            if (!group().leader()) {
+                SOMETIMES("server.request_expires_without_leader");
+                return refuse(step, key, {Errc::no_leader, no_leader});
+            }
             return refuse(
                 step, key,
                 {Errc::timed_out, "the read did not finish in time; it is safe to repeat"});
@@ -283,6 +291,7 @@ void Server::Core::answer_written(Step& step, RequestKey key, const schema::Entr
         }
         heard_of_node(step, *pending.request, response);
     } else if (entry.has_change_variable() && result.error.code == Errc::conflict) {
+        SOMETIMES("server.variable_conflict");
         fill_variable_conflict_response({*pending.request, entry, view(), response},
                                         *pending.caller);
     } else {
@@ -324,7 +333,10 @@ void Server::Core::on_forwarded_response(Step& step, raft::RaftId from,
     // An answer to an earlier try, in a term of which nothing more can come, says nothing about
     // this.
     if (answer.term && answer.term != pending.forwarded_in) return;
-    if (nothing_was_proposed(*answer.response)) return hold(step, key);
+    if (nothing_was_proposed(*answer.response)) {
+        SOMETIMES("server.forwarded_write_retried");
+        return hold(step, key);
+    }
     respond(step, key, *answer.response);
 }
 

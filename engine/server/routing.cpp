@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/feature_level.hpp"
 #include "engine/server/removal.hpp"
@@ -39,10 +40,12 @@ Route route_of_write(const Pending& pending, const Group& group, bool ready) {
     // that the write never happens.
     const auto* const peer = std::get_if<PeerTicket>(&pending.origin);
     if (peer != nullptr && peer->term && *peer->term != group.raft.term()) {
+        SOMETIMES("server.write_of_other_term");
         return rejection(Errc::not_leader, "this server is no longer the leader of that term");
     }
     if (ready) return {Way::write};
     if (pending.request->forwarded() && !group.raft.leads()) {
+        SOMETIMES("server.forwarded_to_former_leader");
         return rejection(Errc::not_leader, "this server is not the leader");
     }
     const auto leader = group.leader();
@@ -56,6 +59,7 @@ Route route_of(const Pending& pending, const Group& group, bool ready) {
     const schema::Request& request = *pending.request;
     if (request.has_query() && request.consistency() == schema::STALE) return {Way::stale_read};
     if (group.outside) {
+        SOMETIMES("server.request_at_removed_server");
         const auto* const own = std::get_if<OwnWork>(&pending.origin);
         if (own != nullptr && own->through) return {Way::forward_to_member, *own->through};
         return rejection(removed_from_group());

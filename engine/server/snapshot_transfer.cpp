@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/storage/bytes.hpp"
 
 namespace drover::server {
@@ -65,6 +66,7 @@ void SnapshotSending::heard(Instant now, const SnapshotReceived& answer) {
             limits_.patience = std::max(limits_.patience / (1U << doublings), 2 * round_trip);
         }
     } else if (held <= confirmed_) {
+        SOMETIMES("server.snapshot_answer_stale");
         return;  // overtaken by a later answer, or something before it is missing
     }
     confirmed_ = held;
@@ -87,6 +89,7 @@ std::vector<SnapshotPart> SnapshotSending::due(Instant now) {
     std::vector<SnapshotPart> parts;
     if (done_) return parts;
     if (now >= deadline_) {
+        SOMETIMES("server.snapshot_transfer_times_out");
         if (++fruitless_ <= doublings_max) limits_.patience *= 2;
         begin_round(now);
     }
@@ -109,6 +112,7 @@ std::uint64_t SnapshotReceiving::take(const SnapshotPart& part) {
     const std::uint64_t held = held_->bytes.size();
     if (part.offset < held || part.bytes.size() > part.size - part.offset) return held;
     if (part.offset > held) {
+        SOMETIMES("server.snapshot_part_early");
         if (held_->ahead.size() < parts_ahead_max) held_->ahead.emplace(part.offset, part.bytes);
         return held;
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/snapshot.hpp"
 
@@ -44,6 +45,7 @@ void Server::Core::on(Step& step, raft::RaftId from, const SnapshotPart& part) {
     if (snapshot.index > raft_.commit_index()) {
         held = receiving_.take(part);
         if (raft::SharedBytes whole = receiving_.take_whole()) {
+            SOMETIMES("server.snapshot_received_whole");
             raft::Message message = part.announcement;
             std::get<raft::MsgSnap>(message.body).snapshot.data = std::move(whole);
             hear(step, from, message);

@@ -1,4 +1,5 @@
 // Allocations as their clients report them and as operators want them moved; the summary counters.
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
@@ -84,7 +85,10 @@ void apply_report(Context& context, const schema::Allocation& report, Tasks task
     if (keeps_order && is_overtaken(report, *before)) return;
     const bool changes_end =
         has_final_status(*before) && report.client_status() != before->body.client_status();
-    if (keeps_order && changes_end) return note_report(context, before->node_id);
+    if (keeps_order && changes_end) {
+        SOMETIMES("state.report_after_final_status");
+        return note_report(context, before->node_id);
+    }
     const std::int64_t told = report.modify_time();
     AllocationChange change;
     if (keeps_order && report.report_sequence() != 0) {
@@ -99,6 +103,7 @@ void apply_report(Context& context, const schema::Allocation& report, Tasks task
         change.set_all(Allocation::kTaskStatesFieldNumber, report.task_states());
     }
     if (report.has_network_status()) {
+        SOMETIMES("state.network_reported");
         change.set(Allocation::kNetworkStatusFieldNumber, report.network_status());
     }
     const auto status = merged_deployment_status(before->body, report);

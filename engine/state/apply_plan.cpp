@@ -1,4 +1,5 @@
 // The scheduler's write: what the plan applier let through of a plan.
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/canonical.hpp"
 #include "engine/schema/deployment.pb.h"
@@ -43,6 +44,7 @@ void keep_known(Allocation& allocation, const Allocation& stored) {
     allocation.set_restart_granted(stored.restart_granted());
     *allocation.mutable_task_states() = stored.task_states();
     if (stored.has_network_status()) {
+        SOMETIMES("state.update_keeps_network");
         *allocation.mutable_network_status() = stored.network_status();
     }
     if (allocation.client_status() != "lost" && allocation.client_status() != "unknown") {
@@ -212,9 +214,11 @@ void stop(Context& context, const Allocation& planned, const char* desired) {
         note_client_status(context, change, before->body, planned);
     }
     if (!planned.followup_eval_id().empty()) {
+        SOMETIMES("state.stop_has_follow_up");
         change.set(Allocation::kFollowupEvalIdFieldNumber, planned.followup_eval_id());
     }
     if (!planned.preempted_by_allocation().empty()) {
+        SOMETIMES("state.allocation_preempted");
         change.set(Allocation::kPreemptedByAllocationFieldNumber,
                    planned.preempted_by_allocation());
     }

@@ -7,6 +7,7 @@
 #include <map>
 #include <tuple>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/services.hpp"
 #include "engine/state/apply.hpp"
 #include "engine/state/catalog.hpp"
@@ -90,8 +91,10 @@ void grant_turns(Context& context, const JobKey& key) {
         if (request_id == 0 || row->body.job_create_index() != job->create_index()) continue;
         GroupTurns& turns = groups[std::string{row->body.task_group()}];
         if (request_id != row->body.restart_granted()) {
+            SOMETIMES("state.restart_awaits_slot");
             if (can_restart(*row)) turns.waiting.push_back(row);
         } else if (can_restart(*row) || awaits_replacement(view, row)) {
+            SOMETIMES("state.restart_slot_held");
             ++turns.taken;
         }
     }

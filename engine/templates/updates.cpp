@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/task.pb.h"
 #include "engine/templates/task_templates.hpp"
 
@@ -32,6 +33,7 @@ void TaskTemplates::plan_update_pass(Instant now) {
     if (!has_secrets_ && std::exchange(are_secrets_stale_, false))
         pass_.push_back(work(Kind::read_secrets, parts_.size()));
     if (needs_recovery_) {
+        SOMETIMES("templates.secrets_need_recovery");
         if (has_secrets_) plan_recovery();
         return;
     }
@@ -60,6 +62,7 @@ void TaskTemplates::secrets_recovered(const Current& current, const WorkDone& do
                                       const Turn& turn) {
     const Gaps& gaps = current.gaps;
     if (!done.failure && gaps.empty()) {
+        SOMETIMES("templates.secrets_recovered");
         take_secrets(turn);
         return plan_recovery();
     }
@@ -102,6 +105,7 @@ void TaskTemplates::text_rendered_again(const Current& current, const WorkDone& 
     note_rendering(current, done, turn);
     if (part.awaits_answers) return;
     if (current.gaps.empty() && !done.failure) {
+        SOMETIMES("templates.template_rendered_again");
         part.warning.clear();
         if (done.has_changed) apply_change_mode(change_, *part.block);
         return;

@@ -19,6 +19,7 @@ public:
     void check(World& world, const state::StateView& view, const std::vector<Uuid>& changed);
 
 private:
+    std::map<Uuid, std::uint64_t> sequences_;  // of the latest report
     std::map<Uuid, state::ClientStatus> ended_;
     std::uint64_t restore_index_{};
 };

@@ -33,20 +33,6 @@
 namespace drover::sim {
 namespace {
 
-std::optional<std::vector<Scenario>> read_all(const std::vector<std::string>& files) {
-    std::vector<Scenario> scenarios;
-    for (const auto& file : files) {
-        auto read = read_scenario_file(file);
-        if (!read) {
-            std::cerr << read.error().message << "\n";
-            return std::nullopt;
-        }
-        print_warnings(read->scenario);
-        scenarios.push_back(std::move(read->scenario));
-    }
-    return scenarios;
-}
-
 // build/dev/bin/sim finds build/dev/engines, /usr/bin/sim /usr/lib/drover/engines.
 std::vector<std::filesystem::path> usual_engines() {
     std::error_code ignored;

@@ -63,6 +63,20 @@ std::string seed_text(SeedRange seeds) {
            (seeds.first == seeds.last ? "" : ".." + std::to_string(seeds.last));
 }
 
+std::optional<std::vector<Scenario>> read_all(const std::vector<std::string>& files) {
+    std::vector<Scenario> scenarios;
+    for (const auto& file : files) {
+        auto read = read_scenario_file(file);
+        if (!read) {
+            std::cerr << read.error().message << "\n";
+            return std::nullopt;
+        }
+        print_warnings(read->scenario);
+        scenarios.push_back(std::move(read->scenario));
+    }
+    return scenarios;
+}
+
 bool find_releases(const std::vector<Scenario>& scenarios) {
     for (const auto& scenario : scenarios) {
         for (const auto& release : scenario.releases()) {

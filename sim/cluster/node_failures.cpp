@@ -41,6 +41,7 @@ void NodeProcess::pause(World& world, Duration time) {
     if (!agent_runs()) return;
     in_progress_.is_paused = true;
     resumes_at_ = std::max(resumes_at_, world.now() + time);
+    world.notify(&Observer::machine_changed, world.endpoint_of_node(number_));
     world.marks.add("node.paused");
     world.trace.event(world.now(), "node.paused", number_ + 1,
                       static_cast<std::uint64_t>(time.count()));

@@ -86,6 +86,7 @@ void NodeProcess::start(World& world) {
     engine_.emplace(std::move(*engine));
     ++agent_incarnation_;
     agent_started_at_ = world.now();
+    world.notify(&Observer::machine_changed, world.endpoint_of_node(number_));
     world.census.add_agents(release_, 1);
     wake_at_.reset();
     link_.start(world, static_cast<std::uint32_t>(prng_.below(world.servers.size())));
@@ -107,6 +108,7 @@ void NodeProcess::kill_agent(World& world) {
     integrations_.stop(world.now());
     waiting_.clear();
     ++agent_incarnation_;
+    world.notify(&Observer::machine_changed, world.endpoint_of_node(number_));
     world.marks.add("node.agent.killed");
     world.trace.event(world.now(), "node.agent.killed", number_ + 1, agent_incarnation_);
     link_.stop(world);
@@ -146,6 +148,7 @@ void NodeProcess::lose(World& world) {
     launching_.clear();
     networks_.clear();
     running_ = 0;
+    world.notify(&Observer::machine_changed, world.endpoint_of_node(number_));
     world.marks.add("node.lost");
     world.trace.event(world.now(), "node.lost", number_ + 1, machine_incarnation_);
 }

@@ -66,6 +66,8 @@ public:
     // Runs before a timeline step acts on one machine (a network endpoint), or on no machine.
     virtual void step_performed(World& /*world*/, const Step& /*step*/,
                                 std::optional<std::uint32_t> /*machine*/) {}
+    // Runs after the process on a machine has started, ended or paused.
+    virtual void machine_changed(World& /*world*/, std::uint32_t /*machine*/) {}
     virtual void crash_point_passed(World& /*world*/, std::uint32_t /*machine*/,
                                     std::size_t /*unsynced_writes*/) {}
     // `step` describes a random fault in the words of a timeline step.

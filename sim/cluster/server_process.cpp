@@ -217,6 +217,7 @@ void ServerProcess::crash(World& world, Persist persist) {
     waiting_.clear();
     ++incarnation_;
     ++world.census.server_changes;
+    world.notify(&Observer::machine_changed, number_);
     world.marks.add("server.crashed");
     world.trace.event(world.now(), "server.crashed", number_ + 1, incarnation_);
     world.requests.server_crashed(world, number_);
@@ -234,6 +235,7 @@ void ServerProcess::replace(World& world, std::vector<server::ServerInfoPtr> all
 void ServerProcess::pause(World& world, Duration time) {
     if (!runs()) return;
     paused_until_ = std::max(paused_until_, world.now() + time);
+    world.notify(&Observer::machine_changed, number_);
     world.marks.add("server.paused");
     world.trace.event(world.now(), "server.paused", number_ + 1,
                       static_cast<std::uint64_t>(time.count()));

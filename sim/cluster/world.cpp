@@ -230,7 +230,7 @@ const ServerProcess* World::most_advanced() const {
 
 void World::fail(CheckName judge, std::string message) {
     if (failure_) return;
-    trace.event(now_, "failure", 0, fingerprint(judge.form().name));
+    trace.event(now_, "failure", 0, fingerprint(judge.form().name), 0, message);
     failure_ = Failure{judge.form().verdict, judge.text(), std::move(message), now_};
 }
 

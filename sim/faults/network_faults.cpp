@@ -9,9 +9,9 @@ constexpr Duration usual_clog_time = std::chrono::seconds{5};
 
 // In a ring, each machine reaches only its nearest neighbours, which with it form a majority. In a
 // bridge, the two halves reach only the machine in the middle.
-bool is_cut_in(Shape shape, std::size_t low, std::size_t high, std::size_t size) {
-    if (shape == Shape::groups) return true;
-    if (shape == Shape::bridge || size == 3) return low < size / 2 && high > size / 2;
+bool is_cut_in(PartitionShape shape, std::size_t low, std::size_t high, std::size_t size) {
+    if (shape == PartitionShape::groups) return true;
+    if (shape == PartitionShape::bridge || size == 3) return low < size / 2 && high > size / 2;
     return std::min(high - low, size + low - high) > (size / 2 + 1) / 2;
 }
 
@@ -30,7 +30,7 @@ bool Faults::perform_shaped_partition(World& world, const Step& step, bool& lack
     std::vector<std::set<Endpoint>> groups;
     for (const Selector& target : step.targets) {
         const std::set<Endpoint> machines = select_endpoints(world, {target}, lacks_target);
-        if (step.shape == Shape::groups) {
+        if (step.shape == PartitionShape::groups) {
             groups.push_back(machines);
             continue;
         }
@@ -52,8 +52,9 @@ bool Faults::perform_shaped_partition(World& world, const Step& step, bool& lack
 std::optional<bool> Faults::perform_on_network(World& world, const Step& step, bool& lacks_target) {
     switch (step.verb) {
         case Verb::partition:
-            return step.shape == Shape::split ? perform_partition(world, step, lacks_target)
-                                              : perform_shaped_partition(world, step, lacks_target);
+            return step.shape == PartitionShape::split
+                       ? perform_partition(world, step, lacks_target)
+                       : perform_shaped_partition(world, step, lacks_target);
         case Verb::heal:
             world.network.heal_steps();
             world.filters.heal(world);

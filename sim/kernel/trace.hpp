@@ -41,6 +41,7 @@ public:
     // What an engine says in its own words. It goes to the file only: a run has the same hash
     // whether anybody reads along or not.
     void remark(Instant at, std::string_view kind, std::uint32_t whom, std::string_view text);
+    [[nodiscard]] bool is_written() const { return lines_ != nullptr; }
     [[nodiscard]] std::uint64_t hash() const { return hash_; }
     [[nodiscard]] std::uint64_t count() const { return count_; }
 

@@ -6,6 +6,7 @@
 #include "sim/faults/faults.hpp"
 #include "sim/faults/machine_faults.hpp"
 #include "sim/faults/swarm.hpp"
+#include "sim/narration/narrator.hpp"
 #include "sim/workloads/acl_tokens.hpp"
 #include "sim/workloads/backups.hpp"
 #include "sim/workloads/drains.hpp"
@@ -41,6 +42,8 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(Operators{scenario, root});
     parts.add(MachineFaults{});
     parts.add(DiskFaults{root});
+    // The narrator reads whole tables, which would take too long in a large world.
+    if (trace.is_written() && !scenario.large) parts.add(Narrator{write_note_to_trace});
     if (add_parts) add_parts(parts);
     return World{scenario, seed, trace, background, std::move(parts)};
 }

@@ -10,6 +10,21 @@
 namespace drover::sim {
 namespace {
 
+// Returns a line with the value of each fact in the assertion.
+std::string values_seen(const Facts& facts, const Assertion& assertion) {
+    std::set<std::string> values;
+    const auto add = [&](const FactForm& form, std::string_view argument) {
+        const std::string call = argument.empty() ? "" : "(" + std::string{argument} + ")";
+        values.insert(std::string{form.name} + call + " = " +
+                      std::to_string(facts.fact(form.name, argument)));
+    };
+    if (assertion.premise) assertion.premise->each_fact(add);
+    assertion.conclusion.each_fact(add);
+    std::string text;
+    for (const std::string& value : values) text += (text.empty() ? "\n  saw " : ", ") + value;
+    return text;
+}
+
 // What is known of the jobs that a condition is about.
 std::string tell_jobs(const World& world, const Predicate& condition) {
     const ServerProcess* const server = world.most_advanced();
@@ -31,6 +46,7 @@ std::string tell_jobs(const World& world, const Predicate& condition) {
 Assertions::Assertions(const Checks& checks)
     : checks_{&checks},
       unmet_since_(checks.always.size()),
+      unmet_values_(checks.always.size()),
       sometimes_(checks.sometimes.size()),
       eventually_(checks.eventually.size()) {}
 
@@ -56,8 +72,9 @@ void Assertions::look_always(World& world, const Facts& facts) {
         const bool too_long = since && world.now() - *since > one.within;
         const bool unmet =
             (!one.premise || one.premise->holds(facts)) && !one.conclusion.holds(facts);
+        if (unmet && (!since || too_long)) unmet_values_[i] = values_seen(facts, one);
         if (too_long || (unmet && one.within.count() == 0))
-            world.fail("always", "did not hold: " + one.text);
+            world.fail("always", "did not hold: " + one.text + unmet_values_[i]);
         since = unmet ? std::optional{since.value_or(world.now())} : std::nullopt;
     }
 }
@@ -71,7 +88,8 @@ void Assertions::check_deadlines(World& world) const {
         const Assertion& one = checks_->eventually[i];
         if (eventually_[i] || !is_overdue(world, one)) continue;
         world.fail("eventually",
-                   "has not come true in time: " + one.text + tell_jobs(world, one.conclusion));
+                   "has not come true in time: " + one.text + values_seen(world, one) +
+                       tell_jobs(world, one.conclusion));
     }
 }
 
@@ -86,13 +104,15 @@ void Assertions::check_end(World& world, const Facts& facts) const {
     const Assertion* const one = false_now(facts);
     if (one == nullptr) return;
     world.fail("eventually", "held for a while, but is false in the end: " + one->text +
-                                 tell_jobs(world, one->conclusion));
+                                 values_seen(facts, *one) + tell_jobs(world, one->conclusion));
 }
 
 std::string Assertions::outstanding(const World& world) const {
     for (std::size_t i = 0; i < eventually_.size(); ++i) {
         const Assertion& one = checks_->eventually[i];
-        if (!eventually_[i]) return "not yet true: " + one.text + tell_jobs(world, one.conclusion);
+        if (!eventually_[i])
+            return "not yet true: " + one.text + values_seen(world, one) +
+                   tell_jobs(world, one.conclusion);
     }
     return {};
 }

@@ -34,6 +34,7 @@ private:
 
     const Checks* checks_;
     std::vector<std::optional<Instant>> unmet_since_;  // of each "always"
+    std::vector<std::string> unmet_values_;            // the facts while it did not hold
     std::vector<bool> sometimes_;
     std::vector<bool> eventually_;
     std::optional<Instant> healed_at_;

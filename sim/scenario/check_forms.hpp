@@ -52,6 +52,7 @@ inline constexpr std::array check_forms{
     CheckForm{"protocol", Class::safety},
     CheckForm{"recovery", Class::safety},
     CheckForm{"releases", Class::safety},
+    CheckForm{"report-order", Class::safety},
     CheckForm{"rolling-restart", Class::safety},
     CheckForm{"setup", Class::safety},
     CheckForm{"state-machine-safety", Class::safety},

@@ -156,11 +156,12 @@ enum class ChangeMode : std::uint8_t { restart, signal, script };
 inline constexpr std::string_view step_start = ".started";
 
 // How a partition divides its targets.
-enum class Shape : std::uint8_t { split, ring, bridge, groups };
+enum class PartitionShape : std::uint8_t { split, ring, bridge, groups };
 
 struct Step {
     Position position;
     std::string id;
+    std::string text;        // its verb and keys, for people
     std::uint32_t round{1};  // the chaos phase from whose start `at` counts
     std::optional<Duration> at;
     std::optional<Predicate> when;  // once, at the first moment that it holds
@@ -199,7 +200,7 @@ struct Step {
     bool all_tasks{};         // restart-tasks: also those that have ended
     bool is_exclusive{true};  // no other fault restarts the machine before this one ends
     bool is_unsafe{};         // the disk forgets writes even if no other server has them
-    Shape shape{};
+    PartitionShape shape{};
     Duration offset{}, period{};  // of a clock
     std::int64_t drift_ppm{};
     std::uint64_t point{}, kept_writes{};  // crash-at

@@ -114,12 +114,13 @@ void read_shape(Section& section, const TargetReader& targets, Step& step) {
     if (!section.has("shape")) return;
     const YAML::Node node = section.child("shape");
     if (node.IsScalar()) {
-        if (node.Scalar() == "ring") step.shape = Shape::ring;
-        if (node.Scalar() == "bridge") step.shape = Shape::bridge;
-        if (node.Scalar() == "groups") step.shape = Shape::groups;
-        if (step.shape != Shape::split && section.has("from"))
+        if (node.Scalar() == "ring") step.shape = PartitionShape::ring;
+        if (node.Scalar() == "bridge") step.shape = PartitionShape::bridge;
+        if (node.Scalar() == "groups") step.shape = PartitionShape::groups;
+        if (step.shape != PartitionShape::split && section.has("from"))
             section.refuse("from", "this shape takes a target");
-        if (step.shape == Shape::split && node.Scalar() != "isolate" && node.Scalar() != "split") {
+        if (step.shape == PartitionShape::split && node.Scalar() != "isolate" &&
+            node.Scalar() != "split") {
             section.refuse(
                 "shape",
                 "write ring, bridge, groups, isolate, split or {kind: asymmetric, from: …, to: …}");
@@ -288,6 +289,17 @@ std::set<std::string, std::less<>> keys_of(const VerbForm& form) {
     return keys;
 }
 
+std::string keys_text(const YAML::Node& step) {
+    std::string text;
+    for (const auto& pair : step) {
+        const std::string& key = pair.first.Scalar();
+        if (std::ranges::count(step_keys, key) > 0) continue;
+        text += ", " + key + ": " +
+                (pair.second.IsScalar() ? pair.second.Scalar() : YAML::Dump(pair.second));
+    }
+    return text;
+}
+
 Step read_step(const YAML::Node& node, std::size_t number, const Scenario& known) {
     Section section{node, "timeline[" + std::to_string(number) + "]"};
     Step step;
@@ -317,6 +329,7 @@ Step read_step(const YAML::Node& node, std::size_t number, const Scenario& known
     read_details(section, *form, step);
     read_fault_details(section, step);
     section.finish();
+    step.text = verb + keys_text(node);
     check_completeness(section, *form, step);
     return step;
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/job.pb.h"
@@ -146,6 +147,7 @@ Placer::Source Placer::source_of(const Placement& placement) const {
         }
     }
     if (proven != nullptr) {
+        SOMETIMES("scheduler.proven_version_placed");
         auto job = inputs_.view.job_version(key, proven->job_version());
         if (job != nullptr) return {std::move(job), proven->id()};
     }
@@ -207,6 +209,7 @@ Wish Placer::wish_of(const Placement& placement, const Source& source) const {
     if (placement.previous == nullptr) return wish;
     const auto& previous = *placement.previous;
     if (previous.client_status == state::ClientStatus::failed) {
+        SOMETIMES("scheduler.failed_node_avoided");
         wish.penalised.push_back(previous.node_id);
     }
     const auto tracker = previous.body.reschedule_tracker();
@@ -334,6 +337,7 @@ void Placer::add_exhausted(schema::AllocMetric& metrics, const GroupShape& shape
     const bool cpu = count_of(metrics.dimension_exhausted(), "cpu") > 0;
     const bool memory = count_of(metrics.dimension_exhausted(), "memory") > 0;
     if (count_of(metrics.dimension_exhausted(), "cores") > 0) {
+        SOMETIMES("scheduler.cores_exhausted");
         for (const auto& request : shape.units.cores) {
             auto& resources = resources_of(metrics, request.task);
             resources.set_cores(capped_sum(resources.cores(), request.count));
@@ -472,6 +476,7 @@ schema::Allocation Placer::whole(const Placement& placement, const Source& sourc
         const bool updated =
             placement.destructive && placement.previous->body.job_version() != placed.job_version();
         if (placement.reschedule) {
+            SOMETIMES("scheduler.allocation_rescheduled");
             *placed.mutable_reschedule_tracker() =
                 tracker_after(*placement.previous, inputs_.plan.wall);
         } else if (!updated && placement.previous->body.has_reschedule_tracker()) {

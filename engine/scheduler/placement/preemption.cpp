@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/state/group_index.hpp"
@@ -206,12 +207,14 @@ Preemption::OnNode Preemption::look_at(std::uint32_t node) const {
     for (const auto& row : view_.allocations_on(state::to_uuid(fleet_.node(node)->id()))) {
         if (row->terminal() || fleet_.is_stopped(row->id)) continue;
         if (!may_take(*row)) {
+            SOMETIMES("scheduler.allocation_not_preemptible");
             there.staying.push_back(row);
             continue;
         }
         PreemptionCandidate candidate{row->job->priority(), row->usage, 0, 0};
         const std::string group{row->body.task_group()};
         if (const auto* spec = state::indexed_group(row->job, group)) {
+            SOMETIMES("scheduler.preemption_candidate");
             candidate.max_parallel = spec->migrate().max_parallel();
         }
         const auto taken = taken_.find({state::job_of(*row), group});

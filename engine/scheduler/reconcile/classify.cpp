@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
@@ -29,7 +30,10 @@ AllocationSet Classes::* class_of_stopped(const state::AllocationRow& row) {
 
 AllocationSet Classes::* class_on_disconnected(const state::AllocationRow& row) {
     if (row.client_status == ClientStatus::unknown) return &Classes::untainted;
-    if (row.client_status == ClientStatus::pending) return &Classes::lost;
+    if (row.client_status == ClientStatus::pending) {
+        SOMETIMES("scheduler.pending_on_disconnected_node");
+        return &Classes::lost;
+    }
     const bool awaited = lost_after(row).count() > 0 || !replaced_on_disconnect(row);
     return awaited ? &Classes::disconnecting : &Classes::lost;
 }
@@ -54,7 +58,10 @@ AllocationSet Classes::* class_of(const state::AllocationRow& row, const Tainted
     if (row.terminal() && !reconnect) {
         return is_canary(row) && should_migrate(row) ? &Classes::migrate : &Classes::untainted;
     }
-    if (is_expired(row, now)) return &Classes::expiring;
+    if (is_expired(row, now)) {
+        SOMETIMES("scheduler.disconnect_expires");
+        return &Classes::expiring;
+    }
     if (reconnect && failed && row.desired_status == DesiredStatus::stop) return &Classes::ignore;
 
     const auto taint = tainted.find(row.node_id);
@@ -65,7 +72,10 @@ AllocationSet Classes::* class_of(const state::AllocationRow& row, const Tainted
     if (!is_tainted || (node != nullptr && node->status() == "ready")) {
         return reconnect ? &Classes::reconnecting : &Classes::untainted;
     }
-    if (node == nullptr) return &Classes::lost;
+    if (node == nullptr) {
+        SOMETIMES("scheduler.node_purged_under_allocation");
+        return &Classes::lost;
+    }
     if (node->status() == "down") return class_on_down(row);
     return &Classes::untainted;
 }
@@ -74,7 +84,10 @@ enum class Filter : std::uint8_t { keep, drop, consider };
 
 Filter filter_batch(const state::AllocationRow& row) {
     const auto transition = row.body.desired_transition();
-    if (transition.migrate_disable_placement()) return Filter::keep;
+    if (transition.migrate_disable_placement()) {
+        SOMETIMES("scheduler.drained_batch_not_replaced");
+        return Filter::keep;
+    }
     if (transition.reschedule()) return Filter::consider;
     if (row.desired_status == DesiredStatus::stop) {
         if (ran_successfully(row)) return Filter::keep;
@@ -115,12 +128,19 @@ void consider(const state::AllocationPtr& allocation, const RescheduleInputs& in
                           !transition.reschedule() && !row.body.deployment_status().healthy() &&
                           row.body.deployment_id() == inputs.deployment->id();
     const auto keep = [&] { found.untainted.emplace(row.id, allocation); };
-    if (deployed) return keep();
+    if (deployed) {
+        SOMETIMES("scheduler.deployment_owns_failure");
+        return keep();
+    }
     if (transition.force_reschedule() && row.client_terminal()) {
+        SOMETIMES("scheduler.reschedule_forced");
         found.now.emplace(row.id, allocation);
         return;
     }
-    if (out_of_reach && !replaced_on_disconnect(row)) return keep();
+    if (out_of_reach && !replaced_on_disconnect(row)) {
+        SOMETIMES("scheduler.unknown_not_replaced");
+        return keep();
+    }
 
     const auto time = time_of(row, inputs);
     if (!time || !time->eligible) return keep();
@@ -136,7 +156,10 @@ void consider(const state::AllocationPtr& allocation, const RescheduleInputs& in
         return;
     }
     keep();
-    if (!inputs.looks.before(time->at)) found.later.push_back({allocation, time->at});
+    if (!inputs.looks.before(time->at)) {
+        SOMETIMES("scheduler.reschedule_delayed");
+        found.later.push_back({allocation, time->at});
+    }
 }
 
 }  // namespace

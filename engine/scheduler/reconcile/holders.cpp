@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
@@ -61,7 +62,10 @@ bool replacement_wins(const std::string& strategy, const state::AllocationRow& r
                       const state::AllocationRow& original) {
     if (strategy == "keep_original") return false;
     if (strategy == "keep_replacement") return true;
-    if (strategy == "longest_running") return ran_longer(replacement, original);
+    if (strategy == "longest_running") {
+        SOMETIMES("scheduler.longest_running_compared");
+        return ran_longer(replacement, original);
+    }
     return scores_better(replacement, original);
 }
 
@@ -137,6 +141,7 @@ std::vector<Contender> contenders(const Classes& classes, const Contest& contest
                           {}};
             one.presence = presence_of(one, contest.batch);
             if (!row->body.next_allocation().empty() && !row->terminal()) {
+                SOMETIMES("scheduler.replaced_allocation_lives");
                 if (!successors) successors.emplace(contest.known);
                 if (const auto next = successors->of(*row)) one.index = index_of(next->body.name());
             }
@@ -166,11 +171,13 @@ RivalOutcome outcome_of(const Contender& loser, const Contender& holder) {
         return RivalOutcome::lost;
     if (row.server_terminal()) return RivalOutcome::over;
     if (row.client_terminal()) {
+        SOMETIMES("scheduler.rival_has_ended");
         return row.client_status == ClientStatus::failed ? RivalOutcome::superseded
                                                          : RivalOutcome::over;
     }
     const bool is_outdated = loser.version() < holder.version();
     if (loser.presence == Presence::absent) {
+        SOMETIMES("scheduler.rival_unreachable");
         const bool may_win = !is_outdated && !should_migrate(row);
         return may_win ? RivalOutcome::waits : RivalOutcome::superseded;
     }

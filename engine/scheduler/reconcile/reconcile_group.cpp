@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
@@ -127,7 +128,10 @@ void GroupRun::drop_old_batch() {
             update == job_.inputs.updates.end() || update->second != Update::destructive;
         const bool counts = is_same_work && row.client_status == state::ClientStatus::complete &&
                             newest[index_of(row.body.name())] == row.body.job_version();
-        if (!counts) desired_.set_ignore(desired_.ignore() + 1);
+        if (!counts) {
+            SOMETIMES("scheduler.old_batch_work_dropped");
+            desired_.set_ignore(desired_.ignore() + 1);
+        }
         return !counts;
     });
 }
@@ -142,11 +146,17 @@ void GroupRun::stop_superseded_canaries() {
         }
     };
     if (job_.old_deployment) add_unpromoted(*job_.old_deployment);
-    if (current && job_.failed) add_unpromoted(*current);
+    if (current && job_.failed) {
+        SOMETIMES("scheduler.failed_deployment_reconciled");
+        add_unpromoted(*current);
+    }
     // Their deployment may be gone, as after a purge.
     for (const auto& [id, row] : all_) {
         const bool mine = current && row->body.deployment_id() == current->id();
-        if (is_canary(*row) && !mine) superseded.emplace(id, row);
+        if (is_canary(*row) && !mine) {
+            SOMETIMES("scheduler.canary_without_deployment");
+            superseded.emplace(id, row);
+        }
     }
     job_.stop(superseded, not_needed);
     desired_.set_stop(desired_.stop() + superseded.size());
@@ -171,6 +181,7 @@ void GroupRun::settle(const Rival& rival) {
     const auto& row = rival.allocation;
     switch (rival.lot) {
         case RivalOutcome::waits:
+            SOMETIMES("scheduler.rival_waits");
             waiting_.emplace(row->id, row);
             desired_.set_ignore(desired_.ignore() + 1);
             return;
@@ -182,8 +193,10 @@ void GroupRun::settle(const Rival& rival) {
             desired_.set_stop(desired_.stop() + 1);
             return;
         case RivalOutcome::superseded:
+            SOMETIMES("scheduler.rival_superseded");
             return stop(row, not_needed);
         case RivalOutcome::outdone:
+            SOMETIMES("scheduler.rival_stopped_on_reconnect");
             return stop(row, "alloc not needed due to disconnected client reconnect");
         case RivalOutcome::duplicate:
             duplicates_.emplace(row->id, row);
@@ -218,6 +231,7 @@ void GroupRun::take_out_lost_canaries() {
     const auto take_out = [&](AllocationSet& set, const char* why, const char* client_status) {
         for (const auto& [id, row] : trials_) {
             if (set.erase(id) == 0) continue;
+            SOMETIMES("scheduler.canary_leaves_node");
             job_.result.stops.push_back({row, why, client_status, {}});
         }
     };
@@ -240,7 +254,10 @@ void GroupRun::wait_for_stopping_clients() {
             if (state.value() == "lost") since = WallTime{state.time()};
         }
         const WallTime over = since + *stop_after + grace;
-        if (over > job_.inputs.now) lost_later_.push_back({row, over});
+        if (over > job_.inputs.now) {
+            SOMETIMES("scheduler.replacement_awaits_client_stop");
+            lost_later_.push_back({row, over});
+        }
     }
 }
 
@@ -309,6 +326,7 @@ void GroupRun::stop_surplus() {
         duplicates_.erase(last);
     }
     if (turn.size() > count_) {
+        SOMETIMES("scheduler.group_scaled_down");
         std::stable_sort(turn.begin(), turn.end(), [&](const auto& a, const auto& b) {
             return attachment(classes_.migrate, *a) > attachment(classes_.migrate, *b);
         });
@@ -340,7 +358,10 @@ void GroupRun::decide_updates() {
         const bool awaits_canary = on_trial.contains(row->body.name()) && !trials_.contains(id);
         if (update == Update::in_place && awaits_canary) update = Update::none;
         if (update == Update::destructive) destructive_.emplace(id, row);
-        if (update == Update::in_place) in_place_.emplace(id, row);
+        if (update == Update::in_place) {
+            SOMETIMES("scheduler.updated_in_place");
+            in_place_.emplace(id, row);
+        }
         if (update == Update::none) desired_.set_ignore(desired_.ignore() + 1);
     }
     for (const auto& row : in_name_order(in_place_)) job_.result.in_place.push_back(row);
@@ -372,6 +393,7 @@ void GroupRun::require_canaries() {
     for (const auto& [id, row] : destructive_) replaced.emplace(row->body.name());
     const std::size_t missing = wanted - canaries_.size();
     desired_.set_canary(missing);
+    SOMETIMES("scheduler.canaries_placed");
     for (auto& name : names_.next_canaries(missing, taken, replaced)) {
         Placement canary;
         canary.group = name_;
@@ -390,7 +412,10 @@ std::size_t GroupRun::update_limit() const {
     for (const auto& [id, row] : untainted_) {
         if (row->body.deployment_id() != job_.result.current->id()) continue;
         const auto status = row->body.deployment_status();
-        if (status.has_healthy() && !status.healthy()) return 0;
+        if (status.has_healthy() && !status.healthy()) {
+            SOMETIMES("scheduler.unhealthy_halts_update");
+            return 0;
+        }
         if (!status.has_healthy() && limit > 0) --limit;
     }
     return limit;
@@ -433,6 +458,7 @@ std::vector<Placement> GroupRun::missing_placements() {
     const auto before = forgotten();
     for (auto& name : names_.next(count_ - existing)) {
         if (const auto at = before.find(index_of(name)); at != before.end()) {
+            SOMETIMES("scheduler.missed_allocation_replaced");
             place.push_back(replacement_of(at->second));
             continue;
         }

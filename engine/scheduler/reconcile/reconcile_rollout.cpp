@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/saturating.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/schema/allocation.pb.h"
 
@@ -118,6 +119,7 @@ bool GroupRun::is_complete() const {
 void GroupRun::take_in_returned() {
     for (const auto& [id, row] : classes_.reconnecting) {
         if (row->client_status == state::ClientStatus::failed) {
+            SOMETIMES("scheduler.returned_allocation_failed");
             classes_.untainted.emplace(id, row);
             continue;
         }

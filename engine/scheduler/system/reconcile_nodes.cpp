@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/reconcile/changes.hpp"
@@ -100,6 +101,7 @@ void NodeRun::look_at(const state::AllocationPtr& row) {
     }
     const Slot slot{row->node_id, std::string{row->body.name()}};
     if (should_migrate(*row)) {
+        SOMETIMES("scheduler.system_allocation_drained");
         // Asked to go by an operator or by the drain of its node: to a node that is still in use a
         // system job comes back.
         if (inputs_.to_completion) held_.insert(slot);
@@ -113,6 +115,7 @@ void NodeRun::look_at(const state::AllocationPtr& row) {
         return look_at_tainted(row, node);
     }
     if (needs_to_reconnect(*row)) {
+        SOMETIMES("scheduler.system_allocation_returns");
         result_.notes[row->id] = {row, std::string{row->body.client_status()}, {}, {}};
         auto& desired = desired_of(*row);
         desired.set_reconnect(desired.reconnect() + 1);
@@ -130,6 +133,7 @@ void NodeRun::look_at_tainted(const state::AllocationPtr& row, const schema::Nod
         row, "unknown", "alloc is unknown since its node is disconnected", {}};
     auto& desired = desired_of(*row);
     desired.set_disconnect(desired.disconnect() + 1);
+    SOMETIMES("scheduler.system_allocation_disconnects");
 }
 
 void NodeRun::look_at_version(const state::AllocationPtr& row) {
@@ -164,6 +168,7 @@ void NodeRun::place_missing(const Uuid& node) {
         const auto ended = ended_.find({node, name});
         const bool known = ended != ended_.end();
         if (known && is_done(*ended->second)) {
+            SOMETIMES("scheduler.sysbatch_already_done");
             ignore(*ended->second);
             continue;
         }

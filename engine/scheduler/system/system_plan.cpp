@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/constraint.hpp"
 #include "engine/scheduler/feasible/score.hpp"
 #include "engine/scheduler/placement/annotations.hpp"
@@ -22,6 +23,7 @@ std::vector<state::AllocationPtr> take_out_purged(NodeInputs& inputs) {
     std::erase_if(inputs.allocations, [&](const state::AllocationPtr& row) {
         if (!state::is_of_purged_job(*row, *inputs.job)) return false;
         taken.push_back(row);
+        SOMETIMES("scheduler.purged_system_job_returns");
         return true;
     });
     return taken;
@@ -159,6 +161,7 @@ bool SystemRun::place(const NodePlacement& placement, const Source& source) {
     // A replacement may use what it replaces.
     if (replaces) fleet_.stop(*placement.previous);
     if (!filtered(placement, shape, node).empty()) {
+        SOMETIMES("scheduler.system_node_filtered");
         // The new version has no business on this node, and the old one is over.
         if (replaces) writer_.stop({placement.previous, updated, {}, {}});
         // A higher feature level wakes the blocked evaluation.
@@ -173,6 +176,7 @@ bool SystemRun::place(const NodePlacement& placement, const Source& source) {
         if (!victims.empty()) dimension.clear();
     }
     if (!dimension.empty()) {
+        SOMETIMES("scheduler.system_node_exhausted");
         if (replaces) fleet_.undo_stop(*placement.previous);
         exhausted(placement, shape, dimension);
         return false;
@@ -214,6 +218,7 @@ void SystemRun::write(const NodePlacement& placement, const Source& source, std:
         placed.add_preempted_allocations(victim->id.raw());
         writer_.preempt(*victim, placed.id());
         ++preempted_[placement.group];
+        SOMETIMES("scheduler.system_job_preempts");
     }
     if (source.job == job_) join_rollout(placed, source.canary);
     fleet_.place(number, placement.group, usage, placed.allocated_resources());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 
@@ -37,6 +38,7 @@ void SystemRollout::choose() {
         done_ = latest->status() == "successful";
         if (!done_) current_ = *latest;
     } else if (is_active(*latest)) {
+        SOMETIMES("scheduler.system_deployment_cancelled");
         ended_ = status_update(*latest, "cancelled",
                                inputs_.job == nullptr ? "Cancelled because job is stopped"
                                                       : "Cancelled due to newer version of job");
@@ -92,6 +94,7 @@ void SystemRollout::decide_canaries(Group& group) {
     const auto& update = group.group->update();
     std::int64_t wanted = group.state.desired_canaries();
     if (created_ && inputs_.job->version() > 0 && update.canary() > 0) {
+        SOMETIMES("scheduler.system_canaries");
         wanted = std::min<std::int64_t>((update.canary() * group.destructive + 99) / 100,
                                         update.max_parallel());
     }
