@@ -26,6 +26,7 @@ void IdentityLease::hold(const IdentityFetched& token, Turn& turn) {
     const WallTime received = std::min(token.received, turn.wall);
     renew_at_ = received + turn.prng.between(lifetime_ / 5 * 2, lifetime_ / 2);
     expires_at_ = received + lifetime_;
+    renew_by_ = after(turn.now, std::max(*renew_at_ - turn.wall, Duration{}));
 }
 
 // A twentieth of the lifetime leaves room for about ten retries before the token expires.
@@ -49,8 +50,9 @@ bool IdentityLease::may_fetch(Instant now) {
 bool IdentityLease::needs_renewal(const Turn& turn) {
     check_at_.reset();
     if (!may_fetch(turn.now) || !renew_at_) return false;
-    if (is_due(turn.wall)) return true;
-    check_at_ = after(turn.now, std::min(*renew_at_ - turn.wall, wall_clock_poll));
+    if (is_due(turn.wall) || turn.now >= renew_by_) return true;
+    check_at_ =
+        after(turn.now, std::min({*renew_at_ - turn.wall, renew_by_ - turn.now, wall_clock_poll}));
     return false;
 }
 

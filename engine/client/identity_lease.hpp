@@ -28,6 +28,7 @@ public:
     }
 
 private:
+    Instant renew_by_{};  // this deadline holds even if the wall clock is set back
     bool is_held_{};
     Duration lifetime_{};
     std::optional<WallTime> renew_at_, expires_at_;

@@ -10,6 +10,7 @@
 #include "engine/server/long_job_ids.hpp"
 #include "engine/server/own_region.hpp"
 #include "engine/server/snapshot.hpp"
+#include "engine/storage/recovery.hpp"
 
 namespace drover::server {
 namespace {
@@ -179,6 +180,18 @@ void Server::Core::hear(Step& step, raft::RaftId from, const raft::Message& mess
     }
     clock_skew_.observe(step, known_, from, message.sent_at_ns);
     if (asks(message)) tell_if_no_member(step, from);
+    // A heartbeat commits only what its receiver has acknowledged. The leader would never send
+    // those entries again, and this server's vote could undo their commit.
+    const auto* beat = std::get_if<raft::MsgHeartbeat>(&message.body);
+    if (beat != nullptr && message.to == raft_.id() && message.term >= raft_.term() &&
+        beat->commit > raft_.last_index()) {
+        SOMETIMES("server.acknowledged_entries_lost");
+        return halt(step, "this server has acknowledged entry " +
+                              std::to_string(beat->commit.value()) + ", but its log ends at " +
+                              std::to_string(raft_.last_index().value()) +
+                              ": its disk has lost writes, or was restored from a copy; " +
+                              storage::start_afresh);
+    }
     const auto* snap = std::get_if<raft::MsgSnap>(&message.body);
     if (snap != nullptr && message.term >= raft_.term() &&
         snap->snapshot.meta.index > raft_.commit_index()) {

@@ -17,6 +17,9 @@ namespace drover::io {
 
 class DurableMarks {
 public:
+    using Sizes = std::map<std::uint64_t, std::uint64_t>;  // durable size by file number
+    [[nodiscard]] static Sizes read(const std::filesystem::path& directory);
+
     // Returns the instance for a store directory, which all of its open files share. If the mark
     // file cannot be written, the store works without it.
     [[nodiscard]] static std::shared_ptr<DurableMarks> of(const std::filesystem::path& directory);
@@ -29,9 +32,7 @@ public:
     void set(std::uint64_t number, std::uint64_t size);
 
 private:
-    using Sizes = std::map<std::uint64_t, std::uint64_t>;  // durable size by file number
     explicit DurableMarks(const std::filesystem::path& directory);
-    [[nodiscard]] static Sizes read(const std::filesystem::path& directory);
 
     std::mutex mutex_;
     std::optional<MarkFile> mark_;

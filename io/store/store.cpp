@@ -11,7 +11,6 @@
 
 #include <rocksdb/db.h>
 #include <rocksdb/options.h>
-#include <rocksdb/sst_file_reader.h>
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
@@ -28,6 +27,7 @@
 #include "io/disk/durable_file.hpp"
 #include "io/disk/private_file.hpp"
 #include "io/runtime/idle_poll.hpp"
+#include "io/store/hidden_damage.hpp"
 #include "io/store/store_lock.hpp"
 #include "io/store/store_log.hpp"
 #include "io/store/wal_files.hpp"
@@ -43,7 +43,7 @@ std::string_view view(const rocksdb::Slice& text) { return {text.data(), text.si
 Error store_error(const rocksdb::Status& status, const std::filesystem::path& directory,
                   const std::string& damaged_file = {}) {
     const std::string where = "store " + directory.string() + ": " + status.ToString();
-    if (status.IsCorruption()) {
+    if (status.IsCorruption() || status.IsPathNotFound()) {
         return {Errc::corrupt,
                 where + damaged_file +
                     " (a record is damaged and good ones follow it, or a file or its end is "
@@ -60,22 +60,6 @@ Error store_error(const rocksdb::Status& status, const std::filesystem::path& di
                                     "choose another data_dir"};
     }
     return {Errc::internal, where + "; check free space, permissions and the disk's health"};
-}
-
-rocksdb::Options rocksdb_options(const StoreOptions& options);
-
-// Checks every table, since RocksDB blames the manifest where a table's properties are damaged.
-std::string damaged_tables(const std::filesystem::path& directory) {
-    std::string named;
-    std::error_code error;
-    for (const auto& entry : std::filesystem::directory_iterator{directory, error}) {
-        if (entry.path().extension() != ".sst") continue;
-        rocksdb::SstFileReader table{rocksdb_options({})};
-        rocksdb::Status status = table.Open(entry.path().string());
-        if (status.ok()) status = table.VerifyChecksum();
-        if (!status.ok()) named += " in " + entry.path().filename().string();
-    }
-    return named;
 }
 
 rocksdb::Options rocksdb_options(const StoreOptions& options) {
@@ -100,7 +84,8 @@ rocksdb::Options rocksdb_options(const StoreOptions& options) {
 Error open_error(const rocksdb::Status& status, const std::filesystem::path& directory,
                  const StoreLog& told) {
     std::string damaged = told.damaged_file();
-    if (status.IsCorruption() && damaged.empty()) damaged = damaged_tables(directory);
+    if (status.IsCorruption() && damaged.empty())
+        damaged = damaged_tables(directory, rocksdb_options({}));
     return store_error(status, directory, damaged);
 }
 
@@ -258,7 +243,8 @@ Result<std::unique_ptr<RocksStore>> RocksStore::open(const std::filesystem::path
     const auto told = std::make_shared<StoreLog>(directory / "LOG");
     tuned.info_log = told;
     rocksdb::DB* db = nullptr;
-    const rocksdb::Status status = rocksdb::DB::Open(tuned, directory.string(), &db);
+    rocksdb::Status status = find_hidden_damage(directory, tuned);
+    if (status.ok()) status = rocksdb::DB::Open(tuned, directory.string(), &db);
     if (!status.ok()) {
         return tl::unexpected<Error>{open_error(status, directory, *told)};
     }
@@ -283,7 +269,8 @@ Result<std::unique_ptr<RocksStore>> RocksStore::open_read_only(
     const auto told = std::make_shared<StoreLog>();
     options.info_log = told;
     rocksdb::DB* db = nullptr;
-    const rocksdb::Status status = rocksdb::DB::OpenForReadOnly(options, directory.string(), &db);
+    rocksdb::Status status = find_hidden_damage(directory, options);
+    if (status.ok()) status = rocksdb::DB::OpenForReadOnly(options, directory.string(), &db);
     if (!status.ok()) return tl::unexpected<Error>{open_error(status, directory, *told)};
     impl->db.reset(db);
     return begin(std::move(impl));

@@ -264,6 +264,12 @@ Result<std::uint64_t> end_of_file(const std::string& file) {
     return end->size;
 }
 
+// A file's name must be durable before a mark names the file: see hidden_damage.hpp.
+IOStatus sync_name(const std::filesystem::path& file) {
+    const auto synced = sync_directory(file.parent_path());
+    return synced ? IOStatus::OK() : IOStatus::IOError(synced.error().message);
+}
+
 class WalFiles final : public rocksdb::FileSystemWrapper {
 public:
     WalFiles() : FileSystemWrapper{rocksdb::FileSystem::Default()} {}
@@ -273,12 +279,12 @@ public:
                              std::unique_ptr<rocksdb::FSWritableFile>* result,
                              IODebugContext* debug) override {
         if (is_log(file)) *result = PrewrittenLog::create(file);
-        if (is_log(file) && *result) return IOStatus::OK();
+        if (is_log(file) && *result) return sync_name(file);
         prepare_private(file);
         IOStatus status = FileSystemWrapper::NewWritableFile(file, options, result, debug);
-        if (status.ok() && only_grows(file))
-            *result = std::make_unique<SyncedFile>(std::move(*result), file);
-        return status;
+        if (!status.ok() || !only_grows(file)) return status;
+        *result = std::make_unique<SyncedFile>(std::move(*result), file);
+        return sync_name(file);
     }
     IOStatus DeleteFile(const std::string& file, const IOOptions& options,
                         IODebugContext* debug) override {

@@ -138,8 +138,11 @@ void LivenessChecker::check_leader(World& world, const ServerProcess& server,
 
 // Each call checks one node agent, in round-robin order.
 void LivenessChecker::check_next_agent(World& world) {
-    if (world.nodes.empty()) return;
-    const NodeProcess& node = world.nodes[next_agent_++ % world.nodes.size()];
+    // Reading an agent's allocations is expensive, so a small cluster skips some turns.
+    constexpr std::size_t turns_min = 30;
+    const std::size_t turn = next_agent_++ % std::max(world.nodes.size(), turns_min);
+    if (turn >= world.nodes.size()) return;
+    const NodeProcess& node = world.nodes[turn];
     if (!node.agent_runs()) return;
     for (const auto& allocation : node.allocations()) {
         const bool waits = allocation.client_status == "pending" && !allocation.stopping;

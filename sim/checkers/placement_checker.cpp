@@ -404,6 +404,9 @@ void PlacementChecker::check_alone(World& world, const schema::Allocation& alloc
             if (runs_on_every_node(*other->job)) continue;  // one name on each node
             const auto* const group = group_named(*other->job, allocation.task_group());
             if (group == nullptr || group->disconnect().stop_on_client_after() == 0) continue;
+            if (other->body.job_version() != allocation.job_version() &&
+                (allocation.deployment_status().canary() || is_canary(server->view(), *other)))
+                continue;  // a canary runs beside the allocation of its name
             if (is_hindered_from_stopping(world, node, task.key.allocation)) continue;
             world.fail("alone", "a task of " + allocation.name() +
                                     " was started while another one of " +

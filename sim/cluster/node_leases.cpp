@@ -75,9 +75,11 @@ std::vector<NodeIntegrations::HeldGrant> NodeIntegrations::held_grants(const Wor
 }
 
 void NodeIntegrations::audit_grants(World& world) {
+    const std::vector<HeldGrant> grants = held_grants(world);
+    if (grants.empty()) return agent_.ended.clear();
     const auto all = world.nodes[node_].allocations();
     std::map<consul_vault::TaskName, Instant> ended;
-    for (const HeldGrant& held : held_grants(world)) {
+    for (const HeldGrant& held : grants) {
         const consul_vault::TaskName& task = held.grant->task;
         if (!has_owner_ended(all, task)) continue;
         const Instant ended_at = ended[task] =

@@ -65,7 +65,6 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
         return draw.percent(percent) && cluster.traits.insert(trait).second;
     };
     if (cluster.servers > 1) cluster.traits.insert("peers");
-    if (cluster.servers > 3) add("spare server", 70);
     if (cluster.level > 1) cluster.traits.insert("level 2");
     add("cas-register", 15);
     add("watcher", 10);
@@ -73,6 +72,7 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
     add("administrator", 25);
     if (cluster.level < state::newest_level) return;
     cluster.traits.insert("current");
+    if (cluster.servers > 3) add("spare server", 70);
     add("subscriber", 10);
     if (add("acl", 20)) add("token-holder", 50);
     // Lock holders bring placeholder root keys, with which no variable can be encrypted.

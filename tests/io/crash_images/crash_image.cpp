@@ -18,9 +18,12 @@ struct RecordedFile {
         const std::uint64_t quarters_kept = prng == nullptr ? 4 : prng->below(5);
         std::string bytes;
         for (std::size_t i = 0; i < changes.size(); ++i) {
-            const auto is_kept = [&] { return i < synced || quarters_kept == 4 || prng->chance(quarters_kept, 4); };
+            const auto is_kept = [&] {
+                return i < synced || quarters_kept == 4 || prng->chance(quarters_kept, 4);
+            };
             const FileOperation& change = *changes[i];
-            if (change.kind == FileOperation::Kind::truncate && is_kept()) bytes.resize(change.offset);
+            if (change.kind == FileOperation::Kind::truncate && is_kept())
+                bytes.resize(change.offset);
             const std::size_t end = change.offset + change.data.size();
             for (std::size_t at = change.offset, next = 0; at < end; at = next) {
                 next = std::min(end, (at / sector_bytes + 1) * sector_bytes);
@@ -61,14 +64,18 @@ Image crash_image(std::span<const FileOperation> operations, Prng* prng) {
         }
         const std::size_t number = directory.listings.back().at(path);
         if (operation.kind == Kind::sync) files[number].synced = files[number].changes.size();
-        if (operation.kind == Kind::write || operation.kind == Kind::truncate) files[number].changes.push_back(&operation);
-        if (operation.kind == Kind::unlink || operation.kind == Kind::rename) directory.change().erase(path);
+        if (operation.kind == Kind::write || operation.kind == Kind::truncate)
+            files[number].changes.push_back(&operation);
+        if (operation.kind == Kind::unlink || operation.kind == Kind::rename)
+            directory.change().erase(path);
         if (operation.kind == Kind::rename) directory.listings.back()[operation.data] = number;
     }
     Image image;
     for (const auto& [name, directory] : directories) {
         const auto& all = directory.listings;
-        for (const auto& [path, number] : prng == nullptr ? all.back() : all[prng->below(all.size())]) image[path] = files[number].content(prng);
+        for (const auto& [path, number] :
+             prng == nullptr ? all.back() : all[prng->below(all.size())])
+            image[path] = files[number].content(prng);
     }
     return image;
 }
@@ -76,7 +83,8 @@ Image crash_image(std::span<const FileOperation> operations, Prng* prng) {
 std::string damage(Image& image, const std::string& folder, Prng& prng) {
     std::vector<std::string> paths;
     for (const auto& [path, bytes] : image) {
-        if (path.starts_with(folder) && bytes.find_first_not_of('\0') != bytes.npos) paths.push_back(path);
+        if (path.starts_with(folder) && bytes.find_first_not_of('\0') != bytes.npos)
+            paths.push_back(path);
     }
     if (paths.empty()) return "no damage";
     const std::string path = paths[prng.below(paths.size())];
@@ -94,7 +102,8 @@ std::string damage(Image& image, const std::string& folder, Prng& prng) {
             bytes.replace(sector, length, length, '\0');
             return "a lost sector" + place;
         case 2:
-            bytes.substr(prng.below(used) / sector_bytes * sector_bytes, length).copy(&bytes[sector], length);
+            bytes.substr(prng.below(used) / sector_bytes * sector_bytes, length)
+                .copy(&bytes[sector], length);
             return "a misplaced sector" + place;
         case 3:
             bytes.resize(at);

@@ -1,4 +1,5 @@
-// Builds the files that a power failure can leave after recorded operations, and damages such files.
+// Builds the files that a power failure can leave after recorded operations, and damages such
+// files.
 #pragma once
 
 #include <map>
@@ -11,7 +12,8 @@ namespace drover::io {
 
 using Image = std::map<std::string, std::string>;  // contents by path
 
-// What was synced stays. Of the other writes, each sector is kept or lost by itself, and each directory keeps a prefix of its unsynced changes. Without `prng`, everything is kept.
+// What was synced stays. Of the other writes, each sector is kept or lost by itself, and each
+// directory keeps a prefix of its unsynced changes. Without `prng`, everything is kept.
 [[nodiscard]] Image crash_image(std::span<const FileOperation> operations, Prng* prng);
 
 // Damages one file below `folder`, and returns a description of the damage.

@@ -1,7 +1,7 @@
-// Opens the real store from images of power failures, and from damaged images. DROVER_CRASH_IMAGES sets
-// the number of each.
-#include <cstdlib>
+// Opens the real store from images of power failures, and from damaged images. DROVER_CRASH_IMAGES
+// sets the number of each.
 #include <gtest/gtest.h>
+#include <cstdlib>
 #include <iostream>
 
 #include "io/store/snapshot_files.hpp"
@@ -37,7 +37,9 @@ std::string snapshot_bytes(std::uint64_t index) { return std::string(3000 + inde
 KvBatch next_batch(Records& records, std::uint64_t& last, Prng& prng) {
     const auto key = [](std::uint64_t index) { return "log/" + std::to_string(index); };
     KvBatch batch;
-    const auto put = [&](const std::string& name, const std::string& value) { batch.put(name, records[name] = value); };
+    const auto put = [&](const std::string& name, const std::string& value) {
+        batch.put(name, records[name] = value);
+    };
     const auto erase = [&](const std::string& first, const std::string& end) {
         batch.erase_range(first, end);
         records.erase(records.lower_bound(first), records.lower_bound(end));
@@ -80,12 +82,18 @@ Result<Records> open_store(const fs::path& directory) {
     const auto store = RocksStore::open(directory / "store", small_store);
     if (!store) return tl::unexpected{store.error()};
     Records records;
-    return (*store)->for_each("", "", [&](auto key, auto value) { return records.emplace(key, value).second; }).map([&] { return records; });
+    return (*store)
+        ->for_each("", "", [&](auto key, auto value) { return records.emplace(key, value).second; })
+        .map([&] { return records; });
 }
 
 bool has_whole_snapshots(const fs::path& directory, std::uint64_t newest) {
     const auto files = SnapshotFiles::open(directory / "snapshots").value().list().value();
-    return (files.empty() ? 0 : files.front().index) >= newest && std::ranges::all_of(files, [](const SnapshotFile& file) { return SnapshotFiles::read(file, 0, file.size_bytes).value() == snapshot_bytes(file.index); });
+    return (files.empty() ? 0 : files.front().index) >= newest &&
+           std::ranges::all_of(files, [](const SnapshotFile& file) {
+               return SnapshotFiles::read(file, 0, file.size_bytes).value() ==
+                      snapshot_bytes(file.index);
+           });
 }
 
 struct Tally {
@@ -96,22 +104,30 @@ struct Tally {
 enum class Harm : std::uint8_t { power_failure, damage };
 
 // The image must hold the last acknowledged state, or the one that was being written.
-void try_image(const Recording& recording, Harm harm, const fs::path& directory, Prng& prng, Tally& tally) {
+void try_image(const Recording& recording, Harm harm, const fs::path& directory, Prng& prng,
+               Tally& tally) {
     const std::size_t count = prng.below(recording.operations.size() + 1);
-    Image image = crash_image({recording.operations.data(), count}, harm == Harm::damage ? nullptr : &prng);
-    const std::string what = (harm == Harm::damage ? damage(image, "store/", prng) : "a power failure") + " after " + std::to_string(count) + " operations: ";
+    Image image =
+        crash_image({recording.operations.data(), count}, harm == Harm::damage ? nullptr : &prng);
+    const std::string what =
+        (harm == Harm::damage ? damage(image, "store/", prng) : "a power failure") + " after " +
+        std::to_string(count) + " operations: ";
     write_image(image, directory);
-    const auto next = std::ranges::upper_bound(recording.states, count, {}, &Acknowledged::operations);
+    const auto next =
+        std::ranges::upper_bound(recording.states, count, {}, &Acknowledged::operations);
     const Acknowledged& last = *std::prev(next);
-    if (!has_whole_snapshots(directory, last.snapshot)) return tally.wrong.push_back(what + "a snapshot is lost");
+    if (!has_whole_snapshots(directory, last.snapshot))
+        return tally.wrong.push_back(what + "a snapshot is lost");
     const auto records = open_store(directory);
     if (!records) {
         const Error& error = records.error();
-        const bool is_named = error.code == Errc::corrupt && error.message.find(directory.string()) != std::string::npos;
+        const bool is_named = error.code == Errc::corrupt &&
+                              error.message.find(directory.string()) != std::string::npos;
         if (!is_named || harm != Harm::damage) return tally.wrong.push_back(what + error.message);
         if (open_store(directory)) return tally.wrong.push_back(what + "it is refused only once");
         ++tally.refused;
-    } else if (*records == last.records || (next != recording.states.end() && *records == next->records)) {
+    } else if (*records == last.records ||
+               (next != recording.states.end() && *records == next->records)) {
         ++tally.opened;
     } else {
         tally.wrong.push_back(what + "the store opens with wrong contents");
@@ -130,14 +146,19 @@ Tally try_images(Harm harm) {
         if (i % images_per_recording == 0) recording = record_a_store(directory, prng);
         try_image(recording, harm, directory, prng, tally);
     }
-    std::cout << images << " images: " << tally.opened << " open rightly, " << tally.refused << " are refused by name\n";
+    std::cout << images << " images: " << tally.opened << " open rightly, " << tally.refused
+              << " are refused by name\n";
     for (const std::string& one : tally.wrong) ADD_FAILURE() << one;
     return tally;
 }
 
-TEST(CrashImages, APowerFailureLosesNothingAcknowledged) { EXPECT_GT(try_images(Harm::power_failure).opened, 0U); }
+TEST(CrashImages, APowerFailureLosesNothingAcknowledged) {
+    EXPECT_GT(try_images(Harm::power_failure).opened, 0U);
+}
 
-TEST(CrashImages, ADamagedStoreOpensWholeOrIsRefused) { EXPECT_GT(try_images(Harm::damage).refused, 0U); }
+TEST(CrashImages, ADamagedStoreOpensWholeOrIsRefused) {
+    EXPECT_GT(try_images(Harm::damage).refused, 0U);
+}
 
 TEST(CrashImages, AStoreThatDoesNotSyncItsLogIsCaught) {
     const TemporaryDirectory temporary;
@@ -145,7 +166,8 @@ TEST(CrashImages, AStoreThatDoesNotSyncItsLogIsCaught) {
     Prng prng{1};
     Recording recording = record_a_store(directory, prng);
     for (FileOperation& one : recording.operations) {
-        if (one.kind == FileOperation::Kind::sync && one.path.ends_with(".log")) one.kind = FileOperation::Kind::write;
+        if (one.kind == FileOperation::Kind::sync && one.path.ends_with(".log"))
+            one.kind = FileOperation::Kind::write;
     }
     Tally tally;
     for (int i = 0; i < 30; ++i) try_image(recording, Harm::power_failure, directory, prng, tally);

@@ -1,11 +1,11 @@
 // See file_seam.hpp.
 #include "tests/io/crash_images/file_seam.hpp"
 
-#include <atomic>
 #include <fcntl.h>
-#include <mutex>
 #include <sys/syscall.h>
 #include <unistd.h>
+#include <atomic>
+#include <mutex>
 #include <utility>
 
 namespace drover::io {
@@ -25,15 +25,21 @@ std::string path_of(int descriptor) {
 
 // RocksDB's text log has no part in recovery.
 void record(FileOperation operation) {
-    if (!operation.path.starts_with(recorded_prefix) || operation.path.find("/LOG") != std::string::npos) return;
+    if (!operation.path.starts_with(recorded_prefix) ||
+        operation.path.find("/LOG") != std::string::npos)
+        return;
     operation.path.erase(0, recorded_prefix.size());
     if (operation.kind == OperationKind::rename) operation.data.erase(0, recorded_prefix.size());
     recorded.push_back(std::move(operation));
 }
 
 void record_write(int descriptor, const void* data, long count, off_t offset) {
-    record({OperationKind::write, path_of(descriptor), static_cast<std::uint64_t>(offset), {static_cast<const char*>(data), static_cast<std::size_t>(count)}});
-    if ((fcntl(descriptor, F_GETFL) & O_DSYNC) != 0) record({OperationKind::sync, path_of(descriptor)});
+    record({OperationKind::write,
+            path_of(descriptor),
+            static_cast<std::uint64_t>(offset),
+            {static_cast<const char*>(data), static_cast<std::size_t>(count)}});
+    if ((fcntl(descriptor, F_GETFL) & O_DSYNC) != 0)
+        record({OperationKind::sync, path_of(descriptor)});
 }
 
 // The lock makes the recorded order the order in which the system has seen the calls.
@@ -66,7 +72,9 @@ std::vector<FileOperation> stop_recording() {
 extern "C" {
 
 ssize_t write(int descriptor, const void* data, size_t size) {
-    const auto note = [&](long count) { record_write(descriptor, data, count, lseek(descriptor, 0, SEEK_CUR) - count); };
+    const auto note = [&](long count) {
+        record_write(descriptor, data, count, lseek(descriptor, 0, SEEK_CUR) - count);
+    };
     return call_system(note, SYS_write, descriptor, data, size);
 }
 
@@ -76,7 +84,9 @@ ssize_t pwrite(int descriptor, const void* data, size_t size, off_t offset) {
 }
 
 int ftruncate(int descriptor, off_t size) noexcept {
-    const auto note = [&](long) { record({OperationKind::truncate, path_of(descriptor), static_cast<std::uint64_t>(size)}); };
+    const auto note = [&](long) {
+        record({OperationKind::truncate, path_of(descriptor), static_cast<std::uint64_t>(size)});
+    };
     return static_cast<int>(call_system(note, SYS_ftruncate, descriptor, size));
 }
 

@@ -1,5 +1,6 @@
-// Records every change of the files below one directory. The seam is the C library: this program defines
-// write(), fsync(), rename() and their relatives, so it sees RocksDB's calls and the store's own alike.
+// Records every change of the files below one directory. The seam is the C library: this program
+// defines write(), fsync(), rename() and their relatives, so it sees RocksDB's calls and the
+// store's own alike.
 #pragma once
 
 #include <cstdint>
@@ -12,9 +13,9 @@ namespace drover::io {
 struct FileOperation {
     enum class Kind : std::uint8_t { write, truncate, sync, rename, unlink };
     Kind kind{};
-    std::string path;  // relative to the recorded directory
+    std::string path;        // relative to the recorded directory
     std::uint64_t offset{};  // for a truncation, the new size
-    std::string data{};  // for a rename, the new path
+    std::string data{};      // for a rename, the new path
 };
 
 void start_recording(const std::filesystem::path& directory);
