@@ -94,14 +94,27 @@ struct Verdict {
     bool roll_back = false;
 };
 
+// An allocation has failed, and its reschedule policy allows no replacement.
+bool has_final_failure(const RowsByGroup& rows, const std::string& group, WallTime wall) {
+    const auto found = rows.find(group);
+    return found != rows.end() && std::ranges::any_of(found->second, [&](const auto& row) {
+        return row->client_status == state::ClientStatus::failed && !row->server_terminal() &&
+               row->job && row->job->type() == "service" && row->body.next_allocation().empty() &&
+               !may_be_rescheduled(*row, state::indexed_group(row->job, group), wall);
+    });
+}
+
 // Judged when the progress deadline has passed.
-Verdict judge_progress(const schema::Deployment& deployment, const RowsByGroup& rows) {
+Verdict judge_progress(const schema::Deployment& deployment, const RowsByGroup& rows,
+                       WallTime wall) {
     Verdict verdict;
     for (const auto& group : deployment.task_groups()) {
         const int wanted =
             awaits_promotion(group) ? group.desired_canaries() : group.desired_total();
         const auto ever = [](const state::AllocationRow&) { return true; };
-        if (healthy_names(rows, group.group(), ever) >= wanted) continue;
+        const bool is_stuck = healthy_count(rows, group.group()) < wanted &&
+                              has_final_failure(rows, group.group(), wall);
+        if (!is_stuck && healthy_names(rows, group.group(), ever) >= wanted) continue;
         verdict.fails = true;
         verdict.roll_back = verdict.roll_back || group.auto_revert();
     }
@@ -357,7 +370,7 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
         } else {
             watch.deadline_was_hit = true;  // also where all is well and a promotion is awaited
             SOMETIMES("control.progress_deadline_passes");
-            verdict = judge_progress(deployment, groups);
+            verdict = judge_progress(deployment, groups, moment.wall);
         }
     }
     if (!verdict.fails) verdict = judge_allocations(deployment, rows, moment.wall);

@@ -3,7 +3,9 @@
 
 #include <rocksdb/db.h>
 #include <rocksdb/sst_file_reader.h>
+#include <climits>
 
+#include "io/disk/durable_file.hpp"
 #include "io/store/durable_marks.hpp"
 #include "io/store/store_log.hpp"
 
@@ -23,14 +25,13 @@ StoreFiles survey_files(const std::filesystem::path& directory) {
         const std::filesystem::path& path = entry.path();
         files.has_current |= path.filename() == "CURRENT";
         files.has_data |= path.extension() == ".sst" || path.extension() == ".log";
-        const auto number = DurableMarks::number_of(path);
-        if (!number) continue;
-        missing.erase(*number);
-        // Each start makes a log and then a manifest. Older marks may be stale, because releases
-        // before 0.3.0 do not update them.
-        if (path.extension() != ".log")
-            missing.erase(missing.begin(), missing.lower_bound(*number - 1));
+        if (const auto number = DurableMarks::number_of(path)) missing.erase(*number);
     }
+    // Each start makes a log and then a manifest. Older marks may be stale, because releases before
+    // 0.3.0 do not update them.
+    const std::string current = read_file(directory / "CURRENT", 0, NAME_MAX).value_or("");
+    if (const auto manifest = DurableMarks::number_of(current.substr(0, current.find('\n'))))
+        missing.erase(missing.begin(), missing.lower_bound(*manifest - 1));
     if (!missing.empty()) files.missing_log = missing.rbegin()->first;
     return files;
 }

@@ -266,6 +266,7 @@ Result<std::unique_ptr<RocksStore>> RocksStore::open_read_only(
     impl->lock = std::move(*lock);
     rocksdb::Options options = rocksdb_options({});
     options.create_if_missing = false;
+    options.avoid_unnecessary_blocking_io = false;  // a read-only database may abort with it
     const auto told = std::make_shared<StoreLog>();
     options.info_log = told;
     rocksdb::DB* db = nullptr;

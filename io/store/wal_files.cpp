@@ -195,14 +195,17 @@ public:
 
     using FSWritableFileOwnerWrapper::Append;
     IOStatus Append(const Slice& data, const IOOptions& options, IODebugContext* debug) override {
-        IOStatus status = FSWritableFileOwnerWrapper::Append(data, options, debug);
+        IOStatus status = sync_earlier_records(options, debug);
+        if (status.ok()) status = FSWritableFileOwnerWrapper::Append(data, options, debug);
         if (status.ok()) size_ += data.size();
         return status;
     }
     IOStatus Append(const Slice& data, const IOOptions& options,
                     const rocksdb::DataVerificationInfo& verification,
                     IODebugContext* debug) override {
-        IOStatus status = FSWritableFileOwnerWrapper::Append(data, options, verification, debug);
+        IOStatus status = sync_earlier_records(options, debug);
+        if (!status.ok()) return status;
+        status = FSWritableFileOwnerWrapper::Append(data, options, verification, debug);
         if (status.ok()) size_ += data.size();
         return status;
     }
@@ -214,13 +217,18 @@ public:
     }
 
 private:
+    // RocksDB appends several records to a manifest before it syncs. A power failure could keep
+    // the later one alone, which looks like damage (wal_end.hpp).
+    IOStatus sync_earlier_records(const IOOptions& options, IODebugContext* debug) {
+        return synced_ == size_ ? IOStatus::OK() : Sync(options, debug);
+    }
     IOStatus told(std::uint64_t size, IOStatus status) {
-        if (status.ok()) end_.set(size);
+        if (status.ok()) end_.set(synced_ = size);
         return status;
     }
 
     DurableEnd end_;
-    std::atomic<std::uint64_t> size_ = 0;
+    std::atomic<std::uint64_t> size_ = 0, synced_ = 0;
 };
 
 std::string first_bytes(const std::filesystem::path& file) {

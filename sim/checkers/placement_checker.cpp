@@ -407,6 +407,9 @@ void PlacementChecker::check_alone(World& world, const schema::Allocation& alloc
             if (other->body.job_version() != allocation.job_version() &&
                 (allocation.deployment_status().canary() || is_canary(server->view(), *other)))
                 continue;  // a canary runs beside the allocation of its name
+            const state::NodePtr stored = server->view().node(node.id());
+            if (!stored || stored->create_index() > other->body.create_index())
+                continue;  // an operator has purged the node, which declares it dead
             if (is_hindered_from_stopping(world, node, task.key.allocation)) continue;
             world.fail("alone", "a task of " + allocation.name() +
                                     " was started while another one of " +

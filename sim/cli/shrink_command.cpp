@@ -34,8 +34,11 @@ Outcome isolated_run(const Scenario& scenario, std::uint64_t seed, Duration limi
 }
 
 std::string size_text(Document scenario) {
+    // The faults of a remaining family are not among the steps.
+    const std::size_t families = scenario.at("swarm").at("families").children.size();
     return "steps=" + std::to_string(scenario.at("timeline").children.size()) +
-           " loads=" + std::to_string(scenario.at("load").children.size());
+           " loads=" + std::to_string(scenario.at("load").children.size()) +
+           (families > 0 ? " families=" + std::to_string(families) : "");
 }
 
 std::string failure_comment(const Outcome& outcome) {

@@ -47,7 +47,8 @@ JoinHandshakes::Participant JoinHandshakes::participant_of(const World& world,
     membership::Config config;
     config.self = card_of(world, server);
     for (std::uint32_t other = 0; other < world.servers.size(); ++other) {
-        if (other == server.number()) continue;
+        // After swap-disks, a peer may have this server's first address.
+        if (other == server.number() && !world.marks.count("disk.swapped")) continue;
         config.join_addresses.push_back(world.scenario.cluster.joins_names
                                             ? name_of(other)
                                             : join_address(first_address(other)));

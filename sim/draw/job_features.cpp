@@ -45,6 +45,9 @@ constexpr JobFeature feature_table[]{
     {"canary", 35, "!finite", Scope::group,
      "update {;canary = <1|1|2>;auto_promote = <true|true|false>;<@update>;}"},
     {"update", 100, "!finite,!canary", Scope::group, "update {;<@update>;}"},
+    {"rolling", 25, "service,current", Scope::task,
+     "template {;data = 'settings';destination = 'local/settings';rolling = true;}"},
+    {"restart", 50, "rolling", Scope::group, "restart {;attempts = 0;mode = 'fail';}"},
     {"restart", 100, "", Scope::group,
      "restart {;<@attempts>;delay = '<1..4>s';interval = '<20s|1m>';"
      "<20%render_templates = true>;}"},
@@ -77,6 +80,10 @@ constexpr JobFeature feature_table[]{
      "port 'http' {;to = 80;<30%static = 8080>;};}"},
     {"port", 45, "", Scope::group,
      "network {;port 'http' {;<30%static = <8080|8081>>;};<30%port 'admin' {;}>;}"},
+    {"port", 80, "rolling", Scope::group, "network {;port 'http' {;};}"},
+    {"catalog", 70, "port,rolling", Scope::task,
+     "service {;name = 'web';provider = 'nomad';port = 'http';check {;type = 'tcp';"
+     "interval = '3s';timeout = '1s';check_restart {;limit = 2;grace = '6s';};};}"},
     {"catalog", 35, "port,current,!finite", Scope::group, "<@service>"},
     {"catalog", 55, "port,current,!finite", Scope::task, "<@service>"},
     {"consul", 50, "port,current,!finite,!catalog", Scope::task,
@@ -97,6 +104,8 @@ constexpr JobFeature feature_table[]{
     {"process", 4, "", Scope::task,
      "user = 'app';env {;NODE = '${node.unique.name}';};logs {;max_files = 2;};"
      "action 'flush' {;command = 'flush';}"},
+    {"schedule", 3, "service,current", Scope::task,
+     "schedule {;cron {;start = '<0|1> 0 * * * *';end = '<2|59> 0';};}"},
     {"artifact", 10, "", Scope::task, "artifact {;source = 'https://example.com/app.tgz';}"},
     {"identity", 10, "current", Scope::task,
      "identity {;name = 'api';aud = ['example.com'];file = true;ttl = '<20..60>s';"
@@ -106,8 +115,7 @@ constexpr JobFeature feature_table[]{
     {"role", 100, "vault", Scope::load, "vault: {token_ttl: <20..60>s, lease_ttl: <15..40>s}"},
     {"template", 60, "vault", Scope::task, "<@template>"},
     {"template", 60, "variable-writer", Scope::task, "<@template>"},
-    {"rolling", 25, "service,current", Scope::task,
-     "template {;data = 'settings';destination = 'local/settings';rolling = true;}"},
+    {"cpu", 30, "!level 2", Scope::resources, "cores = 1"},
     {"cpu", 8, "", Scope::resources, "cores = <1|2>;<40%numa {;affinity = '<prefer|require>';}>"},
     {"cpu", 100, "", Scope::resources, "cpu = <100|100|500|900|1500|1900>"},
     {"memory", 100, "", Scope::resources, "memory = <64|64|256|1500|3000>;<10%memory_max = 3500>"},

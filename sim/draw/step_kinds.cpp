@@ -53,7 +53,12 @@ constexpr StepKind step_table[]{
     {20, "parameterized", "dispatch, job: <@job>, token: t<1..9>"},
     {4, "periodic", "force-launch, job: <@job>"},
     // A register is a dead job, which garbage collection would remove.
-    {3, "level 2,!cas-register", "collect-garbage"},
+    {3, "!cas-register", "collect-garbage"},
+    {20, "!level 2,!cas-register", "collect-garbage"},
+    {25, "rolling,catalog,!cas-register",
+     "change-templates, job: <@job>, broken: true ~ collect-garbage ~ collect-garbage ~ "
+     "change-templates, job: <@job>"},
+    {1, "current", "register-job, job: <@job> + delete-evaluations, job: <@job>"},
     {1, "service", "change-templates, job: <@job>, for: <0..5>s, mode: <restart|signal|script>"},
     {12, "rolling", "change-templates, job: <@job>"},
     {1, "current", "<create|create|delete>-<pool|namespace>, name: spare"},

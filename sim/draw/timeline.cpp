@@ -76,17 +76,22 @@ private:
         draw_.define(name, "<" + focus + "|" + focus + "|" + focus + "|" + any + ">");
     }
 
+    std::uint64_t gap_ms(char link) {
+        if (link == '+') return draw_.number(16, 1000);
+        if (link == '~') return draw_.number(12'000, 30'000);
+        return draw_.number(draw_.percent(25) ? 1 : gap_max_ms_ / 8, gap_max_ms_);
+    }
+
     void add(std::string_view pattern) {
-        bool follows_closely = false;
+        char link = '&';
         for (std::string rest = draw_.text(pattern); !rest.empty();) {
-            const std::string step = rest.substr(0, std::min(rest.find(" & "), rest.find(" + ")));
-            now_ms_ += follows_closely
-                           ? draw_.number(16, 1000)
-                           : draw_.number(draw_.percent(25) ? 1 : gap_max_ms_ / 8, gap_max_ms_);
+            const std::string step =
+                rest.substr(0, std::min({rest.find(" & "), rest.find(" + "), rest.find(" ~ ")}));
+            now_ms_ += gap_ms(link);
             steps_ += "  - {round: " + std::to_string(round_) + ", at: " + std::to_string(now_ms_) +
                       "ms, do: " + step + ", optional: true}\n";
             note_duration(step);
-            follows_closely = rest.erase(0, step.size()).starts_with(" + ");
+            if (!rest.erase(0, step.size()).empty()) link = rest[1];
             rest.erase(0, 3);
         }
     }

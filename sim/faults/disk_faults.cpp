@@ -79,9 +79,11 @@ bool DiskFaults::may_damage(const World& world, std::uint32_t server) const {
     if (leader == nullptr) return false;
     if (world.scenario.swarm.unlimited) return true;
     const Members& members = world.part<Members>();
+    // A restarted server uses the former membership until it knows that the change is committed.
     const auto intact = std::ranges::count_if(world.servers, [&](const ServerProcess& one) {
         return &one != &process && !damaged_.contains(one.number()) && one.runs() &&
-               leader->conf().votes(one.raft_id()) && one.conf() == leader->conf();
+               leader->conf().votes(one.raft_id()) && one.conf() == leader->conf() &&
+               one.disk().hard_state().commit >= last_membership_change_;
     });
     return members.settled() && members.out_count() == 0 && 2 * intact > std::ssize(world.servers);
 }
@@ -100,6 +102,10 @@ void DiskFaults::take_down(World& world, std::uint32_t server, Duration downtime
 
 void DiskFaults::log_written(World& world, const ServerProcess& server,
                              const raft::WriteLog& write) {
+    for (const raft::Entry& entry : write.entries) {
+        if (entry.kind == raft::EntryKind::conf_change)
+            last_membership_change_ = std::max(last_membership_change_, entry.index);
+    }
     if (write.entries.empty() || !tears_.contains(server.number())) return;
     world.after(Duration{}, [number = server.number(),
                              downtime = tears_.extract(server.number()).mapped()](World& later) {

@@ -39,6 +39,7 @@ private:
     Prng prng_;
     std::map<std::uint32_t, Damaged> damaged_;
     std::map<std::uint32_t, Duration> tears_;  // the downtime after the server's next append
+    raft::Index last_membership_change_;
     bool is_healed_{};
 };
 

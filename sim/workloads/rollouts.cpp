@@ -124,9 +124,11 @@ bool has_count(const World& world, const std::string& id, std::int64_t count) {
     return job && job->task_groups(0).count() == count;
 }
 
-bool is_refusal(const Answer& answer) {
+bool is_refusal(const World& world, const Answer& answer) {
     if (!answer.response || !answer.response->has_failure()) return false;
     const auto code = static_cast<Errc>(answer.response->failure().code());
+    // A later round may be the one that raises the feature level.
+    if (code == Errc::unsupported) return world.scenario.has_job_files;
     return code == Errc::invalid_argument || code == Errc::not_found || code == Errc::conflict ||
            code == Errc::permission_denied;
 }
@@ -178,7 +180,7 @@ void Rollouts::ask(World& world, std::uint64_t number) {
 void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer) {
     Wish& wish = open_.at(number);
     const bool granted = answer.response && !answer.response->has_failure();
-    if (granted || is_refusal(answer)) {
+    if (granted || is_refusal(world, answer)) {
         world.marks.add_decision(wish.mark, !granted);
         if (granted) world.notify(&Observer::write_acknowledged, *answer.response);
         // A try without an answer may have worked, and its rollout then refuses the repetition.

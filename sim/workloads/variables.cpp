@@ -48,6 +48,7 @@ void VariableWriters::act_later(World& world, std::size_t writer) {
 
 void VariableWriters::act(World& world, std::size_t writer) {
     if (world.part<Workload>().stopped()) return;
+    if (world.part<Workload>().resting()) return act_later(world, writer);
     const auto server = static_cast<std::uint32_t>(prng_.below(world.servers.size()));
     const std::optional<schema::RootKey>& key = world.servers[server].keys().active_key();
     const std::string path = "secret/" + std::to_string(prng_.below(writers_[writer].keys));

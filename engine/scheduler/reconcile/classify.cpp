@@ -108,13 +108,22 @@ Filter filter_service(const state::AllocationRow& row) {
     return gone ? Filter::drop : Filter::consider;
 }
 
+// The clock that dated the failure or the disconnect was ahead of the leader's.
+bool is_dated_ahead(const state::AllocationRow& row, WallTime now) {
+    const bool has_failed = row.client_status == ClientStatus::failed;
+    return state::is_in_future(has_failed ? fail_time_of(row) : last_unknown(row).value_or(now),
+                               now);
+}
+
 std::optional<RescheduleTime> time_of(const state::AllocationRow& row,
                                       const RescheduleInputs& inputs) {
     if (inputs.disconnecting) return next_reschedule_from(row, inputs.now);
-    if (row.client_status == ClientStatus::unknown) {
-        return next_reschedule_from(row, last_unknown(row).value_or(inputs.now));
-    }
-    return next_reschedule(row);
+    const auto time = row.client_status == ClientStatus::unknown
+                          ? next_reschedule_from(row, last_unknown(row).value_or(inputs.now))
+                          : next_reschedule(row);
+    if (!time || !is_dated_ahead(row, inputs.now)) return time;
+    SOMETIMES("scheduler.failure_dated_ahead");
+    return next_reschedule_from(row, inputs.now);
 }
 
 void consider(const state::AllocationPtr& allocation, const RescheduleInputs& inputs,
@@ -148,9 +157,8 @@ void consider(const state::AllocationPtr& allocation, const RescheduleInputs& in
     const bool is_follow_up = !row.body.followup_eval_id().empty() &&
                               state::to_uuid(row.body.followup_eval_id()) == inputs.evaluation_id;
     const Duration early = is_follow_up ? follow_up_window : reschedule_window;
-    // A clock that was ahead has dated the disconnect. Its follow-up has waited all the same.
-    const bool has_waited = is_follow_up && state::is_in_future(
-                                                last_unknown(row).value_or(inputs.now), inputs.now);
+    // The follow-up has waited for the delay, whatever the date says.
+    const bool has_waited = is_follow_up && is_dated_ahead(row, inputs.now);
     if (has_waited || time->at - inputs.now <= early) {
         found.now.emplace(row.id, allocation);
         return;

@@ -18,13 +18,6 @@ bool is_enabled(const schema::ReschedulePolicy* policy) {
     return policy != nullptr && (policy->unlimited() || policy->attempts() > 0);
 }
 
-// When its last task ended; the time of its last change where no task ever did.
-WallTime fail_time_of(const state::AllocationRow& row) {
-    std::int64_t last = 0;
-    for (const auto& task : row.body.task_states()) last = std::max(last, task.finished_at());
-    return WallTime{last > 0 ? last : row.body.modify_time()};
-}
-
 std::int64_t grown_delay(const schema::ReschedulePolicy& policy,
                          const schema::RescheduleTracker& tracker) {
     const auto& events = tracker.events();
@@ -69,6 +62,12 @@ bool has_attempt_left(const state::AllocationRow& row, const schema::RescheduleP
 }
 
 }  // namespace
+
+WallTime fail_time_of(const state::AllocationRow& row) {
+    std::int64_t last = 0;
+    for (const auto& task : row.body.task_states()) last = std::max(last, task.finished_at());
+    return WallTime{last > 0 ? last : row.body.modify_time()};
+}
 
 const schema::TaskGroup* group_of(const state::AllocationRow& row) {
     return state::indexed_group(row.job, row.body.task_group());

@@ -21,6 +21,9 @@ namespace drover::scheduler {
 [[nodiscard]] const schema::TaskGroup* group_of(const state::AllocationRow& row);
 [[nodiscard]] const schema::ReschedulePolicy* reschedule_policy_of(const state::AllocationRow& row);
 
+// When its last task ended; the time of its last change where no task ever did.
+[[nodiscard]] WallTime fail_time_of(const state::AllocationRow& row);
+
 struct RescheduleTime {
     WallTime at;
     bool eligible{};  // the policy has an attempt left

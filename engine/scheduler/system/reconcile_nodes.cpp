@@ -51,12 +51,13 @@ private:
 
 NodeReconciliation NodeRun::run() {
     require_names();
-    // In the order of their ids, so that the newest one of a slot is the last.
     std::map<Uuid, state::AllocationPtr> rows;
     for (const auto& row : inputs_.allocations) rows.emplace(row->id, row);
     for (const auto& [id, row] : rows) {
         if (row->terminal()) {
-            ended_[{row->node_id, std::string{row->body.name()}}] = row;
+            // Ids follow the leader's clock, so only the index tells which one is the newest.
+            auto& newest = ended_[{row->node_id, std::string{row->body.name()}}];
+            if (!newest || newest->body.create_index() <= row->body.create_index()) newest = row;
         } else {
             look_at(row);
         }

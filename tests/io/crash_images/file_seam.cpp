@@ -5,6 +5,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 #include <atomic>
+#include <cstdarg>
 #include <mutex>
 #include <utility>
 
@@ -70,6 +71,19 @@ std::vector<FileOperation> stop_recording() {
 }
 
 extern "C" {
+
+// The creation of a file is recorded as an empty write.
+int open(const char* path, int flags, ...) {
+    std::va_list rest;
+    va_start(rest, flags);
+    const bool has_mode = (flags & O_CREAT) != 0 || (flags & O_TMPFILE) == O_TMPFILE;
+    const mode_t mode = has_mode ? va_arg(rest, mode_t) : 0;
+    va_end(rest);
+    const auto note = [&](long) {
+        if ((flags & O_CREAT) != 0) record({OperationKind::write, path});
+    };
+    return static_cast<int>(call_system(note, SYS_openat, AT_FDCWD, path, flags, mode));
+}
 
 ssize_t write(int descriptor, const void* data, size_t size) {
     const auto note = [&](long count) {
