@@ -8,9 +8,10 @@ PACKAGES = g++ cmake ninja-build pkg-config ccache mold \
 	libboost1.81-dev libboost-system1.81-dev libprotobuf-dev protobuf-compiler librocksdb-dev libzstd-dev zlib1g-dev \
 	libre2-dev libexpected-dev libssl-dev libcurl4-openssl-dev libarchive-dev libyaml-cpp-dev libcli11-dev libseccomp-dev libcap-dev \
 	libspdlog-dev libmimalloc-dev libabsl-dev libldns-dev libnghttp2-dev tzdata libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev \
-	file dpkg-dev containernetworking-plugins iproute2 iptables nftables vde-switch vde-wirefilter curl python3
+	file dpkg-dev containernetworking-plugins iproute2 iptables nftables vde-switch vde-wirefilter curl python3 node-typescript
+TEST_PACKAGES = chromium
 CLANG_PACKAGES = clang-19 libclang-rt-19-dev
-LINT_PACKAGES = clang-format-19 clang-tidy-19
+LINT_PACKAGES = clang-format-19 clang-tidy-19 eslint mypy pyflakes3
 ENGINE_PACKAGES = docker.io podman runc crun conmon netavark aardvark-dns golang-github-containers-common \
 	default-jdk-headless qemu-system-x86 qemu-utils busybox-static
 
@@ -52,6 +53,7 @@ demo: deps ## build, start an agent, run two jobs, simulate a scenario
 # Tests of agents spend most of their time waiting, so five of them share two cores.
 .PHONY: test
 test: build ## build everything and run every test
+	$(call install,$(TEST_PACKAGES))
 	ctest --preset $(PRESET) -j $$((5 * $(JOBS) / 2))
 
 .PHONY: package
@@ -76,6 +78,7 @@ install: deps ## build for release and install below PREFIX (/usr/local)
 .PHONY: lint
 lint: build ## format and clang-tidy, for the files that are new since 0.2.0
 	$(call install,$(LINT_PACKAGES))
+	tests/tidy/lint_scripts $(BUILD)
 	tests/tidy/lint $(BUILD) $(JOBS)
 
 .PHONY: sanitize
@@ -114,6 +117,9 @@ soak: build deps-engines ## ten minutes of faults against real processes, kills 
 	DROVER_AWKWARD_SHARE=1 $(BUILD)/bin/agent_awkward_test
 	$(SUDO) tests/drivers/shared/container/kill_soak $(BUILD)/bin/drover
 	$(BUILD)/bin/sim run scenarios/swarm.yaml --seeds 1..5000
+	$(BUILD)/bin/sim run scenarios/swarm-of-everything.yaml scenarios/swarm-of-disks.yaml scenarios/swarm-of-clocks.yaml --seeds 1..5000
+	for file in scenarios/crash-points-of-*.yaml; do $(BUILD)/bin/sim crash-points $$file || exit; done
+	DROVER_CRASH_IMAGES=2500 $(BUILD)/bin/crash_images_test
 
 .PHONY: mutants
 mutants: build ## plant known faults one after another, and time how soon a scenario finds each

@@ -43,7 +43,7 @@ void check_bounds(const Scenario& scenario) {
     std::uint64_t nodes = 0;
     for (const auto& one : scenario.cluster.nodes) nodes += one.count;
     ENSURE(nodes <= 10'000);
-    ENSURE(scenario.timeline.size() <= 1000 && scenario.jobs.size() <= 1000);
+    ENSURE(scenario.timeline.size() <= 10'000 && scenario.jobs.size() <= 1000);
     for (const auto& job : scenario.jobs) ENSURE(job.count <= 50'000);
     for (const auto& client : scenario.clients) ENSURE(client.interval > Duration{});
     for (const auto* list :

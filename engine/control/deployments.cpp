@@ -94,12 +94,13 @@ struct Verdict {
     bool roll_back = false;
 };
 
-// An allocation has failed, and its reschedule policy allows no replacement.
+// An allocation has failed before it was healthy, and its reschedule policy allows no replacement.
 bool has_final_failure(const RowsByGroup& rows, const std::string& group, WallTime wall) {
     const auto found = rows.find(group);
     return found != rows.end() && std::ranges::any_of(found->second, [&](const auto& row) {
         return row->client_status == state::ClientStatus::failed && !row->server_terminal() &&
-               row->job && row->job->type() == "service" && row->body.next_allocation().empty() &&
+               !is_healthy(*row) && row->job && row->job->type() == "service" &&
+               row->body.next_allocation().empty() &&
                !may_be_rescheduled(*row, state::indexed_group(row->job, group), wall);
     });
 }

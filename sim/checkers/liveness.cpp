@@ -101,6 +101,10 @@ void LivenessChecker::check(World& world) {
     check_next_agent(world);
     const ServerProcess* const server = world.leader();
     const control::Leader* const leader = server == nullptr ? nullptr : server->leader_work();
+    if (leader != nullptr && server->paused(world.now())) {
+        for (auto& [what, one] : neglected_) one.since = world.now();
+        return;
+    }
     if (leader == nullptr) {
         neglected_.clear();
         return;

@@ -124,8 +124,8 @@ void PlacementChecker::check(World& world, const state::StateView& view,
     for (const Uuid& id : changed) {
         const auto row = view.allocation(id);
         if (!row) continue;
-        if (row->client_status == state::ClientStatus::failed && runs_on_every_node(*row->job) &&
-            failed_.insert(id).second)
+        if (row->client_status == state::ClientStatus::failed &&
+            failed_.emplace(id, row->job->id()).second && runs_on_every_node(*row->job))
             system_failures_[{row->job->id(), row->node_id}] = world.now();
         if (row->desired_status == state::DesiredStatus::evict) check_preemption(world, view, *row);
         if (row->terminal()) continue;

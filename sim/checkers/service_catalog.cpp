@@ -51,11 +51,16 @@ std::string why_outlived(const World& world, const state::StateView& view,
 }
 
 // A rolling restart stops at an allocation that stays broken. A job file's policies may allow that.
-bool halts_rolling_restart(const World& world, const state::StateView& view, const schema::Job& job) {
+bool halts_rolling_restart(const World& world, const state::StateView& view,
+                           const schema::Job& job) {
     if (!world.scenario.has_job_files) return false;
     for (const auto& row : view.allocations_of(state::key_of(job))) {
         if (row->server_terminal()) continue;
-        if (row->client_status == state::ClientStatus::failed || !world.node_with_id(row->node_id).answers(row->id, world.now())) return true;
+        if (!row->body.previous_allocation().empty() && !row->body.deployment_status().healthy())
+            return true;
+        if (row->client_status == state::ClientStatus::failed ||
+            !world.node_with_id(row->node_id).answers(row->id, world.now()))
+            return true;
     }
     return false;
 }
@@ -65,7 +70,8 @@ std::string difference_of_task(const World& world, const state::StateView& view,
     const state::AllocationPtr row = view.allocation(task.key.allocation);
     if (!row || row->terminal()) return {};
     const std::string name = "allocation " + row->id.text() + " of " + task.job;
-    if (row->body.restart_wish() != 0 && !halts_rolling_restart(world, view, *row->job)) return name + " is in a rolling restart";
+    if (row->body.restart_wish() != 0 && !halts_rolling_restart(world, view, *row->job))
+        return name + " is in a rolling restart";
     std::size_t expected = 0, listed = 0, failing = 0;
     bool passes = true;
     for (const schema::Service* const service :

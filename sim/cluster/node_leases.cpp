@@ -16,8 +16,9 @@ constexpr Duration audit_interval = std::chrono::milliseconds{500};
 constexpr Duration reaction_time = seconds{2};
 // The longest backoff of a revocation, plus one timeout.
 constexpr Duration revocation_backoff = seconds{30} + external_timeout;
-// A service and its token stay this long after a registration whose outcome is unknown.
-constexpr Duration late_registration_time = seconds{15};
+// A service and its token stay this long after a registration whose outcome is unknown: 15 seconds,
+// and then until the next periodic pass.
+constexpr Duration late_registration_time = seconds{25};
 constexpr Duration usual_signing_time = std::chrono::milliseconds{200};
 
 // A group's service belongs to all tasks of its allocation.
@@ -87,7 +88,9 @@ void NodeIntegrations::audit_grants(World& world) {
         Instant due = std::max(ended_at, *held.grant->known_since);
         const Instant disturbed = world.external.disturbed_until(held.product);
         if (held.product == Product::consul)
-            due = std::max(due, std::max(disturbed, agent_.started_at) + late_registration_time);
+            due = std::max(
+                due, std::max({disturbed, agent_.started_at, world.nodes[node_].resumes_at()}) +
+                         late_registration_time);
         if (disturbed > ended_at - reaction_time)
             due = std::max(due, disturbed) + revocation_backoff;
         if (world.now() > due + reaction_time)

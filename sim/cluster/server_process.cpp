@@ -304,7 +304,8 @@ bool ServerProcess::step_takes_time(World& world) {
 }
 
 void ServerProcess::begin_slow_step(World& world, std::vector<server::Input> inputs) {
-    engine_.begin_step(world.background, world.now(number_), world.wall(number_), std::move(inputs));
+    engine_.begin_step(world.background, world.now(number_), world.wall(number_),
+                       std::move(inputs));
     world.at(step_ends_at_, [number = number_, process = incarnation_](World& later) {
         ServerProcess& server = later.servers[number];
         if (server.incarnation_ == process) server.resume(later);

@@ -62,9 +62,9 @@ constexpr JobFeature feature_table[]{
     {"disconnect", 18, "", Scope::group,
      "disconnect {;lost_after = '<15..180>s';replace = <true|true|false>;"
      "reconcile = '<best_score|keep_original|keep_replacement|longest_running>';}"},
-    {"disconnect", 15, "counted", Scope::group,
+    {"stops alone", 20, "counted,!disconnect", Scope::group,
      "disconnect {;stop_on_client_after = '<20..90>s';}"},
-    {"disconnect", 3, "counted", Scope::group,
+    {"disconnect", 3, "counted,!stops alone", Scope::group,
      "<max_client_disconnect = '1m'|stop_after_client_disconnect = '30s'|"
      "prevent_reschedule_on_lost = false>"},
     {"disk", 12, "", Scope::group,
@@ -105,7 +105,7 @@ constexpr JobFeature feature_table[]{
      "user = 'app';env {;NODE = '${node.unique.name}';};logs {;max_files = 2;};"
      "action 'flush' {;command = 'flush';}"},
     {"schedule", 3, "service,current", Scope::task,
-     "schedule {;cron {;start = '<0|1> 0 * * * *';end = '<2|59> 0';};}"},
+     "schedule {;cron {;start = '1 * * * *';end = '0 * * * *';};}"},
     {"artifact", 10, "", Scope::task, "artifact {;source = 'https://example.com/app.tgz';}"},
     {"identity", 10, "current", Scope::task,
      "identity {;name = 'api';aud = ['example.com'];file = true;ttl = '<20..60>s';"

@@ -95,6 +95,9 @@ constexpr StepKind step_table[]{
     // These faults hit the same object while it is still affected by the first one.
     {25, "lock-holder,peers",
      "partition, target: leader, for: <20..40>s + pause, target: leader, for: <12..19>s"},
+    {30, "stops alone",
+     "partition, target: <@holder>, for: <100..160>s ~ kill, target: nodes ~ kill, target: nodes ~ "
+     "kill, target: nodes"},
     {6, "disconnect",
      "partition, target: <@holder>, for: <60..240>s & kill, target: nodes & kill, target: nodes"},
     {4, "",

@@ -11,7 +11,9 @@ struct StepKind {
     std::uint8_t weight{};
     // The traits of a job or the cluster that the row needs: see meets().
     std::string_view needs;
-    // A pattern for the verb and its keys. Steps that belong together are separated by " & ", by " + " if the next follows within a second, or by " ~ " if it follows after 12 to 30 seconds. A fault should end by itself, so that any subset of a timeline is a scenario that passes.
+    // A pattern for the verb and its keys. Steps that belong together are separated by " & ", by "
+    // + " if the next follows within a second, or by " ~ " if it follows after 12 to 30 seconds. A
+    // fault should end by itself, so that any subset of a timeline is a scenario that passes.
     std::string_view pattern;
 };
 

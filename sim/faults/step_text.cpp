@@ -5,8 +5,14 @@
 
 namespace drover::sim {
 
+std::string exact_seconds(Duration time) {
+    constexpr std::int64_t second = 1'000'000'000;
+    return std::to_string(time.count() / second) + "." +
+           std::to_string(second + time.count() % second).substr(1) + "s";
+}
+
 std::string time_key(std::string_view key, Duration time) {
-    return ", " + std::string{key} + ": " + std::to_string(time.count()) + "ns";
+    return ", " + std::string{key} + ": " + exact_seconds(time);
 }
 
 std::string target_text(const World& world, const std::set<Endpoint>& machines) {

@@ -9,6 +9,9 @@
 
 namespace drover::sim {
 
+// Returns a text such as "12.000000500s".
+[[nodiscard]] std::string exact_seconds(Duration time);
+
 class World;
 
 // Returns ", KEY: 1500000ns".

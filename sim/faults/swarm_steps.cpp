@@ -59,7 +59,7 @@ void SwarmFaults::strike_with_step(World& world, Family family, Duration lasting
                                ? "<@server>"
                                : "<<@server>|" + numbered("node(", world.nodes.size(), ")") + ">");
     draw.define("message", std::string{draw.one_of(message_kind_names)});
-    draw.define("time", std::to_string(lasting.count()) + "ns");
+    draw.define("time", exact_seconds(lasting));
     const std::string step = draw.text(step_pattern(family));
     report_step(world, step);
     world.part<Faults>().strike(world, read_own_step(step, world.scenario));

@@ -117,7 +117,7 @@ private:
         if (const auto* batch = dynamic_cast<const schema::PlacementBatch*>(&message)) {
             std::size_t count = 0;
             schema::for_each_placement(*batch, [&](const auto&) { ++count; });
-            return add("place " + to_string(count));
+            return add("place " + to_string(count) + " of " + batch->common().job_id());
         }
         if (dynamic_cast<const schema::Deployment*>(&message) != nullptr) return add("deployment");
         std::vector<const google::protobuf::FieldDescriptor*> fields;

@@ -93,6 +93,7 @@ public:
         const bool waits = may_wait_ && is_blocked(view_, job_);
         if (deployment_ && deployment_->status() == "running" && !is_halted() && !waits)
             return "has a deployment that does not end";
+        if (has_collected_failure() || has_drained_older_work()) return {};
         const schema::SchedulerOutput output = dry_run();
         if (auto reason = undone_work(output.plan()); !reason.empty()) return reason;
         if (is_halted()) return {};
@@ -110,6 +111,28 @@ public:
 
 private:
     [[nodiscard]] bool is_halted() const { return deployment_ && awaits_operator(*deployment_); }
+
+    // As in Nomad, garbage collection forgets that an allocation had no reschedule attempt left. It
+    // is placed again with the job's next evaluation.
+    [[nodiscard]] bool has_collected_failure() const {
+        const auto is_unlimited = [](const auto& group) {
+            return group.reschedule_policy().unlimited();
+        };
+        if (runs_on_every_node(job_) || std::ranges::all_of(job_.task_groups(), is_unlimited))
+            return false;
+        return std::ranges::any_of(
+            world_.part<Checkers>().placements().failed(), [&](const auto& one) {
+                return one.second == job_.id() && !view_.allocation(one.first);
+            });
+    }
+
+    // A drain does not replace batch work. A later evaluation may run it for a newer version.
+    [[nodiscard]] bool has_drained_older_work() const {
+        return job_.type() == "batch" && std::ranges::any_of(rows_, [&](const auto& row) {
+                   return row->body.desired_transition().migrate() &&
+                          row->body.job_version() != job_.version();
+               });
+    }
 
     [[nodiscard]] std::string unsettled(const state::AllocationRow& row) const {
         const NodeProcess& node = world_.node_with_id(row.node_id);

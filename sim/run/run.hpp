@@ -54,6 +54,7 @@ struct RunOptions {
     std::function<void(World&)> at_start{}, at_end{};
 };
 
-[[nodiscard]] RunReport run(const Scenario& scenario, std::uint64_t seed, const RunOptions& options);
+[[nodiscard]] RunReport run(const Scenario& scenario, std::uint64_t seed,
+                            const RunOptions& options);
 
 }  // namespace drover::sim

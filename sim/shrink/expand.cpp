@@ -2,6 +2,7 @@
 #include "sim/shrink/expand.hpp"
 
 #include "sim/cluster/world.hpp"
+#include "sim/faults/step_text.hpp"
 #include "sim/faults/swarm.hpp"
 #include "sim/run/run.hpp"
 #include "sim/scenario/job_source.hpp"
@@ -19,8 +20,8 @@ public:
     void swarm_struck(World& world, const std::string& step) override {
         const Duration at = world.now().time_since_epoch();
         if (at > world.scenario.phases.chaos) return;
-        Document plain = Document::parse("{at: " + std::to_string(at.count()) + "ns, do: " + step +
-                                         ", optional: true}");
+        Document plain =
+            Document::parse("{at: " + exact_seconds(at) + ", do: " + step + ", optional: true}");
         if (find_form(verb_forms, plain.at("do").value)->takes("exclusive"))
             plain.at("exclusive").value = "false";
         steps_->push_back(std::move(plain));

@@ -22,11 +22,10 @@ std::optional<std::uint64_t> effect(const Operation& operation, std::uint64_t st
     const bool matches = operation.expected == state;
     switch (operation.outcome) {
         case Outcome::done:
+        case Outcome::unknown:  // without an effect, it is the same as if it never happened
             return matches ? std::optional{operation.value} : std::nullopt;
         case Outcome::refused:
             return matches ? std::nullopt : std::optional{state};
-        case Outcome::unknown:
-            return matches ? operation.value : state;
     }
     return std::nullopt;
 }
@@ -43,7 +42,11 @@ struct Configuration {
 class Search {
 public:
     Search(std::vector<Operation> operations, std::size_t limit)
-        : operations_{std::move(operations)}, limit_{limit} {}
+        : operations_{std::move(operations)}, limit_{limit} {
+        const auto open = std::ranges::stable_partition(
+            operations_, [](const Operation& one) { return one.outcome != Outcome::unknown; });
+        answered_ = operations_.size() - open.size();
+    }
 
     LinearizabilityVerdict run() {
         std::vector<Configuration> stack{Configuration{0, {}, absent}};
@@ -52,7 +55,7 @@ public:
             const Configuration here = std::move(stack.back());
             stack.pop_back();
             if (here.first > deepest_) deepest_ = here.first;
-            if (complete(here)) return {};
+            if (here.first >= answered_) return {};  // the others may never have happened
             if (visited_.size() > limit_) return {true, true, {}};
             expand(here, stack);
         }
@@ -60,19 +63,6 @@ public:
     }
 
 private:
-    [[nodiscard]] bool is_open(const Operation& one) const {
-        return one.outcome == Outcome::unknown;
-    }
-    [[nodiscard]] Instant end_of(const Operation& one) const {
-        return is_open(one) ? Instant::max() : one.returned;
-    }
-    // Everything that is left may also never have happened.
-    [[nodiscard]] bool complete(const Configuration& here) const {
-        for (std::size_t i = here.first; i < operations_.size(); ++i) {
-            if (!is_open(operations_[i]) && !contains(here, i)) return false;
-        }
-        return true;
-    }
     static bool contains(const Configuration& here, std::size_t i) {
         return std::binary_search(here.ahead.begin(), here.ahead.end(),
                                   static_cast<std::uint32_t>(i));
@@ -81,11 +71,15 @@ private:
         // A candidate must have been invoked before the first return among those not yet
         // linearized.
         Instant horizon = Instant::max();
-        for (std::size_t i = here.first; i < operations_.size(); ++i) {
+        for (std::size_t i = here.first; i < answered_; ++i) {
             if (operations_[i].invoked > horizon) break;
             if (contains(here, i)) continue;
             if (const auto next = effect(operations_[i], here.state)) push(here, i, *next, stack);
-            horizon = std::min(horizon, end_of(operations_[i]));
+            horizon = std::min(horizon, operations_[i].returned);
+        }
+        for (auto i = answered_; i < operations_.size() && operations_[i].invoked <= horizon; ++i) {
+            const auto next = effect(operations_[i], here.state);
+            if (next && !contains(here, i)) push(here, i, *next, stack);
         }
     }
     void push(const Configuration& here, std::size_t i, std::uint64_t state,
@@ -113,6 +107,7 @@ private:
 
     std::vector<Operation> operations_;
     std::size_t limit_;
+    std::size_t answered_{0};  // these come first, and those with an unknown outcome follow
     std::size_t deepest_{0};
     std::set<Configuration> visited_;
 };

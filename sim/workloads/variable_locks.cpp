@@ -23,6 +23,16 @@ bool is_refused_for_its_key(const schema::Response* response) {
            state::asks_to_seal_again(response->failure().code(), response->failure().message());
 }
 
+// `term` had a leader when the request was sent, so no earlier leader can confirm it with a quorum.
+void check_grantor(World& world, const ServerProcess& server, raft::Term term,
+                   const schema::Response& response) {
+    if (!response.has_variable_written() || response.variable_written().conflict()) return;
+    const raft::Raft* const member = server.runs() ? server.consensus() : nullptr;
+    if (member != nullptr && member->leads() && member->term() < term)
+        world.fail("lock", "server " + std::to_string(server.number() + 1) +
+                               " granted a lock although another server had become the leader");
+}
+
 }  // namespace
 
 LockHolders::LockHolders(const Scenario& scenario, const Prng& root) {
@@ -58,10 +68,14 @@ void LockHolders::send(World& world, std::size_t holder, schema::Request request
     vouched.set_server(true);
     vouched.set_fresh_secret(Uuid::mint(world.wall(), prng).text());
     const auto server = static_cast<std::uint32_t>(prng.below(world.servers.size()));
+    const raft::Term term = world.leader() != nullptr ? world.leader()->term() : raft::Term{};
     world.requests.ask(
         world, std::nullopt, server, std::make_shared<const schema::Request>(std::move(request)),
         lock_request_timeout,
-        [holder, on_answer = std::move(on_answer)](World& later, const Answer& answer) {
+        [holder, server, term, on_answer = std::move(on_answer)](World& later,
+                                                                 const Answer& answer) {
+            if (answer.response)
+                check_grantor(later, later.servers[server], term, *answer.response);
             if (answer.response && !answer.response->has_failure()) on_answer(later, answer);
             if (is_refused_for_its_key(answer.response.get())) {
                 // Several clients have each added a root key. Look up the active key, as a real

@@ -7,3 +7,7 @@ target_compile_definitions(sim_test PRIVATE DROVER_SOURCE_DIR="${PROJECT_SOURCE_
 add_dependencies(sim_test drover_engine)
 drover_benchmark(sim_bench drover_sim)
 target_compile_definitions(sim_bench PRIVATE DROVER_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+
+add_test(NAME sim_commands_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/commands_test $<TARGET_FILE:sim>)
+add_test(NAME timeline_page_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/timeline/page_test $<TARGET_FILE:sim>)
+set_tests_properties(timeline_page_test PROPERTIES SKIP_RETURN_CODE 77)

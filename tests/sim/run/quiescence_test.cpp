@@ -35,7 +35,10 @@ TEST(IdleCheck, reports_an_entry_without_a_cause) {
     EXPECT_EQ(rest.work_done(world), "");
     // The check does not know about this request, so the entry looks like the work of a loop in the
     // engine.
-    world.part<Workload>().register_again(world, "web", 0, false, "");
+    Step step;
+    step.job = "web";
+    step.count = 0;
+    world.part<Workload>().register_again(world, step);
     live_for(world, std::chrono::seconds{1});
     EXPECT_EQ(rest.work_done(world).substr(0, 12), "register_job");
 }

@@ -22,6 +22,7 @@ namespace {
 
 using Words = std::set<std::string>;
 constexpr const char* nonsense = "zzzzzz";
+constexpr const char* job_text = R"(hcl: "job \"x\" {\ntask \"t\" {\ndriver = \"exec\"\n}\n}")";
 
 // ---- parsing the reference page
 
@@ -108,7 +109,8 @@ void expect_same(const std::string& what, const Words& page, const Words& reader
 // sections have several variants.
 std::vector<std::string> companions_at(const std::string& place) {
     if (place.empty()) return {"format: sim/1, name: x"};
-    if (place == "load.job") return {"id: x", "id: x, type: batch", "id: x, copies: 2"};
+    if (place == "load.job") return {"id: x", "id: x, type: batch", "id: x, copies: 2", job_text};
+    if (place == "load.job.tasks") return {"name: t"};
     if (place == "load.job.service") return {"check: 1s"};
     if (place == "load.client") return {"kind: cas-register"};
     if (place == "phases") return {"name: chaos", "name: liveness"};
@@ -142,8 +144,10 @@ std::string file_with(std::string place, const std::string& key, const std::stri
         const auto dot = place.rfind('.');
         const std::string last = place.substr(dot == place.npos ? 0 : dot + 1);
         text = last == "timeline" ? "[{" + text + "}]" : "{" + text + "}";
+        const bool needs_job_file = place == "load.job.tasks";
         place = dot == place.npos ? "" : place.substr(0, dot);
-        text = without(companions_at(place)[0], last) + last + ": " + text;
+        text =
+            without(needs_job_file ? job_text : companions_at(place)[0], last) + last + ": " + text;
     }
     return "{" + text + "}\n";
 }
@@ -249,7 +253,7 @@ TEST(ScenarioReference, gives_the_type_of_each_key) {
                 << place << "." << key << " takes: " << type;
             const Words words =
                 list_after(answer(file_with(place, key, nonsense, keys.at(key))), "; known: ");
-            const bool has_its_own_table = key == "do" || key == "families";
+            const bool has_its_own_table = key == "do" || key == "families" || place == "load.job.tasks";
             if (!words.empty() && !has_its_own_table &&
                 row.cells[1].find("condition") == std::string::npos)
                 expect_same(place + "." + key + ":", quoted_words(row.cells[1]), words);

@@ -60,7 +60,7 @@ TEST(TimelineReader, a_key_that_the_verb_does_not_use_is_refused) {
 TEST(TimelineReader, a_target_that_cannot_act_or_is_not_there_is_refused) {
     for (const Row& row : {
              Row{"at: 1s, do: lose, target: server(1)", "5:40: lose acts on nodes, and server(1)"},
-             Row{"at: 1s, do: pause, target: node(1)", "pause acts on servers, and node(1)"},
+             Row{"at: 1s, do: wipe, target: node(1)", "wipe acts on servers, and node(1)"},
              Row{"at: 1s, do: finalize, target: nodes", "finalize acts on servers"},
              Row{"at: 1s, do: crash, target: [node(3), leader]", nullptr},
              Row{"at: 1s, do: crash, target: node(4)", "there is no node 4"},

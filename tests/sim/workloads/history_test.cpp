@@ -90,5 +90,13 @@ TEST(History, generated_histories_pass_and_corrupted_ones_do_not) {
     }
 }
 
+TEST(History, many_writes_without_an_answer_do_not_exhaust_the_search) {
+    using enum Operation::Kind;
+    std::vector<Operation> operations;
+    for (std::uint32_t i = 1; i <= 100; ++i) operations.push_back({i, compare_and_set, 0, i});
+    operations.push_back({0, read, 0, 777, Operation::Outcome::done});
+    EXPECT_FALSE(check_register(operations, 1000).linearizable);
+}
+
 }  // namespace
 }  // namespace drover::sim
