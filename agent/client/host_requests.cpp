@@ -6,7 +6,6 @@
 #include "agent/client/client_host.hpp"
 #include "agent/client/prestart.hpp"
 #include "agent/client/templates/change_script.hpp"
-#include "engine/client/task_end.hpp"
 
 namespace drover::agent {
 namespace {
@@ -78,12 +77,10 @@ HasEnded ClientHost::watch_end(const Uuid& allocation, const std::string& task,
 }
 
 void ClientHost::check_end_watches(const client::Client& engine) {
-    if (end_watches_.empty()) return;
-    const auto all = engine.allocations();
     std::erase_if(end_watches_, [&](const auto& weak) {
         const auto one = weak.lock();
         if (!one) return true;
-        one->has_ended = client::has_task_ended(all, one->allocation, one->task);
+        one->has_ended = engine.has_task_ended(one->allocation, one->task);
         if (one->has_ended && one->on_end) one->on_end();
         return one->has_ended.load();
     });

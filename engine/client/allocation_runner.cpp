@@ -196,6 +196,11 @@ bool AllocationRunner::all_tasks_dead() const {
                        [](const auto& entry) { return entry.second.is_dead(); });
 }
 
+bool AllocationRunner::has_task_ended(const std::string& task) const {
+    const auto found = tasks_.find(task);
+    return found == tasks_.end() || found->second.state().state() == "dead";
+}
+
 bool AllocationRunner::awaits_disk() const {
     if (ground_ == Ground::recording || removed_) return true;
     if (ground_ == Ground::waiting && !all_tasks_dead()) return true;

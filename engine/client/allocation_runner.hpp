@@ -127,6 +127,7 @@ public:
     // What the servers should know: only the fields that a client owns, and the identity.
     [[nodiscard]] schema::Allocation report() const;
     [[nodiscard]] AllocationSummary summary() const;
+    [[nodiscard]] bool has_task_ended(const std::string& task) const;
 
 private:
     enum class Ground : std::uint8_t {

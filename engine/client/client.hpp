@@ -148,6 +148,8 @@ public:
     // ---- for checkers and status pages; nothing here changes anything
 
     [[nodiscard]] std::vector<AllocationSummary> allocations() const;  // by id
+    // Whether the task will not restart by itself. An unknown task counts as ended.
+    [[nodiscard]] bool has_task_ended(const Uuid& allocation, const std::string& task) const;
     // By id; none where the node does not hold the allocation.
     [[nodiscard]] std::optional<std::vector<CheckSummary>> checks(const Uuid& allocation) const;
     [[nodiscard]] bool registered() const;

@@ -193,6 +193,11 @@ std::vector<AllocationSummary> Client::Core::allocations() const {
     return all;
 }
 
+bool Client::Core::has_task_ended(const Uuid& allocation, const std::string& task) const {
+    const auto found = runners_.find(allocation);
+    return found == runners_.end() || found->second.has_task_ended(task);
+}
+
 std::optional<std::vector<CheckSummary>> Client::Core::checks(const Uuid& allocation) const {
     const auto found = runners_.find(allocation);
     if (found == runners_.end()) return std::nullopt;

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "engine/base/match.hpp"
-#include "engine/client/task_end.hpp"
 #include "engine/schema/request.pb.h"
 #include "sim/cluster/world.hpp"
 
@@ -100,11 +99,9 @@ void NodeIntegrations::read_check(World& world, const client::RunProbe& probe) {
 }
 
 void NodeIntegrations::look_for_ends(World& world) {
-    if (agent_.end_watches.empty()) return;
-    const auto all = world.nodes[node_].allocations();
     std::erase_if(agent_.end_watches, [&](const auto& watch) {
         const auto& [allocation, task] = watch.second;
-        if (!client::has_task_ended(all, Uuid::from_text(allocation).value_or(Uuid{}), task))
+        if (!world.nodes[node_].has_task_ended(Uuid::from_text(allocation).value_or(Uuid{}), task))
             return false;
         step_later(world, consul_vault::TaskEnded{watch.first});
         return true;

@@ -2,7 +2,6 @@
 // explain. No running task keeps an expired secret, unless a fault has hindered its renewal.
 #include <algorithm>
 
-#include "engine/client/task_end.hpp"
 #include "sim/cluster/node_integrations.hpp"
 #include "sim/cluster/world.hpp"
 
@@ -22,13 +21,13 @@ constexpr Duration late_registration_time = seconds{25};
 constexpr Duration usual_signing_time = std::chrono::milliseconds{200};
 
 // A group's service belongs to all tasks of its allocation.
-bool has_owner_ended(const std::vector<client::AllocationSummary>& all,
-                     const consul_vault::TaskName& owner) {
+bool has_owner_ended(const NodeProcess& node, const consul_vault::TaskName& owner) {
     const Uuid id = Uuid::from_text(owner.first).value_or(Uuid{});
-    if (!owner.second.empty()) return client::has_task_ended(all, id, owner.second);
+    if (!owner.second.empty()) return node.has_task_ended(id, owner.second);
+    const auto all = node.allocations();
     const auto held = std::ranges::find(all, id, &client::AllocationSummary::id);
     return held == all.end() || std::ranges::all_of(held->tasks, [&](const auto& task) {
-               return client::has_task_ended(all, id, task.name);
+               return node.has_task_ended(id, task.name);
            });
 }
 
@@ -78,11 +77,10 @@ std::vector<NodeIntegrations::HeldGrant> NodeIntegrations::held_grants(const Wor
 void NodeIntegrations::audit_grants(World& world) {
     const std::vector<HeldGrant> grants = held_grants(world);
     if (grants.empty()) return agent_.ended.clear();
-    const auto all = world.nodes[node_].allocations();
     std::map<consul_vault::TaskName, Instant> ended;
     for (const HeldGrant& held : grants) {
         const consul_vault::TaskName& task = held.grant->task;
-        if (!has_owner_ended(all, task)) continue;
+        if (!has_owner_ended(world.nodes[node_], task)) continue;
         const Instant ended_at = ended[task] =
             agent_.ended.try_emplace(task, world.now()).first->second;
         Instant due = std::max(ended_at, *held.grant->known_since);
@@ -116,6 +114,7 @@ void NodeIntegrations::audit_secrets(World& world) {
         for (const std::string& secret : secrets_of(world, key)) {
             const SimulatedVault::Lease lease = world.external.vault.lease_of(secret);
             if (lease.ends > world.now() || lease.renewed_at <= disturbed) continue;
+            if (world.nodes[node_].templates().is_replacing(key, secret)) continue;
             world.fail("leases", "allocation " + key.allocation.text() + " keeps " + secret +
                                      ", which has expired although nothing has failed");
         }
@@ -133,8 +132,7 @@ std::string NodeIntegrations::overdue_work(const World& world) const {
     for (const HeldGrant& held : held_grants(world)) {
         const Uuid allocation = Uuid::from_text(held.grant->task.first).value_or(Uuid{});
         // The restart policy of a job file may delay a task again and again.
-        if (world.scenario.has_job_files &&
-            !has_owner_ended(world.nodes[node_].allocations(), held.grant->task))
+        if (world.scenario.has_job_files && !has_owner_ended(world.nodes[node_], held.grant->task))
             continue;
         if (!world.nodes[node_].runs_task_of(allocation))
             return held.name + " remains, although its task does not run";

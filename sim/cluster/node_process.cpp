@@ -158,6 +158,16 @@ std::vector<client::AllocationSummary> NodeProcess::allocations() const {
     return today != nullptr ? today->allocations() : engine_->released()->allocations();
 }
 
+bool NodeProcess::has_task_ended(const Uuid& allocation, const std::string& task) const {
+    if (const client::Client* const today = engine_->today())
+        return today->has_task_ended(allocation, task);
+    const auto all = allocations();
+    const auto held = std::ranges::find(all, allocation, &client::AllocationSummary::id);
+    if (held == all.end()) return true;
+    const auto found = std::ranges::find(held->tasks, task, &client::TaskSummary::name);
+    return found == held->tasks.end() || (found->state && found->state->state() == "dead");
+}
+
 std::vector<NodeProcess::RunningTask> NodeProcess::running_tasks() const {
     std::vector<RunningTask> list;
     for (const auto& [key, task] : tasks_) {

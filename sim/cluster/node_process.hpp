@@ -89,6 +89,7 @@ public:
     [[nodiscard]] std::string leftover() const;
     // Of an agent that runs.
     [[nodiscard]] std::vector<client::AllocationSummary> allocations() const;
+    [[nodiscard]] bool has_task_ended(const Uuid& allocation, const std::string& task) const;
 
     struct RunningTask {
         client::TaskKey key;

@@ -170,15 +170,19 @@ void NodeTemplates::fetch(World& world, const templates::Fetch& effect) {
 
 void NodeTemplates::fetch_credential(World& world, const templates::Fetch& effect) {
     agent_.fetches[effect.id] = {effect.key};
-    const auto then = [node = node_, id = effect.id](World& later,
-                                                     const Result<consul_vault::Secret>& secret) {
+    const auto key = std::static_pointer_cast<const client::TaskKey>(effect.source);
+    const auto then = [node = node_, id = effect.id, key](
+                          World& later, const Result<consul_vault::Secret>& secret) {
         const auto fetched = secret.map([](const consul_vault::Secret& one) {
             return templates::Fetched{consul_vault::member(one.answer, "lease_id"), 1,
                                       one.again_after};
         });
-        later.nodes[node].templates().end_fetch(later, id, fetched);
+        NodeTemplates& self = later.nodes[node].templates();
+        if (const auto task = self.agent_.ids.find(*key); secret && task != self.agent_.ids.end())
+            self.agent_.tasks.at(task->second).fetched_lease =
+                consul_vault::text_in(secret->answer, "lease_id");
+        self.end_fetch(later, id, fetched);
     };
-    const auto key = std::static_pointer_cast<const client::TaskKey>(effect.source);
     world.nodes[node_].integrations().fetch_secret(world, *key, effect.after == 0, then);
 }
 
@@ -212,6 +216,12 @@ std::optional<std::string> NodeTemplates::render(const World& world, templates::
 std::optional<std::string> NodeTemplates::text_of(const client::TaskKey& key) const {
     const auto file = files_.find({key.allocation, key.task});
     return file == files_.end() ? std::nullopt : std::optional{file->second};
+}
+
+bool NodeTemplates::is_replacing(const client::TaskKey& key, const std::string& lease) const {
+    const auto id = agent_.ids.find(key);
+    return id != agent_.ids.end() && text_of(key) == lease &&
+           agent_.tasks.at(id->second).fetched_lease.value_or(lease) != lease;
 }
 
 void NodeTemplates::report_change(World& world, const client::TaskFilesChanged& change) {

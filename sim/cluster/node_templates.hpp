@@ -44,6 +44,8 @@ public:
     [[nodiscard]] std::string difference(const client::TaskKey& key,
                                          const state::StateView& view) const;
     [[nodiscard]] std::optional<std::string> text_of(const client::TaskKey& key) const;
+    // Whether the file holds `lease` only until its `wait` and the next rendering are over.
+    [[nodiscard]] bool is_replacing(const client::TaskKey& key, const std::string& lease) const;
     [[nodiscard]] std::size_t lookup_count() const { return agent_.watch.lookup_count(); }
 
 private:
@@ -52,6 +54,7 @@ private:
         client::TaskKey key;
         bool reads_vault{};
         bool has_unreported_change{};
+        std::optional<std::string> fetched_lease{};
     };
     struct OpenFetch {
         std::string key;
