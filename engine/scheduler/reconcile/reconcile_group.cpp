@@ -365,8 +365,14 @@ void GroupRun::decide_updates() {
         if (update == Update::none) desired_.set_ignore(desired_.ignore() + 1);
     }
     for (const auto& row : in_name_order(in_place_)) job_.result.in_place.push_back(row);
-    // Else they would be outdated when they come back.
+    // Else they would be outdated when they come back. Work that is done keeps its version,
+    // because drop_old_batch() forgets it once its name has a newer one.
+    std::set<std::string_view> done;
+    for (const auto& [id, row] : untainted_) {
+        if (row->client_status == state::ClientStatus::complete) done.insert(row->body.name());
+    }
     for (const auto& [id, row] : waiting_) {
+        if (done.contains(row->body.name())) continue;
         if (update_of(id) == Update::in_place) job_.result.in_place.push_back(row);
     }
     desired_.set_in_place_update(in_place_.size());
