@@ -12,9 +12,9 @@ load:
       hcl: |
         job "web" {
           group "main" {
-            shutdown_delay = "5s"
             task "app" {
               driver = "exec"
+              shutdown_delay = "5s"
             }
             task "announce" {
               driver = "exec"

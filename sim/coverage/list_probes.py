@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """list_probes.py ROOT OUTPUT: writes the table of the engine's SOMETIMES probes as C++."""
 import re
 import sys

@@ -93,7 +93,7 @@ constexpr JobFeature feature_table[]{
     {"sidecar", 12, "", Scope::group,
      "task 'proxy' {;<@helper>;lifecycle {;hook = '<prestart|poststart>';sidecar = true;};"
      "}"},
-    {"poststart", 5, "", Scope::group,
+    {"poststart", 8, "", Scope::group,
      "task 'announce' {;<@helper>;lifecycle {;hook = 'poststart';};}"},
     {"poststop", 8, "", Scope::group,
      "task 'cleanup' {;<@helper>;lifecycle {;hook = 'poststop';};}"},
@@ -110,9 +110,10 @@ constexpr JobFeature feature_table[]{
     {"identity", 10, "current", Scope::task,
      "identity {;name = 'api';aud = ['example.com'];file = true;ttl = '<20..60>s';"
      "<|change_mode = 'signal';change_signal = 'SIGHUP'>;}"},
-    {"vault", 10, "current", Scope::task,
+    {"vault", 14, "current", Scope::task,
      "vault {;change_mode = <'restart'|'noop'|'signal';change_signal = 'SIGHUP'>;}"},
-    {"role", 100, "vault", Scope::load, "vault: {token_ttl: <20..60>s, lease_ttl: <15..40>s}"},
+    {"role", 100, "vault", Scope::load,
+     "vault: {token_ttl: <20..60>s<60%, token_max_ttl: <60..90>s>, lease_ttl: <15..40>s}"},
     {"template", 60, "vault", Scope::task, "<@template>"},
     {"template", 60, "variable-writer", Scope::task, "<@template>"},
     {"cpu", 30, "!level 2", Scope::resources, "cores = 1"},

@@ -105,6 +105,19 @@ constexpr StepKind step_table[]{
      "1s|register-job, job: <@job>> & kill, target: <@node>"},
     {3, "peers", "register-job, job: <@job> + pause, target: follower, for: <15..60>s"},
     {3, "", "register-job, job: <@job><50%, in_place: true> + stop-job, job: <@any job>"},
+    {3, "level 2",
+     "drain, target: <@holder>, deadline: <10..60>s + crash, target: leader, restart: 2s"},
+    {10, "finite",
+     "hold, messages: allocation-report, for: <35..60>s ~ collect-allocations, target: nodes + "
+     "kill, target: nodes"},
+    {2, "",
+     "stop-job, job: <@job> ~ collect-allocations, target: nodes + kill, target: nodes & "
+     "register-job, job: <@job>"},
+    {2, "", "register-job, job: <@job> + crash-in-write, target: nodes, restart: <10..2000>ms"},
+    {20, "vault",
+     "fail-vault, outage: down, for: <5..15>s + register-job, job: <@job><70% + kill, target: "
+     "nodes>"},
+    {20, "consul", "fail-consul, outage: <down|flaky>, for: <5..30>s + register-job, job: <@job>"},
 };
 
 }  // namespace

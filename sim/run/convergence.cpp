@@ -171,7 +171,7 @@ bool may_be_gone(const World& world, const JobLoad& load) {
     if (world.part<Workload>().was_purged(load.id)) return true;  // a late purge may come last
     if (seen("cluster.restored") || seen("cluster.replaced")) return true;
     const bool can_end = load.type != "service" || load.spec || seen("job.stopped");
-    return can_end && seen("garbage.collected");
+    return can_end && (seen("garbage.collected") || seen("clock.jumped"));
 }
 
 // The state says what the job is: the scenario only names it.
