@@ -12,7 +12,7 @@ namespace {
 // Each kind of client is a trait of the cluster.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 8> client_patterns{{
     {"cas-register", "count: <2|3>, keys: <1|2>, rate: 1/<200..2000>ms"},
-    {"watcher", "count: <2|5|5>, rate: 1/<1..4>s"},
+    {"watcher", "count: <2|8|10>, rate: 1/<2..8>s"},
     {"subscriber", "count: 2, rate: 1/<1..4>s"},
     {"token-holder", "count: 2, rate: 1/<1..3>s"},
     {"lock-holder", "count: 3, rate: 1/<1|2>s"},

@@ -118,6 +118,14 @@ constexpr StepKind step_table[]{
      "fail-vault, outage: down, for: <5..15>s + register-job, job: <@job><70% + kill, target: "
      "nodes>"},
     {20, "consul", "fail-consul, outage: <down|flaky>, for: <5..30>s + register-job, job: <@job>"},
+    // These requests change the cluster while a plan is being computed.
+    {6, "counted",
+     "stop-job, job: <@job>, purge: true + make-ineligible, target: nodes & register-job, job: "
+     "<@job> + make-eligible, target: nodes"},
+    {3, "level 2", "register-job, job: <@job> + drain, target: <@node>, for: <@time>"},
+    {3, "counted", "register-job, job: <@job>, count: 5 + register-job, job: <@any job>"},
+    {8, "finite",
+     "register-job, job: <@job>, in_place: <true|false> + exit-tasks, target: nodes, code: 0"},
 };
 
 }  // namespace
