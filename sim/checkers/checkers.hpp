@@ -11,6 +11,7 @@
 
 #include "engine/client/boundary.hpp"
 #include "engine/server/boundary.hpp"
+#include "sim/checkers/blocked_evaluations.hpp"
 #include "sim/checkers/durability_checker.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/placement_checker.hpp"
@@ -78,6 +79,7 @@ private:
     DrainChecker drains_;
     RollingRestartChecker rolling_restarts_;
     LivenessChecker liveness_;
+    BlockedEvaluationChecker blocked_;
     VariableKeyChecker variable_keys_;
     std::map<raft::RaftId, std::uint64_t> snapshot_rounds_;  // the last that was seen, by receiver
 };

@@ -29,13 +29,13 @@ cluster:
     <25%eager_appends: true>
     <25%early_apply: true>
     <30%schedulers: 2>
-    <30%nodes_per_lane: 1>
+    <@lanes>
     <30%request_timeout: 5s>
 world:
   net: {default: {delay: exp(min=0.2ms; mean=<1..40>ms)}<25%, wire: true>}
   <10%clock: {offset: <10..3000>ms, drift_ppm: <10..500>}>
   <40%disk: {default: {fsync: uniform(1ms..<5..150>ms)}}>
-  <50%scheduler: {plan: uniform(1ms..<100..2000>ms)}>
+  <@plan time>
   <10%step: <1..10>ms>
   tasks:
     start: uniform(5ms..<50..4000>ms)
@@ -66,6 +66,7 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
     };
     if (cluster.servers > 1) cluster.traits.insert("peers");
     if (cluster.level > 1) cluster.traits.insert("level 2");
+    add("crowded", 15);  // its jobs compete for capacity
     add("cas-register", 15);
     add("watcher", 10);
     add("operator", 12);
@@ -76,7 +77,7 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
     add("subscriber", 10);
     if (add("acl", 20)) add("token-holder", 50);
     // Lock holders bring placeholder root keys, with which no variable can be encrypted.
-    if (!add("lock-holder", 12)) add("variable-writer", 25);
+    if (!add("lock-holder", 15)) add("variable-writer", 25);
 }
 
 std::string server_keys(const DrawnCluster& cluster) {
@@ -102,6 +103,10 @@ DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases)
     draw.define("large", std::to_string(large));
     draw.define("small", std::to_string(cluster.nodes - large));
     draw.define("server keys", server_keys(cluster));
+    const bool is_crowded = cluster.traits.contains("crowded");
+    draw.define("lanes", is_crowded ? "nodes_per_lane: 1" : "<25%nodes_per_lane: 1>");
+    draw.define("plan time", is_crowded ? "scheduler: {plan: uniform(1ms..2s)}"
+                                        : "<45%scheduler: {plan: uniform(1ms..<100..2000>ms)}>");
     draw.define("acl", cluster.traits.contains("acl") ? "acl: true" : "");
     draw.define("key rotation",
                 cluster.traits.contains("variable-writer") ? "<30%key_rotation: <20..60>s>" : "");

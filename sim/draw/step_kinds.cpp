@@ -104,7 +104,7 @@ constexpr StepKind step_table[]{
      "fill-disk, target: <@node>, for: <3..9>s + <crash, target: <@node>, restart: "
      "1s|register-job, job: <@job>> & kill, target: <@node>"},
     {3, "peers", "register-job, job: <@job> + pause, target: follower, for: <15..60>s"},
-    {3, "", "register-job, job: <@job><50%, in_place: true> + stop-job, job: <@any job>"},
+    {3, "", "register-job, job: <@job><50%, in_place: true> + stop-job, job: <@other job>"},
     {3, "level 2",
      "drain, target: <@holder>, deadline: <10..60>s + crash, target: leader, restart: 2s"},
     {10, "finite",
@@ -119,11 +119,14 @@ constexpr StepKind step_table[]{
      "nodes>"},
     {20, "consul", "fail-consul, outage: <down|flaky>, for: <5..30>s + register-job, job: <@job>"},
     // These requests change the cluster while a plan is being computed.
-    {6, "counted",
-     "stop-job, job: <@job>, purge: true + make-ineligible, target: nodes & register-job, job: "
-     "<@job> + make-eligible, target: nodes"},
+    {30, "crowded",
+     "stop-job, job: <@job>, purge: true + make-ineligible, target: node(1) & "
+     "register-job, job: <@job> + make-eligible, target: nodes"},
+    {40, "crowded",
+     "stop-job, job: <@job>, purge: true + register-job, job: <@other job> ~ register-job, job: "
+     "<@job> + stop-job, job: <@other job>"},
     {3, "level 2", "register-job, job: <@job> + drain, target: <@node>, for: <@time>"},
-    {3, "counted", "register-job, job: <@job>, count: 5 + register-job, job: <@any job>"},
+    {3, "counted", "register-job, job: <@job>, count: 5 + register-job, job: <@other job>"},
     {8, "finite",
      "register-job, job: <@job>, in_place: <true|false> + exit-tasks, target: nodes, code: 0"},
 };

@@ -40,9 +40,10 @@ public:
         for (auto left = draw_.number(4, 12); left > 0; --left) {
             const StepKind& kind = *draw_.one_of(chosen);
             const DrawnJob& other = draw_.one_of(jobs_);
-            draw_.define(
-                "job", meets(other.traits, kind.needs) && draw_.percent(50) ? other.id : focus_.id);
-            draw_.define("any job", draw_.one_of(jobs_).id);
+            const DrawnJob& job =
+                meets(other.traits, kind.needs) && draw_.percent(50) ? other : focus_;
+            draw_.define("job", job.id);
+            draw_.define("other job", (&job == &jobs_.front() ? jobs_.back() : jobs_.front()).id);
             draw_.define("message", std::string{draw_.one_of(message_kind_names)});
             add(kind.pattern);
         }

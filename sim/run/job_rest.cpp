@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "engine/cron/schedule.hpp"
-#include "engine/scheduler/plan.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/entry.pb.h"
@@ -13,6 +12,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/state/children.hpp"
 #include "sim/checkers/checkers.hpp"
+#include "sim/checkers/dry_run.hpp"
 #include "sim/checkers/stored_job.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/run/job_report.hpp"
@@ -94,7 +94,7 @@ public:
         if (deployment_ && deployment_->status() == "running" && !is_halted() && !waits)
             return "has a deployment that does not end";
         if (has_collected_failure() || has_drained_older_work()) return {};
-        const schema::SchedulerOutput output = dry_run();
+        const schema::SchedulerOutput output = dry_run(view_, job_, world_.wall());
         if (auto reason = undone_work(output.plan()); !reason.empty()) return reason;
         if (is_halted()) return {};
         if (!output.evaluation().failed_tg_allocs().empty() && !runs_on_every_node(job_))
@@ -143,23 +143,6 @@ private:
         if (row.client_status != ClientStatus::running)
             return "stays " + std::string{row.body.client_status()};
         return node.runs_task_of(row.id) ? "" : "counts as running, but has no running task";
-    }
-
-    [[nodiscard]] schema::SchedulerOutput dry_run() const {
-        Prng prng{0};
-        schema::Evaluation evaluation;
-        evaluation.set_id(Uuid::mint(world_.wall(), prng).raw());
-        evaluation.set_namespace_(job_.namespace_());
-        evaluation.set_job_id(job_.id());
-        evaluation.set_type(job_.type());
-        evaluation.set_priority(job_.priority());
-        evaluation.set_triggered_by("node-update");
-        scheduler::PlanInputs inputs;
-        inputs.wall = world_.wall();
-        scheduler::take_configuration(inputs, view_, evaluation);
-        inputs.batches = false;
-        inputs.preemption = false;  // enabling it creates no evaluation
-        return scheduler::plan(view_, evaluation, inputs);
     }
 
     [[nodiscard]] std::string undone_work(const schema::Plan& plan) const {

@@ -67,6 +67,7 @@ inline constexpr std::array check_forms{
     CheckForm{"idle", Class::liveness},
     CheckForm{"readers", Class::safety},
     CheckForm{"waits", Class::liveness},
+    CheckForm{"blocked", Class::liveness},
     CheckForm{"dup", Class::vacuous},
     CheckForm{"loss", Class::vacuous},
     CheckForm{"reorder", Class::vacuous},
