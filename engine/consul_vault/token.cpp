@@ -5,6 +5,11 @@
 
 namespace drover::consul_vault {
 
+Duration Token::life_left(WallTime wall) const {
+    if (ttl == Duration{}) return Duration::max();
+    return (ends - wall) / 2 > ttl ? Duration{} : ends - wall;
+}
+
 Duration Token::margin() const {
     return std::max<Duration>(ttl / 10, std::min<Duration>(ttl / 3, std::chrono::seconds{2}));
 }

@@ -19,9 +19,8 @@ struct Token {
     bool is_renewable{};
 
     [[nodiscard]] Cluster issuer() const { return {product, cluster}; }
-    [[nodiscard]] Duration life_left(WallTime wall) const {
-        return ttl == Duration{} ? Duration::max() : ends - wall;
-    }
+    // Returns 0 after the clock was set far back, because the token's age is then unknown.
+    [[nodiscard]] Duration life_left(WallTime wall) const;
     // A token that cannot be renewed is replaced when this much of its TTL remains.
     [[nodiscard]] Duration margin() const;
 

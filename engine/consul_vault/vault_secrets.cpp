@@ -75,6 +75,11 @@ std::string path_in_version_2(const SecretRequest& request, std::string mount) {
 
 }  // namespace
 
+// A clock that was set far back would reach `due` only after the secret has expired.
+bool VaultSecrets::Cached::is_due(WallTime wall) const {
+    return wall >= due || since - wall > std::max(ends - due, Duration{}) / 2;
+}
+
 // "Wish" holds the request. Release 0.3.0 reads and writes the key under that name.
 void VaultSecrets::restore(const Json& record) {
     const TaskName task{text_in(record, "Allocation"), text_in(record, "Task")};
@@ -83,7 +88,8 @@ void VaultSecrets::restore(const Json& record) {
                                             true,
                                             truth_in(record, "Renewable"),
                                             WallTime{number_in(record, "Due")},
-                                            WallTime{number_in(record, "Ends")}};
+                                            WallTime{number_in(record, "Ends")},
+                                            WallTime{number_in(record, "Since")}};
 }
 
 // The leases need no revocation, because Vault revokes them together with the task's token.
@@ -111,7 +117,7 @@ void VaultSecrets::take(Turn& turn, const FetchSecret& input) {
     const Cached& held = found->second;
     if (held.token != token->secret) return find_mount(turn, refresh);
     if (input.is_first && !held.is_dynamic) return find_mount(turn, refresh);
-    if (turn.wall < held.due) return answer(turn, refresh, held);
+    if (!held.is_due(turn.wall)) return answer(turn, refresh, held);
     if (held.is_renewable) return renew(turn, refresh, held);
     find_mount(turn, refresh);
 }
@@ -149,7 +155,8 @@ void VaultSecrets::keep(Turn& turn, const Refresh& refresh, const Cached& held) 
                                {"Answer", held.answer},
                                {"Renewable", held.is_renewable},
                                {"Due", held.due.value()},
-                               {"Ends", held.ends.value()}});
+                               {"Ends", held.ends.value()},
+                               {"Since", held.since.value()}});
     } else if (was_dynamic) {
         turn.remove(RecordKind::lease, key_of_secret(refresh.task, request));
     }
@@ -180,6 +187,7 @@ void VaultSecrets::renew(Turn& turn, const Refresh& refresh, const Cached& held)
         // instead of being renewed.
         const Duration granted = seconds_in(lease_in(response.json), "lease_duration");
         renewed.is_renewable = truth_in(lease_in(response.json), "renewable") && granted > life / 2;
+        renewed.since = sent_at;
         renewed.ends = sent_at + granted;
         renewed.due = sent_at + granted / 2;
         later.parts.secrets.keep(later, refresh, renewed);
@@ -213,7 +221,7 @@ void VaultSecrets::read(Turn& turn, const Refresh& refresh, const Json& mount) {
     const auto then = [refresh, is_write, sent_at = turn.wall](Turn& later,
                                                                const Answer& response) {
         VaultSecrets& self = later.parts.secrets;
-        Cached held{refresh.token.secret};
+        Cached held{.token = refresh.token.secret, .since = sent_at};
         if (response.status == no_such_secret && !is_write) {
             const bool is_list = refresh.request.kind == SecretRequest::Kind::list;
             if (is_list) held.answer = Json::Object{};

@@ -24,6 +24,9 @@ private:
         bool is_dynamic{};
         bool is_renewable{};
         WallTime due{}, ends{};
+        WallTime since{};  // the last read or renewal
+
+        [[nodiscard]] bool is_due(WallTime wall) const;
     };
     // The requests to Vault for one secret of one task.
     struct Refresh {
