@@ -143,13 +143,15 @@ void Periodic::wait_after(const state::JobKey& job, Watched& watched, WallTime t
     wait_until(job, watched, watched.schedule.next(time));
 }
 
-void Periodic::rewind(Moment moment) {
+void Periodic::rewind(const state::StateView& view, Moment moment) {
     latest_ = {};
     for (auto& [job, watched] : watched_) {
         if (launching_.contains(job)) continue;  // it waits anew when its launch is decided
         if (state::is_in_future(watched.launched, moment.wall)) {
             SOMETIMES("control.launch_dated_in_future");
-            watched.ignored = std::exchange(watched.launched, moment.wall);
+            const state::PeriodicLaunchPtr noted = view.periodic_launch(job);
+            watched.ignored = noted ? WallTime{noted->launch()} : watched.launched;
+            watched.launched = moment.wall;
         }
         if (state::is_in_future(watched.counted_from, moment.wall)) {
             wait_after(job, watched, moment.wall);
@@ -182,6 +184,8 @@ bool Periodic::land(const Uuid& request, bool launched) {
         SOMETIMES("control.launch_after_wrong_clock");
         watched.launched = launch;
     }
+    // No launch is repeated, whatever the note says.
+    if (launched) watched.launched = std::max(watched.launched, launch);
     wait_after(job, watched, watched.launched);
     return true;
 }
@@ -204,7 +208,7 @@ std::vector<EntryPtr> Periodic::work(const state::StateView& applied, Moment mom
         SOMETIMES("control.clock_jumps_ahead");
         trust_notes_again(moment.wall);
     }
-    if (state::is_in_future(latest_, moment.wall)) rewind(moment);
+    if (state::is_in_future(latest_, moment.wall)) rewind(applied, moment);
     if (!next_look_ || moment.now < *next_look_) return entries;
     while (!due_.empty() && due_.begin()->first <= moment.wall) {
         const auto [due, key] = *due_.begin();

@@ -56,7 +56,7 @@ private:
     void wait_until(const state::JobKey& job, Watched& watched, std::optional<WallTime> due);
     void wait_after(const state::JobKey& job, Watched& watched, WallTime time);
     // Jobs that count from a time in the future count from now on.
-    void rewind(Moment moment);
+    void rewind(const state::StateView& view, Moment moment);
     // This leader's clock has jumped ahead: it may have been the wrong one when it ignored a note.
     void trust_notes_again(WallTime wall);
     // A launch has been decided: its job waits again, for what follows the last launch that is
