@@ -34,6 +34,7 @@ struct DraftContext {
 struct Draft {
     control::EntryPtr entry;  // null: nothing has to change, the answer waits for a read index
     std::string warnings{};
+    bool is_partial{};  // the entry leaves out a part of the request that the view does not know
 };
 
 // Whether the request is one that may change the state (register_job, ...).

@@ -185,10 +185,12 @@ Result<Draft> draft_update_allocations(const DraftContext& context) {
     auto& body = *entry->mutable_update_allocations();
     std::map<state::JobKey, schema::Evaluation> evaluations;
     std::map<Uuid, bool> checked_nodes;
+    bool is_partial = false;
     const bool notes_news_alone =
         state::effective_level(context.view.feature_level()) >= state::reports_level;
     for (const auto& update : context.request.update_allocations().allocations()) {
         const state::AllocationPtr row = context.view.allocation(state::to_uuid(update.id()));
+        is_partial = is_partial || !row || state::has_outdated_health(update, *row);
         if (!row) continue;  // collected meanwhile: the client will hear of it
         if (!std::exchange(checked_nodes[row->node_id], true)) {
             if (const auto checked = check_reporter(context, row->node_id); !checked) {
@@ -213,7 +215,7 @@ Result<Draft> draft_update_allocations(const DraftContext& context) {
     }
     for (auto& [key, evaluation] : evaluations) *body.add_evaluations() = std::move(evaluation);
     if (body.allocations().empty() && body.with_known_tasks().empty()) return Draft{nullptr};
-    return Draft{sealed(std::move(entry))};
+    return Draft{.entry = sealed(std::move(entry)), .is_partial = is_partial};
 }
 
 }  // namespace drover::server

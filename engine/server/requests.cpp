@@ -157,6 +157,12 @@ void Server::Core::execute(Step& step, RequestKey key) {
         heard_of_node(step, *request, response);
         return respond(step, key, std::move(response));
     }
+    // A follower may have told the caller of an entry that the leader has not applied yet.
+    if (drafted->is_partial && !pending.has_caught_up &&
+        view().applied_index() < raft_.commit_index().value()) {
+        SOMETIMES("server.report_ahead_of_leader");
+        return confirm_leadership(step, key);
+    }
     const auto receipt = propose(step, drafted->entry, key);
     if (receipt) {
         requests_.move(key, Phase::proposed);
