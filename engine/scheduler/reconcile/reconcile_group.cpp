@@ -70,8 +70,8 @@ bool GroupRun::run() {
     reschedule_untainted();
     classes_.lost = together(std::move(classes_.lost), classes_.expiring);
     take_in_disconnecting();
-    take_out_lost_canaries();
     wait_for_stopping_clients();
+    take_out_lost_canaries();
     expect_its_end();
     note_later();
     stop_surplus();
@@ -293,10 +293,12 @@ void GroupRun::note_later() {
          reschedule_later_);
     const auto ids = job_.follow_up(lost_later_, "alloc-failure",
                                     "created for allocations that their client is to stop");
-    for (const auto& [id, row] : classes_.lost) {
-        const auto at = ids.find(id);
-        result.stops.push_back(
-            {row, lost_with_node, "lost", at == ids.end() ? std::string{} : at->second});
+    job_.stop(classes_.lost, lost_with_node, "lost");
+    if (!ids.empty()) {
+        for (auto& one : result.stops) {  // these include the lost canaries
+            if (const auto at = ids.find(one.allocation->id); at != ids.end())
+                one.follow_up = at->second;
+        }
     }
     desired_.set_stop(desired_.stop() + classes_.lost.size());
     desired_.set_reschedule_now(reschedule_now_.size());
@@ -393,7 +395,7 @@ void GroupRun::require_canaries() {
                          (canarying() || (!existing_ && !destructive_.empty()));
     if (!requires_canaries_) return;
     state_.set_desired_canaries(static_cast<std::int32_t>(wanted));
-    if (job_.paused || job_.failed) return;
+    if (job_.paused || job_.failed || awaits_clients()) return;
     NameSet taken, replaced;
     for (const auto& [id, row] : canaries_) taken.emplace(row->body.name());
     for (const auto& [id, row] : destructive_) replaced.emplace(row->body.name());
