@@ -400,6 +400,7 @@ void PlacementChecker::check_alone(World& world, const schema::Allocation& alloc
             const auto other = server->view().allocation(task.key.allocation);
             // What is replaced in order may overlap for as long as it takes to stop.
             if (!other || other->client_status != state::ClientStatus::lost) continue;
+            if (allocation.create_index() < other->body.alloc_modify_index()) continue;
             if (other->body.name() != allocation.name()) continue;
             if (runs_on_every_node(*other->job)) continue;  // one name on each node
             const auto* const group = group_named(*other->job, allocation.task_group());

@@ -123,7 +123,8 @@ constexpr JobFeature feature_table[]{
     {"memory", 100, "", Scope::resources, "memory = <64|64|256|1500|3000>;<10%memory_max = 3500>"},
     {"device", 8, "", Scope::resources, "device 'gpu' {;count = <1|2>;}"},
     {"run time", 100, "finite", Scope::load, "run_for: <1..40>s"},
-    {"failing", 10, "finite", Scope::load, "exit_code: 1"},
+    // The launches of a failing periodic job would pile up without limit.
+    {"failing", 10, "finite,!periodic", Scope::load, "exit_code: 1"},
 };
 
 }  // namespace

@@ -157,6 +157,11 @@ private:
         for (const auto& node : plan.stops()) {
             for (const schema::Allocation& one : node.allocations()) {
                 const auto row = view_.allocation(state::to_uuid(one.id()));
+                // As in Nomad, a node that becomes ineligible gets no evaluation.
+                const auto host = view_.node(row->node_id);
+                if (runs_on_every_node(job_) && row->body.job_version() != job_.version() && host &&
+                    !takes_work(*host))
+                    continue;
                 if (!row->terminal())
                     return "lacks an evaluation, which would stop " + std::string{row->body.name()};
             }

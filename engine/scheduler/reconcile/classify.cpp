@@ -24,8 +24,10 @@ constexpr Duration reschedule_window = std::chrono::seconds{1};
 
 AllocationSet Classes::* class_of_stopped(const state::AllocationRow& row) {
     // A batch allocation that was drained keeps its slot: it is not to run again.
-    return row.body.desired_transition().migrate_disable_placement() ? &Classes::untainted
-                                                                     : &Classes::ignore;
+    // One that was preempted before the drain has passed the slot to its replacement.
+    const bool keeps_slot = row.body.desired_transition().migrate_disable_placement() &&
+                            row.body.next_allocation().empty();
+    return keeps_slot ? &Classes::untainted : &Classes::ignore;
 }
 
 AllocationSet Classes::* class_on_disconnected(const state::AllocationRow& row) {

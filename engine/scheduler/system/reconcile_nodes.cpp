@@ -173,6 +173,10 @@ void NodeRun::place_missing(const Uuid& node) {
             ignore(*ended->second);
             continue;
         }
+        // The failure itself wakes a blocked evaluation, which would replace it in a loop.
+        if (known && ended->second->client_status == ClientStatus::failed &&
+            state::to_uuid(ended->second->body.eval_id()) == inputs_.blocked_evaluation)
+            continue;
         state::AllocationPtr previous = known ? ended->second : nullptr;
         // `nomad job restart -reschedule` waits until the stopped one names its successor.
         if (const auto left = leaving_.find({node, name}); left != leaving_.end())

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,7 @@ struct NodeInputs {
     std::map<Uuid, state::NodePtr> hosts;  // of the allocations; null: gone
     TaintedNodes tainted;
     WallTime now;
+    std::optional<Uuid> blocked_evaluation{};  // the one that is planned again
 };
 
 struct NodePlacement {
