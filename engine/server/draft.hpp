@@ -34,11 +34,15 @@ struct DraftContext {
 struct Draft {
     control::EntryPtr entry;  // null: nothing has to change, the answer waits for a read index
     std::string warnings{};
-    bool is_partial{};  // the entry leaves out a part of the request that the view does not know
 };
 
 // Whether the request is one that may change the state (register_job, ...).
 [[nodiscard]] bool is_write(const schema::Request& request);
+
+// Counts the request's reports whose allocation or deployment does not match the view. A draft
+// leaves those out.
+[[nodiscard]] std::ptrdiff_t unmatched_reports(const state::StateView& view,
+                                               const schema::Request& request);
 
 [[nodiscard]] Result<Draft> draft(const DraftContext& context);
 

@@ -180,17 +180,22 @@ Result<Draft> draft_stop_allocation(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
+std::ptrdiff_t unmatched_reports(const state::StateView& view, const schema::Request& request) {
+    return std::ranges::count_if(request.update_allocations().allocations(), [&](const auto& one) {
+        const state::AllocationPtr row = view.allocation(state::to_uuid(one.id()));
+        return !row || state::has_outdated_health(one, *row);
+    });
+}
+
 Result<Draft> draft_update_allocations(const DraftContext& context) {
     auto entry = entry_for(context);
     auto& body = *entry->mutable_update_allocations();
     std::map<state::JobKey, schema::Evaluation> evaluations;
     std::map<Uuid, bool> checked_nodes;
-    bool is_partial = false;
     const bool notes_news_alone =
         state::effective_level(context.view.feature_level()) >= state::reports_level;
     for (const auto& update : context.request.update_allocations().allocations()) {
         const state::AllocationPtr row = context.view.allocation(state::to_uuid(update.id()));
-        is_partial = is_partial || !row || state::has_outdated_health(update, *row);
         if (!row) continue;  // collected meanwhile: the client will hear of it
         if (!std::exchange(checked_nodes[row->node_id], true)) {
             if (const auto checked = check_reporter(context, row->node_id); !checked) {
@@ -215,7 +220,7 @@ Result<Draft> draft_update_allocations(const DraftContext& context) {
     }
     for (auto& [key, evaluation] : evaluations) *body.add_evaluations() = std::move(evaluation);
     if (body.allocations().empty() && body.with_known_tasks().empty()) return Draft{nullptr};
-    return Draft{.entry = sealed(std::move(entry)), .is_partial = is_partial};
+    return Draft{sealed(std::move(entry))};
 }
 
 }  // namespace drover::server

@@ -158,8 +158,9 @@ void Server::Core::execute(Step& step, RequestKey key) {
         return respond(step, key, std::move(response));
     }
     // A follower may have told the caller of an entry that the leader has not applied yet.
-    if (drafted->is_partial && !pending.has_caught_up &&
-        view().applied_index() < raft_.commit_index().value()) {
+    const bool lags = leadership_ && view().applied_index() < raft_.commit_index().value();
+    const auto dropped = lags && !pending.has_caught_up ? unmatched_reports(view(), *request) : 0;
+    if (dropped > 0 && unmatched_reports(leadership_->leader.future(view()), *request) < dropped) {
         SOMETIMES("server.report_ahead_of_leader");
         return confirm_leadership(step, key);
     }

@@ -77,8 +77,8 @@ constexpr StepKind step_table[]{
     {1, "", "drift-clock, target: <@machine>, ppm: <|-><100..20000>, for: <@time>"},
     {2, "", "stall-disk, target: <@machine>, for: <@time><50%, delay: <10..900>ms>"},
     {1, "current", "fill-disk, target: <@server>, for: <@time>"},
-    // A node that an administrator has purged does not return once all its servers are replaced.
-    {4, "peers,current,!spare server,!administrator",
+    // A node that these clients have purged does not return once all its servers are replaced.
+    {4, "peers,current,!spare server,!administrator,!operator",
      "<tear-write|rot|misdirect|lose-write|fail-read|wipe|swap-disks>, target: <@server>"},
     {1, "peers,current,!spare server",
      "<fsync-lie|rollback-disk>, target: <@server>, for: <@time>"},
