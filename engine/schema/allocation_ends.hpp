@@ -15,10 +15,13 @@ inline constexpr std::string_view quarantine_prefix = "Failed: ";
 // Whether the agent killed the task before it finished its work. A task that ends with its leader,
 // with the main tasks or at max_run_duration has ended as the job intends.
 [[nodiscard]] inline bool was_interrupted(const TaskState& task) {
-    bool killed = false;
+    bool killed = false, started = false;
     for (auto event = task.events().rbegin(); event != task.events().rend(); ++event) {
         const std::string& type = event->type();
-        if (type == "Started") return killed;
+        // A start that was under way completes even after the cause of the kill.
+        if (started && (type == "Started" || type == "Killed" || type == "Terminated")) return true;
+        started = started || type == "Started";
+        if (started && !killed) return false;
         if (type == "Leader Task Dead" || type == "Main Tasks Dead" ||
             type == "Max Run Duration Exceeded") {
             return false;
@@ -27,7 +30,7 @@ inline constexpr std::string_view quarantine_prefix = "Failed: ";
     }
     // If the task started but has no "Started" event, older events were dropped and the cause is
     // unknown.
-    return killed && task.started_at() == 0;
+    return killed && (started || task.started_at() == 0);
 }
 
 template <class TaskStates>
