@@ -94,14 +94,23 @@ struct Verdict {
     bool roll_back = false;
 };
 
-// An allocation has failed before it was healthy, and its reschedule policy allows no replacement.
-bool has_final_failure(const RowsByGroup& rows, const std::string& group, WallTime wall) {
-    const auto found = rows.find(group);
+// The group waits for this allocation, which will neither become healthy nor be replaced.
+bool is_dead_end(const state::AllocationRow& row, const schema::DeploymentState& group,
+                 WallTime wall) {
+    if (!row.job || row.job->type() != "service" || row.server_terminal() ||
+        !row.body.next_allocation().empty())
+        return false;
+    if (row.client_status == state::ClientStatus::running) return is_unhealthy(row);
+    // Past health is enough to end a deployment, but not to promote a canary.
+    if (is_healthy(row) && !(awaits_promotion(group) && group.auto_promote())) return false;
+    return row.client_status == state::ClientStatus::failed &&
+           !may_be_rescheduled(row, state::indexed_group(row.job, group.group()), wall);
+}
+
+bool has_dead_end(const RowsByGroup& rows, const schema::DeploymentState& group, WallTime wall) {
+    const auto found = rows.find(group.group());
     return found != rows.end() && std::ranges::any_of(found->second, [&](const auto& row) {
-        return row->client_status == state::ClientStatus::failed && !row->server_terminal() &&
-               !is_healthy(*row) && row->job && row->job->type() == "service" &&
-               row->body.next_allocation().empty() &&
-               !may_be_rescheduled(*row, state::indexed_group(row->job, group), wall);
+        return is_dead_end(*row, group, wall);
     });
 }
 
@@ -114,7 +123,7 @@ Verdict judge_progress(const schema::Deployment& deployment, const RowsByGroup& 
             awaits_promotion(group) ? group.desired_canaries() : group.desired_total();
         const auto ever = [](const state::AllocationRow&) { return true; };
         const bool is_stuck = healthy_count(rows, group.group()) < wanted &&
-                              has_final_failure(rows, group.group(), wall);
+                              has_dead_end(rows, group, wall);
         if (!is_stuck && healthy_names(rows, group.group(), ever) >= wanted) continue;
         verdict.fails = true;
         verdict.roll_back = verdict.roll_back || group.auto_revert();

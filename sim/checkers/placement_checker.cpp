@@ -174,7 +174,10 @@ schema::Resources resources_asked_by(const state::AllocationRow& row) {
 bool is_canary(const state::StateView& view, const state::AllocationRow& row) {
     if (row.body.deployment_id().empty()) return false;
     const auto deployment = view.deployment(state::to_uuid(row.body.deployment_id()));
-    if (!deployment) return false;
+    if (!deployment) {  // a purge removes it before the allocations are stopped
+        const auto job = view.job(state::job_of(row));
+        return !job || job->create_index() != row.body.job_create_index();
+    }
     for (const auto& group : deployment->task_groups()) {
         const auto& canaries = group.placed_canaries();
         if (std::find(canaries.begin(), canaries.end(), row.id.raw()) != canaries.end())

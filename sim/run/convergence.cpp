@@ -171,7 +171,9 @@ bool may_be_gone(const World& world, const JobLoad& load) {
     if (world.part<Workload>().was_purged(load.id)) return true;  // a late purge may come last
     if (seen("cluster.restored") || seen("cluster.replaced")) return true;
     const bool can_end = load.type != "service" || load.spec || seen("job.stopped");
-    return can_end && (seen("garbage.collected") || seen("clock.jumped"));
+    // An earlier attempt of a refused request may still take effect.
+    const bool was_refused = world.marks.count("garbage.collected.refused") > 0;
+    return can_end && (seen("garbage.collected") || was_refused || seen("clock.jumped"));
 }
 
 // The state says what the job is: the scenario only names it.
