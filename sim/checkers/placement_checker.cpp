@@ -379,6 +379,15 @@ void PlacementChecker::check_preemption(World& world, const state::StateView& vi
 
 namespace {
 
+bool was_stopped_before_loss(const state::AllocationRow& lost, const schema::Allocation& next) {
+    if (next.create_index() < lost.body.alloc_modify_index()) return true;
+    const bool had_to_go = lost.body.desired_transition().migrate() ||
+                           lost.body.job_version() != next.job_version() ||
+                           lost.body.job_create_index() != next.job_create_index() ||
+                           !lost.body.unpack().preempted_by_allocation().empty();
+    return had_to_go && lost.body.followup_eval_id().empty();
+}
+
 // No agent can keep the limit while it is down or paused, or while its task does not end.
 bool is_hindered_from_stopping(const World& world, const NodeProcess& node, const Uuid& id) {
     constexpr Duration reaction = std::chrono::seconds{6};
@@ -403,8 +412,8 @@ void PlacementChecker::check_alone(World& world, const schema::Allocation& alloc
             const auto other = server->view().allocation(task.key.allocation);
             // What is replaced in order may overlap for as long as it takes to stop.
             if (!other || other->client_status != state::ClientStatus::lost) continue;
-            if (allocation.create_index() < other->body.alloc_modify_index()) continue;
             if (other->body.name() != allocation.name()) continue;
+            if (was_stopped_before_loss(*other, allocation)) continue;
             if (runs_on_every_node(*other->job)) continue;  // one name on each node
             const auto* const group = group_named(*other->job, allocation.task_group());
             if (group == nullptr || group->disconnect().stop_on_client_after() == 0) continue;
