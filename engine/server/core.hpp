@@ -149,6 +149,7 @@ private:
     // requests.cpp
     void accept(Step& step, Origin origin, RequestPtr request);
     void route(Step& step, RequestKey key);
+    [[nodiscard]] bool is_ahead_of_view(const schema::Request& request);
     void execute(Step& step, RequestKey key);
     void forward(Step& step, RequestKey key, raft::RaftId leader);
     void forward_from_outside(Step& step, RequestKey key, raft::RaftId member);

@@ -106,6 +106,16 @@ void Server::Core::route(Step& step, RequestKey key) {
     }
 }
 
+// A follower may have told a node of an entry that the leader has not applied yet.
+bool Server::Core::is_ahead_of_view(const schema::Request& request) {
+    if (!leadership_ || view().applied_index() >= raft_.commit_index().value()) return false;
+    const auto dropped = unmatched_reports(view(), request);
+    if (dropped == 0 || unmatched_reports(leadership_->leader.future(view()), request) >= dropped)
+        return false;
+    SOMETIMES("server.report_ahead_of_leader");
+    return true;
+}
+
 void Server::Core::execute(Step& step, RequestKey key) {
     Pending& pending = requests_.at(key);
     const RequestPtr request = pending.request;
@@ -157,13 +167,7 @@ void Server::Core::execute(Step& step, RequestKey key) {
         heard_of_node(step, *request, response);
         return respond(step, key, std::move(response));
     }
-    // A follower may have told the caller of an entry that the leader has not applied yet.
-    const bool lags = leadership_ && view().applied_index() < raft_.commit_index().value();
-    const auto dropped = lags && !pending.has_caught_up ? unmatched_reports(view(), *request) : 0;
-    if (dropped > 0 && unmatched_reports(leadership_->leader.future(view()), *request) < dropped) {
-        SOMETIMES("server.report_ahead_of_leader");
-        return confirm_leadership(step, key);
-    }
+    if (!pending.has_caught_up && is_ahead_of_view(*request)) return confirm_leadership(step, key);
     const auto receipt = propose(step, drafted->entry, key);
     if (receipt) {
         requests_.move(key, Phase::proposed);
