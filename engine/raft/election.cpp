@@ -30,7 +30,11 @@ void Raft::start_campaign(Instant now, Campaign kind) {
         role_ = Candidate{};
         vote_ = id();
     }
-    if (config_.campaign_ticks > 0) {
+    // Without pre-vote each campaign restarts the voters' timers, so the quick retries of a stale
+    // candidate could keep all others from campaigning. They end after a minute without a leader.
+    const bool retries_soon =
+        config_.pre_vote || now < std::max(last_contact_, started_) + std::chrono::minutes{1};
+    if (config_.campaign_ticks > 0 && retries_soon) {
         timer_start_ = now;
         election_wait_ = between_once_and_twice(
             config_.tick * std::min(config_.campaign_ticks, config_.election_ticks));
