@@ -109,11 +109,15 @@ ReconcileInputs Run::reconcile_inputs() {
 // What was lost was given the time to be stopped by its client, and that is not over.
 void Run::note_awaited_clients(ReconcileInputs& inputs) const {
     for (const auto& row : inputs.allocations) {
-        if (row->client_status != state::ClientStatus::lost) continue;
+        // A node that can send but not receive reports its lost allocations as running again.
+        const bool is_reported_again = row->server_terminal() && !row->client_terminal();
+        if (row->client_status != state::ClientStatus::lost && !is_reported_again) continue;
         const auto* group = group_of(*row);
         if (group == nullptr || !schema::stop_on_client_after(*group)) continue;
         if (row->body.followup_eval_id().empty()) continue;
         const auto follow_up = view_.evaluation(state::to_uuid(row->body.followup_eval_id()));
+        if (is_reported_again && follow_up && follow_up->triggered_by() != "alloc-failure")
+            continue;
         const bool waits = follow_up != nullptr && follow_up->status() == "pending" &&
                            follow_up->id() != evaluation_.id() &&
                            WallTime{follow_up->wait_until()} > inputs_.wall;
