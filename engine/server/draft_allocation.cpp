@@ -70,8 +70,22 @@ Result<void> check_reporter(const DraftContext& context, const Uuid& node_id) {
     return {};
 }
 
+// A task keeps only its latest events. Returns true if the stored task has dropped all reported
+// ones. Times alone would not prove it: after a clock jump, a newer report still shares events.
+bool precedes_stored_events(const schema::TaskState& task, const schema::TaskState& stored) {
+    if (stored.events().empty() || stored.events(0).type() == "Received") return false;
+    const auto is_earlier = [&](const auto& one) { return one.time() <= stored.events(0).time(); };
+    const auto is_stored = [&](const auto& one) {
+        return std::ranges::any_of(stored.events(), [&](const auto& other) {
+            return other.time() == one.time() && other.type() == one.type();
+        });
+    };
+    return task.restarts() <= stored.restarts() && std::ranges::all_of(task.events(), is_earlier) &&
+           std::ranges::none_of(task.events(), is_stored);
+}
+
 // Whether the stored events of some task go on after the report's last one, and no task has a last
-// event that the state lacks. It compares no times, so a clock that jumps does no harm.
+// event that the state lacks.
 bool has_older_events(const schema::Allocation& report,
                       const std::vector<schema::TaskState>& stored) {
     if (std::cmp_not_equal(report.task_states_size(), stored.size())) return false;
@@ -79,12 +93,13 @@ bool has_older_events(const schema::Allocation& report,
     auto known = stored.begin();  // both are in the order of their names
     for (const schema::TaskState& task : report.task_states()) {
         if (task.task() != known->task() || task.events().empty()) return false;
-        const auto& events = (known++)->events();
+        const schema::TaskState& stored_task = *known++;
+        const auto& events = stored_task.events();
         const schema::TaskEvent& last = *task.events().rbegin();
         const auto found = std::find_if(events.rbegin(), events.rend(), [&](const auto& event) {
             return event.time() == last.time() && event.type() == last.type();
         });
-        if (found == events.rend()) return false;
+        if (found == events.rend() && !precedes_stored_events(task, stored_task)) return false;
         is_older = is_older || found != events.rbegin();
     }
     return is_older;
