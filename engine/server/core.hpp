@@ -63,7 +63,7 @@ public:
     [[nodiscard]] schema::RaftState raft_state() const {
         return server::raft_state(group(), *config_.self);
     }
-    [[nodiscard]] bool wants_to_return() const { return belonging_.wants_to_return(); }
+    [[nodiscard]] bool wants_to_return() const;
     [[nodiscard]] bool halted() const { return halted_; }
     // Null unless it leads.
     [[nodiscard]] const control::Leader* leader_work() const {

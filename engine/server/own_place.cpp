@@ -34,6 +34,14 @@ void Server::Core::servers_changed(Step& step) {
     leadership_->steering.compare_again(step.now);
 }
 
+// A server that crashed while it joined has stored a term, but no address of a member that it could
+// ask whether it was removed since. Only the join handshake can bring it back.
+bool Server::Core::wants_to_return() const {
+    if (belonging_.outside()) return belonging_.wants_to_return();
+    return !group().leader() && raft_.term() != raft::Term{} && !raft_.conf().votes(raft_.id()) &&
+           !known_.next_after({}, raft_.id());
+}
+
 void Server::Core::make_self_known(Step& step) {
     switch (registration_.due(step.now, group(), belonging_, *config_.self)) {
         case Registration::Need::nothing:
