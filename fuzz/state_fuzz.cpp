@@ -10,6 +10,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/state/query/query.hpp"
 #include "engine/state/state.hpp"
+#include "engine/views/answer.hpp"
 
 namespace {
 
@@ -21,7 +22,20 @@ void ask(const state::StateView& view, std::string_view bytes) {
     schema::Response response;
     state::query(view, "default", question, response);
     state::query(view, "*", question, response);
+    if (question.has_view()) views::answer({view, "*", question}, response);
     ENSURE(response.index() >= 1);
+}
+
+void read_all_views(const state::StateView& view) {
+    const auto& kinds = *schema::ViewQuery::Kind_descriptor();
+    for (int i = 0; i < kinds.value_count(); ++i) {
+        schema::Query query;
+        const auto kind = static_cast<schema::ViewQuery::Kind>(kinds.value(i)->number());
+        query.mutable_view()->set_kind(kind);
+        schema::Response response;
+        views::answer({view, "*", query}, response);
+        ENSURE(response.has_view() || response.has_failure());
+    }
 }
 
 }  // namespace
@@ -41,6 +55,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         state::ApplyResult result = state.apply(++index, entry);
         if (result.outcome != state::Applied::done) ENSURE(state.digest() == before);
     }
+    read_all_views(state.view());
     auto sections = state::write_snapshot(state.view());
     auto restored = state::read_snapshot(sections);
     ENSURE(restored.has_value());

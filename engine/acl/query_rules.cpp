@@ -103,6 +103,40 @@ Missing for_events(const Access& access, const schema::EventSubscription& subscr
     return subscription.topics().empty() ? Access::management() : Missing{};
 }
 
+// A view also leaves out each row that the caller may not see.
+Missing for_view(const Access& access, const schema::ViewQuery& view) {
+    using View = schema::ViewQuery;
+    constexpr auto read_job = NamespaceCapability::read_job;
+    switch (view.kind()) {
+        case View::OVERVIEW:
+        case View::RIGHTS:
+        case View::VARIABLES:
+        case View::NAMESPACES:
+        case View::NODE_POOLS:
+        case View::POLICIES:
+        case View::ROLES:
+            return access.known_caller();
+        case View::JOBS:
+            return access.for_list(NamespaceCapability::list_jobs);
+        case View::ALLOCATIONS:
+        case View::DEPLOYMENTS:
+        case View::EVALUATIONS:
+        case View::SERVICES:
+            return access.for_list(read_job);
+        case View::JOB:
+            return access.here(read_job);
+        case View::ALLOCATION:
+            return access.of_allocation(Uuid::from_text(view.id()).value_or(Uuid{}).raw(),
+                                        read_job);
+        case View::NODE:
+        case View::NODES:
+        case View::NODE_MAP:
+            return access.reading(Scope::node);
+        default:
+            return Access::management();
+    }
+}
+
 // A task may look up services in every namespace that its policies do not deny. A list of all
 // namespaces leaves out the denied ones row by row.
 bool is_task_reading_services(const Access& access) {
@@ -117,6 +151,8 @@ Missing missing_for_query(const Access& access) {
     constexpr auto read_job = NamespaceCapability::read_job;
     const Query& query = access.request.query();
     switch (query.kind_case()) {
+        case Query::kView:
+            return for_view(access, query.view());
         case Query::kFuzzySearch:
             return for_search(access, query.fuzzy_search());
         case Query::kScalingPolicy:

@@ -71,7 +71,7 @@ AllocationRunner::AllocationRunner(Assignment assignment, const records::StoredA
             found == stored.tasks.end() ? schema::ClientTaskRecord{} : found->second;
         tasks_.emplace(name, TaskRunner{assignment_, name, record, now});
     }
-    prepare_offer(true);
+    prepare_offer(true, stored.record.rolling_restart().job_restart() != 0);
     if (has_offer()) offer_.front().restart = RollingRestart{stored.record.rolling_restart()};
     if (stored.record.has_deployment_status()) {
         verdict_ = stored.record.deployment_status();
@@ -233,7 +233,8 @@ StateWriteId AllocationRunner::save(Turn& turn) {
         *record.mutable_deployment_status() = *verdict_;
         record.set_deployment_id(verdict_deployment_);
     }
-    if (has_offer() && offer_.front().restart.wish() != 0) {
+    if (has_offer() &&
+        (offer_.front().restart.wish() != 0 || offer_.front().restart.has_had_job_restart())) {
         *record.mutable_rolling_restart() = offer_.front().restart.record();
     }
     const std::string key = records::allocation_key(assignment_.id());

@@ -163,7 +163,7 @@ private:
     void fail_all(const std::string& reason, Turn& turn);
     void resume_set_aside(Turn& turn);
     // allocation_services.cpp
-    void prepare_offer(bool is_resumed);
+    void prepare_offer(bool is_resumed, bool had_job_restart = false);
     void await_registration(Turn& turn);
     void restart_for_checks(Turn& turn);
     void follow_services(Turn& turn);

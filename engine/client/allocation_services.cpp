@@ -41,8 +41,9 @@ HealthRules turn_rules(const schema::TaskGroup& group) {
 
 }  // namespace
 
-void AllocationRunner::prepare_offer(bool is_resumed) {
-    if (offer_.empty() && needs_offer(assignment_.group())) {
+void AllocationRunner::prepare_offer(bool is_resumed, bool had_job_restart) {
+    const bool restarts = had_job_restart || assignment_.allocation()->job_restart() != 0;
+    if (offer_.empty() && (restarts || needs_offer(assignment_.group()))) {
         offer_.push_back({ServiceSet{is_resumed}});
         offer_.front().has_begun = is_resumed;
     }
@@ -140,8 +141,10 @@ void AllocationRunner::report_services(Turn& turn) {
     schema::ServiceReport now;
     offer.services.report(now);
     now.set_restart_wish(offer.restart.wish());
+    now.set_completed_job_restart(offer.restart.completed_job_restart());
     const schema::TaskGroup& group = assignment_.group();
-    if (!schema::has_native_services(group) && !schema::has_rolling_templates(group)) {
+    if (!schema::has_native_services(group) && !schema::has_rolling_templates(group) &&
+        !offer.restart.has_had_job_restart()) {
         return offer.told_epoch.reset();  // the servers have dropped the allocation's services
     }
     now.set_sequence(offer.told.sequence());
@@ -172,6 +175,7 @@ void AllocationRunner::on_task(const TaskFilesChanged& event, Turn& turn) {
 void AllocationRunner::take_turn(Turn& turn) {
     if (offer_.empty() || stopping_ || killing_) return;
     RollingRestart& restart = offer_.front().restart;
+    if (restart.set_job_restart(assignment_.allocation()->job_restart(), turn.wall)) save(turn);
     if (restart.wish() == 0 || !offer_.front().services.is_known()) return;
     // A task that is shutting down must not count as healthy.
     auto tasks = facts();
@@ -181,8 +185,11 @@ void AllocationRunner::take_turn(Turn& turn) {
     }
     const auto step = restart.advance(assignment_.allocation()->restart_granted(), tasks,
                                       complaint(), turn_rules(assignment_.group()), turn);
+    const char* const reason = step.is_job_restart
+                                   ? "Rolling restart of the job"
+                                   : "Template with change_mode restart re-rendered";
     for (const std::string& name : step.restarts)
-        tasks_.at(name).restart_in_turn(assignment_, turn);
+        tasks_.at(name).restart_in_turn(reason, assignment_, turn);
     if (!step.unhealthy.empty()) {
         for (auto& [name, task] : tasks_) task.note(events::keeping_turn(step.unhealthy), turn);
     }

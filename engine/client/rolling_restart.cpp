@@ -7,7 +7,11 @@
 namespace drover::client {
 
 RollingRestart::RollingRestart(const schema::RollingRestartRecord& record)
-    : request_id_{record.wish()}, last_request_id_{record.wish()}, has_begun_{record.has_begun()} {
+    : request_id_{record.wish()},
+      last_request_id_{record.wish()},
+      has_begun_{record.has_begun()},
+      job_restart_{record.job_restart()},
+      phase_{record.job_restart_phase()} {
     for (const auto& task : record.tasks()) {
         outdated_[task.key()] = static_cast<std::uint64_t>(task.value());
     }
@@ -17,6 +21,8 @@ schema::RollingRestartRecord RollingRestart::record() const {
     schema::RollingRestartRecord record;
     record.set_wish(request_id_);
     record.set_has_begun(has_begun_);
+    record.set_job_restart(job_restart_);
+    record.set_job_restart_phase(phase_);
     for (const auto& [name, attempt] : outdated_) {
         schema::IntPair& task = *record.add_tasks();
         task.set_key(name);
@@ -36,6 +42,26 @@ bool RollingRestart::add(const TaskKey& key, WallTime wall) {
     return std::exchange(outdated_[key.task], key.attempt) != key.attempt;
 }
 
+bool RollingRestart::set_job_restart(std::uint64_t index, WallTime wall) {
+    if (index == 0) {
+        if (phase_ == Record::COMPLETED) return false;
+        if (has_begun_) release_slot(wall);
+        phase_ = Record::COMPLETED;
+        return true;
+    }
+    if (std::exchange(job_restart_, index) == index) return false;
+    phase_ = Record::WAITING;
+    if (request_id_ == 0) renew_request(wall);
+    return true;
+}
+
+void RollingRestart::release_slot(WallTime wall) {
+    health_.reset();
+    has_begun_ = is_overdue_ = false;
+    if (phase_ == Record::RESTARTING) phase_ = Record::COMPLETED;
+    renew_request(wall);
+}
+
 RollingRestart::Step RollingRestart::advance(std::uint64_t granted,
                                              const std::vector<TaskFacts>& tasks,
                                              const std::string& complaint, const HealthRules& rules,
@@ -50,14 +76,20 @@ RollingRestart::Step RollingRestart::advance(std::uint64_t granted,
     if (has_begun_) judge(tasks, complaint, rules, turn, step);
     // A template change during a restart waits for a new slot. The exception is an allocation that
     // has missed its health deadline, because the change may fix it.
-    if (granted == request_id_ && !outdated_.empty() && (!has_begun_ || is_overdue_)) {
-        for (const auto& [name, attempt] : outdated_) step.restarts.push_back(name);
+    const bool is_due = !outdated_.empty() || phase_ == Record::WAITING;
+    if (granted == request_id_ && is_due && (!has_begun_ || is_overdue_)) {
+        step.is_job_restart = phase_ == Record::WAITING;
+        if (step.is_job_restart) phase_ = Record::RESTARTING;
+        for (const TaskFacts& task : tasks) {
+            if (step.is_job_restart || outdated_.contains(task.name))
+                step.restarts.push_back(task.name);
+        }
         outdated_.clear();
         has_begun_ = step.has_changed = true;
         is_overdue_ = false;
         health_.emplace(rules, turn.now);
     }
-    if (!has_begun_ && outdated_.empty()) request_id_ = 0;
+    if (!has_begun_ && !is_due) request_id_ = 0;
     return step;
 }
 
@@ -72,10 +104,8 @@ void RollingRestart::judge(const std::vector<TaskFacts>& tasks, const std::strin
         health_->lift_deadline();
         return;
     }
-    health_.reset();
-    has_begun_ = is_overdue_ = false;
     step.has_changed = true;
-    renew_request(turn.wall);
+    release_slot(turn.wall);
 }
 
 std::optional<Instant> RollingRestart::deadline() const {

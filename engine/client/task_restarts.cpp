@@ -17,9 +17,9 @@ void TaskRunner::restart_unhealthy(const std::string& check, const Assignment& a
     send_stop(assignment, turn);
 }
 
-void TaskRunner::restart_in_turn(const Assignment& assignment, Turn& turn) {
+void TaskRunner::restart_in_turn(const char* reason, const Assignment& assignment, Turn& turn) {
     if (!serves()) return;
-    note(events::restart_signaled("Template with change_mode restart re-rendered"), turn);
+    note(events::restart_signaled(reason), turn);
     restart_asked_ = true;
     const Duration delay{
         std::max(assignment.task(name_)->shutdown_delay(), assignment.group().shutdown_delay())};

@@ -89,7 +89,7 @@ public:
     // Ends it as if it had failed: its restart policy decides what follows.
     void restart_unhealthy(const std::string& check, const Assignment& assignment, Turn& turn);
     // Its templates have changed, and it is its turn. Its services go a shutdown delay before it.
-    void restart_in_turn(const Assignment& assignment, Turn& turn);
+    void restart_in_turn(const char* reason, const Assignment& assignment, Turn& turn);
     // As before its first start, if it has ended.
     void revive(Turn& turn);
     // The job may have given it a schedule, or taken it away.

@@ -14,6 +14,7 @@
 #include "engine/schema/options.pb.h"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/schema/request.pb.h"
+#include "engine/schema/view.pb.h"
 
 namespace drover::schema {
 
@@ -99,7 +100,7 @@ Plans reach_all() {
     Plans plans;
     for (const pb::Descriptor* root :
          {Entry::descriptor(), Request::descriptor(), Response::descriptor(), JobDiff::descriptor(),
-          PeriodicLaunch::descriptor()}) {
+          PeriodicLaunch::descriptor(), Overview::descriptor()}) {
         // Whatever stands in the same files, used by the envelopes or not.
         for (int i = 0; i < root->file()->message_type_count(); ++i) {
             reach(*root->file()->message_type(i), plans);

@@ -14,6 +14,7 @@
 #include "engine/base/result.hpp"
 #include "engine/base/strong.hpp"
 #include "engine/base/time.hpp"
+#include "engine/base/time_zone.hpp"
 #include "engine/raft/message.hpp"
 #include "engine/raft/types.hpp"
 #include "engine/scheduler/feasible/node_part.hpp"
@@ -208,6 +209,7 @@ struct AnswerQuery {
     std::shared_ptr<const SaveSnapshot> file{};  // where a snapshot file is what was asked for
     std::shared_ptr<const acl::Caller> caller{};  // null: lists hold everything
     std::shared_ptr<const state::EventSlice> events{};  // where events are what was asked for
+    std::shared_ptr<const TimeZones> zones{};           // null: UTC only
 };
 // Who the servers are and where they listen, whenever that changes.
 struct UpdatePeers {

@@ -51,6 +51,7 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_register_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_deregister_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_evaluate_job(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_restart_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_stop_allocation(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_update_allocations(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_remove_service(const DraftContext& context);

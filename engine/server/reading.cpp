@@ -164,7 +164,8 @@ void Server::Core::answer_query(Step& step, RequestKey key) {
                       group().leader().has_value(),
                       nullptr,
                       pending.caller,
-                      std::move(events)};
+                      std::move(events),
+                      config_.control.zones};
     if (pending.request->query().has_snapshot()) {
         SOMETIMES("server.snapshot_read");
         const raft::Index applied{view().applied_index()};

@@ -10,6 +10,7 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/server/core.hpp"
 #include "engine/state/query/query.hpp"
+#include "engine/views/answer.hpp"
 
 namespace drover::server {
 
@@ -57,6 +58,10 @@ ResponsePtr answer(const AnswerQuery& query, state::QueryBudget* budget) {
     } else if (query.events) {
         state::fill_events(*query.events, namespace_of(*query.request), query.request->query(),
                            query.caller.get(), *response);
+    } else if (query.request->query().has_view()) {
+        views::answer({query.view, namespace_of(*query.request), query.request->query(),
+                       query.caller.get(), query.zones.get(), budget},
+                      *response);
     } else {
         state::query(query.view, namespace_of(*query.request), query.request->query(), *response,
                      query.caller.get(), budget);

@@ -36,6 +36,7 @@ constexpr std::array writes{
               fill_job_response(
                   written, {namespace_of(written.request), written.request.scale_job().job_id()});
           }},
+    Write{Request::kRestartJob, draft_restart_job},
     Write{Request::kDispatchJob, draft_dispatch_job, fill_dispatched_job_response},
     Write{Request::kForcePeriodicJob, draft_force_periodic_job, fill_registered_job_response},
 

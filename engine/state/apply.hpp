@@ -130,7 +130,7 @@ void deregister_services(Context& context, const Uuid& allocation);
 void deregister_services_of_node(Context& context, const Uuid& node);
 
 // Whether a change of this allocation can free a turn of a rolling restart, or ask for one.
-[[nodiscard]] bool concerns_turns(const AllocationRow& row);
+[[nodiscard]] bool concerns_turns(const Tables& tables, const AllocationRow& row);
 void grant_turns(Context& context, const JobKey& key);
 
 [[nodiscard]] Result<void> check_deployment_status(const Context& context,
@@ -182,6 +182,7 @@ void forget_restoration(Context& context);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::RootKeyChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::ServiceRemoval& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::NodePurge& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::JobRestart& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::AutopilotChange& body);
 
 }  // namespace drover::state

@@ -116,6 +116,9 @@ void apply_report(Context& context, const schema::Allocation& report, Tasks task
     if (has_services) {
         change.set(Allocation::kServiceSequenceFieldNumber, services.sequence())
             .set(Allocation::kRestartWishFieldNumber, services.restart_wish());
+        const std::uint64_t completed = services.completed_job_restart();
+        if (completed != 0 && completed == before->body.job_restart())
+            change.set(Allocation::kJobRestartFieldNumber, std::uint64_t{0});
     }
     change_allocation(context, before, change);
     if (has_services) register_services(context, *context.allocation(before->id), services);
@@ -189,7 +192,8 @@ void store_allocation(Context& context, const AllocationPtr& row, const Allocati
     context.touch_job(job_of(*now));
     if (before) {
         review_services(context, *now);
-        if (concerns_turns(*before) || concerns_turns(*now)) context.touch_turns(job_of(*now));
+        if (concerns_turns(context.tables(), *before) || concerns_turns(context.tables(), *now))
+            context.touch_turns(job_of(*now));
     }
     context.write.put_allocation(std::move(now));
 }
@@ -205,7 +209,7 @@ void store_placed_together(Context& context, std::vector<AllocationPtr> rows) {
 
 void reap_allocation(Context& context, const AllocationPtr& row) {
     context.touch_job(job_of(*row));
-    if (concerns_turns(*row)) context.touch_turns(job_of(*row));
+    if (concerns_turns(context.tables(), *row)) context.touch_turns(job_of(*row));
     deregister_services(context, row->id);
     context.write.erase_allocation(row->id);
     if (row->client_terminal() || context.tables().feature_level < reaping_level) return;

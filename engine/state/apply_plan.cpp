@@ -42,6 +42,7 @@ void keep_known(Allocation& allocation, const Allocation& stored) {
     allocation.set_report_sequence(stored.report_sequence());
     allocation.set_restart_wish(stored.restart_wish());
     allocation.set_restart_granted(stored.restart_granted());
+    allocation.set_job_restart(stored.job_restart());
     *allocation.mutable_task_states() = stored.task_states();
     if (stored.has_network_status()) {
         SOMETIMES("state.update_keeps_network");

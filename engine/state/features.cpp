@@ -24,6 +24,7 @@ constexpr std::array<std::uint32_t, 8> third_types{
     schema::Entry::kNoteDeparture,  schema::Entry::kStageRestoration, schema::Entry::kChangeAcl,
     schema::Entry::kChangeVariable, schema::Entry::kChangeRootKey,    schema::Entry::kRemoveService,
     schema::Entry::kPurgeNode,      schema::Entry::kChangeAutopilot};
+constexpr std::array<std::uint32_t, 1> fourth_types{schema::Entry::kRestartJob};
 constexpr std::array<std::uint32_t, 1> rehearsal_types{schema::Entry::kRehearse};
 
 constexpr std::array<FeatureLevel, 5> levels{
@@ -47,9 +48,9 @@ constexpr std::array<FeatureLevel, 5> levels{
                  "0.4.0",
                  "the secrets of auth methods are encrypted, a key file also wraps the root "
                  "keys that were made before it was set, evaluations keep their plan annotations, "
-                 "a service without allocations is pending, and snapshots with very deeply nested "
-                 "jobs can be restored",
-                 {}},
+                 "a service without allocations is pending, snapshots with very deeply nested "
+                 "jobs can be restored, and the servers carry out rolling restarts of jobs",
+                 fourth_types},
     FeatureLevel{rehearsal_level, "after 0.4.0",
                  "the rehearsal entry, which tests stand behind this level", rehearsal_types}};
 

@@ -214,6 +214,12 @@ std::uint64_t PackedAllocation::report_sequence() const {
 std::uint64_t PackedAllocation::restart_wish() const {
     return number(Allocation::kRestartWishFieldNumber);
 }
+std::uint64_t PackedAllocation::job_restart() const {
+    return number(Allocation::kJobRestartFieldNumber);
+}
+bool PackedAllocation::task_states_contain(std::string_view text) const {
+    return whole(Allocation::kTaskStatesFieldNumber).find(text) != std::string_view::npos;
+}
 std::uint64_t PackedAllocation::restart_granted() const {
     return number(Allocation::kRestartGrantedFieldNumber);
 }

@@ -73,6 +73,7 @@ public:
     [[nodiscard]] std::uint64_t report_sequence() const;
     [[nodiscard]] std::uint64_t restart_wish() const;
     [[nodiscard]] std::uint64_t restart_granted() const;
+    [[nodiscard]] std::uint64_t job_restart() const;
     [[nodiscard]] std::int64_t create_time() const;  // Unix nanoseconds
     [[nodiscard]] std::int64_t modify_time() const;
 
@@ -94,6 +95,8 @@ public:
     [[nodiscard]] schema::AllocDeploymentStatus deployment_status() const;
     [[nodiscard]] schema::RescheduleTracker reschedule_tracker() const;
     [[nodiscard]] std::vector<schema::TaskState> task_states() const;
+    // Whether the encoded task states contain `text`. This is much faster than parsing them.
+    [[nodiscard]] bool task_states_contain(std::string_view text) const;
     [[nodiscard]] std::vector<schema::AllocState> alloc_states() const;
 
 private:

@@ -1,6 +1,6 @@
-// Grants the restart slots ("turns") of rolling restarts. An allocation whose template changed
-// requests a slot, and restarts once it is granted. It holds the slot until it is healthy again, so
-// a bad template breaks at most max_parallel allocations.
+// Grants the restart slots ("turns") of rolling restarts. An allocation whose template changed, or
+// whose job an operator restarts, requests a slot, and restarts once it is granted. It holds the
+// slot until it is healthy again, so a bad template breaks at most max_parallel allocations.
 #include "engine/state/restart_turns.hpp"
 
 #include <algorithm>
@@ -42,6 +42,18 @@ bool awaits_replacement(const StateView& view, AllocationPtr row) {
     return !row->server_terminal();
 }
 
+// Whether the allocation descends from one that failed during a job restart.
+bool replaces_failed_restart(const Tables& tables, const AllocationRow* row) {
+    while (const AllocationPtr* previous =
+               tables.of<Allocations>().find(to_uuid(row->body.previous_allocation()))) {
+        if ((*previous)->body.create_index() >= row->body.create_index()) return false;
+        row = previous->get();
+        if (row->client_status == ClientStatus::failed && row->body.job_restart() != 0) return true;
+        if (has_proven_itself(*row)) return false;
+    }
+    return false;
+}
+
 struct GroupTurns {
     std::int32_t taken{};
     std::vector<AllocationPtr> waiting;
@@ -58,15 +70,16 @@ void grant_turn(Context& context, const AllocationRow& row) {
 
 }  // namespace
 
-bool concerns_turns(const AllocationRow& row) {
+bool concerns_turns(const Tables& tables, const AllocationRow& row) {
     if (row.body.restart_wish() != 0) return true;
     if (row.body.previous_allocation().empty()) return false;
     const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
-    return group != nullptr && schema::has_rolling_templates(*group);
+    return (group != nullptr && schema::has_rolling_templates(*group)) ||
+           replaces_failed_restart(tables, &row);
 }
 
 bool TurnRecords::contains(const AllocationRow& row) {
-    if (!concerns_turns(row)) return false;
+    if (!concerns_turns(view_.tables(), row)) return false;
     const auto [records, is_new] = by_job_.try_emplace(job_of(row));
     if (!is_new) return records->second.contains(row.id);
     for (const AllocationPtr& holder : view_.allocations_of(records->first)) {

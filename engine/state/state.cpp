@@ -12,7 +12,7 @@ namespace drover::state {
 
 namespace {
 
-Result<void> dispatch_third_level(Context& context, const schema::Entry& entry) {
+Result<void> dispatch_later_levels(Context& context, const schema::Entry& entry) {
     using Body = schema::Entry;
     switch (entry.body_case()) {
         case Body::kNoteDeparture:
@@ -31,6 +31,8 @@ Result<void> dispatch_third_level(Context& context, const schema::Entry& entry) 
             return apply_body(context, entry.purge_node());
         case Body::kChangeAutopilot:
             return apply_body(context, entry.change_autopilot());
+        case Body::kRestartJob:
+            return apply_body(context, entry.restart_job());
         default:
             return fail(Errc::internal, "an entry that no applier takes reached them");
     }
@@ -84,7 +86,7 @@ Result<void> dispatch(Context& context, const schema::Entry& entry) {
         case Body::kNoteScaling:
             return apply_body(context, entry.note_scaling());
         default:
-            return dispatch_third_level(context, entry);
+            return dispatch_later_levels(context, entry);
     }
 }
 

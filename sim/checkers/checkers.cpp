@@ -52,6 +52,7 @@ void Checkers::server_stepped(World& world, const ServerProcess& server,
     if (world.scenario.checks.digest) state_.server_stepped(world, server);
     placement_.server_stepped(world, server);
     variable_keys_.server_stepped(world, server);
+    if (&server == world.most_advanced()) rolling_restarts_.follow_failures(server.view());
 }
 
 void Checkers::log_written(World& world, const ServerProcess& server, const raft::WriteLog& write) {
@@ -124,6 +125,7 @@ void Checkers::poll(World& world) {
     rolling_restarts_.check(world);
     liveness_.check(world);
     blocked_.check(world);
+    causes_.check(world);
     check_catalog(world);
     world.part<ListReaders>().check(world);
 }

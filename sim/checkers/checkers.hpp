@@ -12,6 +12,7 @@
 #include "engine/client/boundary.hpp"
 #include "engine/server/boundary.hpp"
 #include "sim/checkers/blocked_evaluations.hpp"
+#include "sim/checkers/causes.hpp"
 #include "sim/checkers/durability_checker.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/placement_checker.hpp"
@@ -78,6 +79,7 @@ private:
     TaskOrderChecker task_order_;
     DrainChecker drains_;
     RollingRestartChecker rolling_restarts_;
+    CauseChecker causes_;
     LivenessChecker liveness_;
     BlockedEvaluationChecker blocked_;
     VariableKeyChecker variable_keys_;

@@ -35,6 +35,11 @@ bool is_still_broken(const state::StateView& view, const Uuid& first, state::All
     return false;
 }
 
+bool may_restart_jobs(const Scenario& scenario) {
+    return std::ranges::count(scenario.timeline, Verb::restart_job, &Step::verb) != 0 ||
+           std::ranges::count(scenario.clients, "administrator", &ClientLoad::kind) != 0;
+}
+
 }  // namespace
 
 void RollingRestartChecker::check(World& world) {
@@ -51,13 +56,23 @@ void RollingRestartChecker::check(World& world) {
         rollouts_.clear();
     }
     if (std::exchange(checked_index_, view.applied_index()) == view.applied_index()) return;
+    const bool restarts_jobs = may_restart_jobs(world.scenario);
     for (const JobLoad& load : world.scenario.jobs) {
-        if (!load.rolls) continue;
+        if (!load.rolls && !restarts_jobs) continue;
         const state::JobKey key = world.key_of(load.id);
         const state::JobPtr job = view.job(key);
         if (!job) continue;
         if (saw_other_release_ || job->type() != "service") rollouts_[key].failed.clear();
         check_job(world, view, job, rollouts_[key]);
+    }
+}
+
+void RollingRestartChecker::follow_failures(const state::StateView& view) {
+    if (view.applied_index() <= checked_index_) return;
+    for (auto& [job, rollout] : rollouts_) {
+        for (auto at = rollout.failed.begin(); at != rollout.failed.end();)
+            at = is_still_broken(view, at->first, at->second) ? std::next(at)
+                                                              : rollout.failed.erase(at);
     }
 }
 

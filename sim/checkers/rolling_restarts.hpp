@@ -15,6 +15,8 @@ class World;
 class RollingRestartChecker {
 public:
     void check(World& world);
+    // Runs after each step, because an allocation can be stopped and collected between two checks.
+    void follow_failures(const state::StateView& view);
 
 private:
     struct Rollout {

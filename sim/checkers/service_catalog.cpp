@@ -50,6 +50,12 @@ std::string why_outlived(const World& world, const state::StateView& view,
            std::to_string(known.index);
 }
 
+// A sidecar keeps the allocation running while this task crashes in a loop.
+bool awaits_retry(const schema::TaskState& task) {
+    return task.state() == "pending" && !task.events().empty() &&
+           task.events().rbegin()->start_delay() > 0;
+}
+
 // A rolling restart stops at an allocation that stays broken. A job file's policies may allow that.
 bool halts_rolling_restart(const World& world, const state::StateView& view,
                            const schema::Job& job) {
@@ -59,6 +65,7 @@ bool halts_rolling_restart(const World& world, const state::StateView& view,
         if (!row->body.previous_allocation().empty() && !row->body.deployment_status().healthy())
             return true;
         if (row->client_status == state::ClientStatus::failed ||
+            std::ranges::any_of(row->body.task_states(), awaits_retry) ||
             !world.node_with_id(row->node_id).answers(row->id, world.now()))
             return true;
     }

@@ -181,6 +181,8 @@ void Faults::perform(World& world, std::size_t number) {
         case Verb::note_scaling:
         case Verb::dispatch:
         case Verb::force_launch:
+        case Verb::restart_job:
+        case Verb::cancel_restart:
         case Verb::collect_garbage:
         case Verb::mark_healthy:
         case Verb::mark_unhealthy:

@@ -68,6 +68,7 @@ inline constexpr std::array check_forms{
     CheckForm{"readers", Class::safety},
     CheckForm{"waits", Class::liveness},
     CheckForm{"blocked", Class::liveness},
+    CheckForm{"cause", Class::safety},
     CheckForm{"dup", Class::vacuous},
     CheckForm{"loss", Class::vacuous},
     CheckForm{"reorder", Class::vacuous},

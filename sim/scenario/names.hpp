@@ -62,6 +62,8 @@ inline constexpr std::array mark_forms{
     MarkForm{"job.refused"},
     MarkForm{"job.registered"},
     MarkForm{"job.rejected"},
+    MarkForm{"job.restart.cancelled", true},
+    MarkForm{"job.restarted", true},
     MarkForm{"job.reverted", true},
     MarkForm{"job.scaled", true},
     MarkForm{"job.stopped"},

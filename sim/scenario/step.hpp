@@ -141,6 +141,8 @@ enum class Verb : std::uint8_t {
     swizzle,
     dup,
     reorder,
+    restart_job,
+    cancel_restart,
 };
 
 // How Vault or Consul fails. `sealed` applies only to Vault.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "engine/base/quoted.hpp"
 #include "engine/base/release.hpp"
 #include "engine/state/features.hpp"
 #include "sim/scenario/names.hpp"
@@ -211,7 +212,7 @@ void read_messages(Section& section, Step& step) {
         const std::string name = scalar_text(item, "a kind of message");
         const auto kind = static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
         if (kind == names.size())
-            section.refuse("messages", "unknown \"" + name + "\"" + suggest(name, names));
+            section.refuse("messages", "unknown " + drover::quoted(name) + suggest(name, names));
         if (step.verb == Verb::replay && !may_repeat(static_cast<MessageKind>(kind)))
             section.refuse("messages", "the transport never repeats a " + name + "; use hold");
         step.messages.set(kind);

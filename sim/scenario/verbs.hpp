@@ -79,6 +79,8 @@ inline constexpr std::array verb_forms{
     VerbForm{"revert-job", Verb::revert_job, Actors::nobody, {"job", "version"}},
     VerbForm{"note-scaling", Verb::note_scaling, Actors::nobody, {"job"}},
     VerbForm{"dispatch", Verb::dispatch, Actors::nobody, {"job", "token"}},
+    VerbForm{"restart-job", Verb::restart_job, Actors::nobody, {"job"}},
+    VerbForm{"cancel-restart", Verb::cancel_restart, Actors::nobody, {"job"}},
     VerbForm{"force-launch", Verb::force_launch, Actors::nobody, {"job"}},
     VerbForm{"promote", Verb::promote, Actors::nobody, {"job", "group"}},
     VerbForm{"fail-deployment", Verb::fail_deployment, Actors::nobody, {"job"}},

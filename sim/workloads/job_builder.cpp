@@ -375,6 +375,13 @@ server::RequestPtr dispatch_request(const JobLoad& job, const std::string& token
     return request;
 }
 
+server::RequestPtr restart_request(const std::string& job, bool cancel) {
+    auto request = envelope({});
+    request->mutable_restart_job()->set_job_id(job);
+    request->mutable_restart_job()->set_cancel(cancel);
+    return request;
+}
+
 server::RequestPtr force_launch_request(const std::string& job) {
     auto request = envelope({});
     request->mutable_force_periodic_job()->set_job_id(job);

@@ -42,6 +42,7 @@ server::RequestPtr scale_request(const schema::Job& job, std::uint32_t count);
 server::RequestPtr note_scaling_request(const schema::Job& job);
 // Of the scheduler's configuration: no job is registered, or jobs are again.
 [[nodiscard]] server::RequestPtr dispatch_request(const JobLoad& job, const std::string& token);
+[[nodiscard]] server::RequestPtr restart_request(const std::string& job, bool cancel);
 [[nodiscard]] server::RequestPtr force_launch_request(const std::string& job);
 [[nodiscard]] server::RequestPtr collect_garbage_request();
 server::RequestPtr reject_request(bool rejects);

@@ -85,7 +85,7 @@ constexpr std::array<FillRequest, 10> maintenance_requests{
 // An administrator changes the cluster's settings, and overrides the scheduler.
 void fill_administration(schema::Request& request, const Subject& subject, Prng& prng) {
     const auto coin = [&] { return prng.chance(1, 2); };
-    switch (prng.below(6)) {
+    switch (prng.below(7)) {
         case 0: {
             auto& scheduler =
                 *request.mutable_set_scheduler_configuration()->mutable_configuration();
@@ -111,6 +111,9 @@ void fill_administration(schema::Request& request, const Subject& subject, Prng&
             return request.mutable_stop_allocation()->set_no_shutdown_delay(coin());
         case 4:
             return request.mutable_transfer_leadership()->set_raft_id(prng.below(4));
+        case 5:
+            request.mutable_restart_job()->set_job_id(subject.job->id());
+            return request.mutable_restart_job()->set_cancel(prng.chance(1, 4));
         default:
             return maintenance_requests.at(prng.below(maintenance_requests.size()))(request,
                                                                                     subject);

@@ -34,6 +34,10 @@ MarkName mark_of(Verb verb) {
             return "scaling.noted";
         case Verb::dispatch:
             return "job.dispatched";
+        case Verb::restart_job:
+            return "job.restarted";
+        case Verb::cancel_restart:
+            return "job.restart.cancelled";
         case Verb::force_launch:
             return "job.launched";
         case Verb::collect_garbage:
@@ -93,6 +97,8 @@ server::RequestPtr request_for(const World& world, const Step& step) {
         return load == world.scenario.jobs.end() ? nullptr : dispatch_request(*load, step.content);
     }
     if (step.verb == Verb::force_launch) return force_launch_request(step.job);
+    if (step.verb == Verb::restart_job || step.verb == Verb::cancel_restart)
+        return restart_request(step.job, step.verb == Verb::cancel_restart);
     if (!step.name.empty()) return name_request(step.verb, step.name);
     const ServerProcess* const server = world.most_advanced();
     if (server == nullptr) return nullptr;

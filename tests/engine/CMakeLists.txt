@@ -1,6 +1,7 @@
 add_subdirectory(base)
 add_subdirectory(acl)
 add_subdirectory(state)
+add_subdirectory(views)
 add_subdirectory(membership)
 add_subdirectory(control)
 add_subdirectory(server)

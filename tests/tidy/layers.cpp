@@ -14,7 +14,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
     static const std::map<std::string, std::string> layers{
         {"agent/",
          "main > cli > daemon > api server client debug > streams > rpc dns metrics offline > "
-         "config go_template > log crypto job_functions"},
+         "config go_template > log crypto job_functions ui/tools"},
         {"agent/api/", ". > routes > http > json"},
         {"agent/cli/", "commands > ."},
         {"agent/client/",
@@ -27,7 +27,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "isolation cgroup logs > os plugin"},
         {"engine/",
          "host > server templates consul_vault identity > "
-         "control acl client jobspec membership storage > "
+         "control acl client jobspec membership storage views > "
          "scheduler state/query > state acl/policy > cron jobspec/hcl raft > schema > base"},
         {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
         {"io/", "http transport store address_template > tls > net disk curl > runtime time_zones"},

@@ -45,6 +45,7 @@ std::string_view event_type_of(const schema::Entry& entry) {
         case Entry::kUpdateAllocations:
             return "AllocationUpdated";
         case Entry::kTransitionAllocations:
+        case Entry::kRestartJob:
             return "AllocationUpdateDesiredStatus";
         case Entry::kChangeDeployment:
             return type_of_deployment_change(entry.change_deployment());

@@ -77,6 +77,7 @@ std::span<const Read> service_reads();
 std::span<const Read> event_reads();
 std::span<const Read> search_reads();
 std::span<const Read> status_reads();  // job statuses, for overviews
+std::span<const Read> view_reads();
 
 // ---- shared helpers
 

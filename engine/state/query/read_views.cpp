@@ -1,0 +1,70 @@
+// The index of each view, and the changes that wake its blocking query. engine/views computes the
+// views themselves, because they need the scheduler's rules.
+#include <algorithm>
+#include <array>
+
+#include "engine/state/query/read.hpp"
+
+namespace drover::state {
+namespace {
+
+std::vector<Table> tables_shown_by(schema::ViewQuery::Kind kind) {
+    using View = schema::ViewQuery;
+    using enum Table;
+    switch (kind) {
+        case View::OVERVIEW:
+        case View::JOB:
+        case View::JOBS:
+            return {jobs,        job_versions, job_summaries, allocations, evaluations,
+                    deployments, nodes,        services,      settings,    periodic_launches};
+        case View::ALLOCATION:
+        case View::ALLOCATIONS:
+            return {allocations, evaluations, services};
+        case View::NODE:
+        case View::NODES:
+        case View::NODE_MAP:
+            return {nodes, allocations};
+        case View::DEPLOYMENTS:
+            return {deployments};
+        case View::EVALUATIONS:
+            return {evaluations};
+        case View::SERVICES:
+            return {services};
+        case View::VARIABLES:
+            return {variables};
+        default:
+            return {node_pools, auth_methods, binding_rules};
+    }
+}
+
+// Every view also depends on its caller's permissions.
+std::vector<Table> tables_of_view(const ReadRequest& request) {
+    std::vector<Table> tables = tables_shown_by(request.query.view().kind());
+    tables.insert(tables.end(),
+                  {Table::acl_policies, Table::acl_roles, Table::acl_tokens, Table::namespaces});
+    return tables;
+}
+
+constexpr std::array reads{
+    Read{Query::kView,
+         [](const ReadContext& context) {
+             refuse(context.response, Errc::internal, "a view must be computed by views::answer");
+         },
+         [](const StateView& view, const ReadRequest& request) {
+             IndexSource source;
+             for (const Table table : tables_of_view(request))
+                 source.index = std::max(source.index, view.table_index(table));
+             return source;
+         },
+         [](const ReadRequest& request) {
+             std::vector<WatchKey> keys;
+             for (const Table table : tables_of_view(request)) keys.push_back(watch_any(table));
+             return keys;
+         }},
+};
+
+}  // namespace
+
+std::span<const Read> view_reads() { return reads; }
+
+}  // namespace drover::state

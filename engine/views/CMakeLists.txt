@@ -1,0 +1,1 @@
+drover_room(engine_views engine_query engine_scheduler engine_cron)

@@ -1,0 +1,50 @@
+// See deployment_causes.hpp.
+#include "engine/views/deployment_causes.hpp"
+
+#include "engine/state/group_index.hpp"
+
+namespace drover::views {
+
+std::optional<Cause> deployment_cause(const state::StateView& view, const state::JobPtr& job) {
+    const state::DeploymentPtr deployment = view.latest_deployment(state::key_of(*job));
+    if (!deployment || deployment->job_create_index() != job->create_index() ||
+        deployment->job_version() != job->version())
+        return std::nullopt;
+    const std::string& status = deployment->status();
+    if (status == "successful" || status == "cancelled") return std::nullopt;
+    std::int64_t healthy = 0, desired = 0, canaries = 0;
+    bool are_canaries_healthy = true, promotes_itself = true, is_health_manual = false;
+    for (const schema::DeploymentState& group : deployment->task_groups()) {
+        healthy += group.healthy_allocs();
+        desired += group.desired_total();
+        const schema::TaskGroup* const spec = state::indexed_group(job, group.group());
+        if (spec != nullptr && spec->update().health_check() == "manual" &&
+            group.placed_allocs() > group.healthy_allocs())
+            is_health_manual = true;
+        if (group.desired_canaries() == 0 || group.promoted()) continue;
+        canaries += group.desired_canaries();
+        are_canaries_healthy =
+            are_canaries_healthy && group.healthy_allocs() >= group.desired_canaries();
+        promotes_itself = promotes_itself && group.auto_promote();
+    }
+    const std::string version = "version " + std::to_string(job->version());
+    const std::string progress =
+        std::to_string(healthy) + " of " + std::to_string(desired) + " healthy";
+    if (status == "failed")
+        return make_cause(Cause::FAILING, Cause::DEPLOYMENT,
+                          "the deployment of " + version + " ended with " + progress + ": " +
+                              deployment->status_description());
+    if (status == "paused")
+        return make_cause(Cause::WAITING, Cause::DEPLOYMENT,
+                          "the deployment is paused with " + progress);
+    if (canaries > 0 && are_canaries_healthy && !promotes_itself)
+        return make_cause(Cause::WAITING, Cause::PROMOTION,
+                          "waits for promotion; " + std::to_string(canaries) +
+                              (canaries == 1 ? " canary is" : " canaries are") + " healthy");
+    if (is_health_manual)
+        return make_cause(Cause::WAITING, Cause::DEPLOYMENT,
+                          "waits to be marked healthy by hand; " + progress);
+    return make_cause(Cause::UPDATING, Cause::DEPLOYMENT, "deploys " + version + "; " + progress);
+}
+
+}  // namespace drover::views

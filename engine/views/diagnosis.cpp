@@ -1,0 +1,295 @@
+// See diagnosis.hpp.
+#include "engine/views/diagnosis.hpp"
+
+#include <algorithm>
+
+#include "engine/schema/evaluation.pb.h"
+#include "engine/schema/scheduler_configuration.pb.h"
+#include "engine/state/children.hpp"
+#include "engine/state/group_index.hpp"
+#include "engine/views/allocation_causes.hpp"
+#include "engine/views/deployment_causes.hpp"
+#include "engine/views/words.hpp"
+
+namespace drover::views {
+namespace {
+
+using state::ClientStatus;
+
+constexpr int node_scans_max = 5;
+
+std::int64_t placed(const schema::GroupStatus& group) {
+    return group.running() + group.pending() + group.unknown() + group.complete();
+}
+
+// Most jobs have one group. Its name is then known without a cache miss on the allocation's bytes.
+std::string_view group_name(const state::AllocationRow& row) {
+    return row.job->task_groups_size() == 1 ? std::string_view{row.job->task_groups(0).name()}
+                                            : row.body.task_group();
+}
+
+class JobExaminer {
+public:
+    JobExaminer(const state::StateView& view, const state::JobPtr& job, Amounts amounts)
+        : view_{view}, job_{job}, key_{state::key_of(*job)}, amounts_{amounts} {}
+
+    Diagnosis run() && {
+        for (const schema::TaskGroup& group : job_->task_groups()) {
+            schema::GroupStatus& status = result_.groups[group.name()];
+            status.set_name(group.name());
+            status.set_desired(job_->stop() || is_on_all_nodes_ ? 0 : group.count());
+        }
+        for (const state::AllocationPtr& row : view_.allocations_of(key_)) examine(*row);
+        add_progress(Cause::STARTING, "is starting ", starting_);
+        add_progress(Cause::STOPPING, "is stopping ", stopping_);
+        add_progress(Cause::RESTART, "a rolling restart has yet to finish ", restarting_);
+        if (!job_->stop()) {
+            examine_failures();
+            examine_evaluations();
+            if (auto cause = deployment_cause(view_, job_)) result_.causes.add(std::move(*cause));
+        }
+        add_totals();
+        result_.causes.assign_to(*job_);
+        return std::move(result_);
+    }
+
+private:
+    void examine(const state::AllocationRow& row) {
+        if (row.server_terminal() || job_->stop()) {
+            if (!row.client_terminal() && row.client_status != ClientStatus::unknown) ++stopping_;
+            return;
+        }
+        if (row.client_terminal() && (row.job->create_index() != job_->create_index() ||
+                                      !row.body.next_allocation().empty()))
+            return;
+        const auto found = result_.groups.find(group_name(row));
+        if (found == result_.groups.end()) return;
+        schema::GroupStatus& group = found->second;
+        const bool is_current = row.job->version() == job_->version();
+        switch (row.client_status) {
+            case ClientStatus::failed:
+            case ClientStatus::lost:
+                return failures_.push_back(&row);
+            case ClientStatus::complete:
+                return group.set_complete(group.complete() + (is_finite_ && is_current ? 1 : 0));
+            case ClientStatus::running:
+                group.set_running(group.running() + 1);
+                examine_checks(row);
+                break;
+            case ClientStatus::pending:
+                group.set_pending(group.pending() + 1);
+                break;
+            case ClientStatus::unknown:
+                group.set_unknown(group.unknown() + 1);
+        }
+        if (!is_current) group.set_outdated(group.outdated() + 1);
+        if (row.body.job_restart() != 0 || row.body.restart_wish() != 0) ++restarting_;
+        if (auto cause = allocation_cause(view_, row))
+            return result_.causes.add(std::move(*cause), {row.node_id});
+        if (row.client_status == ClientStatus::pending) ++starting_;
+    }
+
+    void examine_checks(const state::AllocationRow& row) {
+        if (row.body.service_sequence() == 0) return;
+        for (const auto& service :
+             view_.tables().derived.services_by_allocation.from({row.id, {}})) {
+            if (state::to_uuid(service->alloc_id()) != row.id) return;
+            if (service->health() != schema::ServiceRegistration::FAILING) continue;
+            Cause cause =
+                make_cause(Cause::FAILING, Cause::CHECK_FAILED,
+                           "a health check of the service " + service->service_name() + " fails");
+            cause.set_allocations(1);
+            cause.set_allocation_id(row.id.raw());
+            return result_.causes.add(std::move(cause), {row.node_id});
+        }
+    }
+
+    // Allocations with the same slot take each other's place.
+    [[nodiscard]] std::pair<std::string_view, Uuid> slot_of(const state::AllocationRow& row) const {
+        return {row.body.name(), is_on_all_nodes_ ? row.node_id : Uuid{}};
+    }
+
+    // A failure is history once a newer allocation has its slot, or its group is complete without
+    // it.
+    void examine_failures() {
+        if (failures_.empty()) return;
+        std::map<std::pair<std::string_view, Uuid>, std::uint64_t> newest;
+        for (const auto* const row : failures_) newest[slot_of(*row)] = 0;
+        for (const state::AllocationPtr& row : view_.allocations_of(key_)) {
+            const auto found = newest.find(slot_of(*row));
+            if (found != newest.end() && !row->server_terminal())
+                found->second = std::max(found->second, row->body.create_index());
+        }
+        for (const auto* const row : failures_) {
+            schema::GroupStatus& group = result_.groups.at(row->body.task_group());
+            const std::int64_t present =
+                placed(group) - (row->job->version() == job_->version() ? group.outdated() : 0);
+            if (newest.at(slot_of(*row)) > row->body.create_index() ||
+                (!is_on_all_nodes_ && present >= group.desired()))
+                continue;
+            group.set_failed(group.failed() + 1);
+            result_.causes.add(allocation_cause(view_, *row).value_or(Cause{}), {row->node_id});
+        }
+    }
+
+    [[nodiscard]] bool has_nothing() const {
+        return std::ranges::all_of(result_.groups, [](const auto& one) {
+            return placed(one.second) + one.second.failed() == 0;
+        });
+    }
+
+    template <class Predicate>
+    [[nodiscard]] const schema::Evaluation* latest_evaluation(Predicate matches) const {
+        const schema::Evaluation* latest = nullptr;
+        for (const auto& one : view_.evaluations_of(key_)) {
+            if (one->create_index() < job_->create_index() || !matches(*one)) continue;
+            if (latest == nullptr || one->modify_index() > latest->modify_index())
+                latest = one.get();
+        }
+        return latest;
+    }
+
+    void examine_evaluations() {
+        bool is_blocked = false, is_queued = false;
+        for (const auto& one : view_.waiting_evaluations_of(key_)) {
+            if (one->status() == "blocked") {
+                is_blocked = true;
+            } else if (one->wait_until() == 0) {
+                is_queued = true;
+            } else if (next_evaluation_ == 0 || one->wait_until() < next_evaluation_) {
+                next_evaluation_ = one->wait_until();
+            }
+        }
+        if (is_queued) {
+            const auto& settings = view_.scheduler_configuration();
+            result_.causes.add(
+                settings && settings->pause_eval_broker()
+                    ? make_cause(Cause::WAITING, Cause::SCHEDULER,
+                                 "waits for the scheduler, which an operator has paused")
+                    : make_cause(Cause::UPDATING, Cause::SCHEDULER, "waits for the scheduler"));
+        }
+        // A system job that matches no node has no blocked evaluation.
+        const bool is_nowhere = job_->type() == "system" && !is_queued && has_nothing();
+        if (is_blocked || is_nowhere) examine_placement(is_blocked);
+    }
+
+    void examine_placement(bool is_blocked) {
+        const auto* const failed =
+            latest_evaluation([](const auto& one) { return !one.failed_tg_allocs().empty(); });
+        int explained = 0;
+        const auto explain = [&](const schema::TaskGroup& group, const schema::AllocMetric* metrics,
+                                 std::int64_t count) {
+            const Amounts amounts = ++explained <= node_scans_max ? amounts_ : Amounts::none;
+            Cause cause = make_cause(Cause::WAITING, Cause::NOT_PLACED,
+                                     metrics != nullptr || is_blocked
+                                         ? placement_text(view_, job_, group, metrics, amounts)
+                                         : no_node_text(*job_));
+            cause.set_group(group.name());
+            cause.set_allocations(count);
+            if (metrics != nullptr) (*cause.mutable_metrics() = *metrics).clear_placement_scores();
+            result_.causes.add(std::move(cause));
+        };
+        for (const auto& pair :
+             (failed != nullptr ? *failed : schema::Evaluation::default_instance())
+                 .failed_tg_allocs()) {
+            const auto& metrics = pair.value();
+            if (const auto* const group = state::indexed_group(job_, pair.key()))
+                explain(*group, &metrics,
+                        is_on_all_nodes_ ? metrics.nodes_exhausted()
+                                         : metrics.coalesced_failures() + 1);
+        }
+        if (explained != 0) return;
+        for (const schema::TaskGroup& group : job_->task_groups()) {
+            const schema::GroupStatus& status = result_.groups.at(group.name());
+            const std::int64_t missing = group.count() - placed(status) + status.outdated();
+            if (missing > 0) explain(group, nullptr, missing);
+        }
+    }
+
+    void add_progress(Cause::Kind kind, const char* verb, std::int64_t allocations) {
+        if (allocations != 0)
+            result_.causes.add(
+                make_cause(Cause::UPDATING, kind, verb + counted(allocations, "allocation")));
+    }
+
+    void add_totals() {
+        std::int64_t missing = 0;
+        for (auto& [name, group] : result_.groups) {
+            if (is_on_all_nodes_) group.set_desired(placed(group) + group.failed());
+            result_.running += group.running();
+            result_.desired += group.desired();
+            result_.outdated += group.outdated();
+            missing += std::max<std::int64_t>(group.desired() - placed(group), 0);
+        }
+        if (missing == 0 || !result_.causes.empty()) return;
+        const auto* const last =
+            latest_evaluation([](const auto& one) { return one.status() != "pending"; });
+        const bool has_failed = last != nullptr && last->status() == "failed";
+        // Finished work may have been collected, so it is not missing.
+        if (is_finite_ && !has_failed && next_evaluation_ == 0) return;
+        Cause cause = has_failed ? make_cause(Cause::FAILING, Cause::SCHEDULER,
+                                              "cannot be scheduled: " + last->status_description())
+                                 : make_cause(Cause::WAITING, Cause::MISSING,
+                                              "lacks " + counted(missing, "allocation") +
+                                                  " until its next evaluation");
+        cause.set_retry_at(next_evaluation_);
+        result_.causes.add(std::move(cause));
+    }
+
+    const state::StateView& view_;
+    const state::JobPtr& job_;
+    const state::JobKey key_;
+    const Amounts amounts_;
+    const bool is_on_all_nodes_ = job_->type().starts_with("sys");
+    const bool is_finite_ = job_->type().ends_with("batch");
+    Diagnosis result_;
+    std::vector<const state::AllocationRow*> failures_;  // without a replacement
+    std::int64_t starting_{}, stopping_{}, restarting_{};
+    std::int64_t next_evaluation_{};  // when the first delayed evaluation is due
+};
+
+Diagnosis diagnose_children(const state::StateView& view, const schema::Job& job, Amounts amounts) {
+    Diagnosis sum;
+    std::vector<state::JobPtr> children = state::children_of(view.tables(), state::key_of(job));
+    if (children.empty()) return sum;
+    const state::JobPtr latest =
+        std::ranges::max(children, {}, [](const auto& one) { return one->create_index(); });
+    sum.children = std::ssize(children);
+    sum.last_run = latest->submit_time();
+    std::erase_if(children, [&](const auto& one) {
+        return one->status() == "dead" && (one != latest || job.stop());
+    });
+    for (const state::JobPtr& child : children) {
+        Diagnosis one =
+            diagnose(view, child, std::ssize(children) <= node_scans_max ? amounts : Amounts::none);
+        sum.causes.merge(std::move(one.causes));
+        sum.running += one.running;
+    }
+    return sum;
+}
+
+std::string_view state_of(const schema::Job& job, const Diagnosis& diagnosis) {
+    if (!diagnosis.causes.empty()) {
+        const Cause::Severity severity = diagnosis.causes.severity();
+        if (severity == Cause::FAILING) return "failing";
+        return severity == Cause::WAITING ? "waiting" : "updating";
+    }
+    if (job.stop()) return "stopped";
+    if (diagnosis.running > 0) return "running";
+    return job.type().ends_with("batch") && !is_parent(job) ? "complete" : "idle";
+}
+
+}  // namespace
+
+bool is_parent(const schema::Job& job) {
+    return job.has_periodic() || (job.has_parameterized_job() && !job.dispatched());
+}
+
+Diagnosis diagnose(const state::StateView& view, const state::JobPtr& job, Amounts amounts) {
+    Diagnosis diagnosis = is_parent(*job) ? diagnose_children(view, *job, amounts)
+                                          : JobExaminer{view, job, amounts}.run();
+    diagnosis.state = state_of(*job, diagnosis);
+    return diagnosis;
+}
+
+}  // namespace drover::views

@@ -1,0 +1,29 @@
+// Works out the state of a job, and the causes that keep it from being as it should be.
+#pragma once
+
+#include <map>
+#include <string_view>
+
+#include "engine/views/cause_set.hpp"
+#include "engine/views/placement_causes.hpp"
+
+namespace drover::views {
+
+struct Diagnosis {
+    // failing, waiting, updating, running, idle, complete or stopped
+    std::string_view state;
+    CauseSet causes;
+    std::map<std::string_view, schema::GroupStatus> groups;
+    std::int64_t running{}, desired{}, outdated{};
+    // A periodic or parameterized job stands for its live children and its latest one.
+    std::int64_t children{}, last_run{};
+};
+
+[[nodiscard]] bool is_parent(const schema::Job& job);
+
+// The result refers to the job and the view. The time is linear in the job's allocations, plus one
+// pass over the nodes for each of the first few groups that are not placed.
+[[nodiscard]] Diagnosis diagnose(const state::StateView& view, const state::JobPtr& job,
+                                 Amounts amounts);
+
+}  // namespace drover::views
