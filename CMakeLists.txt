@@ -8,6 +8,7 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 option(DROVER_FUZZ "Build the libFuzzer targets (clang only)" OFF)
+option(DROVER_UI "Build the web UI into the agent; this needs npm and its registry" ON)
 set(DROVER_UNITY_OPTIONS --rename --max-lines 7000)  # earlier releases are grouped without these
 include(tests/unity/unity.cmake)
 

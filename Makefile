@@ -8,7 +8,9 @@ PACKAGES = g++ cmake ninja-build pkg-config ccache mold \
 	libboost1.81-dev libboost-system1.81-dev libprotobuf-dev protobuf-compiler librocksdb-dev libzstd-dev zlib1g-dev \
 	libre2-dev libexpected-dev libssl-dev libcurl4-openssl-dev libarchive-dev libyaml-cpp-dev libcli11-dev libseccomp-dev libcap-dev \
 	libspdlog-dev libmimalloc-dev libabsl-dev libldns-dev libnghttp2-dev tzdata libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev \
-	file dpkg-dev containernetworking-plugins iproute2 iptables nftables vde-switch vde-wirefilter curl python3 node-typescript
+	file dpkg-dev containernetworking-plugins iproute2 iptables nftables vde-switch vde-wirefilter curl python3 node-typescript $(NPM_PACKAGE)
+# Some builds of Node.js include npm, and conflict with Debian's package of it.
+NPM_PACKAGE = $(if $(shell command -v npm),,npm)
 TEST_PACKAGES = chromium
 CLANG_PACKAGES = clang-19 libclang-rt-19-dev
 LINT_PACKAGES = clang-format-19 clang-tidy-19 eslint mypy pyflakes3
@@ -76,7 +78,7 @@ install: deps ## build for release and install below PREFIX (/usr/local)
 	$(SUDO) mv build/release/install_manifest.txt $(PREFIX)/share/drover/installed
 
 .PHONY: lint
-lint: build ## format and clang-tidy, for the files that are new since 0.2.0
+lint: build ## format, lint and type-check the files that are new since 0.2.0
 	$(call install,$(LINT_PACKAGES))
 	tests/tidy/lint_scripts $(BUILD)
 	tests/tidy/lint $(BUILD) $(JOBS)
@@ -108,6 +110,11 @@ bench: deps ## every benchmark, with the release preset
 	cmake --preset release
 	cmake --build --preset release -j $(JOBS) --target benchmarks
 	bash tests/bench build/release/bin
+
+.PHONY: screenshots
+screenshots: build ## take the manual's screenshots of the web UI from a real cluster
+	$(call install,$(TEST_PACKAGES))
+	tests/ui/run $(BUILD)/bin/drover screenshots.ts docs/images
 
 .PHONY: soak
 soak: build deps-engines ## ten minutes of faults against real processes, kills of a node's agent, every awkward value, and many more seeds of the swarm

@@ -8,6 +8,7 @@
 #include "agent/api/http/cors.hpp"
 #include "agent/api/http/raw_answer.hpp"
 #include "agent/api/http/request_text.hpp"
+#include "agent/api/http/view_sockets.hpp"
 #include "agent/api/route_names.hpp"
 #include "agent/api/routes/inspection_routes.hpp"
 #include "agent/api/routes/routes.hpp"
@@ -50,6 +51,7 @@ constexpr std::array routes{
     std::pair{std::string_view{"service"}, Route{route_service}},
     std::pair{std::string_view{"vars"}, Route{route_variables}},
     std::pair{std::string_view{"var"}, Route{route_variable}},
+    std::pair{std::string_view{"view"}, Route{route_view}},
 };
 
 // Routes one segment deeper. They are looked at first.
@@ -59,6 +61,7 @@ struct InnerRoute {
 };
 constexpr std::array inner_routes{InnerRoute{"acl", "identity", route_introduction},
                                   InnerRoute{"jobs", "statuses", route_job_statuses},
+                                  InnerRoute{"jobs", "restart", route_job_restart},
                                   InnerRoute{"search", "fuzzy", route_fuzzy_search},
                                   InnerRoute{"operator", "upgrade-check", route_upgrade_check},
                                   InnerRoute{"client", "identity", route_node_identity},
@@ -106,7 +109,8 @@ void dispatch(const ExchangePtr& exchange) {
         return exchange->redirect(meant + exchange->request().target.substr(path.size()));
     if (route_absent(exchange)) return;
     const auto& segments = exchange->request().segments;
-    if (!segments.empty() && segments[0] == ".well-known")
+    if (segments.empty() || segments[0] == "ui") return route_ui(*exchange);
+    if (segments[0] == ".well-known")
         return route_well_known(exchange, Rest{segments.begin() + 1, segments.end()});
     if (path.starts_with("/debug/pprof/") && exchange->backend().config().enable_debug)
         return route_profile(exchange, Rest{segments.begin() + 2, segments.end()});
@@ -147,17 +151,21 @@ struct Api::Impl {
     Backend& backend;
     std::shared_ptr<ListCache> list_cache = std::make_shared<ListCache>();
     std::shared_ptr<OpenStreams> open_streams = std::make_shared<OpenStreams>();
+    std::shared_ptr<ViewSockets> view_sockets = std::make_shared<ViewSockets>(backend);
 };
 
 Api::Api(Backend& backend) : impl_{std::make_unique<Impl>(backend)} {}
-Api::~Api() = default;
+Api::~Api() { impl_->view_sockets->stop(); }
 
-void Api::finish_streams() { impl_->open_streams->finish_all(); }
+void Api::finish_streams() {
+    impl_->open_streams->finish_all();
+    impl_->view_sockets->stop();
+}
 
 void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
     const auto exchange =
         std::make_shared<Exchange>(impl_->backend, impl_->list_cache, impl_->open_streams,
-                                   std::move(request), std::move(responder));
+                                   impl_->view_sockets, std::move(request), std::move(responder));
     if (!exchange->admit()) return;
     if (const auto invalid = invalid_text_in(exchange->request()))
         return exchange->fail(400, *invalid);

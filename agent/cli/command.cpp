@@ -11,6 +11,7 @@
 #include "agent/cli/input_text.hpp"
 #include "agent/cli/output.hpp"
 #include "agent/cli/unsupported_commands.hpp"
+#include "agent/cli/web_ui.hpp"
 #include "agent/config/release.hpp"
 #include "engine/base/near.hpp"
 
@@ -131,7 +132,10 @@ int run(const Command& command, const std::vector<std::string>& arguments) {
         return report_error("Error initializing client: " + api.error().message,
                             command.error_code);
     warn_of_idle_settings(*flags, api->address());
-    return command.run({*flags, &*api});
+    const int code = command.run({*flags, &*api});
+    if (code != command.error_code && std::ranges::count(known, "ui", &FlagSpec::name) != 0)
+        offer_web_ui(command, {*flags, &*api});
+    return code;
 }
 
 }  // namespace

@@ -59,7 +59,8 @@ std::vector<std::string> missing_here(const schema::Node& node, bool is_root) {
 }
 
 std::string dev_welcome(const std::string& http_address, const std::vector<std::string>& missing) {
-    std::string out = "==> Try it in another terminal:\n\n";
+    std::string out =
+        "==> Web UI: http://" + http_address + "/ui/\n\n==> Try it in another terminal:\n\n";
     if (http_address != "127.0.0.1:4646")
         out += "    export NOMAD_ADDR=http://" + http_address + "\n";
     for (const auto& [command, meaning] : first_steps())

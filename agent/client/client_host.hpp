@@ -94,6 +94,7 @@ public:
                                      std::function<void()> on_end = {});
     // Of its running tasks, as their drivers tell them. It may wait for a container engine.
     [[nodiscard]] drivers::MainProcesses main_processes(const Uuid& allocation);
+    [[nodiscard]] std::vector<client::TaskKey> running_tasks();  // the latest attempt of each
     // `on_done` is called once, from any thread, unless the agent ends before.
     using OnDone = std::function<void(std::optional<Error>)>;
     void execute(const TaskRequest& request, OnDone on_done);

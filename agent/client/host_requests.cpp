@@ -103,6 +103,18 @@ Result<std::unique_ptr<drivers::ExecSession>> ClientHost::exec_in_task(
     return driver->exec(handle, command, std::move(receiver));
 }
 
+std::vector<client::TaskKey> ClientHost::running_tasks() {
+    const std::lock_guard lock{running_mutex_};
+    std::vector<client::TaskKey> keys;
+    for (const auto& [key, handle] : running_) {
+        if (!keys.empty() && keys.back().allocation == key.allocation &&
+            keys.back().task == key.task)
+            keys.pop_back();
+        keys.push_back(key);
+    }
+    return keys;
+}
+
 drivers::MainProcesses ClientHost::main_processes(const Uuid& allocation) {
     std::map<std::string, drivers::TaskHandle> handles;
     {

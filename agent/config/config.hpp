@@ -15,6 +15,7 @@
 #include "agent/config/networks.hpp"
 #include "agent/config/security.hpp"
 #include "agent/config/task_files.hpp"
+#include "agent/config/ui.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/result.hpp"
@@ -194,6 +195,7 @@ struct Config {
     LogOutputs log_outputs;
     std::shared_ptr<const Telemetry> telemetry;  // null: there is no such block
     DnsBlock dns;
+    UiSettings ui;
     std::shared_ptr<const ExternalClusters> external;  // null: there is no such block
     ServerBlock server;
     ClientBlock client;

@@ -332,6 +332,7 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
         read_addresses(*addresses, config.addresses);
     }
     read_dns(root, config.dns);
+    read_ui(root, config.ui, config.warnings);
     if (auto advertise = root.block("advertise")) read_addresses(*advertise, config.advertise);
     read_security(root, config.security, ignored);
     if (auto server = root.block("server")) {
@@ -347,7 +348,7 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     read_telemetry(root, config, ignored);
     read_plugins(root, config.client, ignored);
     external::read_clusters(root, config, ignored);
-    root.accept({"plugin_dir", "eventlog", "rpc", "reporting", "sentinel", "ui"}, ignored);
+    root.accept({"plugin_dir", "eventlog", "rpc", "reporting", "sentinel"}, ignored);
     root.finish();
 }
 

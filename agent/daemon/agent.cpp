@@ -91,6 +91,7 @@ Agent::Impl::~Impl() {
     if (own_inspector) own_inspector->stop();
     if (api) api->finish_streams();
     http.clear();
+    usage_sampling.reset();
     measuring.stop();
     serf_work.stop();
     api.reset();

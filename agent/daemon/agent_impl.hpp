@@ -13,6 +13,7 @@
 #include "agent/api/http/agent_operations.hpp"
 #include "agent/api/http/backend.hpp"
 #include "agent/client/client_host.hpp"
+#include "agent/client/usage_history.hpp"
 #include "agent/config/addresses.hpp"
 #include "agent/daemon/agent.hpp"
 #include "agent/dns/dns_server.hpp"
@@ -30,6 +31,7 @@
 #include "agent/streams/file_streams.hpp"
 #include "agent/streams/inspector.hpp"
 #include "agent/streams/node_service.hpp"
+#include "engine/schema/json_value.hpp"
 #include "io/http/http_server.hpp"
 #include "io/net/interface_watch.hpp"
 #include "io/runtime/poller.hpp"
@@ -109,6 +111,7 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     std::unique_ptr<FileStream> execute(const Uuid& node, TaskRequest task_request,
                                         FileReceiver receiver) override;
     [[nodiscard]] LocalFiles find_files(const FileRequest& request) const;
+    [[nodiscard]] Result<schema::JsonValue> measure(const TaskRequest& request);
     void execute_locally(const TaskRequest& task_request, FileReceiver receiver);
     std::unique_ptr<ExecStream> run(const Uuid& node, ExecRequest task_request,
                                     CommandReceiver receiver) override;
@@ -157,6 +160,8 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     std::unique_ptr<dns::DnsServer> dns_server;
     std::unique_ptr<io::Dialer> join_limit;
     std::unique_ptr<io::InterfaceWatch> watch;
+    UsageHistory usage_history;  // only the thread of `measuring` uses it
+    std::unique_ptr<Poller::Handle> usage_sampling;
     io::WorkerPool measuring{{.threads = 1, .queue_bytes_max = measurements_bytes_max}};
     io::WorkerPool serf_work{{.threads = 1, .queue_bytes_max = measurements_bytes_max}};
 };

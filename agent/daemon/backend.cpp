@@ -15,8 +15,10 @@
 #include "agent/streams/remote_exec.hpp"
 #include "engine/client/pause_state.hpp"
 #include "engine/schema/failure.hpp"
+#include "engine/schema/json.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
+#include "engine/schema/view.pb.h"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -103,6 +105,10 @@ Result<void> Agent::Impl::start_client() {
                                      std::move(open_data));
     if (!started) return tl::unexpected{started.error()};
     client = std::move(*started);
+    usage_sampling = poller.begin([this] {
+        (void)offer([this] { usage_history.sample_all(*client); });  // a busy agent skips a sample
+        return UsageHistory::sample_interval;
+    });
     return {};
 }
 
@@ -213,6 +219,20 @@ std::unique_ptr<FileStream> Agent::Impl::execute(const Uuid& node, TaskRequest t
                               std::move(receiver));
 }
 
+Result<schema::JsonValue> Agent::Impl::measure(const TaskRequest& request) {
+    using Kind = TaskRequest::Kind;
+    if (request.kind == Kind::measure_node) return host_stats_json(config().alloc_dir());
+    if (request.kind == Kind::measure_allocation)
+        return allocation_stats_json(request.allocation, request.task,
+                                     client->main_processes(request.allocation));
+    if (request.kind != Kind::search_log)
+        return schema::to_json_value(usage_history.read(*client, request.allocation, request.task));
+    const std::string directory = client->allocation_directory(request.allocation);
+    if (directory.empty()) return fail(Errc::not_found, "the node has no files of this allocation");
+    return search_log(directory + "/alloc/logs", request.task, request.search)
+        .map([](const auto& found) { return schema::to_json_value(found); });
+}
+
 void Agent::Impl::execute_locally(const TaskRequest& task_request, FileReceiver receiver) {
     if (!client)
         return receiver.on_end(Error{Errc::not_found, "this agent runs no tasks yet; try again"});
@@ -245,15 +265,11 @@ void Agent::Impl::execute_locally(const TaskRequest& task_request, FileReceiver 
             respond(Json{renews ? Json::Object{} : Json::Object{{"Claims", held->claims}}});
         });
     }
-    const bool of_node = task_request.kind == Kind::measure_node;
-    if (!of_node && task_request.kind != Kind::measure_allocation)
+    constexpr std::array blocking{Kind::measure_node, Kind::measure_allocation, Kind::node_usage,
+                                  Kind::allocation_usage, Kind::search_log};
+    if (std::ranges::count(blocking, task_request.kind) == 0)
         return client->execute(task_request, std::move(receiver.on_end));
-    const bool taken = offer([this, task_request, of_node, respond] {
-        respond(of_node ? host_stats_json(config().alloc_dir())
-                        : allocation_stats_json(task_request.allocation, task_request.task,
-                                                client->main_processes(task_request.allocation)));
-    });
-    if (taken) return;
+    if (offer([this, task_request, respond] { respond(measure(task_request)); })) return;
     receiver.on_end(
         Error{Errc::overloaded,
               "too many requests for statistics are waiting on this agent; try again later"});

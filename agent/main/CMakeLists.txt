@@ -16,3 +16,11 @@ set_source_files_properties(carried_program.cpp PROPERTIES
 add_executable(drover main.cpp carried_program.cpp)
 target_link_libraries(drover PRIVATE drover_agent drover_cli project_warnings)
 drover_malloc(drover)
+
+if(DROVER_UI)
+  target_sources(drover PRIVATE embedded_ui.cpp)
+  set_source_files_properties(embedded_ui.cpp PROPERTIES
+    OBJECT_DEPENDS ${DROVER_UI_BUNDLE}
+    COMPILE_DEFINITIONS DROVER_UI_BUNDLE="${DROVER_UI_BUNDLE}")
+  add_dependencies(drover ui_bundle)
+endif()

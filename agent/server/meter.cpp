@@ -19,6 +19,7 @@ struct RequestNames {
 constexpr RequestNames names_of_writes[]{
     {schema::Request::kRegisterJob, "job.write", "job.register"},
     {schema::Request::kDeregisterJob, "job.write", "job.deregister"},
+    {schema::Request::kRestartJob, "job.write", "job.restart"},
     {schema::Request::kEvaluateJob, "job.write", "job.evaluate"},
     {schema::Request::kPlanJob, "job.write", "job.plan"},
     {schema::Request::kDispatchJob, "job.write", "job.dispatch"},
@@ -66,6 +67,7 @@ constexpr RequestNames names_of_queries[]{
     {schema::Query::kJobScale, "job.read", "job.scale_status"},
     {schema::Query::kJobSubmission, "job.read", "job.get_job_submission"},
     {schema::Query::kJobServices, "job.list", "job.get_service_registrations"},
+    {schema::Query::kView, "view.read", "view.get"},
     {schema::Query::kJobStatuses, "job.list", "job.statuses"},
     {schema::Query::kListNodes, "node.list", "client.list"},
     {schema::Query::kNode, "node.read", "client.get_node"},

@@ -26,6 +26,7 @@ constexpr EntryName names_of_entries[]{
     {schema::Entry::kChangeNodeStatus, "node_status_update"},
     {schema::Entry::kChangeNodeEligibility, "node_eligibility_update"},
     {schema::Entry::kChangeNodeDrain, "node_drain_update"},
+    {schema::Entry::kRestartJob, "restart_job"},
     {schema::Entry::kPurgeNode, "batch_deregister_node"},
     {schema::Entry::kUpsertEvaluations, "update_eval"},
     {schema::Entry::kApplyPlan, "apply_plan_results"},

@@ -68,6 +68,34 @@ std::optional<TaskRequest> read_schedule_request(const Uuid& allocation,
     }
 }
 
+// Decodes a request for a task's past output or usage. Returns nullopt for any other request.
+std::optional<TaskRequest> read_history_request(const Uuid& allocation,
+                                                const wire::NodeRequest& message) {
+    using Kind = TaskRequest::Kind;
+    if (message.has_usage_history()) {
+        const wire::MeasureUse& usage = message.usage_history();
+        return usage.of_node() ? TaskRequest{{}, Kind::node_usage}
+                               : TaskRequest{allocation, Kind::allocation_usage, usage.task()};
+    }
+    if (!message.has_search_log()) return std::nullopt;
+    const wire::SearchLog& log = message.search_log();
+    return TaskRequest{.allocation = allocation,
+                       .kind = Kind::search_log,
+                       .task = log.task(),
+                       .search = {log.is_stderr(), log.is_regex(), log.pattern(), log.before(),
+                                  log.limit(), log.context()}};
+}
+
+void write_search(const TaskRequest& operation, wire::SearchLog& out) {
+    out.set_task(operation.task);
+    out.set_is_stderr(operation.search.is_stderr);
+    out.set_is_regex(operation.search.is_regex);
+    out.set_pattern(operation.search.pattern);
+    out.set_before(operation.search.before);
+    out.set_limit(operation.search.limit);
+    out.set_context(operation.search.context);
+}
+
 std::optional<DebugRequest> read_inspection(const wire::NodeRequest& opening) {
     const wire::Inspect& message = opening.inspect();
     if (!opening.has_inspect() || !wire::Inspect::Kind_IsValid(message.kind())) return std::nullopt;
@@ -134,6 +162,12 @@ std::string opening_for(const Uuid& node, const TaskRequest& operation) {
         opening.mutable_change_hours()->set_task(operation.task);
         opening.mutable_change_hours()->set_wish(
             static_cast<wire::ChangeHours::Wish>(operation.hours));
+    } else if (operation.kind == TaskRequest::Kind::search_log) {
+        write_search(operation, *opening.mutable_search_log());
+    } else if (operation.kind == TaskRequest::Kind::node_usage) {
+        opening.mutable_usage_history()->set_of_node(true);
+    } else if (operation.kind == TaskRequest::Kind::allocation_usage) {
+        opening.mutable_usage_history()->set_task(operation.task);
     } else if (operation.kind == TaskRequest::Kind::tell_checks) {
         opening.mutable_tell_checks();
     } else if (operation.kind == TaskRequest::Kind::tell_hours) {
@@ -198,9 +232,9 @@ std::optional<NodeRequest> read_opening(const std::string& bytes) {
                                         false, message.signal()};
         return request;
     }
-    if (auto hours = read_schedule_request(*allocation, other)) {
-        request.operation = std::move(hours);
-        return request;
+    for (const auto decode : {read_schedule_request, read_history_request}) {
+        request.operation = decode(*allocation, other);
+        if (request.operation) return request;
     }
     if (other.has_tell_checks()) {
         request.operation = TaskRequest{*allocation, TaskRequest::Kind::tell_checks};

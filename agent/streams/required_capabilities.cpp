@@ -18,12 +18,16 @@ const char* required_capability(const TaskRequest& operation) {
             return "alloc-lifecycle";
         case TaskRequest::Kind::change_hours:
             return "pause-allocation";
+        case TaskRequest::Kind::search_log:
+            return "read-logs";
+        case TaskRequest::Kind::allocation_usage:
         case TaskRequest::Kind::tell_hours:
         case TaskRequest::Kind::tell_checks:
         case TaskRequest::Kind::measure_allocation:
             return "read-job";
         case TaskRequest::Kind::collect_allocation:
             return "gc-allocation";
+        case TaskRequest::Kind::node_usage:
         case TaskRequest::Kind::measure_node:
         case TaskRequest::Kind::tell_identity:
             return "node:read";
@@ -37,6 +41,7 @@ const char* required_capability(const TaskRequest& operation) {
 
 bool is_about_node(const TaskRequest& operation) {
     return operation.kind == TaskRequest::Kind::measure_node ||
+           operation.kind == TaskRequest::Kind::node_usage ||
            operation.kind == TaskRequest::Kind::collect_node ||
            operation.kind == TaskRequest::Kind::tell_identity ||
            operation.kind == TaskRequest::Kind::renew_identity ||

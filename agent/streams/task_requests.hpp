@@ -8,6 +8,7 @@
 
 #include "agent/streams/exec_stream.hpp"
 #include "agent/streams/file_stream.hpp"
+#include "agent/streams/log_search.hpp"
 
 namespace drover::agent {
 
@@ -24,6 +25,9 @@ struct TaskRequest {
         tell_identity,  // reads the node's identity
         renew_identity,
         tell_checks,
+        search_log,
+        node_usage,  // the last 15 minutes
+        allocation_usage,
         abandon_cluster  // accepted only for the agent's own node
     };
 
@@ -38,6 +42,7 @@ struct TaskRequest {
     std::string signal{};
     ScheduleOverride hours{};
     std::string token{};  // the caller's ACL token
+    LogSearch search{};
 };
 
 // The part of the backend that sends task requests and exec sessions to any node of the cluster.

@@ -29,6 +29,7 @@ constexpr std::array<std::string_view, 5> open_routes{"acl/bootstrap", "acl/logi
 
 // The first matching row applies. An empty `need` accepts any valid token.
 constexpr std::array needs_of_routes{RouteNeed{"jobs/statuses", ""},
+                                     RouteNeed{"jobs/restart", ""},
                                      RouteNeed{"jobs/parse", "parse-job"},
                                      RouteNeed{"jobs", "register-job"},
                                      RouteNeed{"validate", "read-job"},

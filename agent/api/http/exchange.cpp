@@ -88,11 +88,13 @@ std::unique_ptr<AuditRecord> record_for(Backend& backend, const io::HttpRequest&
 }  // namespace
 
 Exchange::Exchange(Backend& backend, std::shared_ptr<ListCache> list_cache,
-                   std::shared_ptr<OpenStreams> open_streams, io::HttpRequest request,
+                   std::shared_ptr<OpenStreams> open_streams,
+                   std::shared_ptr<ViewSockets> view_sockets, io::HttpRequest request,
                    io::HttpResponder responder)
     : backend_{backend},
       known_answers_{std::move(list_cache)},
       open_streams_{std::move(open_streams)},
+      view_sockets_{std::move(view_sockets)},
       request_{std::move(request)},
       token_{token_of(request_)},
       gate_{std::move(responder), !backend.config().security.acl.enabled || is_public(request_),
@@ -186,7 +188,8 @@ std::string Exchange::index_text(const schema::Response& response) const {
     // A watcher that is told 0 asks again at once, so 1 is said wherever clients allow it.
     const bool says_one = starts_with_any(
         request_.path, {"/v1/acl/", "/v1/var", "/v1/service", "/v1/volume", "/v1/plugin",
-                        "/v1/namespace", "/v1/node/pool", "/v1/jobs/statuses", "/v1/operator/"});
+                        "/v1/namespace", "/v1/node/pool", "/v1/jobs/statuses", "/v1/operator/",
+                        "/v1/view/"});
     return says_one ? "1" : "0";
 }
 

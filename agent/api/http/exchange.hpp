@@ -22,6 +22,8 @@
 
 namespace drover::agent {
 
+class ViewSockets;
+
 // From X-Nomad-Token, or else from Authorization with the scheme Bearer; empty where there is none.
 [[nodiscard]] std::string token_of(const io::HttpRequest& request);
 
@@ -30,14 +32,15 @@ public:
     using Then = std::function<void(Exchange&, const schema::Response&)>;
 
     Exchange(Backend& backend, std::shared_ptr<ListCache> list_cache,
-             std::shared_ptr<OpenStreams> open_streams, io::HttpRequest request,
-             io::HttpResponder responder);
+             std::shared_ptr<OpenStreams> open_streams, std::shared_ptr<ViewSockets> view_sockets,
+             io::HttpRequest request, io::HttpResponder responder);
 
     [[nodiscard]] const io::HttpRequest& request() const { return request_; }
     [[nodiscard]] const Gate& responder() const { return gate_; }
     [[nodiscard]] Backend& backend() const { return backend_; }
     [[nodiscard]] ListCache& list_cache() const { return *known_answers_; }
     [[nodiscard]] OpenStreams& open_streams() const { return *open_streams_; }
+    [[nodiscard]] ViewSockets& view_sockets() const { return *view_sockets_; }
 
     // False where the audit log cannot take the request, which is then answered.
     [[nodiscard]] bool admit() const;
@@ -156,6 +159,7 @@ private:
     Backend& backend_;
     std::shared_ptr<ListCache> known_answers_;  // an exchange may outlive the API
     std::shared_ptr<OpenStreams> open_streams_;
+    std::shared_ptr<ViewSockets> view_sockets_;
     io::HttpRequest request_;
     std::string token_;
     Gate gate_;

@@ -1,4 +1,4 @@
-// Stubs for Nomad routes that Drover does not implement: the web UI, the features of Nomad
+// Stubs for Nomad routes that Drover does not implement: the features of Nomad
 // Enterprise, and the upgrade check for legacy Vault tokens.
 #include <algorithm>
 #include <array>
@@ -14,26 +14,6 @@ constexpr const char* enterprise_only = "Nomad Enterprise only endpoint";
 constexpr std::array<std::string_view, 6> enterprise_routes{
     "quota", "quotas", "quota-usages", "recommendation", "recommendations", "sentinel"};
 
-constexpr const char* page_without_interface = R"(<!DOCTYPE html>
-<html lang="en">
-<meta charset="utf-8">
-<title>Drover</title>
-<h1>Drover</h1>
-<p>This agent has no web interface. Use the command line, as in <code>drover status</code>,
-or the HTTP API under <code>/v1/</code>.</p>
-</html>
-)";
-
-void route_web_interface(const Exchange& exchange) {
-    const io::HttpRequest& request = exchange.request();
-    if (!exchange.is_get()) return exchange.invalid_method();
-    if (!request.path.starts_with("/ui/"))
-        return exchange.redirect("/ui/" + request.target.substr(request.path.size()));
-    answer_as_is(exchange, 200, page_without_interface,
-                 {{"Content-Type", "text/html; charset=utf-8"},
-                  {"Content-Security-Policy", "default-src 'none'"}});
-}
-
 void route_license(const Exchange& exchange) {
     if (exchange.is_get()) return answer_as_is(exchange, 204, {}, {});
     exchange.is_write() ? exchange.fail(501, enterprise_only) : exchange.invalid_method();
@@ -43,9 +23,7 @@ void route_license(const Exchange& exchange) {
 
 bool route_absent(const ExchangePtr& exchange) {
     const Rest& segments = exchange->request().segments;
-    if (segments.empty() || segments[0] == "ui") {
-        route_web_interface(*exchange);
-    } else if (segments == Rest{"v1", "operator", "license"}) {
+    if (segments == Rest{"v1", "operator", "license"}) {
         route_license(*exchange);
     } else if (segments == Rest{"v1", "operator", "utilization"} ||
                (segments.size() >= 2 && segments[0] == "v1" &&

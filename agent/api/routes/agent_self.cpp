@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/api/json/members.hpp"
+#include "agent/api/json/ui.hpp"
 #include "agent/api/routes/inspection_routes.hpp"
 #include "agent/config/consul_vault.hpp"
 #include "agent/config/release.hpp"
@@ -217,9 +218,6 @@ void add_clusters(const Config& config, JsonValue& json) {
 
 // Drover has no such settings, but clients read these members without checking that they exist.
 JsonValue::Object members_without_settings() {
-    const JsonValue no_link = JsonValue::Object{{"BaseUIURL", ""}};
-    const JsonValue label =
-        JsonValue::Object{{"Text", ""}, {"BackgroundColor", ""}, {"TextColor", ""}};
     return JsonValue::Object{
         {"DisableUpdateCheck", true},
         {"DisableAnonymousSignature", true},
@@ -230,12 +228,7 @@ JsonValue::Object members_without_settings() {
         {"RPC", JsonValue::Object{}},
         {"Eventlog", JsonValue::Object{{"Enabled", false}}},
         {"Sentinel", JsonValue::Object{{"Imports", JsonValue{}}}},
-        {"Reporting", JsonValue::Object{{"License", JsonValue::Object{{"Enabled", false}}}}},
-        {"UI", JsonValue::Object{{"Enabled", false},
-                                 {"ShowCLIHints", false},
-                                 {"Consul", no_link},
-                                 {"Vault", no_link},
-                                 {"Label", label}}}};
+        {"Reporting", JsonValue::Object{{"License", JsonValue::Object{{"Enabled", false}}}}}};
 }
 
 JsonValue config_json(const Config& config, const Inspector& inspector) {
@@ -282,6 +275,7 @@ JsonValue config_json(const Config& config, const Inspector& inspector) {
                                                         {"BuildDate", "0001-01-01T00:00:00Z"},
                                                         {"Drover", std::string{release}}}}};
     for (auto& [name, value] : members_without_settings()) json.set(name, std::move(value));
+    json.set("UI", ui_json(config.ui));
     add_clusters(config, json);
     return json;
 }

@@ -147,12 +147,16 @@ void show_autopilot_health(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_autopilot_health();
     (void)exchange->parameter("stale");  // ignored: only the leader has this data
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        const JsonValue json = health_json(response.autopilot_health());
-        if (response.autopilot_health().healthy()) return one.answer(json, &response);
-        one.responder().respond(
-            {429, {{"Content-Type", "application/json"}}, schema::print_json(json)});
-    });
+    const auto always_ok = exchange->truth("always_ok");
+    if (!always_ok) return;
+    exchange->ask(std::move(request),
+                  [is_ok = *always_ok](Exchange& one, const schema::Response& response) {
+                      const JsonValue json = health_json(response.autopilot_health());
+                      if (is_ok || response.autopilot_health().healthy())
+                          return one.answer(json, &response);
+                      one.responder().respond(
+                          {429, {{"Content-Type", "application/json"}}, schema::print_json(json)});
+                  });
 }
 
 }  // namespace

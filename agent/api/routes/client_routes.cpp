@@ -87,6 +87,11 @@ void route_client(const ExchangePtr& exchange, const Rest& rest) {
     const std::string what = rest.empty() ? "" : rest.back();
     const bool node = rest.size() == 1;
     const bool allocation = rest.size() == 3 && rest[0] == "allocation";
+    if (what == "usage" && (node || allocation)) {
+        if (!exchange->is_get()) return exchange->invalid_method();
+        return node ? ask_node(exchange, Kind::node_usage)
+                    : ask_allocation(exchange, rest[1], Kind::allocation_usage);
+    }
     if ((!node && !allocation) || (what != "stats" && what != "gc")) return exchange->fail(404, "");
     const bool measures = what == "stats";
     if (measures && !exchange->is_get()) return exchange->invalid_method();

@@ -125,6 +125,7 @@ void route_client_snapshot(const ExchangePtr& exchange, const std::string& alloc
 void route_client_files(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.empty()) return exchange->fail(404, "");
     const std::string& action = rest[0];
+    if (action == "search" && rest.size() == 2) return route_log_search(exchange, rest[1]);
     const bool is_supported = action == "logs" || action == "ls" || action == "stat" ||
                               action == "cat" || action == "readat" || action == "stream";
     if (!is_supported || rest.size() != 2) return exchange->fail(404, "Invalid method");

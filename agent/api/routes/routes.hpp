@@ -45,6 +45,14 @@ void route_autopilot(const ExchangePtr& exchange, const Rest& rest);    // /v1/o
 void route_job_statuses(const ExchangePtr& exchange, const Rest& rest);  // /v1/jobs/statuses
 void route_fuzzy_search(const ExchangePtr& exchange, const Rest& rest);  // /v1/search/fuzzy
 
+// ---- the web UI, and the routes that were made for it
+
+void route_ui(const Exchange& exchange);                                // /, /ui/…
+void route_view(const ExchangePtr& exchange, const Rest& rest);         // /v1/view/…
+void route_job_restart(const ExchangePtr& exchange, const Rest& rest);  // /v1/jobs/restart/…
+// /v1/client/fs/search/:id
+void route_log_search(const ExchangePtr& exchange, const std::string& allocation);
+
 // ---- what Drover has none of
 
 void route_volumes(const ExchangePtr& exchange, const Rest& rest);  // /v1/volumes…
@@ -53,8 +61,7 @@ void route_plugins(const ExchangePtr& exchange, const Rest& rest);  // /v1/plugi
 void route_plugin(const ExchangePtr& exchange, const Rest& rest);   // /v1/plugin/…
 // /v1/operator/upgrade-check/…
 void route_upgrade_check(const ExchangePtr& exchange, const Rest& rest);
-// /, /ui and the routes of Nomad Enterprise, which are the same for all callers; false: none of
-// these
+// The routes of Nomad Enterprise, which are the same for all callers; false: none of these
 [[nodiscard]] bool route_absent(const ExchangePtr& exchange);
 
 // ---- services

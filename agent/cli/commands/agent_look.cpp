@@ -9,6 +9,7 @@
 #include "agent/cli/rows.hpp"
 #include "agent/cli/streams.hpp"
 #include "agent/cli/text.hpp"
+#include "agent/cli/web_ui.hpp"
 #include "engine/base/duration.hpp"
 
 namespace drover::agent::cli {
@@ -149,15 +150,6 @@ int follow_events(const Invocation& invocation) {
     return problem.empty() ? 0 : report_error("Error following events: " + problem);
 }
 
-int show_address(const Invocation& invocation) {
-    std::cout << invocation.api->address() << "\n";
-    std::cerr << "Drover has no web interface; that is the address of its HTTP API. `drover status"
-              << (invocation.arguments().empty() ? "` lists the jobs"
-                                                 : " " + invocation.arguments()[0] + "` shows it")
-              << ".\n";
-    return 0;
-}
-
 constexpr FlagSpec log_of_node_flag{"node-id", true, "read the log of this node"};
 constexpr FlagSpec log_of_server_flag{
     "server-id", true, "read the log of this server, or \"leader\" for the current leader"};
@@ -214,11 +206,15 @@ std::vector<Command> agent_look_commands() {
          .run = follow_events},
         {.names = {"ui"},
          .usage = "[options] [id]",
-         .summary = "Print the agent's address (Drover has no web UI)",
-         .flags = {{"show-url", false, "print the address (always on)"},
-                   {"authenticate", false, ""}},
+         .summary = "Open the web UI in a browser",
+         .help = "With the ID or ID prefix of a job, allocation, node, deployment or evaluation, "
+                 "the command opens that object's page. It prints the address, and starts the "
+                 "program in the variable BROWSER, or else xdg-open.",
+         .flags = {{"show-url", false, "only print the address"},
+                   {"authenticate", false,
+                    "sign the page in with your token, through a one-time token"}},
          .arguments = {0, 1},
-         .run = show_address}};
+         .run = open_web_ui}};
 }
 
 }  // namespace drover::agent::cli

@@ -107,7 +107,7 @@ const std::vector<Noun>& nouns() {
         {"check", "Check the health of an agent", {}, true},
         {"volume", "List volumes", {}, true},
         {"plugin", "List storage plugins", {}, true},
-        {"ui", "Print the address of an agent", {}, true},
+        {"ui", "Open the web UI"},
         {"system", "Run garbage collection and other maintenance", {}, true},
         {"version", "Print Drover's version", {}, true}};
     return all;

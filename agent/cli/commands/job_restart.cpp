@@ -407,6 +407,9 @@ private:
 
 int job_restart(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
+    if (flags.on("rolling") || flags.on("cancel")) return job_rolling_restart(invocation);
+    if (flags.on("detach"))
+        return report_error("-detach needs -rolling, because this command drives the batches");
     const auto options = read_restart_options(flags);
     if (!options) return report_error(options.error().message);
     const auto job = find_job(invocation, invocation.arguments()[0]);
@@ -432,7 +435,9 @@ std::vector<Command> job_restart_commands() {
                  "allocation is stopped instead, and the next batch starts when the replacements "
                  "are running. The job's update block does not apply. The batches are driven by "
                  "this command, so no further batch starts if you interrupt the command.\n\nIf "
-                 "standard input is not a terminal, you must pass -yes or -on-error=fail.",
+                 "standard input is not a terminal, you must pass -yes or -on-error=fail.\n\nWith "
+                 "-rolling, the servers restart update.max_parallel allocations of each group at a "
+                 "time, and wait until these are healthy again.",
              .flags = {{"batch-size", true,
                         "allocations per batch, as a number or a percentage (default 1)"},
                        {"batch-wait", true,
@@ -444,6 +449,10 @@ std::vector<Command> job_restart_commands() {
                        {"all-tasks", false, "also restart tasks that have already finished"},
                        {"reschedule", false,
                         "replace the allocations instead of restarting them in place"},
+                       {"rolling", false,
+                        "let the servers carry out the restart, by the job's update block"},
+                       {"detach", false, "with -rolling: return without waiting for the end"},
+                       {"cancel", false, "end a rolling restart"},
                        no_shutdown_delay_flag,
                        {"yes", false, "answer yes to all prompts"},
                        verbose_flag},

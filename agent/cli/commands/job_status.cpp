@@ -4,6 +4,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/job_causes.hpp"
 #include "agent/cli/job_diff.hpp"
 #include "agent/cli/launch_times.hpp"
 #include "agent/cli/monitor.hpp"
@@ -49,6 +50,13 @@ void print_jobs(const Invocation& invocation, const JsonValue& jobs) {
 }
 
 namespace {
+
+void print_causes(ApiClient& api, const JsonValue& job) {
+    const auto causes = fetch_causes(api, job);
+    if (!causes || elements(*causes).empty()) return;
+    std::cout << "\nCauses\n";
+    for (const auto& cause : elements(*causes)) std::cout << "  * " << cause_line(cause) << "\n";
+}
 
 void print_summary(ApiClient& api, const std::string& path) {
     const auto reply = api.get(path + "/summary");
@@ -189,6 +197,7 @@ int job_status(const Invocation& invocation) {
     std::cout << key_values(facts);
     if (invocation.flags.on("short")) return 0;
     const std::string path = "/v1/job/" + segment(text(*job, "ID"));
+    print_causes(*invocation.api, *job);
     if (is_parent(*job)) return print_children(*invocation.api, *job, path);
     print_summary(*invocation.api, path);
     const auto allocations = invocation.api->get(

@@ -60,7 +60,9 @@ inline constexpr FlagSpec template_flag{"t", true, "format the result with this 
 inline constexpr FlagSpec verbose_flag{"verbose", false, "print full IDs and more details"};
 inline constexpr FlagSpec detach_flag{"detach", false,
                                       "print the evaluation ID and return without waiting"};
-inline constexpr FlagSpec ui_flag{"ui", false, ""};
+inline constexpr FlagSpec ui_flag{"ui", false, "also open the web UI in a browser"};
+
+int job_rolling_restart(const Invocation& invocation);
 inline constexpr FlagSpec yes_flag{"yes", false, "do not ask for confirmation"};
 inline constexpr FlagSpec json_file_flag{"json", false,
                                          "parse the file as JSON in the API's format"};

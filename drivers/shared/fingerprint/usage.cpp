@@ -226,6 +226,35 @@ std::optional<DiskUse> measure_disk(const std::string& path) {
     return disk;
 }
 
+UsageCounters host_counters() {
+    const Duration tick = Duration{std::chrono::seconds{1}} / ::sysconf(_SC_CLK_TCK);
+    UsageCounters counters{{}, parse_meminfo(proc("meminfo")).used};
+    for (const CoreTicks& core : parse_core_ticks(proc("stat")))
+        counters.cpu += tick * static_cast<std::int64_t>(core.user + core.system);
+    return counters;
+}
+
+std::optional<UsageCounters> task_counters(pid_t main) {
+    if (!process_stat(main)) return std::nullopt;
+    if (const auto group = cgroup_of(main)) {
+        const CgroupUsage use = group->use();
+        const std::uint64_t bytes = use.memory - std::min(use.memory, use.cache);
+        if (bytes != 0 && use.cpu_nanoseconds != 0) return {{Duration{use.cpu_nanoseconds}, bytes}};
+    }
+    constexpr std::size_t processes_max = 10'000;
+    UsageCounters counters;
+    std::vector<pid_t> tree{main};
+    for (std::size_t i = 0; i < std::min(tree.size(), processes_max); ++i) {
+        counters.cpu += Duration{cpu_nanoseconds(tree[i])};
+        counters.memory_bytes += resident_bytes(tree[i]).all;
+        const std::string pid = std::to_string(tree[i]);
+        const std::string children = proc(pid + "/task/" + pid + "/children");
+        for (const auto child : words_of(children))
+            tree.push_back(static_cast<pid_t>(number_of(child)));
+    }
+    return counters;
+}
+
 HostUse measure_host(Duration moment) {
     const auto before = parse_core_ticks(proc("stat"));
     std::this_thread::sleep_for(moment);

@@ -59,6 +59,15 @@ using MainProcesses = std::map<pid_t, std::string>;  // with the names of their 
                                                                 Duration moment,
                                                                 const MainProcesses& main = {});
 
+// Totals that are cheap to read. Two of them give a rate.
+struct UsageCounters {
+    Duration cpu{};
+    std::uint64_t memory_bytes = 0;
+};
+[[nodiscard]] UsageCounters host_counters();
+// Counts the process's cgroup, or else its descendants. Returns nullopt if the process has exited.
+[[nodiscard]] std::optional<UsageCounters> task_counters(pid_t main);
+
 // The parts that only read texts of the kernel's.
 MemoryUse parse_meminfo(std::string_view text);
 struct CoreTicks {

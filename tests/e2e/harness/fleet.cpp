@@ -242,6 +242,12 @@ private:
         if (known_ == 0) ++counts_.ready;  // the first answer comes at once
         known_ = response.index();
         for (const auto& allocation : response.allocations().allocations()) {
+            if (allocation.desired_status() == "stop" && allocation.client_status() == "running") {
+                auto& stopped = *unsaid_.mutable_update_allocations()->add_allocations();
+                fill_report(allocation, stopped);
+                stopped.set_client_status("complete");
+                stopped.mutable_task_states(0)->set_state("dead");
+            }
             if (!held_.insert(allocation.id()).second) continue;
             ++counts_.pulled;
             fill_report(allocation, *unsaid_.mutable_update_allocations()->add_allocations());

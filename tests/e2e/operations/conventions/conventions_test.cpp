@@ -172,7 +172,7 @@ TEST_F(Conventions, status_codes_and_error_texts_are_what_clients_expect) {
     EXPECT_EQ(send("GET", "/v1/jobs?region=mars").status, 500U);
     EXPECT_NE(text(put("/v1/agent/force-leave?node=nope"), {"Warning"}), "");
     EXPECT_EQ(header(send("GET", "/?a=b"), "Location"), "/ui/?a=b");
-    EXPECT_NE(send("GET", "/ui/jobs").body.find("no web interface"), std::string::npos);
+    EXPECT_NE(send("GET", "/ui/jobs").body.find("<title>Drover</title>"), std::string::npos);
     const RawConnection exec{port(), "GET " + of_client +
                                          "/exec?command=%5B%22ls%22%5D HTTP/1.1\r\nHost: a\r\n"
                                          "Upgrade: websocket\r\nConnection: Upgrade\r\n"

@@ -27,6 +27,24 @@ const std::string unknown_id = "0191e9b4-3df9-7000-8000-000000000000";
 const std::string job_body = R"({"Job":{"ID":"web"}})";
 const std::string hcl_body = R"({"JobHCL":"job \"web\" {}"})";
 
+void add_web_ui_routes(const AclCluster& cluster, std::vector<WalkedRoute>& routes) {
+    for (const std::string view :
+         {"jobs", "allocations", "deployments", "evaluations", "services", "nodes", "node-map",
+          "tokens", "auth-methods", "binding-rules", "job?id=web"})
+        routes.push_back({"GET", "/v1/view/" + view});
+    for (const std::string view : {"overview", "rights", "variables", "namespaces", "node-pools",
+                                   "policies", "roles", "jobs", "allocations", "evaluations"})
+        routes.push_back({"GET", "/v1/view/" + view + "?namespace=*", "", Open::to_valid_tokens});
+    routes.insert(routes.end(), {{"GET", "/v1/view/allocation?id=" + cluster.allocation},
+                                 {"GET", "/v1/view/node?id=" + cluster.node_id},
+                                 {"GET", "/v1/client/usage?node_id=" + cluster.node_id},
+                                 {"GET", "/v1/client/allocation/" + cluster.allocation + "/usage"},
+                                 {"GET", "/v1/client/fs/search/" + cluster.allocation +
+                                             "?task=main&type=stdout&text=a"},
+                                 {"PUT", "/v1/jobs/restart/web"},
+                                 {"DELETE", "/v1/jobs/restart/web"}});
+}
+
 // The routes use the IDs of existing objects, so that a 404 cannot hide a missing ACL check.
 std::vector<WalkedRoute> all_routes(const AclCluster& cluster) {
     const std::string& alloc = cluster.allocation;
@@ -145,6 +163,7 @@ std::vector<WalkedRoute> all_routes(const AclCluster& cluster) {
         "/v1/status/leader", "/v1/status/peers", "/v1/regions", "/v1/agent/health",
         "/ui/", "/v1/acl/auth-methods", "/.well-known/jwks.json"});
     // clang-format on
+    add_web_ui_routes(cluster, routes);
     return routes;
 }
 
@@ -242,6 +261,9 @@ TEST(Routes, the_minimal_permission_for_a_route_is_sufficient) {
     };
     const std::vector<std::pair<Token, WalkedRoute>> rows{
         {may("read-logs"), {"GET", "/v1/client/fs/logs/" + id + "?task=main&type=stdout"}},
+        {may("read-logs"), {"GET", "/v1/client/fs/search/" + id + "?task=main&type=stdout&text=a"}},
+        {may("read-job"), {"GET", client + "/usage"}},
+        {may("alloc-lifecycle"), {"DELETE", "/v1/jobs/restart/other"}},
         {may("read-fs"), {"GET", "/v1/client/fs/ls/" + id}},
         {may("read-job"), {"GET", client + "/stats"}},
         {may("read-job"), {"PUT", "/v1/validate/job", job_body}},
