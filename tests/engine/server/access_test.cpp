@@ -196,6 +196,7 @@ TEST_F(Access, a_token_of_another_namespace_reaches_nothing_in_this_one) {
                                      "list_node_pools",
                                      "list_variables",
                                      "fuzzy_search",
+                                     "view",
                                      "list_acl_policies",
                                      "list_acl_roles",
                                      "own_acl_policies",

@@ -407,6 +407,11 @@ schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
         case 20:
             entry.mutable_change_autopilot()->set_enforce_index(dice.below(2) == 0);
             return entry;
+        case 21:
+            entry.mutable_restart_job()->set_namespace_("default");
+            entry.mutable_restart_job()->set_job_id(dice.job());
+            entry.mutable_restart_job()->set_cancel(dice.below(3) == 0);
+            return entry;
         case 15:
         case 16:
         case 17:

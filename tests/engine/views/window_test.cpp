@@ -44,7 +44,8 @@ TEST(Windows, CountsFollowTheFilterButNotTheState) {
     EXPECT_EQ(
         schema::print_json(read_view(
             world, "allocations", {{"filter", filter}, {"state", "running"}, {"fields", "State"}})),
-        R"({"Total":1,"Offset":0,"Counts":{"pending":1,"running":1},"Rows":[{"State":"running"}]})");
+        R"({"Total":1,"Offset":0,"Counts":{"pending":1,"running":1},)"
+        R"("Rows":[{"State":"running"}]})");
 }
 
 TEST(Windows, AnErrorNamesTheParameterAndItsValue) {
