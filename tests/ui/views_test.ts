@@ -89,7 +89,7 @@ describe("a cluster with problems", () => {
       await keyboard.press("Shift+Escape");
       await keyboard.press("Control+k");
       await keyboard.type("analyt");
-      await tab.sees("jobs in default", "dialog");
+      await tab.sees("job in default", "dialog");
       assert.deepEqual(await seriousFindings(tab), []);
       await keyboard.press("Enter");
       await tab.sees("879 GiB");

@@ -49,10 +49,11 @@ function Matches<Name extends keyof Rows>({
 }) {
   const { data, isOutdated } = useWindow(spec.view, { namespace: "*", search, limit: 4 });
   if (isOutdated) return <span aria-busy="true" />;
+  const noun = spec.noun.replace(/ies$/, "y").replace(/s$/, "");
   return data?.Rows.map((row, i) => (
     <Result
       key={i}
-      kind={"Namespace" in row ? `${spec.noun} in ${row.Namespace}` : spec.noun}
+      kind={"Namespace" in row ? `${noun} in ${row.Namespace}` : noun}
       choose={() => navigate(spec.href?.(row) ?? link(parent + spec.view, { open: spec.id(row) }))}
     >
       {spec.columns[0]?.cell(row)}

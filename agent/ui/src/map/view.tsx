@@ -83,7 +83,7 @@ function Cells({ map }: { map: NodeMap }) {
         {cell ? (
           <PointedNode position={cell.node} />
         ) : (
-          "Point at a node, or use the arrow keys. × is down, ! disconnected, ↓ draining or starting, – ineligible."
+          "Point at a node, or use the arrow keys. ×\u00a0is down, !\u00a0disconnected, ↓\u00a0draining or starting, –\u00a0ineligible."
         )}
       </div>
       <Problem>{opening.error}</Problem>

@@ -44,7 +44,7 @@ export const tokenTable: TableSpec<"tokens"> = {
       order: "ExpirationTime",
       width: 116,
       phone: "beside",
-      cell: (row) => <Time at={row.ExpirationTime} />,
+      cell: (row) => (row.ExpirationTime ? <Time at={row.ExpirationTime} /> : "no expiry"),
     },
     { title: "Created", order: "CreateTime", width: 116, cell: (row) => <Time at={row.CreateTime} /> },
   ],

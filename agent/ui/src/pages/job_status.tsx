@@ -8,7 +8,7 @@ import { CauseCard } from "@/components/cause";
 import { Facts, Grid, Panel } from "@/components/layout";
 import { Address, ExternalLink, Running, State, Time } from "@/components/values";
 import { DockButton, shellTab } from "@/dock/tabs";
-import { number, shortId, sum, withWholeSeconds } from "@/lib/format";
+import { counted, mebibytes, megahertz, number, shortId, sum, withWholeSeconds } from "@/lib/format";
 import { allocationLink, jobLink } from "@/lib/links";
 import { link } from "@/lib/router";
 import { SteadyList } from "@/table/steady_list";
@@ -194,6 +194,22 @@ function About({ view: { Row: job, Job, Addresses } }: Props) {
   );
 }
 
+function Tasks({ view: { Job } }: Props) {
+  const rows = (Job.TaskGroups ?? []).flatMap((group) =>
+    (group.Tasks ?? []).map(({ Name, Driver, Resources: asked }) => [
+      `${group.Name}.${Name}`,
+      Driver,
+      asked && (asked.Cores ? counted(asked.Cores, "core") : megahertz(asked.CPU ?? 0)),
+      asked && mebibytes(asked.MemoryMB ?? 0),
+    ]),
+  );
+  return (
+    <Panel title="Tasks">
+      <Grid head={["Task", "Driver", "CPU", "Memory"]} rows={rows} />
+    </Panel>
+  );
+}
+
 function Timeline({ view: { Row: job, Timeline: events } }: Props) {
   const linkOf = ({ Source, ID }: TimelineEvent) =>
     Source === "task" ? allocationLink(ID) : jobLink(job.Namespace, job.ID, `${Source}s`, { open: ID });
@@ -229,7 +245,10 @@ export function JobStatus({ view }: Props) {
       ))}
       {job.IsParent ? (
         <>
-          <About view={view} />
+          <div class="columns">
+            <About view={view} />
+            <Tasks view={view} />
+          </div>
           <Table spec={runTable} scope={{ namespace: job.Namespace, job: job.ID }} />
         </>
       ) : (
@@ -238,6 +257,7 @@ export function JobStatus({ view }: Props) {
             <Groups view={view} />
             <Rollout view={view} />
             <About view={view} />
+            <Tasks view={view} />
           </div>
           <div class="stack">
             <RecentAllocations view={view} />

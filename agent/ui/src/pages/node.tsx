@@ -58,13 +58,19 @@ function Status({ view: { Node: node, Row: row } }: { view: NodeView }) {
 function Details({ view: { Node: node, Row: row } }: { view: NodeView }) {
   const drivers = Object.entries(node.Drivers).map(([name, one]) => {
     const health = one.Healthy ? "healthy" : "unhealthy";
-    return [name, <State key="state" is={one.Detected ? health : "absent"} />, !one.Healthy && one.HealthDescription];
+    const state = (
+      <>
+        <State is={one.Detected ? health : "absent"} />
+        {!one.Healthy && <p class="muted">{one.HealthDescription}</p>}
+      </>
+    );
+    return [name, state];
   });
   return (
     <div class="columns">
       <div class="stack">
         <Panel title="Drivers">
-          <Grid head={["Driver", "State", "Reason"]} rows={drivers} />
+          <Facts of={Object.fromEntries(drivers)} />
         </Panel>
         <Panel title="Events">
           <ol class="timeline" tabIndex={0}>

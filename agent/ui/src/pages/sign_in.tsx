@@ -68,7 +68,9 @@ export function SignInPage() {
         Sign in
       </button>
       <p class="muted">
-        The token stays in this tab. <code>drover ui -authenticate</code> signs you in from a terminal.
+        The token stays in this tab. You can also sign in from a terminal:
+        <br />
+        <code>drover ui -authenticate</code>
       </p>
     </form>
   );
