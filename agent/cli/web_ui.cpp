@@ -77,7 +77,7 @@ std::string page_url(const ApiClient& api, const std::string& page) {
     return api.address() + (api.address().ends_with('/') ? "ui/" : "/ui/") + page;
 }
 
-// The browser may run for long, so nobody waits for it, and it does not inherit the output.
+// The command does not wait for the browser, and the browser does not inherit its output.
 void launch_browser(std::string url) {
     const char* const chosen = std::getenv("BROWSER");
     std::string program = chosen != nullptr && *chosen != '\0' ? chosen : "xdg-open";
