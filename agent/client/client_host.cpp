@@ -176,8 +176,8 @@ Result<void> ClientHost::restore() {
     engine.registration_retry = config_.client.join.retry_interval;
     engine.crashes = open_crash_log(config_.client_dir());
     engine.on_allocation = attribute_crashes_to;
-    auto restored =
-        client::Client::restore(std::move(engine), std::move(durable), io::now(), Prng{*seed});
+    io::recording::ClientStart start{std::move(engine), std::move(durable), io::now(), *seed};
+    auto restored = start_recorded(config_, std::move(start));
     if (!restored) return tl::unexpected{restored.error()};
     engine_ = std::make_shared<Engine>(
         std::move(*restored), [this](client::Client& one, std::vector<client::Effect>& effects) {

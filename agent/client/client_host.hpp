@@ -22,6 +22,7 @@
 #include "agent/client/migration.hpp"
 #include "agent/client/network/networks.hpp"
 #include "agent/config/config.hpp"
+#include "agent/flight_recorder/recorded.hpp"
 #include "agent/rpc/ask_server.hpp"
 #include "agent/streams/task_requests.hpp"
 #include "drivers/registry.hpp"
@@ -104,7 +105,7 @@ public:
                                                       CommandReceiver receiver);
 
 private:
-    using Engine = io::EngineThread<client::Client, client::Input, client::Effect>;
+    using Engine = io::EngineThread<Recorded<client::Client>, client::Input, client::Effect>;
     struct StartingTask {
         std::stop_source cancellation;
         std::shared_ptr<PreparedTask> prepared;  // only the step in progress uses it

@@ -177,6 +177,11 @@ Result<void> check(const Config& config) {
     if (!config.data_dir.empty() && config.data_dir.front() != '/') {
         return refuse("data_dir \"" + config.data_dir + "\": must be an absolute path");
     }
+    if (config.flight_recorder.enabled && config.flight_recorder.public_key_file.empty()) {
+        return refuse(
+            "flight_recorder.public_key_file is missing; create a key pair with `drover operator "
+            "flight-recorder keygen`");
+    }
     if (config.region.empty() || config.region.find('*') != std::string::npos) {
         return refuse("region \"" + config.region + "\": must be a name without *");
     }

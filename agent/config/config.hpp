@@ -162,6 +162,14 @@ struct DnsBlock {
     Duration ttl{};
 };
 
+struct FlightRecorderBlock {
+    bool enabled{};
+    std::string public_key_file;
+    std::string dir;  // empty: recordings in the data directory
+    std::uint64_t max_bytes{std::uint64_t{1} << 30};
+    std::uint32_t max_files{3};
+};
+
 // The `consul` and `vault` blocks; agent/config/consul_vault.hpp.
 struct ExternalClusters;
 
@@ -195,6 +203,7 @@ struct Config {
     LogOutputs log_outputs;
     std::shared_ptr<const Telemetry> telemetry;  // null: there is no such block
     DnsBlock dns;
+    FlightRecorderBlock flight_recorder;
     UiSettings ui;
     std::shared_ptr<const ExternalClusters> external;  // null: there is no such block
     ServerBlock server;

@@ -9,6 +9,7 @@
 #include "agent/config/consul_vault.hpp"
 #include "agent/config/dns_keys.hpp"
 #include "agent/config/driver_keys.hpp"
+#include "agent/config/flight_recorder_keys.hpp"
 #include "agent/config/task_files_keys.hpp"
 #include "agent/config/telemetry.hpp"
 #include "drivers/shared/plugin/driver_kind.hpp"
@@ -332,6 +333,7 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
         read_addresses(*addresses, config.addresses);
     }
     read_dns(root, config.dns);
+    read_flight_recorder(root, config.flight_recorder);
     read_ui(root, config.ui, config.warnings);
     if (auto advertise = root.block("advertise")) read_addresses(*advertise, config.advertise);
     read_security(root, config.security, ignored);

@@ -227,7 +227,8 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
     if (!seed) return tl::unexpected{seed.error()};
     server::Config engine_told = engine_config(std::move(bootstrap));
     engine_told.interrupted_evaluations = plan_markers_.open(config_.server_dir() + "/planning");
-    auto engine = server::Server::recover(engine_told, std::move(durable_), io::now(), *seed);
+    auto engine = start_recorded(
+        config_, io::recording::ServerStart{engine_told, std::move(durable_), io::now(), *seed});
     if (!engine) return tl::unexpected{engine.error()};
     for (const io::SnapshotFile& file : damaged_) {
         if (auto aside = io::SnapshotFiles::set_aside(file); !aside) {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "agent/config/config.hpp"
+#include "agent/flight_recorder/recorded.hpp"
 #include "agent/rpc/ask_server.hpp"
 #include "agent/server/keyring/front_end.hpp"
 #include "agent/server/login/logins.hpp"
@@ -123,7 +124,7 @@ public:
 private:
     // The key rotator shares the server's thread and timer.
     struct Engines {
-        server::Server server;
+        Recorded<server::Server> server;
         control::KeyRotator keys;
         std::vector<control::KeyEffect> key_effects{};
 

@@ -13,7 +13,8 @@ namespace {
 const std::map<std::string, std::string>& layers_by_parent() {
     static const std::map<std::string, std::string> layers{
         {"agent/",
-         "main > cli > daemon > api server client debug > streams > rpc dns metrics offline > "
+         "main > cli > daemon > api server client debug > streams > rpc dns metrics offline "
+         "flight_recorder > "
          "config go_template > log crypto job_functions ui/tools"},
         {"agent/api/", ". > routes > http > json"},
         {"agent/cli/", "commands > ."},
@@ -30,10 +31,13 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "control acl client jobspec membership storage views > "
          "scheduler state/query > state acl/policy > cron jobspec/hcl raft > schema > base"},
         {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
-        {"io/", "http transport store address_template > tls > net disk curl > runtime time_zones"},
+        {"io/",
+         "http transport store address_template recording > tls > net disk curl > runtime "
+         "time_zones"},
         {"sim/",
-         "cli > upgrade_proof shrink timeline crash_points coverage > run > faults checkers "
-         "narration > workloads draw > cluster > kernel > scenario releases"},
+         "cli > what_if upgrade_plan replay real > upgrade_proof shrink timeline crash_points "
+         "coverage > run > faults checkers "
+         "narration > workloads draw > cluster > kernel > scenario releases > import"},
     };
     return layers;
 }
