@@ -1,9 +1,12 @@
 find_package(yaml-cpp REQUIRED)
 
+add_subdirectory(import)
 add_subdirectory(releases)
 add_subdirectory(scenario)
 drover_room(drover_sim drover_scenario drover_releases engine_server engine_client engine_scheduler engine_storage
             engine_membership engine_templates engine_consul_vault yaml-cpp Threads::Threads)
+add_subdirectory(real)
+add_subdirectory(replay)
 add_subdirectory(cli)
 
 file(GLOB_RECURSE engine_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/engine/*.cpp)

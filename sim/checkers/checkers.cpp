@@ -7,6 +7,7 @@
 #include "sim/checkers/entry_levels.hpp"
 #include "sim/checkers/service_catalog.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/import/imported_state.hpp"
 #include "sim/workloads/history.hpp"
 #include "sim/workloads/list_readers.hpp"
 #include "sim/workloads/workload.hpp"
@@ -115,9 +116,15 @@ void Checkers::task_started(World& world, const NodeProcess& node,
     placement_.task_started(world, node, allocation, key);
 }
 
-void Checkers::task_ended(World& world, const NodeProcess& /*node*/, const client::TaskKey& key,
-                          const client::ExitStatus& /*status*/) {
+void Checkers::task_ended(World& world, const NodeProcess& node, const client::TaskKey& key,
+                          const client::ExitStatus& status) {
     if (world.scenario.has_job_files) task_order_.task_ended(key);
+    if (!world.scenario.checks.imported_tasks || status.exit_code == 0) return;
+    const ImportedState& imported = *world.scenario.cluster.state;
+    if (!imported.is_steady(key.allocation)) return;
+    const std::string allocation{imported.view.allocation(key.allocation)->body.name()};
+    world.fail("imported-tasks",
+               "task " + key.task + " of " + allocation + " was stopped on " + node.name());
 }
 
 void Checkers::poll(World& world) {

@@ -18,6 +18,7 @@
 #include "sim/checkers/stored_job.hpp"
 #include "sim/checkers/summaries.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/import/imported_state.hpp"
 
 namespace drover::sim {
 
@@ -111,9 +112,15 @@ std::vector<Uuid> PlacementChecker::everything(const state::StateView& view) {
 
 // What one allocation can break is told by who holds its name, and by what its node holds.
 void PlacementChecker::check(World& world, const state::StateView& view,
-                             const std::vector<Uuid>& changed) {
+                             std::vector<Uuid> changed) {
     const Checks& checks = world.scenario.checks;
-    const auto clashes = ledger_.move(view, changed);
+    auto clashes = ledger_.move(view, changed);
+    if (const auto& imported = world.scenario.cluster.state) {
+        // Nodes may have changed since these allocations were placed.
+        const auto is_old = [&](const Uuid& id) { return !!imported->view.allocation(id); };
+        std::erase_if(changed, is_old);
+        std::erase_if(clashes, [&](auto& one) { return is_old(one.holder) && is_old(one.other); });
+    }
     if (checks.double_placement) {
         for (const auto& clash : clashes) check_names(world, view, clash);
     }
@@ -151,6 +158,8 @@ const PlacementChecker::Needed& PlacementChecker::needed(const World& world) {
         any.cores = any.cores || load.cores > 0;
         any.alone = any.alone || (load.disconnect && load.disconnect->stop_on_client_after);
     }
+    // These two checks know only the simulator's own hardware.
+    if (world.scenario.cluster.state) any.devices = any.cores = false;
     return needed_.emplace(any);
 }
 

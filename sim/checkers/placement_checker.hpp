@@ -54,7 +54,7 @@ private:
     // anew, where that is not known.
     [[nodiscard]] std::vector<Uuid> changed(const state::StateView& view);
     [[nodiscard]] std::vector<Uuid> everything(const state::StateView& view);
-    void check(World& world, const state::StateView& view, const std::vector<Uuid>& changed);
+    void check(World& world, const state::StateView& view, std::vector<Uuid> changed);
     void check_names(World& world, const state::StateView& view,
                      const PlacementLedger::Clash& clash) const;
     static void check_return(World& world, const state::StateView& view,

@@ -62,7 +62,7 @@ void check_summaries(World& world) {
     // In a cluster that has run at an earlier feature level, summaries may still count
     // garbage-collected allocations.
     const auto& cluster = world.scenario.cluster;
-    if (cluster.level != 0 || !cluster.release.empty()) return;
+    if (cluster.level != 0 || !cluster.release.empty() || cluster.state) return;
     for (const auto& job : view.jobs()) {
         const state::JobKey key{job->namespace_(), job->id()};
         std::int64_t counted = 0, running = 0;

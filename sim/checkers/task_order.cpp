@@ -12,7 +12,7 @@ void TaskOrderChecker::task_started(World& world, const NodeProcess& node,
     const ServerProcess* const server = world.most_advanced();
     started_.emplace(key.allocation, key.task);
     const auto row = server == nullptr ? nullptr : server->view().allocation(key.allocation);
-    if (!row) return;
+    if (!row || row->body.create_index() <= world.imported_index()) return;
     const auto& tasks = group_named(*row->job, row->body.task_group())->tasks();
     const auto self = std::ranges::find(tasks, key.task, &schema::Task::name);
     if (self == tasks.end()) return;

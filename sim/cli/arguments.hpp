@@ -7,6 +7,8 @@
 #include <thread>
 #include <vector>
 
+#include "sim/what_if/question.hpp"
+
 namespace drover::sim {
 
 struct Arguments {
@@ -15,13 +17,17 @@ struct Arguments {
     std::string at, job, limit;
     unsigned server{};  // counts from 1
     std::uint64_t most{};
-    std::string from, to, like, keep;  // used by upgrade-proof only
+    std::string from, to, like, keep;  // used by upgrade-proof; `keep` also by --real
     unsigned threads{std::max(1U, std::thread::hardware_concurrency())};
+    Question question;
+    std::vector<std::string> kept_meta;
+    std::string timeline, key_file, step;
+    bool force{}, prints_state{}, real{};
     bool has_threads_option{};
     bool twice{}, verbose{}, progress{}, json{}, keep_going{};
 };
 
 inline constexpr int exit_usage = 2;
-inline constexpr int exit_proof = 10;  // upgrade-proof found an upgrade path that fails
+inline constexpr int exit_proof = 10;  // an upgrade path or a what-if fails
 
 }  // namespace drover::sim

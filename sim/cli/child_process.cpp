@@ -8,6 +8,10 @@
 #include <cstdlib>
 #include <cstring>
 #include <iostream>
+#include <sstream>
+
+#include "engine/base/text.hpp"
+#include "sim/cli/shared.hpp"
 
 namespace drover::sim {
 
@@ -39,6 +43,36 @@ Result<std::string> in_child_process(Duration limit, const std::function<std::st
     return fail(
         WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM ? Errc::timed_out : Errc::internal,
         output);
+}
+
+Result<RunReport> run_in_child(const std::string& name, Duration limit,
+                               const std::function<RunReport(const RunProgress&)>& run) {
+    const int terminal = dup(STDERR_FILENO);
+    Pace pace;
+    const auto progress = [&](Duration time, std::uint64_t /*events*/) {
+        if (pace.is_due())
+            dprintf(terminal, "%s: at %s\n", escaped_for_terminal(name).c_str(),
+                    seconds(time).c_str());
+    };
+    const auto output = in_child_process(limit, [&] {
+        try {
+            const RunReport report = run(progress);
+            return static_cast<char>(report.verdict) + std::to_string(report.failed_at.count()) +
+                   " " + report.check + " " + report.message;
+        } catch (const std::exception& error) {
+            std::cerr << error.what();
+            std::_Exit(EXIT_FAILURE);
+        }
+    });
+    close(terminal);
+    if (!output) return tl::unexpected{output.error()};
+    std::istringstream fields{*output};
+    RunReport report;
+    report.verdict = static_cast<Class>(fields.get());
+    Duration::rep failed_at = 0;
+    std::getline(fields >> failed_at >> report.check >> std::ws, report.message, '\0');
+    report.failed_at = Duration{failed_at};
+    return report;
 }
 
 }  // namespace drover::sim

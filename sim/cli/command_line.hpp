@@ -13,6 +13,7 @@
 #include "engine/base/near.hpp"
 #include "engine/base/release.hpp"
 #include "sim/cli/arguments.hpp"
+#include "sim/cli/own_cluster_options.hpp"
 
 namespace drover::sim {
 
@@ -157,13 +158,22 @@ inline void describe(CLI::App& app, Arguments& arguments) {
                   "terminal)");
     run->add_flag("-v,--verbose", arguments.verbose,
                   "also print the randomly chosen options and all marks");
+    run->add_flag("--real", arguments.real, "run real agents in network namespaces; needs root")
+        ->excludes("--seeds", "--trace", "--threads", "--twice", "--engines", "--verbose");
+    run->add_option("--keep", arguments.keep, "keep the real agents' logs below this directory")
+        ->needs("--real");
     run->footer(exit_codes_text());
     auto* const check =
         app.add_subcommand("check", "Read scenarios and report errors, without running");
     check->add_option("FILE", arguments.files, "scenario files (format sim/1)")->required();
+    check->add_flag("--real", arguments.real, "also report what `run --real` cannot carry out");
     describe_explanations(app, arguments);
     describe_searches(app, arguments);
     describe_proof(app, arguments);
+    describe_import(app, arguments);
+    describe_what_if(app, arguments);
+    describe_engines(describe_upgrade_plan(app, arguments), arguments);
+    describe_replay(app, arguments);
 }
 
 // Returns an error message with suggestions for the first unknown subcommand or option, or an empty

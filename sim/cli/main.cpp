@@ -235,6 +235,12 @@ int main_(int argc, char** argv) {
     if (app.got_subcommand("state")) return state_command(arguments);
     if (app.got_subcommand("timeline")) return timeline_command(arguments);
     if (app.got_subcommand("upgrade-proof")) return prove_upgrade(arguments);
+    if (app.got_subcommand("import")) return import_command(arguments);
+    if (app.got_subcommand("what-if")) return what_if_command(arguments);
+    if (app.got_subcommand("upgrade-plan")) return upgrade_plan_command(arguments);
+    if (app.got_subcommand("replay")) return replay_command(arguments);
+    if (arguments.real)
+        return (app.got_subcommand("check") ? real_check_command : real_run_command)(arguments);
     return app.got_subcommand("check") ? check_all(arguments) : run_all(arguments);
 }
 

@@ -149,10 +149,25 @@ std::optional<OneRun> read_one_run(const Arguments& arguments) {
 
 bool write_output(const Arguments& arguments, std::string_view text) {
     if (arguments.output.empty()) return static_cast<bool>(std::cout << text << std::flush);
-    std::ofstream out{arguments.output, std::ios::binary};
+    return write_file(arguments.output, text);
+}
+
+std::optional<Backup> read_backup_argument(const Arguments& arguments) {
+    auto backup = read_backup(arguments.files.front());
+    if (backup) return std::move(*backup);
+    usage_error("snapshot " + arguments.files.front() + ": " + backup.error().message);
+    return std::nullopt;
+}
+
+int usage_error(const std::string& message) {
+    std::cerr << "sim: " << escaped_for_terminal(message, Lines::keep) << "\n";
+    return exit_usage;
+}
+
+bool write_file(const std::string& file, std::string_view text) {
+    std::ofstream out{file, std::ios::binary};
     if (out << text << std::flush) return true;
-    std::cerr << "sim: -o " << arguments.output
-              << ": cannot be written; check the path and its permissions\n";
+    usage_error(file + ": cannot be written; check the path and its permissions");
     return false;
 }
 

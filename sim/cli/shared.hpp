@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/cli/arguments.hpp"
+#include "sim/import/imported_state.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "sim/run/sweep.hpp"
 
@@ -31,6 +32,11 @@ struct OneRun {
 };
 // Reads the FILE and --seed of a subcommand that works on a single run.
 [[nodiscard]] std::optional<OneRun> read_one_run(const Arguments& arguments);
+// Reads the FILE of a subcommand that works on a snapshot.
+[[nodiscard]] std::optional<Backup> read_backup_argument(const Arguments& arguments);
+// Prints the message, and returns exit_usage.
+int usage_error(const std::string& message);
+[[nodiscard]] bool write_file(const std::string& file, std::string_view text);
 // Writes to the file of -o, or to standard output.
 [[nodiscard]] bool write_output(const Arguments& arguments, std::string_view text);
 

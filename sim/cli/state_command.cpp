@@ -78,22 +78,19 @@ void print_state(const World& world, const Arguments& arguments) {
 }  // namespace
 
 int state_command(const Arguments& arguments) {
-    const auto refuse = [](const std::string& reason) {
-        std::cerr << "sim: " << escaped_for_terminal(reason) << "\n";
-        return exit_usage;
-    };
     const auto one = read_one_run(arguments);
     if (!one) return exit_usage;
     const Scenario& scenario = one->file.scenario;
     if (arguments.server > scenario.cluster.servers)
-        return refuse("--server: the last server is " + std::to_string(scenario.cluster.servers));
+        return usage_error("--server: the last server is " +
+                           std::to_string(scenario.cluster.servers));
     if (!arguments.job.empty() &&
         std::ranges::count(scenario.jobs, arguments.job, &JobLoad::id) == 0)
-        return refuse("--job " + arguments.job + ": no job under load has this id");
+        return usage_error("--job " + arguments.job + ": no job under load has this id");
     RunOptions options{.at_end = [&](World& world) { print_state(world, arguments); }};
     if (!arguments.at.empty()) {
         const auto at = sim::parse_duration(arguments.at);
-        if (!at) return refuse("--at: " + at.error().message);
+        if (!at) return usage_error("--at: " + at.error().message);
         options.until = *at;
     }
     const RunReport report = run(scenario, one->seed, options);

@@ -8,6 +8,7 @@
 #include "engine/schema/value.pb.h"
 #include "engine/state/features.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/import/imported_state.hpp"
 
 namespace drover::sim {
 namespace {
@@ -160,6 +161,19 @@ void equip_for_job_files(schema::Node& node, const Scenario& scenario, std::uint
 
 }  // namespace
 
+std::shared_ptr<schema::Node> fingerprint_of(const schema::Node& stored) {
+    auto node = std::make_shared<schema::Node>(stored);
+    node->clear_drain_strategy();
+    node->clear_last_drain();
+    node->clear_create_index();
+    node->clear_modify_index();
+    node->clear_last_alloc_update_index();
+    node->clear_last_missed_heartbeat_index();
+    node->set_scheduling_eligibility("eligible");
+    node->set_status("initializing");
+    return node;
+}
+
 server::ServerInfoPtr make_server(const Scenario& scenario, Prng& prng, std::uint32_t number) {
     auto info = std::make_shared<schema::ServerInfo>();
     info->set_raft_id(number + 1ULL);
@@ -173,12 +187,18 @@ server::ServerInfoPtr make_server(const Scenario& scenario, Prng& prng, std::uin
     info->set_raft_protocol(scenario.cluster.raft_protocol);
     info->set_schedulers(scenario.cluster.knobs.schedulers.value_or(1));
     info->set_level_max(scenario.cluster.level != 0 ? scenario.cluster.level : state::newest_level);
+    if (const auto& imported = scenario.cluster.state) {
+        const state::ServerPtr stored = imported->view.server(info->raft_id());
+        info->set_id(stored->id());
+        info->set_name(stored->name());
+    }
     return info;
 }
 
 std::shared_ptr<const schema::Node> make_node(const Scenario& scenario, const NodeClass& nodes,
                                               Prng& prng, std::uint32_t number,
                                               std::uint32_t of_class) {
+    if (nodes.imported) return fingerprint_of(*nodes.imported);
     auto node = std::make_shared<schema::Node>();
     node->set_id(Uuid::mint(first_wall_time, prng).raw());
     node->set_secret_id(Uuid::mint(first_wall_time, prng).text());

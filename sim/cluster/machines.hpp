@@ -20,4 +20,7 @@ namespace drover::sim {
                                                             std::uint32_t number,
                                                             std::uint32_t of_class);
 
+// Returns a stored node as its agent registers it.
+[[nodiscard]] std::shared_ptr<schema::Node> fingerprint_of(const schema::Node& stored);
+
 }  // namespace drover::sim

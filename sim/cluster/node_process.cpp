@@ -40,6 +40,8 @@ bool NodeProcess::is_current() const {
 
 const std::string& NodeProcess::datacenter() const { return node_->datacenter(); }
 
+const std::string& NodeProcess::name() const { return node_->name(); }
+
 std::string NodeProcess::rack() const {
     for (const auto& pair : node_->meta()) {
         if (pair.key() == "rack") return pair.value();

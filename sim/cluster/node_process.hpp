@@ -40,6 +40,10 @@ class NodeProcess {
 public:
     NodeProcess(std::uint32_t number, std::shared_ptr<const schema::Node> node, const Prng& root);
 
+    // Call this before the first start of an imported node. All nodes share `jobs`.
+    using ImportedJobs = std::map<const schema::Job*, std::shared_ptr<const client::SharedJob>>;
+    void import_allocations(World& world, ImportedJobs& jobs);
+
     void start(World& world);
     // From its next start on; empty: today's, whose engine is linked in.
     void configure_release(const std::string& release) { release_ = release; }
@@ -82,6 +86,8 @@ public:
     [[nodiscard]] bool lost() const { return lost_; }
     [[nodiscard]] const std::string& pool() const { return pool_; }
     [[nodiscard]] const std::string& datacenter() const;
+    [[nodiscard]] const std::string& name() const;
+    [[nodiscard]] const schema::Node& fingerprinted() const { return *node_; }
     [[nodiscard]] std::string rack() const;  // empty: it does not say
     [[nodiscard]] const Uuid& id() const { return id_; }
     // Names something that a healthy agent would have done by now; empty if there is nothing.
@@ -152,6 +158,7 @@ private:
         std::shared_ptr<const schema::Task> definition{};  // see Order::task
     };
     [[nodiscard]] const Task* running_task_of(const Uuid& allocation) const;
+    void import_task(World& world, const state::AllocationRow& row, const schema::TaskState& task);
     void run_probe(World& world, const client::RunProbe& effect);
     [[nodiscard]] std::optional<Confirmed> known_with(const schema::Request& request) const;
     void tell(World& world, client::Input input);

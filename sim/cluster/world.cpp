@@ -21,6 +21,7 @@
 #include "engine/state/view.hpp"
 #include "sim/cluster/job_revision.hpp"
 #include "sim/cluster/machines.hpp"
+#include "sim/import/imported_state.hpp"
 
 namespace drover::sim {
 namespace {
@@ -149,7 +150,7 @@ World::World(const Scenario& told, std::uint64_t seed, Trace written, Background
       parts_{std::move(parts)},
       root_{seed} {
     network.set_far(told.world.far);
-    Prng identities = root_.stream("identities");
+    Prng identities = root_.stream("identities", imported_index());
     std::vector<server::ServerInfoPtr> infos;
     for (std::uint32_t i = 0; i < told.cluster.servers; ++i)
         infos.push_back(make_server(told, identities, i));
@@ -161,11 +162,43 @@ World::World(const Scenario& told, std::uint64_t seed, Trace written, Background
     for (const auto& nodes_told : told.cluster.nodes) {
         for (std::uint32_t i = 0; i < nodes_told.count; ++i) {
             const auto number = static_cast<std::uint32_t>(nodes.size());
-            nodes.emplace_back(number, make_node(told, nodes_told, identities, number, i), root_);
+            add_node(make_node(told, nodes_told, identities, number, i));
             nodes.back().configure_release(nodes_told.release);
         }
     }
     hardware.resize(servers.size() + nodes.size());
+    if (told.cluster.state) import_machines(*told.cluster.state);
+}
+
+NodeProcess& World::add_node(std::shared_ptr<const schema::Node> node) {
+    node_numbers_.emplace(state::to_uuid(node->id()), nodes.size());
+    hardware.resize(servers.size() + nodes.size() + 1);
+    return nodes.emplace_back(static_cast<std::uint32_t>(nodes.size()), std::move(node), root_);
+}
+
+void World::import_machines(const ImportedState& state) {
+    began_at_ = state.time;
+    for (ServerProcess& server : servers) server.disk().save_snapshot(state.snapshot);
+    NodeProcess::ImportedJobs jobs;
+    for (std::size_t i = 0; i < state.nodes.size(); ++i) nodes[i].import_allocations(*this, jobs);
+}
+
+std::uint64_t World::imported_index() const {
+    return scenario.cluster.state ? scenario.cluster.state->view.applied_index() : 0;
+}
+
+void World::boot() {
+    // Machines do not boot in the same nanosecond.
+    const auto stagger = [this](std::string_view what, std::uint64_t number) {
+        Prng prng = stream("boot", number).stream(what);
+        return prng.between(Duration{}, Duration{std::chrono::milliseconds{100}});
+    };
+    for (std::uint32_t i = 0; i < servers.size(); ++i)
+        after(stagger("servers", i), [i](World& later) { later.servers[i].start(later); });
+    for (std::uint32_t i = 0; i < nodes.size(); ++i) {
+        if (nodes[i].lost()) continue;  // it is down in the imported state
+        after(stagger("nodes", i), [i](World& later) { later.nodes[i].start(later); });
+    }
 }
 
 std::optional<PlannedCrash> World::pass_crash_point(Endpoint machine, std::size_t unsynced_writes) {
@@ -178,7 +211,7 @@ std::optional<PlannedCrash> World::pass_crash_point(Endpoint machine, std::size_
 
 std::string World::machine_name(Endpoint machine) const {
     if (machine < servers.size()) return "server-" + std::to_string(machine + 1);
-    return "node-" + std::to_string(machine - servers.size() + 1);
+    return nodes[machine - servers.size()].name();
 }
 
 state::JobKey World::key_of(std::string_view job) const {
@@ -198,9 +231,9 @@ ServerProcess* World::listener(std::string_view address) {
 }
 
 const NodeProcess& World::node_with_id(const Uuid& id) const {
-    const auto node = std::ranges::find(nodes, id, &NodeProcess::id);
-    ENSURE(node != nodes.end());
-    return *node;
+    const auto node = node_numbers_.find(id);
+    ENSURE(node != node_numbers_.end());
+    return nodes[node->second];
 }
 
 void World::freeze(std::uint32_t server) {
@@ -264,7 +297,8 @@ std::int64_t World::fact(std::string_view name, std::string_view argument) const
     if (name.starts_with("leader")) return leader_fact(name);
     if (name.starts_with("server.")) return server_fact(name, argument);
     if (name == "tasks.running") return census.tasks_of(argument);
-    return state_fact(name, argument);
+    const ServerProcess* const server = most_advanced();
+    return server == nullptr ? 0 : state_fact(server->view(), name, argument);
 }
 
 std::int64_t World::leader_fact(std::string_view name) const {
@@ -335,10 +369,8 @@ std::int64_t World::deployment_fact(const state::StateView& view, std::string_vi
     return of_status;
 }
 
-std::int64_t World::state_fact(std::string_view name, std::string_view argument) const {
-    const ServerProcess* const server = most_advanced();
-    if (server == nullptr) return 0;
-    const state::StateView& view = server->view();
+std::int64_t World::state_fact(const state::StateView& view, std::string_view name,
+                               std::string_view argument) const {
     if (name == "cluster.level") return view.feature_level();
     if (name == "cluster.rehearsals") return static_cast<std::int64_t>(view.rehearsals());
     if (name == "pool.exists") {

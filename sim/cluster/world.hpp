@@ -61,6 +61,8 @@ public:
     [[nodiscard]] const Type& part() const {
         return parts_.get<Type>();
     }
+    // Schedules the first start of every machine.
+    void boot();
     void start_parts() {
         parts_.for_each([this](Part& one) { one.start(*this); });
     }
@@ -77,13 +79,13 @@ public:
         queue_.push(std::max(now_ + delay, now_), std::move(action));
     }
     [[nodiscard]] Instant now() const { return now_; }
-    [[nodiscard]] WallTime wall() const { return first_wall_time + now_.time_since_epoch(); }
+    [[nodiscard]] WallTime wall() const { return began_at_ + now_.time_since_epoch(); }
     // These read the clock of one machine. Its engines see no other time.
     [[nodiscard]] Instant now(Endpoint machine) const {
         return hardware[machine].clock.monotonic(now_);
     }
     [[nodiscard]] WallTime wall(Endpoint machine) const {
-        return hardware[machine].clock.wall(now_);
+        return hardware[machine].clock.wall(now_) + (began_at_ - first_wall_time);
     }
     // Converts an engine's deadline to the true time.
     [[nodiscard]] std::optional<Instant> true_time(Endpoint machine,
@@ -106,6 +108,10 @@ public:
 
     [[nodiscard]] std::int64_t fact(std::string_view name,
                                     std::string_view argument) const override;
+    [[nodiscard]] std::int64_t state_fact(const state::StateView& view, std::string_view name,
+                                          std::string_view argument) const;
+    // The index of the imported state, or 0. What is older has not happened in this world.
+    [[nodiscard]] std::uint64_t imported_index() const;
     [[nodiscard]] Prng stream(std::string_view name, std::uint64_t number = 0) const {
         return root_.stream(name, number);
     }
@@ -121,6 +127,8 @@ public:
 
     // The running server that listens there; null: nobody does.
     [[nodiscard]] ServerProcess* listener(std::string_view address);
+    // Adds a machine, whose agent does not run yet.
+    NodeProcess& add_node(std::shared_ptr<const schema::Node> node);
     // The node must exist.
     [[nodiscard]] const NodeProcess& node_with_id(const Uuid& id) const;
 
@@ -162,12 +170,14 @@ private:
                                          std::string_view argument) const;
     [[nodiscard]] std::int64_t deployment_fact(const state::StateView& view, std::string_view name,
                                                std::string_view argument) const;
-    [[nodiscard]] std::int64_t state_fact(std::string_view name, std::string_view argument) const;
+    void import_machines(const ImportedState& state);
 
     Parts parts_;
     std::set<std::uint32_t> frozen_;
     Prng root_;
     EventQueue queue_;
+    std::map<Uuid, std::size_t> node_numbers_;
+    WallTime began_at_{first_wall_time};
     Instant now_{};
     std::optional<Failure> failure_;
 };

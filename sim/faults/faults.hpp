@@ -100,8 +100,6 @@ private:
     void started(World& world, std::size_t step);
     void done(World& world, std::size_t step);
 
-    std::set<std::uint32_t> select_servers(World& world, const Selector& selector);
-    std::set<std::uint32_t> select_nodes(World& world, const Selector& selector);
     std::set<Endpoint> select_endpoints(World& world, const std::vector<Selector>& selectors,
                                         bool& lacks_target);
 

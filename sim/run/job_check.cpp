@@ -11,6 +11,7 @@ namespace drover::sim {
 
 Result<void> check_jobs(const Scenario& scenario) {
     for (const JobLoad& load : scenario.jobs) {
+        if (load.is_imported) continue;
         schema::Job job = register_request({}, load, load.count, 1, false)->register_job().job();
         jobspec::canonicalise(job, {.namespace_ = load.namespace_});
         const auto errors = jobspec::validate(job).errors;

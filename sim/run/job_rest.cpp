@@ -62,6 +62,15 @@ bool is_final(const state::AllocationRow& row) {
     return !policy.unlimited() && row.body.reschedule_tracker().events_size() >= policy.attempts();
 }
 
+// A real job may wait for anything, so it is judged only once the run has evaluated it.
+bool is_as_imported(const World& world, const state::StateView& view, const schema::Job& job) {
+    if (job.create_index() > world.imported_index()) return false;
+    for (const auto& evaluation : view.evaluations_of(state::key_of(job))) {
+        if (evaluation->create_index() > world.imported_index()) return false;
+    }
+    return true;
+}
+
 class JobInspection {
 public:
     JobInspection(const World& world, const state::StateView& view, const schema::Job& job,
@@ -94,7 +103,8 @@ public:
         if (deployment_ && deployment_->status() == "running" && !is_halted() && !waits)
             return "has a deployment that does not end";
         if (has_collected_failure() || has_drained_older_work()) return {};
-        const schema::SchedulerOutput output = dry_run(view_, job_, world_.wall());
+        const schema::SchedulerOutput output =
+            dry_run(view_, job_, waits ? after_all_failures() : world_.wall());
         if (auto reason = undone_work(output.plan()); !reason.empty()) return reason;
         if (is_halted()) return {};
         if (!output.evaluation().failed_tg_allocs().empty() && !runs_on_every_node(job_))
@@ -111,6 +121,19 @@ public:
 
 private:
     [[nodiscard]] bool is_halted() const { return deployment_ && awaits_operator(*deployment_); }
+
+    // A clock that was ahead has dated a failure in the future. A dry run before that date
+    // would postpone the replacement, and would not notice that it lacks capacity.
+    [[nodiscard]] WallTime after_all_failures() const {
+        WallTime latest = world_.wall();
+        for (const auto& row : rows_) {
+            if (row->client_status != ClientStatus::failed || row->server_terminal()) continue;
+            latest = std::max(latest, WallTime{row->body.modify_time()});
+            for (const auto& task : row->body.task_states())
+                latest = std::max(latest, WallTime{task.finished_at()});
+        }
+        return latest == world_.wall() ? latest : latest + std::chrono::hours{1};
+    }
 
     // As in Nomad, garbage collection forgets that an allocation had no reschedule attempt left. It
     // is placed again with the job's next evaluation.
@@ -135,8 +158,10 @@ private:
     }
 
     [[nodiscard]] std::string unsettled(const state::AllocationRow& row) const {
+        if (row.client_terminal() || (world_.imported_index() > 0 && !view_.node(row.node_id)))
+            return {};
         const NodeProcess& node = world_.node_with_id(row.node_id);
-        if (row.client_terminal() || node.lost()) return {};
+        if (node.lost()) return {};
         if (row.server_terminal() || job_.stop()) return "does not stop";
         const auto& tasks = group_named(*row.job, row.body.task_group())->tasks();
         if (std::ranges::any_of(tasks, &schema::Task::has_schedule)) return {};
@@ -244,6 +269,7 @@ std::string JobRest::missing(const World& world, const state::StateView& view, b
         std::vector<state::JobPtr> jobs = state::children_of(view.tables(), state::key_of(*top));
         jobs.push_back(top);
         for (const state::JobPtr& job : jobs) {
+            if (is_as_imported(world, view, *job)) continue;
             // A system job's child that has ended is not run on nodes that come later.
             if (job != top && job->status() == "dead" && runs_on_every_node(*job)) continue;
             const std::string reason =

@@ -7,6 +7,7 @@
 #include "sim/cluster/world.hpp"
 #include "sim/faults/faults.hpp"
 #include "sim/faults/swarm.hpp"
+#include "sim/import/imported_state.hpp"
 #include "sim/run/assembly.hpp"
 #include "sim/run/assertions.hpp"
 #include "sim/run/convergence.hpp"
@@ -18,7 +19,6 @@
 namespace drover::sim {
 namespace {
 
-constexpr Duration look_interval = std::chrono::milliseconds{100};
 // The world must stay converged this long: one lucky moment is not rest.
 constexpr Duration rest = std::chrono::seconds{1};
 // Then it must be idle for so long, in which agents say that they live; and so often it may try,
@@ -30,6 +30,13 @@ constexpr int idle_attempts = 6;
 constexpr std::uint64_t moment_events_max = 1'000'000;
 
 using WallClock = std::chrono::steady_clock;
+
+// A look reads whole tables, so a large imported state gets fewer of them.
+Duration look_interval_of(const Scenario& scenario) {
+    const auto& state = scenario.cluster.state;
+    const auto rows = state ? std::ssize(state->view.tables().of<state::Allocations>()) : 0;
+    return std::chrono::milliseconds{100 + rows / 20};
+}
 
 class Run {
 public:
@@ -45,7 +52,8 @@ public:
 
     RunReport report() {
         if (options_.at_start) options_.at_start(world_);
-        start();
+        world_.boot();
+        world_.start_parts();
         live_until(Instant{scenario_.phases.chaos});
         live_later_rounds();
         if (goes_on()) heal();
@@ -62,24 +70,6 @@ public:
 private:
     [[nodiscard]] bool goes_on() const { return !world_.failure() && !is_cut_short_; }
 
-    void start() {
-        for (auto& server : world_.servers) {
-            world_.after(
-                stagger("servers", server.number()),
-                [number = server.number()](World& world) { world.servers[number].start(world); });
-        }
-        for (std::uint32_t i = 0; i < world_.nodes.size(); ++i) {
-            world_.after(stagger("nodes", i), [i](World& world) { world.nodes[i].start(world); });
-        }
-        world_.start_parts();
-    }
-
-    // Machines do not boot in the same nanosecond.
-    Duration stagger(std::string_view what, std::uint64_t number) const {
-        Prng prng = world_.stream("boot", number).stream(what);
-        return prng.between(Duration{}, Duration{std::chrono::milliseconds{100}});
-    }
-
     // Lets the world live until then, a failure, or the end of the budget.
     void live_until(Instant end) {
         if (options_.until) end = std::min(end, Instant{*options_.until});
@@ -87,7 +77,7 @@ private:
         while (goes_on() && world_.has_future() && world_.next_event_at() <= end) {
             if (world_.next_event_at() >= next_look_) {
                 world_.notify(&Observer::poll);
-                next_look_ = world_.next_event_at() + look_interval;
+                next_look_ = world_.next_event_at() + look_interval_;
             }
             if (world_.next_event_at() != world_.now()) at_this_moment_ = 0;
             advance();
@@ -164,7 +154,9 @@ private:
         Convergence convergence{world_};
         std::optional<Instant> since;
         while (goes_on() && world_.now() < end) {
-            live_until(world_.now() + look_interval);
+            live_until(world_.now() + look_interval_);
+            // On a slow cluster, the registers' clients can keep an evaluation pending for ever.
+            if (!healed_at_ && end - world_.now() < limit / 4) world_.part<Workload>().pause_clients();
             const bool at_rest = convergence.missing(world_).empty();
             if (!at_rest || (healed_at_ && !assertions_.outstanding(world_).empty())) {
                 since.reset();
@@ -195,7 +187,7 @@ private:
     void await_final_conditions() {
         const Instant end = *healed_at_ + scenario_.phases.converge;
         while (goes_on() && world_.now() < end && assertions_.false_now(facts_) != nullptr)
-            live_until(world_.now() + look_interval);
+            live_until(world_.now() + look_interval_);
         if (goes_on()) assertions_.check_end(world_, facts_);
     }
 
@@ -247,6 +239,7 @@ private:
     Assertions assertions_;
     std::optional<Instant> healed_at_;
     bool is_cut_short_{};
+    Duration look_interval_{look_interval_of(scenario_)};
     Instant next_look_{};
     std::uint64_t steps_{0};
     std::uint64_t at_this_moment_{0};  // steps

@@ -36,6 +36,7 @@ inline constexpr std::array check_forms{
     CheckForm{"final-end", Class::safety},
     CheckForm{"finished-work", Class::safety},
     CheckForm{"halt", Class::safety},
+    CheckForm{"imported-tasks", Class::safety},
     CheckForm{"leader-completeness", Class::safety},
     CheckForm{"leases", Class::safety},
     CheckForm{"lifecycle", Class::safety},

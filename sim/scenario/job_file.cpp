@@ -129,8 +129,9 @@ void summarize_task(const schema::Task& task, JobLoad& load) {
     }
 }
 
-// Faults and checkers use the summary to find the jobs that concern them.
-JobLoad summary_of(const schema::Job& job) {
+}  // namespace
+
+JobLoad job_summary(const schema::Job& job) {
     JobLoad load;
     load.id = job.id();
     load.type = job.type();
@@ -149,8 +150,6 @@ JobLoad summary_of(const schema::Job& job) {
     return load;
 }
 
-}  // namespace
-
 JobLoad read_job_file(Section& section, Scenario& scenario) {
     auto [job, warnings] =
         parse_job_source(section, std::filesystem::path{scenario.file}.parent_path());
@@ -162,7 +161,7 @@ JobLoad read_job_file(Section& section, Scenario& scenario) {
     warnings.insert(warnings.end(), review.warnings.begin(), review.warnings.end());
     read_behaviours(section, job);
 
-    JobLoad load = summary_of(job);
+    JobLoad load = job_summary(job);
     load.id = section.text("id").value_or(load.id);
     load.count =
         static_cast<std::uint32_t>(section.number("count", 0, 50'000).value_or(load.count));

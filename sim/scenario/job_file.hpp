@@ -10,4 +10,7 @@ namespace drover::sim {
 // Adds to the warnings of `scenario`. Throws ReadingError.
 [[nodiscard]] JobLoad read_job_file(Section& section, Scenario& scenario);
 
+// Faults and checkers use the summary to find the jobs that concern them.
+[[nodiscard]] JobLoad job_summary(const schema::Job& job);
+
 }  // namespace drover::sim

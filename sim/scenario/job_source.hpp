@@ -13,7 +13,7 @@ namespace drover::sim {
 [[nodiscard]] jobspec::Parsed parse_job_source(Section& section,
                                                const std::filesystem::path& folder);
 
-// Rewrites the relative paths under `load` for a scenario that moves from one file to another. If
+// Rewrites the relative paths of a scenario that moves from one file to another. If
 // `to` is empty, they become absolute.
 void move_job_paths(YAML::Node scenario, const std::filesystem::path& from,
                     const std::filesystem::path& to);

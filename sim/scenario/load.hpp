@@ -12,7 +12,8 @@
 
 namespace drover::schema {
 class Job;
-}
+class Node;
+}  // namespace drover::schema
 
 namespace drover::sim {
 
@@ -96,7 +97,8 @@ struct JobLoad {
     // The job of a job file, with its tasks' behaviour in their environment; null without a file.
     // The members above then only summarize it.
     std::shared_ptr<const schema::Job> spec{};
-    bool may_wait{};  // the run passes even if the job stays blocked for lack of capacity
+    bool is_imported{};  // it is in the state from the start
+    bool may_wait{};     // the run passes even if the job stays blocked for lack of capacity
 
     // What runs are jobs made from it, as many as there happen to be.
     [[nodiscard]] bool is_parent() const { return !cron.empty() || parameterized; }

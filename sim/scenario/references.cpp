@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/base/release.hpp"
+#include "engine/schema/node.pb.h"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/suggestion.hpp"
@@ -60,11 +61,23 @@ bool has_nodes_in(const Scenario& scenario, const Selector& place) {
     return std::any_of(all.begin(), all.end(), [&](const NodeClass& nodes) {
         if (place.kind != Selector::Kind::rack)
             return nodes.count > 0 && nodes.datacenter == place.place;
+        if (nodes.meta.contains("rack") && nodes.meta.at("rack") == place.place) return true;
         for (std::uint32_t rack = 1; rack <= std::min(nodes.racks, nodes.count); ++rack) {
             if (rack_name(rack) == place.place) return true;
         }
         return false;
     });
+}
+
+void check_node_name(const Scenario& scenario, const std::string& name, Position position) {
+    std::vector<std::string> known;
+    for (const NodeClass& nodes : scenario.cluster.nodes) {
+        for (std::uint32_t i = 0; i < nodes.count; ++i)
+            known.push_back(nodes.imported ? nodes.imported->name()
+                                           : "node-" + std::to_string(known.size() + 1));
+    }
+    if (std::ranges::count(known, name) > 0) return;
+    throw ReadingError{position, "no node has the name \"" + name + "\"" + suggest(name, known)};
 }
 
 void check_number(std::uint64_t number, std::uint64_t most, const std::string& what,
@@ -210,6 +223,8 @@ void check_target(const Scenario& scenario, const Selector& target, Position pos
             if (target.kind == Kind::site && has_nodes_in(scenario, target)) return;
             throw ReadingError{
                 position, "no server is in " + target.place + "; see cluster.servers.datacenters"};
+        case Kind::named_node:
+            return check_node_name(scenario, target.place, position);
         case Kind::holder:
             return check_job(scenario, target.job, position);
         default:

@@ -156,6 +156,8 @@ Result<Distribution> parse_any_distribution(std::string_view text) {
 Result<Duration> parse_duration(std::string_view text) {
     text = trim(text);
     const auto number = parse_decimal(text);
+    if (!number && !text.empty() && text.front() >= '0' && text.front() <= '9')
+        return refuse("duration", text, "the number is too large; write at most 9000000000");
     if (!number)
         return refuse("duration", text, "write a number and a unit, such as 250ms or 1.5s");
     if (number->rest.empty() && number->nano == 0) return Duration{};

@@ -21,6 +21,8 @@
 
 namespace drover::sim {
 
+struct ImportedState;
+
 struct SeedRange {
     std::uint64_t first{1};
     std::uint64_t last{1};
@@ -52,6 +54,7 @@ struct NodeClass {
     bool bridge{};                 // gives allocations networks of their own
     std::string release{};         // of its agents; empty: this build's
     std::map<std::string, std::string> attributes{}, meta{};
+    std::shared_ptr<const schema::Node> imported{};  // if set, the class is this one node
     bool operator==(const NodeClass&) const = default;
 };
 
@@ -96,6 +99,7 @@ struct Cluster {
     std::vector<std::string> datacenters{"dc1"};  // assigned to the servers in turn
     std::vector<NodeClass> nodes;
     Knobs knobs;
+    std::shared_ptr<const ImportedState> state{};  // null: the cluster starts empty
     bool operator==(const Cluster&) const = default;
 };
 
@@ -144,6 +148,7 @@ struct Checks {
     bool capacity{true};
     bool constraints{true};
     bool orphans{true};
+    bool imported_tasks{};  // no steady task of an imported state may stop
     std::vector<Assertion> always;      // "P", or "P -> Q within D"
     std::vector<Assertion> sometimes;   // must be seen at least once over a sweep of seeds
     std::vector<Assertion> eventually;  // "P within D of liveness"

@@ -5,6 +5,7 @@
 #include "engine/base/text.hpp"
 #include "engine/cron/expression.hpp"
 #include "engine/state/features.hpp"
+#include "sim/scenario/imported_cluster.hpp"
 #include "sim/scenario/job_file.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/references.hpp"
@@ -332,7 +333,8 @@ void read_load(const YAML::Node& item, Scenario& scenario) {
     inside(section, "job", [&](Section& job) { read_jobs(job, scenario); });
     inside(section, "client",
            [&](Section& client) { scenario.clients.push_back(read_client(client)); });
-    if (scenario.jobs.size() > loads_max || scenario.clients.size() > loads_max) {
+    const auto jobs = std::ranges::count(scenario.jobs, false, &JobLoad::is_imported);
+    if (std::cmp_greater(jobs, loads_max) || scenario.clients.size() > loads_max) {
         throw ReadingError{section.position(), "load: no more than 2000 jobs and 2000 clients"};
     }
     section.finish();
@@ -422,6 +424,7 @@ void read_schedule_checks(Section& section, Checks& checks) {
 
 void read_checks(Section& section, Checks& checks) {
     read_switch(section, "raft", "all", checks.raft);
+    read_switch(section, "imported_tasks", "keep-running", checks.imported_tasks);
     read_switch(section, "durable", "acknowledged", checks.durable);
     if (section.has("digest") && section.child("digest").IsMap()) {
         inside(section, "digest",
@@ -475,7 +478,8 @@ void read_expectation(Section& section, Expectation& expect) {
     }
 }
 
-Scenario read_document(const YAML::Node& document, const std::string& file) {
+Scenario read_document(const YAML::Node& document, const std::string& file,
+                       const ImportedStatePtr& state) {
     Section section{document, "scenario"};
     Scenario scenario;
     scenario.file = file;
@@ -487,7 +491,10 @@ Scenario read_document(const YAML::Node& document, const std::string& file) {
     scenario.seed = section.parsed("seed", parse_count);
     scenario.seeds = section.parsed("seeds", parse_seed_range);
     inside(section, "budget", [&](Section& budget) { read_budget(budget, scenario.budget); });
-    inside(section, "cluster", [&](Section& cluster) { read_cluster(cluster, scenario.cluster); });
+    inside(section, "cluster", [&](Section& cluster) {
+        read_cluster(cluster, scenario.cluster);
+        read_imported_cluster(cluster, scenario, state);
+    });
     inside(section, "world", [&](Section& world) { read_world(world, scenario.world); });
     inside(section, "swarm", [&](Section& swarm) { read_swarm(swarm, scenario.swarm); });
     section.each("load", [&](const YAML::Node& item) { read_load(item, scenario); });
@@ -500,6 +507,8 @@ Scenario read_document(const YAML::Node& document, const std::string& file) {
         if (scenario.swarm.draws_everything && section.has(key))
             section.refuse(key, "each seed draws this section; remove it, or remove swarm.draw");
     }
+    if (scenario.checks.imported_tasks && !scenario.cluster.state)
+        section.refuse("check", "imported_tasks needs cluster.state");
     read_expectation(section, scenario.expect);
     section.finish();
     check_references(scenario);
@@ -516,13 +525,14 @@ Error located(const std::string& file, Position position, const std::string& mes
 
 }  // namespace
 
-Result<Scenario> read_scenario(std::string_view text, const std::string& file) {
+Result<Scenario> read_scenario(std::string_view text, const std::string& file,
+                               ImportedStatePtr state) {
     if (text.size() > text_size_max) {
         return fail(Errc::invalid_argument,
                     file + ": larger than 1 MiB; split it or shorten it");
     }
     try {
-        return read_document(load_document(std::string{text}), file);
+        return read_document(load_document(std::string{text}), file, state);
     } catch (const ReadingError& error) {
         return tl::unexpected{located(file, error.position, error.message)};
     } catch (const YAML::Exception& error) {

@@ -11,6 +11,8 @@
 
 namespace drover::sim {
 
-[[nodiscard]] Result<Scenario> read_scenario(std::string_view text, const std::string& file);
+// If `state` is not null, it stands for the file that `cluster.state` names.
+[[nodiscard]] Result<Scenario> read_scenario(std::string_view text, const std::string& file,
+                                             std::shared_ptr<const ImportedState> state = {});
 
 }  // namespace drover::sim

@@ -33,6 +33,7 @@ struct Selector {
         random_node,
         datacenter,
         rack,
+        named_node,
         holder
     };
     Kind kind{};
@@ -40,7 +41,7 @@ struct Selector {
     std::string job;         // holder(alloc=job[index])
     std::string pool;
     std::string release;  // empty: this build's
-    std::string place{};  // the datacenter, or the rack
+    std::string place{};  // the datacenter, the rack, or the node's name
 
     [[nodiscard]] bool means_nodes() const { return kind >= Kind::node; }
 };

@@ -83,7 +83,7 @@ Result<Selector> parse_selector(std::string_view text) {
                                  kind == Selector::Kind::follower_of_release;
         const bool has_place = kind == Selector::Kind::datacenter || kind == Selector::Kind::rack ||
                                kind == Selector::Kind::server_datacenter ||
-                               kind == Selector::Kind::site;
+                               kind == Selector::Kind::site || kind == Selector::Kind::named_node;
         (kind == Selector::Kind::holder ? selector.job
          : has_release                  ? selector.release
          : has_place                    ? selector.place

@@ -42,6 +42,7 @@ inline constexpr std::array target_forms{
     TargetForm{"node(pool=NAME; N)", Selector::Kind::nodes},
     TargetForm{"node(datacenter=NAME)", Selector::Kind::datacenter},
     TargetForm{"node(rack=NAME)", Selector::Kind::rack},
+    TargetForm{"node(name=NAME)", Selector::Kind::named_node},
     TargetForm{"holder(alloc=JOB[N])", Selector::Kind::holder},
 };
 

@@ -31,37 +31,6 @@ std::string embedded_json(const schema::JsonValue& value) {
     return text;
 }
 
-// Counts events by lane, kind and interval. The interval doubles whenever there are too many
-// counters.
-class FoldedEvents {
-public:
-    void add(const RunNote& note) {
-        const std::string kind =
-            note.kind >= RunNote::Kind::message
-                ? note.text
-                : std::string{note_kind_names[static_cast<std::size_t>(note.kind)]};
-        const auto slot = note.at.time_since_epoch() / interval_;
-        ++counts_[{lane_of(note.machine), kind, slot}];
-        if (counts_.size() <= fold_cells_max || slot == 0) return;
-        interval_ *= 2;
-        for (const auto& [key, count] : std::exchange(counts_, {}))
-            counts_[{std::get<0>(key), std::get<1>(key), std::get<2>(key) / 2}] += count;
-    }
-
-    [[nodiscard]] schema::JsonValue json() const {
-        JsonList cells;
-        for (const auto& [key, count] : counts_)
-            cells.emplace_back(
-                JsonList{std::get<0>(key), std::get<1>(key), std::get<2>(key), count});
-        return schema::JsonValue::Object{{"interval", microseconds_of(interval_)},
-                                         {"cells", cells}};
-    }
-
-private:
-    Duration interval_{std::chrono::seconds{1}};
-    std::map<std::tuple<std::int64_t, std::string, std::int64_t>, std::int64_t> counts_;
-};
-
 // page/model.ts reads this layout.
 std::string note_json(NoteId id, const RunNote& note) {
     JsonList causes;
@@ -99,15 +68,72 @@ std::vector<NoteId> by_importance(const std::vector<RunNote>& notes) {
 
 }  // namespace
 
+// Counts events by lane, kind and interval. The interval doubles whenever there are too many
+// counters.
+class TimelineWriter::FoldedEvents {
+public:
+    void add(const RunNote& note) {
+        const std::string kind =
+            note.kind >= RunNote::Kind::message
+                ? note.text
+                : std::string{note_kind_names[static_cast<std::size_t>(note.kind)]};
+        const auto slot = note.at.time_since_epoch() / interval_;
+        ++counts_[{lane_of(note.machine), kind, slot}];
+        if (counts_.size() <= fold_cells_max || slot == 0) return;
+        interval_ *= 2;
+        for (const auto& [key, count] : std::exchange(counts_, {}))
+            counts_[{std::get<0>(key), std::get<1>(key), std::get<2>(key) / 2}] += count;
+    }
+
+    [[nodiscard]] schema::JsonValue json() const {
+        JsonList cells;
+        for (const auto& [key, count] : counts_)
+            cells.emplace_back(
+                JsonList{std::get<0>(key), std::get<1>(key), std::get<2>(key), count});
+        return schema::JsonValue::Object{{"interval", microseconds_of(interval_)},
+                                         {"cells", cells}};
+    }
+
+private:
+    Duration interval_{std::chrono::seconds{1}};
+    std::map<std::tuple<std::int64_t, std::string, std::int64_t>, std::int64_t> counts_;
+};
+
+TimelineWriter::TimelineWriter() : folded_{std::make_unique<FoldedEvents>()} {}
+TimelineWriter::~TimelineWriter() = default;
+
+void TimelineWriter::add(RunNote note) {
+    if (note.kind == RunNote::Kind::routine) return folded_->add(note);
+    notes_.push_back(std::move(note));
+}
+
+std::string TimelineWriter::finish(const std::string& name, std::optional<std::uint64_t> seed,
+                                   Duration end, const std::vector<std::string>& machines) {
+    std::string rows;
+    for (const NoteId id : by_importance(notes_)) {
+        if (rows.size() < note_bytes_max) {
+            rows += (rows.empty() ? "" : ",\n") + note_json(id, notes_[id - 1]);
+        } else {
+            folded_->add(notes_[id - 1]);
+        }
+    }
+    const schema::JsonValue::Object header{{"name", name},
+                                           {"seed", seed ? std::to_string(*seed) : ""},
+                                           {"end", microseconds_of(end)},
+                                           {"machines", JsonList(machines.begin(), machines.end())},
+                                           {"folded", folded_->json()}};
+    constexpr std::string_view placeholder = "@RUN@";
+    std::string html{timeline_template()};
+    html.replace(html.find(placeholder), placeholder.size(),
+                 "[" + embedded_json(header) + ",[" + rows + "]]");
+    return html;
+}
+
 TimelinePage record_timeline(const Scenario& scenario, std::uint64_t seed,
                              const RunProgress& progress) {
-    std::vector<RunNote> notes;
-    FoldedEvents folded;
-    JsonList machines;
-    const auto collect = [&](World&, RunNote note) {
-        if (note.kind == RunNote::Kind::routine) return folded.add(note);
-        notes.push_back(std::move(note));
-    };
+    TimelineWriter writer;
+    std::vector<std::string> machines;
+    const auto collect = [&](World&, RunNote note) { writer.add(std::move(note)); };
     const auto conclude = [&](World& world) {
         world.part<Narrator>().conclude(world);
         for (Endpoint one = 0; one < world.hardware.size(); ++one)
@@ -119,23 +145,7 @@ TimelinePage record_timeline(const Scenario& scenario, std::uint64_t seed,
                        .add_parts = [&](Parts& parts) { parts.add(Narrator{collect}); },
                        .at_end = conclude});
 
-    std::string rows;
-    for (const NoteId id : by_importance(notes)) {
-        if (rows.size() < note_bytes_max) {
-            rows += (rows.empty() ? "" : ",\n") + note_json(id, notes[id - 1]);
-        } else {
-            folded.add(notes[id - 1]);
-        }
-    }
-    const schema::JsonValue::Object header{{"name", scenario.name},
-                                           {"seed", std::to_string(seed)},
-                                           {"end", microseconds_of(report.simulated)},
-                                           {"machines", machines},
-                                           {"folded", folded.json()}};
-    constexpr std::string_view placeholder = "@RUN@";
-    std::string html{timeline_template()};
-    html.replace(html.find(placeholder), placeholder.size(),
-                 "[" + embedded_json(header) + ",[" + rows + "]]");
+    std::string html = writer.finish(scenario.name, seed, report.simulated, machines);
     return {std::move(report), std::move(html)};
 }
 

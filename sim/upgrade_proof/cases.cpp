@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "engine/state/features.hpp"
+#include "sim/import/imported_state.hpp"
 #include "sim/releases/releases.hpp"
 #include "sim/scenario/job_source.hpp"
 #include "sim/scenario/scenario_reader.hpp"
@@ -106,10 +107,17 @@ public:
     [[nodiscard]] int nodes() const { return nodes_; }
 
 private:
+    // Imported nodes that are down take their turns too.
+    [[nodiscard]] int machines() const {
+        const auto is_down = [](const auto& node) { return is_unreachable(*node); };
+        return nodes_ + static_cast<int>(
+                            proof_.state ? std::ranges::count_if(proof_.state->nodes, is_down) : 0);
+    }
+
     // Switches all node agents to `release`, and delays the next step until the last agent is back.
     TimelineBuilder& change_agents(const std::string& verb, const std::string& release) {
-        const int gap_ms = std::min(1000, agents_span_max_ms / nodes_);
-        const int span_s = (gap_ms * (nodes_ - 1) + 999) / 1000;
+        const int gap_ms = std::min(1000, agents_span_max_ms / machines());
+        const int span_s = (gap_ms * (machines() - 1) + 999) / 1000;
         are_agents_new_ = release == proof_.to;
         change(verb, "node(all)", release, std::to_string(gap_ms) + "ms");
         return wait(std::max(0, span_s - agents_spare_s));
@@ -171,6 +179,7 @@ public:
             file["timeline"].push_back(
                 YAML::Load("{at: " + std::to_string(at_s) + "s, do: change-templates, job: shop}"));
         }
+        for (const auto& step : YAML::Load(proof_.more_steps)) file["timeline"].push_back(step);
         file["phases"].push_back(
             YAML::Load("{name: chaos, for: " + std::to_string(timeline.end_s()) + "s}"));
         file["check"]["eventually"] = as_list(file["check"]["eventually"]);
@@ -183,7 +192,7 @@ public:
         YAML::Emitter out;
         out << file;
         std::string text = std::string{out.c_str()} + "\n";
-        auto scenario = read_scenario(text, name);
+        auto scenario = read_scenario(text, name, proof_.state);
         if (!scenario) return tl::unexpected{scenario.error()};
         cases.push_back({name, std::move(text), std::move(*scenario)});
         return {};
@@ -313,7 +322,7 @@ private:
 
 }  // namespace
 
-Result<std::vector<ProofCase>> proof_cases(const Proof& proof) {
+Result<std::vector<ProofCase>> proof_cases(Proof proof) {
     YAML::Node base = YAML::Load(default_cluster);
     if (level_of(proof.from) >= system_jobs_level) base["load"].push_back(YAML::Load(system_job));
     const bool is_secured = proof.like_text.empty() && level_of(proof.from) >= state::access_level;
@@ -326,11 +335,13 @@ Result<std::vector<ProofCase>> proof_cases(const Proof& proof) {
     std::size_t servers = 3;
     std::size_t nodes = base["cluster"]["nodes"][0]["count"].as<std::size_t>();
     if (!proof.like_text.empty()) {
-        const auto like = read_scenario(proof.like_text, proof.like_file);
+        const auto like = read_scenario(proof.like_text, proof.like_file, proof.state);
         if (!like) return tl::unexpected{like.error()};
+        proof.state = like->cluster.state;
         servers = like->cluster.servers;
         nodes = 0;
-        for (const NodeClass& one : like->cluster.nodes) nodes += one.count;
+        for (const NodeClass& one : like->cluster.nodes)
+            nodes += one.imported && is_unreachable(*one.imported) ? 0 : one.count;
         const YAML::Node file = load_document(proof.like_text);
         move_job_paths(file, proof.like_file, {});
         base = YAML::Node{};

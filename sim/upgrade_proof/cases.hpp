@@ -15,6 +15,8 @@ struct Proof {
     std::string from, to;  // each is a release number or HEAD
     // An optional scenario whose cluster, load, world and checks replace the defaults.
     std::string like_text, like_file;
+    std::shared_ptr<const ImportedState> state{};  // stands for its `cluster.state`
+    std::string more_steps{};                      // a YAML list for the timeline of each path
 };
 
 struct ProofCase {
@@ -23,6 +25,6 @@ struct ProofCase {
     Scenario scenario;
 };
 
-[[nodiscard]] Result<std::vector<ProofCase>> proof_cases(const Proof& proof);
+[[nodiscard]] Result<std::vector<ProofCase>> proof_cases(Proof proof);
 
 }  // namespace drover::sim

@@ -230,7 +230,8 @@ void fill_from_file(schema::Job& job, const JobLoad& load, std::uint32_t count,
     job.mutable_task_groups(0)->set_count(static_cast<std::int32_t>(count));
     for (schema::TaskGroup& group : *job.mutable_task_groups()) {
         for (schema::Task& task : *group.mutable_tasks()) {
-            set_variable(task, revision_key, static_cast<std::int64_t>(revision));
+            if (revision > 0 || !load.is_imported)
+                set_variable(task, revision_key, static_cast<std::int64_t>(revision));
             if (task.has_vault()) task.mutable_vault()->set_role(load.id);
             if (broken && !task.has_lifecycle()) break_task(task);
         }

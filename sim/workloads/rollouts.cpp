@@ -16,6 +16,8 @@ namespace {
 constexpr Duration patience = std::chrono::seconds{10};
 constexpr Duration retry = std::chrono::milliseconds{500};
 
+}  // namespace
+
 MarkName mark_of(Verb verb) {
     switch (verb) {
         case Verb::promote:
@@ -62,6 +64,8 @@ MarkName mark_of(Verb verb) {
             return "jobs.accepted";
     }
 }
+
+namespace {
 
 // Of those that the rollout has placed and that run: whose health nobody has told yet, where they
 // are well; any where they are not.

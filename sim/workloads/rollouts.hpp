@@ -16,6 +16,9 @@ namespace drover::sim {
 
 class World;
 
+// Returns the mark that counts a request of this verb.
+[[nodiscard]] MarkName mark_of(Verb verb);
+
 class Rollouts final : public Part {
 public:
     explicit Rollouts(const Prng& root) : prng_{root.stream("rollouts")} {}

@@ -54,6 +54,7 @@ void Workload::start(World& world) {
     for (std::size_t i = 0; i < scenario_->jobs.size(); ++i) {
         jobs_[i].count = scenario_->jobs[i].count;
         jobs_[i].pool = scenario_->jobs[i].pool;
+        if (scenario_->jobs[i].is_imported) continue;
         world.after(scenario_->jobs[i].at,
                     [i](World& later) { later.part<Workload>().wish(later, i); });
     }
@@ -192,6 +193,7 @@ void Workload::operate_later(World& world, std::size_t client) {
 
 void Workload::operate(World& world, std::size_t client) {
     if (stopped_) return;
+    if (are_clients_paused_) return operate_later(world, client);
     RegisterClient& one = clients_[client];
     const auto key = static_cast<std::uint32_t>(one.prng.below(one.keys));
     if (!one.seen.contains(key) || one.prng.chance(1, 2)) {

@@ -28,7 +28,12 @@ public:
     void stop() { stopped_ = true; }
     [[nodiscard]] bool stopped() const { return stopped_; }
     // Between two rounds of chaos, no job is changed.
-    void rest(bool resting) { resting_ = resting; }
+    void rest(bool resting) {
+        resting_ = resting;
+        are_clients_paused_ = false;
+    }
+    // The registers' clients begin no operation until the rest ends.
+    void pause_clients() { are_clients_paused_ = true; }
     [[nodiscard]] bool resting() const { return resting_; }
 
     // Registers a job of the scenario again, with another count where one is given.
@@ -89,7 +94,7 @@ private:
     std::vector<RegisterClient> clients_;
     std::map<std::uint32_t, std::vector<Operation>> histories_;
     std::uint64_t next_value_{1};
-    bool resting_{};
+    bool resting_{}, are_clients_paused_{};
     bool stopped_{};
 };
 

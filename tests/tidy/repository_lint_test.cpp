@@ -244,6 +244,10 @@ TEST(Lint, the_arrows_of_the_house_hold) {
             const bool is_runtime =
                 header.starts_with("io/runtime/") || header.starts_with("io/curl/");
             if (from->first == "drivers" && is_runtime) continue;
+            const bool leaves_simulation = file.path.starts_with("sim/cli/") ||
+                                           file.path.starts_with("sim/real/") ||
+                                           file.path.starts_with("sim/replay/");
+            if (leaves_simulation && folder == "io") continue;
             EXPECT_TRUE(from->second.contains(folder)) << place(file, i) << ": " << header;
         }
     }

@@ -67,9 +67,9 @@ function fillPanels(run: Run, view: View, select: (note: Note) => void): void {
 
 function fillHeader(run: Run): void {
   const { name, seed, end, folded } = run.header;
-  document.title = `${name}, seed ${seed}`;
+  document.title = seed ? `${name}, seed ${seed}` : name;
   element("title").textContent = name;
-  element("summary").textContent = `seed ${seed}, ${seconds(end)} simulated`;
+  element("summary").textContent = seed ? `seed ${seed}, ${seconds(end)} simulated` : seconds(end);
   element("verdict").textContent =
     run.violation ? `Failed at ${seconds(run.violation.at)}. ${run.violation.text}` : "Every check has passed.";
   element("verdict").classList.toggle("failed", run.violation !== undefined);

@@ -1,0 +1,51 @@
+// Implements `sim import`.
+#include <filesystem>
+#include <iostream>
+
+#include "engine/schema/node.pb.h"
+#include "engine/views/words.hpp"
+#include "sim/cli/commands.hpp"
+#include "sim/cli/shared.hpp"
+#include "sim/scenario/imported_cluster.hpp"
+
+namespace drover::sim {
+
+int import_command(const Arguments& arguments) {
+    namespace fs = std::filesystem;
+    const fs::path scenario = arguments.output;
+    const fs::path state_file = fs::path{scenario}.replace_extension(".state");
+    if (scenario == state_file || !scenario.has_stem())
+        return usage_error("-o " + arguments.output + ": name a scenario, such as mine.yaml");
+    for (const fs::path& file : {scenario, state_file}) {
+        std::error_code ignored;
+        if (fs::equivalent(file, arguments.files.front(), ignored))
+            return usage_error(file.string() + " is the snapshot itself; choose another -o");
+        if (!arguments.force && fs::exists(file, ignored))
+            return usage_error(file.string() + " exists; add --force to replace it");
+    }
+    const auto backup = read_backup_argument(arguments);
+    if (!backup) return exit_usage;
+    std::set<std::string> known_keys;
+    for (const auto& node : backup->view.nodes()) {
+        for (const auto& pair : node->meta()) known_keys.insert(pair.key());
+    }
+    Scrubber scrubber;
+    for (const std::string& key : arguments.kept_meta) {
+        if (!known_keys.contains(key))
+            return usage_error("--keep-meta " + key + ": no node has this metadata key");
+        scrubber.keep_meta(key);
+    }
+    const ImportedStatePtr imported = import_state(*backup, std::move(scrubber));
+    if (!write_file(state_file, state_file_bytes(*imported)) ||
+        !write_file(scenario,
+                    imported_scenario_text(*imported, scenario.stem(), state_file.filename())))
+        return exit_usage;
+    const state::Tables& tables = imported->view.tables();
+    std::cout << "wrote " << scenario.string() << " and " << state_file.string() << " with "
+              << views::counted(std::ssize(imported->nodes), "node") << ", "
+              << views::counted(std::ssize(tables.of<state::Jobs>()), "job") << " and "
+              << views::counted(std::ssize(tables.of<state::Allocations>()), "allocation") << "\n";
+    return 0;
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,1 @@
+drover_room(drover_import engine_server engine_scheduler)

@@ -1,0 +1,1 @@
+drover_room(drover_real drover_sim io)

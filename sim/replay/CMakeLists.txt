@@ -1,0 +1,1 @@
+drover_room(drover_replay drover_sim io_recording)

@@ -1,0 +1,20 @@
+// Finds what this release treats differently from the previous one.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "engine/state/view.hpp"
+
+namespace drover::sim {
+
+struct ChangedBehaviour {
+    std::string kind;  // job, policy, auth method or configuration key
+    std::vector<std::string> names;
+    std::string change;
+};
+
+// A snapshot holds no agent configuration, so all changed keys are listed.
+[[nodiscard]] std::vector<ChangedBehaviour> changed_behaviour(const state::StateView& view);
+
+}  // namespace drover::sim

@@ -1,0 +1,19 @@
+// The changes of a what-if, as the user has written them.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace drover::sim {
+
+struct Question {
+    std::vector<std::string> lost_datacenters{}, lost_pools{}, lost_nodes{}, lost_servers{};
+    std::vector<std::string> drained_nodes{}, job_files{};
+    std::vector<std::string> scalings{};   // JOB=COUNT or JOB/GROUP=COUNT
+    std::vector<std::string> new_nodes{};  // NODE=COUNT
+    std::string survive{};                 // datacenter or node
+    std::string namespace_{"default"};
+    std::string drain_deadline{"1h"}, horizon{"2h"};
+};
+
+}  // namespace drover::sim
