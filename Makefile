@@ -128,6 +128,10 @@ soak: build deps-engines ## ten minutes of faults against real processes, kills 
 	for file in scenarios/crash-points-of-*.yaml; do $(BUILD)/bin/sim crash-points $$file || exit; done
 	DROVER_CRASH_IMAGES=2500 $(BUILD)/bin/crash_images_test
 
+.PHONY: real
+real: build ## run every scenario that real agents can carry out, in network namespaces
+	$(SUDO) python3 -B tests/sim/real/scenarios_test $(BUILD)/bin --all
+
 .PHONY: mutants
 mutants: build ## plant known faults one after another, and time how soon a scenario finds each
 	tests/mutants/run build/mutants $(JOBS)

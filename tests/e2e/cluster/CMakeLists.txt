@@ -1,1 +1,1 @@
-drover_test(agent_cluster_test agent_cluster drover_sim)
+drover_test(agent_cluster_test agent_cluster drover_replay)

@@ -18,6 +18,7 @@
 
 #include "engine/base/prng.hpp"
 #include "sim/workloads/history.hpp"
+#include "tests/e2e/cluster/recordings.hpp"
 #include "tests/e2e/harness/changing_jobs.hpp"
 #include "tests/e2e/harness/cluster.hpp"
 #include "tests/e2e/harness/faults.hpp"
@@ -210,6 +211,7 @@ TEST(Soak, registers_stay_linearizable_and_tasks_untouched_while_servers_are_kil
     std::cout << "DROVER_SOAK_SEED=" << seed << std::endl;
     const bool real_tasks = ::geteuid() == 0;
     Cluster cluster;
+    const Recordings recordings{cluster};
     cluster.start();
     ASSERT_TRUE(eventually([&] { return cluster.is_ready(); }));
     ASSERT_EQ(cluster.server(0).api().register_job(job("steady", 3)).fate, Fate::done);
@@ -234,6 +236,7 @@ TEST(Soak, registers_stay_linearizable_and_tasks_untouched_while_servers_are_kil
     ASSERT_TRUE(eventually([&] { return cluster.agrees(); }));
     judge(histories);
     EXPECT_GT(histories.counts().done, 20U) << "hardly anything was written: nothing is proved";
+    recordings.expect_equal_replays();
     if (!real_tasks) return;
     EXPECT_EQ(cluster.tasks_of("steady"), tasks);
     if (cluster.site() == nullptr) return;

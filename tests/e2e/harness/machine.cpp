@@ -64,6 +64,15 @@ std::string Machine::endpoint(std::uint16_t port) const {
     return host_ == nullptr ? "127.0.0.1:" + std::to_string(port) : host_->endpoint(port);
 }
 
+void Machine::record_flights(const std::string& public_pem) {
+    std::ofstream{directory_ / "recorder.pub"} << public_pem;
+    std::ofstream{directory_ / "recorder.hcl"}
+        << "flight_recorder {\npublic_key_file = " << directory_ / "recorder.pub"
+        << "\ndir = " << directory_ / "recordings"
+        << "\nmax_files = 10000\nmax_bytes = 10000000000\n}\n";
+    arguments_.push_back("-config=" + (directory_ / "recorder.hcl").string());
+}
+
 void Machine::start() {
     std::vector<std::string> command{program(), "agent"};
     command.insert(command.end(), arguments_.begin(), arguments_.end());

@@ -39,6 +39,8 @@ public:
     [[nodiscard]] std::filesystem::path log() const { return directory_ / "agent.log"; }
 
     void start();
+    // From its next start on, the agent writes flight recordings into directory()/recordings.
+    void record_flights(const std::string& public_pem);
     // SIGTERM, and the exit code that it ended with.
     [[nodiscard]] std::optional<int> stop();
     void ask_to_stop() const;

@@ -1,0 +1,85 @@
+// What-ifs about a small simulated cluster.
+#include "sim/what_if/what_if.hpp"
+
+#include <gtest/gtest.h>
+
+#include "tests/sim/import/snapshots.hpp"
+
+namespace drover::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+Result<std::vector<WhatIfOutcome>> ask_shop(const Question& question) {
+    return prepare_what_if(parse_backup(shop_snapshot()).value(), question)
+        .and_then([](const WhatIf& what_if) { return run_what_if(what_if); });
+}
+
+JobOutcome job_in(const WhatIfOutcome& outcome, const std::string& id) {
+    const auto found =
+        std::ranges::find(outcome.jobs, state::JobKey{"default", id}, &JobOutcome::job);
+    return found != outcome.jobs.end() ? *found : throw std::runtime_error{id + " is not affected"};
+}
+
+TEST(WhatIf, names_what_no_longer_fits) {
+    const WhatIfOutcome outcome = ask_shop({.lost_nodes = {"node-3"}}).value().front();
+    EXPECT_FALSE(outcome.survives());
+    const JobOutcome web = job_in(outcome, "web");
+    EXPECT_EQ((std::tuple{web.before, web.running, web.blocked, web.recovers}),
+              (std::tuple{3, 2, 1, false}));
+    EXPECT_NE(web.reason.find("distinct_hosts"), std::string::npos) << web.reason;
+    EXPECT_EQ(job_in(outcome, "agent").missing, 0) << "a system job needs no instance there";
+}
+
+TEST(WhatIf, an_outage_lasts_until_the_servers_notice_it) {
+    Question question{.lost_nodes = {"node-3"}, .new_nodes = {"node-1=1"}};
+    const WhatIfOutcome outcome = ask_shop(question).value().front();
+    EXPECT_TRUE(outcome.survives());
+    EXPECT_EQ(job_in(outcome, "web").lowest, 2);
+    EXPECT_GT(job_in(outcome, "web").degraded_for, 10s);
+    EXPECT_LT(job_in(outcome, "web").degraded_for, 35s);
+    for (const std::string server : {"server-1", "server-2", "server-3"}) {
+        question.lost_servers = {server};  // a new leader waits for failover_heartbeat_ttl
+        EXPECT_GT(job_in(ask_shop(question).value().front(), "web").degraded_for, 300s);
+    }
+}
+
+TEST(WhatIf, survive_puts_the_lost_quorum_first) {
+    const auto outcomes = ask_shop({.survive = "datacenter"}).value();
+    ASSERT_EQ(outcomes.size(), 2U);
+    EXPECT_EQ(outcomes[0].change, "datacenter east is lost");
+    EXPECT_FALSE(outcomes[0].keeps_quorum());
+    EXPECT_TRUE(outcomes[1].keeps_quorum());
+    EXPECT_EQ(job_in(outcomes[1], "web").before, 3) << "each case starts from the same state";
+}
+
+TEST(WhatIf, scaling_down_is_no_outage_and_scaling_up_stops_at_the_capacity) {
+    const WhatIfOutcome down = ask_shop({.scalings = {"cache=1"}}).value().front();
+    EXPECT_TRUE(down.survives());
+    EXPECT_EQ(job_in(down, "cache").degraded_for, 0s);
+    const JobOutcome up =
+        job_in(ask_shop({.scalings = {"cache/group=12"}}).value().front(), "cache");
+    EXPECT_EQ((std::pair{up.running, up.blocked}), (std::pair{9L, 3L}));
+}
+
+TEST(WhatIf, a_cluster_that_has_not_settled_does_not_count_as_surviving) {
+    EXPECT_FALSE(ask_shop({.scalings = {"cache=6"}, .horizon = "1s"}).value().front().survives());
+}
+
+TEST(WhatIf, errors_name_the_value_and_the_remedy) {
+    for (const auto& [question, text] : std::vector<std::pair<Question, std::string>>{
+             {{}, "no change is named"},
+             {{.lost_datacenters = {"north"}}, "choose from east, west"},
+             {{.lost_pools = {"gpu"}}, "\"gpu\": there is no such pool"},
+             {{.drained_nodes = {"node-9"}}, "no such node"},
+             {{.scalings = {"web"}}, "NAME=COUNT"},
+             {{.new_nodes = {"node-1=10001"}}, "from 0 to 10000"},
+             {{.survive = "rack"}, "datacenter or node"}}) {
+        const auto result = ask_shop(question);
+        ASSERT_FALSE(result) << text;
+        EXPECT_NE(result.error().message.find(text), std::string::npos) << result.error().message;
+    }
+}
+
+}  // namespace
+}  // namespace drover::sim
