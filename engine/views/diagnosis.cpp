@@ -39,7 +39,14 @@ public:
             status.set_name(group.name());
             status.set_desired(job_->stop() || is_on_all_nodes_ ? 0 : group.count());
         }
-        for (const state::AllocationPtr& row : view_.allocations_of(key_)) examine(*row);
+        // The rows are scattered in memory. Prefetching lets their cache misses overlap.
+        std::vector<const state::AllocationRow*> rows;
+        for (const state::AllocationPtr& row : view_.allocations_of(key_)) {
+            __builtin_prefetch(&row->client_status);
+            __builtin_prefetch(&row->job);
+            rows.push_back(row.get());
+        }
+        for (const auto* const row : rows) examine(*row);
         add_progress(Cause::STARTING, "is starting ", starting_);
         add_progress(Cause::STOPPING, "is stopping ", stopping_);
         add_progress(Cause::RESTART, "a rolling restart has yet to finish ", restarting_);
@@ -174,8 +181,10 @@ private:
     }
 
     void examine_placement(bool is_blocked) {
-        const auto* const failed =
-            latest_evaluation([](const auto& one) { return !one.failed_tg_allocs().empty(); });
+        // An older blocked evaluation is cancelled after the newer one was written.
+        const auto* const failed = latest_evaluation([](const auto& one) {
+            return !one.failed_tg_allocs().empty() && one.status() != "canceled";
+        });
         int explained = 0;
         const auto explain = [&](const schema::TaskGroup& group, const schema::AllocMetric* metrics,
                                  std::int64_t count) {

@@ -10,8 +10,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-Result<std::vector<WhatIfOutcome>> ask_shop(const Question& question) {
-    return prepare_what_if(parse_backup(shop_snapshot()).value(), question)
+Result<std::vector<WhatIfOutcome>> ask_shop(const Question& question,
+                                            const std::string& snapshot = shop_snapshot()) {
+    return prepare_what_if(parse_backup(snapshot).value(), question)
         .and_then([](const WhatIf& what_if) { return run_what_if(what_if); });
 }
 
@@ -60,6 +61,16 @@ TEST(WhatIf, scaling_down_is_no_outage_and_scaling_up_stops_at_the_capacity) {
     const JobOutcome up =
         job_in(ask_shop({.scalings = {"cache/group=12"}}).value().front(), "cache");
     EXPECT_EQ((std::pair{up.running, up.blocked}), (std::pair{9L, 3L}));
+}
+
+TEST(WhatIf, a_job_that_is_blocked_twice_reports_its_latest_shortage) {
+    const Scenario full = scenario_with(R"(
+cluster: {nodes: [{count: 3, mem: 3GiB}]}
+load: [{job: {id: cache, count: 12, mem: 1GiB, at: 3s}}]
+)");
+    const auto outcomes = ask_shop({.lost_nodes = {"node-3"}}, snapshot_at(full, 20s));
+    const JobOutcome cache = job_in(outcomes.value().front(), "cache");
+    EXPECT_EQ((std::pair{cache.running, cache.blocked}), (std::pair{6L, 6L}));
 }
 
 TEST(WhatIf, a_cluster_that_has_not_settled_does_not_count_as_surviving) {
