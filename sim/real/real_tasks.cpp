@@ -33,7 +33,8 @@ schema::Job with_real_tasks(schema::Job job) {
             task.clear_config();
             // Variables such as PATH or LD_PRELOAD would choose the code that runs.
             for (schema::StringPair& pair : *task.mutable_env()) {
-                if (pair.key() != revision_key) pair.set_key("SCENARIO_" + pair.key());
+                if (pair.key() != revision_key && !pair.key().starts_with("SIM_"))
+                    pair.set_key("SCENARIO_" + pair.key());
             }
             schema::ValuePair& arguments = *task.add_config();
             arguments.set_key("args");

@@ -16,7 +16,7 @@ void flight_recorder(benchmark::State& state) {
     const auto clients = static_cast<std::size_t>(state.range(1));
     Servers plain{members}, recorded{members};
     for (std::size_t i = 0; recorded.leader() && i < members; ++i) {
-        recorded[i].stop();
+        if (recorded[i].stop() != 0) return state.SkipWithError("a server does not stop");
         recorded[i].record_flights(io::recording::generate_key_pair().public_pem);
         recorded[i].start();
     }
