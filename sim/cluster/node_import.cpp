@@ -3,11 +3,24 @@
 #include "engine/client/records.hpp"
 #include "engine/client/shared_job.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/state/group_index.hpp"
 #include "sim/cluster/node_process.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/import/imported_state.hpp"
+#include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
+namespace {
+
+constexpr Duration remaining_run_time = std::chrono::seconds{2};
+
+bool ends_by_itself(const state::AllocationRow& row, const std::string& name) {
+    const auto& tasks = state::indexed_group(row.job, row.body.task_group())->tasks();
+    const auto task = std::ranges::find(tasks, name, &schema::Task::name);
+    return task != tasks.end() && !variable_of(*task, "SIM_RUN_FOR_NS").empty();
+}
+
+}  // namespace
 
 void NodeProcess::import_allocations(World& world, ImportedJobs& jobs) {
     namespace records = client::records;
@@ -49,7 +62,14 @@ void NodeProcess::import_task(World& world, const state::AllocationRow& row,
         record.set_attempt(1);
         record.set_handle_attempt(1);
         record.set_driver("imported");
-        tasks_[{row.id, task.task(), 1}] = Task{row.job->id(), true, {}, next_task_++};
+        const client::TaskKey key{row.id, task.task(), 1};
+        if (ends_by_itself(row, key.task)) {
+            world.after(remaining_run_time,
+                        [node = number_, key, process = next_task_](World& later) {
+                            later.nodes[node].task_ends(later, key, process, {});
+                        });
+        }
+        tasks_[key] = Task{row.job->id(), true, {}, next_task_++};
         ++running_;
         world.census.add_tasks(row.job->id(), 1);
     }

@@ -7,7 +7,7 @@
 #include "sim/cluster/world.hpp"
 #include "sim/run/assembly.hpp"
 #include "sim/scenario/imported_cluster.hpp"
-#include "sim/workloads/drains.hpp"
+#include "sim/workloads/job_builder.hpp"
 
 namespace drover::sim {
 namespace {
@@ -18,9 +18,11 @@ constexpr Duration change_timeout = std::chrono::seconds{30};
 // Without a quorum, only `stop_on_client_after` still changes anything.
 constexpr Duration time_without_quorum = std::chrono::minutes{1};
 
-bool is_starting_or_stopping(const World& world, const state::AllocationRow& row) {
+bool is_starting_or_stopping(const World& world, const state::StateView& view,
+                             const state::AllocationRow& row) {
     if (row.client_terminal() || row.client_status == state::ClientStatus::unknown) return false;
     if (row.body.modify_index() <= world.imported_index()) return false;
+    if (!view.node(row.node_id) || world.node_with_id(row.node_id).lost()) return false;
     if (row.server_terminal()) return true;
     const schema::TaskGroup& group = *state::indexed_group(row.job, row.body.task_group());
     if (std::ranges::any_of(group.tasks(), &schema::Task::has_schedule)) return false;
@@ -34,13 +36,15 @@ bool has_work_before(const World& world, const state::StateView& view, WallTime 
     const auto is_launch = [&](const state::JobPtr& job) {
         return job && !job->parent_id().empty() && job->create_index() > world.imported_index();
     };
+    const bool is_paused =
+        view.scheduler_configuration() && view.scheduler_configuration()->pause_eval_broker();
     for (const auto& one : view.tables().derived.waiting_by_job.all()) {
-        if (one->status() == "pending" && WallTime{one->wait_until()} < end &&
+        if (!is_paused && one->status() == "pending" && WallTime{one->wait_until()} < end &&
             !is_launch(view.job({one->namespace_(), one->job_id()})))
             return true;
     }
     for (const auto& row : view.allocations()) {
-        if (!is_launch(row->job) && is_starting_or_stopping(world, *row)) return true;
+        if (!is_launch(row->job) && is_starting_or_stopping(world, view, *row)) return true;
     }
     return false;
 }
@@ -71,10 +75,14 @@ public:
         outcome_.servers = std::ssize(world_.servers);
         outcome_.servers_left = outcome_.servers - std::ssize(changes_.lost_servers);
         for (const auto& text : changes_.texts) note(text);
-        for (const auto& request : changes_.requests) {
+        std::vector<server::RequestPtr> requests = changes_.requests;
+        for (const std::uint32_t node : changes_.drained_nodes)
+            requests.push_back(
+                drain_request({}, world_.nodes[node].id(), {true, what_if.drain_deadline}));
+        for (const auto& request : requests) {
             if (auto sent = send(request); !sent) return tl::unexpected{sent.error()};
         }
-        change_machines(what_if.drain_deadline);
+        change_machines();
         outcome_.has_settled =
             settle(outcome_.keeps_quorum() ? what_if.horizon : time_without_quorum);
         if (world_.failure()) return fail(Errc::internal, world_.failure()->message);
@@ -90,7 +98,9 @@ private:
         outcome_.events.emplace_back(world_.now() - began_, std::move(text));
     }
 
-    Result<void> send(const server::RequestPtr& request) {
+    Result<void> send(const server::RequestPtr& change) {
+        auto request = std::make_shared<schema::Request>(*change);
+        request->set_request_id(Uuid::mint(world_.wall(), request_ids_).raw());
         std::optional<Answer> answer;
         world_.requests.ask(world_, std::nullopt, world_.most_advanced()->number(), request,
                             change_timeout, [&](World&, const Answer& given) { answer = given; });
@@ -101,14 +111,12 @@ private:
                                                 answer->response->failure().message());
     }
 
-    void change_machines(Duration drain_deadline) {
+    void change_machines() {
         for (const auto& node : changes_.new_nodes) world_.add_node(node).start(world_);
         for (const std::uint32_t node : changes_.lost_nodes) {
             world_.part<Instances>().forget_tasks_on(world_, world_.nodes[node]);
             world_.nodes[node].lose(world_);
         }
-        for (const std::uint32_t node : changes_.drained_nodes)
-            world_.part<Drains>().wish(world_, node, {true, drain_deadline});
         for (const std::uint32_t server : changes_.lost_servers) world_.freeze(server);
         awaits_election_ = !changes_.lost_servers.empty();
         if (!awaits_election_ || world_.leader() == nullptr) return;
@@ -140,7 +148,7 @@ private:
             const state::NodePtr node = view.node(world_.nodes[number].id());
             return node && node->has_drain_strategy();
         };
-        return noticed == std::ssize(changes_.lost_nodes) && world_.part<Drains>().settled() &&
+        return noticed == std::ssize(changes_.lost_nodes) &&
                std::ranges::none_of(changes_.drained_nodes, is_draining) &&
                std::ranges::all_of(changes_.new_nodes, [&](const auto& node) {
                    return is_ready(state::to_uuid(node->id()));
@@ -151,6 +159,7 @@ private:
     const WhatIfCase& changes_;
     std::function<void(Duration)> progress_;
     Instant began_;
+    Prng request_ids_{world_.stream("what-if")};
     WhatIfOutcome outcome_;
     std::ptrdiff_t noticed_{};
     bool awaits_election_{};

@@ -142,6 +142,27 @@ timeline:
               "imported-tasks");
 }
 
+TEST(Import, a_running_lifecycle_hook_ends) {
+    const Scenario slow_start = scenario_with(R"(
+cluster: {nodes: [{count: 1}]}
+load:
+  - job:
+      tasks: [{name: init, run_for: 1h}]
+      hcl: |
+        job "web" {
+          group "web" {
+            task "app" { driver = "exec" }
+            task "init" {
+              driver = "exec"
+              lifecycle { hook = "prestart" }
+            }
+          }
+        }
+)");
+    const auto backup = parse_backup(snapshot_at(slow_start, std::chrono::seconds{10}));
+    EXPECT_EQ(run_imported(import_state(backup.value()), "").marks.count("task.started"), 1U);
+}
+
 TEST(Import, states_of_the_swarm_survive_faults) {
     const Scenario swarm = scenario_with("budget: {sim: 2h}\nswarm: {draw: everything}");
     const char* const wanted = std::getenv("DROVER_IMPORT_SEEDS");
