@@ -29,8 +29,8 @@ check: {imported_tasks: keep-running}
 )";
 // A rolling restart needs the new level, so the servers must refuse it until they have finalized.
 constexpr const char* probe_steps = R"(
-- {at: 3s, do: accept-jobs}
-- {at: 12s, every: 4s, do: restart-job, job: upgrade-probe-api, optional: true}
+- {id: accept-probes, at: 3s, do: accept-jobs}
+- {id: probe, at: 12s, every: 4s, do: restart-job, job: upgrade-probe-api, optional: true}
 )";
 
 void add_steps(UpgradePlan& plan, const state::StateView& view) {
@@ -54,12 +54,14 @@ void add_steps(UpgradePlan& plan, const state::StateView& view) {
     plan.steps.emplace_back("Run `drover operator upgrade finalize`.");
 }
 
-// The first path with the cluster's own state comes first, because a large cluster has time for
+// The path that the plan recommends comes first, because a large cluster has time for
 // few of them. The built-in paths add ACLs, locks and templates.
 Result<std::vector<ProofCase>> paths_for(const Backup& backup, const std::string& from) {
     auto own = proof_cases({from, "HEAD", own_cluster, "plan", import_state(backup), probe_steps});
     auto built_in = proof_cases({from, "HEAD", {}, {}});
     if (!own || !built_in) return own ? built_in : own;
+    std::ranges::stable_partition(
+        *own, [](const auto& one) { return one.name == "agents after servers"; });
     for (ProofCase& one : *own) {
         one.name = "your cluster: " + one.name;
         one.scenario.phases.converge = std::chrono::minutes{20};

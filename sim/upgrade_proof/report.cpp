@@ -12,8 +12,11 @@ using schema::JsonValue;
 
 std::string last_step_before(const Scenario& scenario, Duration time) {
     std::string last = "the start";
+    Duration latest{};
     for (const Step& step : scenario.timeline) {
-        if (step.at && *step.at <= time) last = step.id;
+        if (!step.at || *step.at > time || *step.at < latest) continue;
+        last = step.id;
+        latest = *step.at;
     }
     return last;
 }
