@@ -156,7 +156,8 @@ private:
         while (goes_on() && world_.now() < end) {
             live_until(world_.now() + look_interval_);
             // On a slow cluster, the registers' clients can keep an evaluation pending for ever.
-            if (!healed_at_ && end - world_.now() < limit / 4) world_.part<Workload>().pause_clients();
+            if (!healed_at_ && end - world_.now() < limit / 4)
+                world_.part<Workload>().pause_clients();
             const bool at_rest = convergence.missing(world_).empty();
             if (!at_rest || (healed_at_ && !assertions_.outstanding(world_).empty())) {
                 since.reset();
