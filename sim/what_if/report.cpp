@@ -16,8 +16,6 @@ namespace {
 using schema::JsonValue;
 using std::to_string;
 
-constexpr std::size_t job_lanes_max = 50;
-
 std::string whole_seconds(Duration time) {
     return duration_text(std::chrono::ceil<std::chrono::seconds>(time));
 }
@@ -112,11 +110,9 @@ std::string what_if_json(const std::vector<WhatIfOutcome>& outcomes) {
 std::string what_if_timeline(const WhatIfOutcome& outcome) {
     using Kind = RunNote::Kind;
     std::vector<RunNote> notes;
-    std::vector<std::string> lanes;
     for (const auto& [time, text] : outcome.events) {
-        notes.push_back({.kind = time == Duration{} ? Kind::fault : Kind::state,
-                         .text = text,
-                         .at = Instant{time}});
+        notes.push_back(
+            {.kind = notes.empty() ? Kind::fault : Kind::state, .text = text, .at = Instant{time}});
     }
     for (const JobOutcome& job : outcome.jobs) {
         RunNote note{.kind = Kind::state,
@@ -124,10 +120,6 @@ std::string what_if_timeline(const WhatIfOutcome& outcome) {
                      .table = "jobs",
                      .subject = job_label(job.job),
                      .job = job.job.id};
-        if (lanes.size() < job_lanes_max) {
-            note.machine = lanes.size();
-            lanes.push_back(note.subject);
-        }
         const auto add = [&](Duration time, std::int64_t count, const std::string& more) {
             note.text = "runs " + views::counted(count, "instance") + more;
             note.at = Instant{time};
@@ -145,7 +137,7 @@ std::string what_if_timeline(const WhatIfOutcome& outcome) {
                     .text = verdict_of(outcome),
                     .causes = {1},
                     .at = Instant{outcome.time}});
-    return writer.finish("What if " + outcome.change + "?", std::nullopt, outcome.time, lanes);
+    return writer.finish("What if " + outcome.change + "?", std::nullopt, outcome.time, {});
 }
 
 }  // namespace drover::sim

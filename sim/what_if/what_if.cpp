@@ -94,8 +94,9 @@ public:
     }
 
 private:
+    // An event gets the start of the second in which it happened, so it precedes its effects.
     void note(std::string text) {
-        outcome_.events.emplace_back(world_.now() - began_, std::move(text));
+        outcome_.events.emplace_back(second_began_ - began_, std::move(text));
     }
 
     Result<void> send(const server::RequestPtr& change) {
@@ -127,6 +128,7 @@ private:
     }
 
     void pass_a_second() {
+        second_began_ = world_.now();
         const Instant end = world_.now() + std::chrono::seconds{1};
         world_.at(end, [](World&) {});
         while (world_.has_future() && world_.next_event_at() <= end) world_.advance();
@@ -158,7 +160,7 @@ private:
     World& world_;
     const WhatIfCase& changes_;
     std::function<void(Duration)> progress_;
-    Instant began_;
+    Instant began_, second_began_{began_};
     Prng request_ids_{world_.stream("what-if")};
     WhatIfOutcome outcome_;
     std::ptrdiff_t noticed_{};
