@@ -164,9 +164,10 @@ private:
 }  // namespace
 
 Result<std::unique_ptr<ExecSession>> exec_in_task(const std::vector<std::string>& command,
-                                                  const ProcessId& task, const ExecCommand& wanted,
+                                                  const ProcessId& task, const ProcessId& executor,
+                                                  const ExecCommand& wanted,
                                                   ExecReceiver receiver) {
-    const std::string order = ExecHelperRequest{task, wanted}.encode();
+    const std::string order = ExecHelperRequest{task, executor, wanted}.encode();
     if (order.size() > exec_packet_max)
         return fail(Errc::invalid_argument, "the command and its arguments are too long");
     auto helper = spawn(command);

@@ -13,7 +13,7 @@ namespace drover::drivers {
 // Spawns the exec helper with `command` and has it run a command in the context of `task`, the
 // task's main process. Returns when the command is running or has failed to start.
 [[nodiscard]] Result<std::unique_ptr<ExecSession>> exec_in_task(
-    const std::vector<std::string>& command, const ProcessId& task, const ExecCommand& wanted,
-    ExecReceiver receiver);
+    const std::vector<std::string>& command, const ProcessId& task, const ProcessId& executor,
+    const ExecCommand& wanted, ExecReceiver receiver);
 
 }  // namespace drover::drivers

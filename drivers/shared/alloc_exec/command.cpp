@@ -15,6 +15,7 @@
 #include <cstring>
 
 #include "drivers/shared/isolation/process_context.hpp"
+#include "drivers/shared/os/saved_environment.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -100,6 +101,7 @@ Result<void> run_program(const ExecHelperRequest& order, std::vector<std::string
 Result<void> enter_and_exec(const ExecHelperRequest& order, const ProcessContext& task,
                             int report) {
     const bool tty = order.command.tty;
+    auto environment = saved_environment(order.executor).value_or(task.environment());
     if (::setsid() < 0) return fail_errno("cannot begin", "a session", errno);
     UniqueFd of_host = tty ? open_terminals("/dev/ptmx") : UniqueFd{};
     if (auto entered = task.enter(); !entered) return entered;
@@ -110,7 +112,7 @@ Result<void> enter_and_exec(const ExecHelperRequest& order, const ProcessContext
     if (auto connected = connect(*streams, tty); !connected) return connected;
     if (auto taken = task.adopt_credentials(); !taken) return taken;
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // set last, because a change of user clears it
-    return run_program(order, task.environment());
+    return run_program(order, std::move(environment));
 }
 
 }  // namespace

@@ -129,6 +129,8 @@ std::string ExecHelperRequest::encode() const {
     record.add("pid", std::int64_t{task.pid});
     record.add("start_ticks", static_cast<std::int64_t>(task.start_ticks));
     record.add("boot", task.boot);
+    record.add("executor_pid", std::int64_t{executor.pid});
+    record.add("executor_start_ticks", static_cast<std::int64_t>(executor.start_ticks));
     for (const auto& argument : command.arguments) record.add("argument", argument);
     record.add("tty", std::int64_t{command.tty ? 1 : 0});
     return record.encode();
@@ -141,6 +143,9 @@ Result<ExecHelperRequest> ExecHelperRequest::parse(std::string_view bytes) {
     order.task = {static_cast<pid_t>(record->number("pid")),
                   static_cast<std::uint64_t>(record->number("start_ticks")),
                   std::string{record->text("boot")}};
+    order.executor = {static_cast<pid_t>(record->number("executor_pid")),
+                      static_cast<std::uint64_t>(record->number("executor_start_ticks")),
+                      order.task.boot};
     order.command.arguments = record->all("argument");
     order.command.tty = record->number("tty") != 0;
     if (order.command.arguments.empty())

@@ -18,7 +18,8 @@ namespace drover::drivers {
 int exec_helper_main(int argc, char** argv);
 
 struct ExecHelperRequest {
-    ProcessId task;  // the task's main process
+    ProcessId task;      // the task's main process
+    ProcessId executor;  // holds the task's environment
     ExecCommand command;
 
     [[nodiscard]] std::string encode() const;

@@ -12,6 +12,7 @@
 #include "drivers/shared/executor/run_directory.hpp"
 #include "drivers/shared/executor/supervision.hpp"
 #include "drivers/shared/executor/task_order.hpp"
+#include "drivers/shared/os/saved_environment.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -57,10 +58,12 @@ void leave_standard_input() {
     if (nothing.valid()) ::dup2(nothing.get(), 0);
 }
 
-Result<StartReport> begin(Supervision& supervision) {
+Result<StartReport> begin(Supervision& supervision, UniqueFd& environment) {
     auto order =
         read_order().and_then([](const std::string& bytes) { return TaskOrder::parse(bytes); });
     if (!order) return tl::unexpected{order.error()};
+    // The task also runs without the copy: `alloc exec` then reads its process's environment.
+    environment = save_environment(order->environment).value_or(UniqueFd{});
     return supervision.start(std::move(*order));
 }
 
@@ -68,7 +71,8 @@ int supervise(const std::string& path) {
     // Orphans of the task become our children instead of somebody else's.
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);
     Supervision supervision{RunDirectory{path}};
-    const auto outcome = begin(supervision);
+    UniqueFd environment;
+    const auto outcome = begin(supervision, environment);
     const bool heard = send_report(outcome);
     leave_standard_input();
     if (!outcome) {

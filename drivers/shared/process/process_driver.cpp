@@ -283,7 +283,8 @@ Result<std::unique_ptr<ExecSession>> ProcessDriver::exec(const TaskHandle& handl
     if (!run) return tl::unexpected{run.error()};
     const auto task = run->task();
     if (!task || run->exit()) return fail(Errc::not_found, "the task has ended");
-    return exec_in_task(launch_.exec_helper_command, task->process, command, std::move(receiver));
+    return exec_in_task(launch_.exec_helper_command, task->process,
+                        run->executor().value_or(ProcessId{}), command, std::move(receiver));
 }
 
 Result<TaskStatus> ProcessDriver::inspect(const TaskHandle& handle) {

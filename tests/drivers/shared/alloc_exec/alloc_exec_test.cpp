@@ -119,6 +119,13 @@ TEST_F(AllocExecTest, inherits_the_tasks_environment_and_not_the_agents) {
     EXPECT_EQ(output.find("\n4\n"), std::string::npos) << "3 is the listing itself:\n" << output;
 }
 
+TEST_F(AllocExecTest, gets_the_environment_that_the_tasks_process_has_dropped) {
+    task_.spec.config["args"] =
+        ConfigValue::List{"-c", "exec env -i /bin/sh -c 'echo ready; exec sleep 600'"};
+    start();
+    EXPECT_EQ(run("echo $FLAVOUR"), "sour\n");
+}
+
 TEST_F(AllocExecTest, runs_with_the_tasks_user_and_privileges) {
     if (::geteuid() != 0) GTEST_SKIP() << "needs root";
     task_.spec.user = "nobody";
