@@ -213,8 +213,9 @@ TEST_P(RealContainers, support_alloc_exec) {
     EXPECT_EQ(heard.code, 7);
 
     Heard shown;
-    session =
-        driver->exec(running.handle, {{"sh", "-c", "read x; stty size"}, true}, shown.receiver());
+    // Podman applies a new size after it has answered the request.
+    const char* script = "read x; until stty size | grep '33 99'; do usleep 10000; done";
+    session = driver->exec(running.handle, {{"sh", "-c", script}, true}, shown.receiver());
     ASSERT_TRUE(session.has_value()) << session.error().message;
     (*session)->resize(33, 99);
     (*session)->write("\n");
