@@ -53,29 +53,39 @@ schema::AllocRow allocation_row(const state::StateView& view, Stored stored) {
     return row;
 }
 
-std::vector<Stored> selected_allocations(Context& context, const std::optional<Uuid>& node) {
-    const schema::ViewQuery& query = context.query;
+std::vector<Stored> candidate_allocations(Context& context, const std::optional<Uuid>& node) {
     std::vector<Stored> rows;
-    // Neighbours mostly share their job, so each job is checked about once.
-    const schema::Job* last_job = nullptr;
-    bool is_job_shown = false;
     const auto add_all = [&](const auto& candidates) {
-        for (const state::AllocationPtr& row : candidates) {
-            if (std::exchange(last_job, row->job.get()) != row->job.get()) {
-                is_job_shown = context.selects(last_job->namespace_()) && context.acl.sees(*row) &&
-                               (query.job().empty() || query.job() == last_job->id());
-            }
-            if (is_job_shown && (query.group().empty() || query.group() == row->body.task_group()))
-                rows.push_back(row.get());
-        }
+        for (const state::AllocationPtr& row : candidates) rows.push_back(row.get());
     };
     if (node) {
         add_all(context.view.allocations_on(*node));
-    } else if (!query.job().empty()) {
+    } else if (!context.query.job().empty()) {
         for (const state::JobKey& key : context.named_jobs())
             add_all(context.view.allocations_of(key));
     } else if (context.charge(context.view.tables().of<state::Allocations>().size())) {
         add_all(context.view.allocations());
+    }
+    return rows;
+}
+
+std::vector<Stored> selected_allocations(Context& context, const std::optional<Uuid>& node) {
+    const schema::ViewQuery& query = context.query;
+    const std::vector<Stored> candidates = candidate_allocations(context, node);
+    std::vector<Stored> rows;
+    rows.reserve(candidates.size());
+    // Neighbours mostly share their job, so each job is checked about once.
+    const schema::Job* last_job = nullptr;
+    bool is_job_shown = false;
+    for (std::size_t i = 0; i < candidates.size(); ++i) {
+        prefetch_ahead(candidates, i);
+        const state::AllocationRow& row = *candidates[i];
+        if (std::exchange(last_job, row.job.get()) != row.job.get()) {
+            is_job_shown = context.selects(last_job->namespace_()) && context.acl.sees(row) &&
+                           (query.job().empty() || query.job() == last_job->id());
+        }
+        if (is_job_shown && (query.group().empty() || query.group() == row.body.task_group()))
+            rows.push_back(&row);
     }
     return rows;
 }

@@ -70,7 +70,9 @@ public:
             return {};
         std::vector<std::int64_t> counts(source_.states.size());
         std::vector<Ranked> matches;
+        matches.reserve(source_.size);
         for (std::size_t position = 0; position < source_.size; ++position) {
+            if (source_.prefetch) source_.prefetch(position);
             if (!is_match(position)) continue;
             SortKey key;
             if (source_.state) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/views/context.hpp"
+#include "engine/views/prefetch.hpp"
 
 namespace drover::views {
 
@@ -30,6 +31,7 @@ struct WindowSource {
     std::function<std::string(std::size_t)> id;
     std::vector<std::string_view> states;  // in the order of the column "State"
     std::function<std::string_view(std::size_t)> state;
+    std::function<void(std::size_t)> prefetch;  // optional
     std::function<void(std::size_t)> fill_row;
     const google::protobuf::Message* row{};  // what fill_row writes
 };
@@ -86,6 +88,8 @@ public:
         source.default_order = default_order;
         source.fill_row = [&](std::size_t position) { row = make_row(items_[position]); };
         source.row = &row;
+        if constexpr (std::is_pointer_v<Item>)
+            source.prefetch = [this](std::size_t position) { prefetch_ahead(items_, position); };
         return answer_window(context, source);
     }
 
