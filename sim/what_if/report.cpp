@@ -20,7 +20,10 @@ std::string whole_seconds(Duration time) {
     return duration_text(std::chrono::ceil<std::chrono::seconds>(time));
 }
 
-double in_seconds(Duration time) { return static_cast<double>(time.count() / 1'000'000) / 1e3; }
+double in_seconds(Duration time) {
+    return std::chrono::duration<double>{std::chrono::floor<std::chrono::milliseconds>(time)}
+        .count();
+}
 
 std::string job_label(const state::JobKey& job) {
     return job.namespace_ == "default" ? job.id : job.id + " (" + job.namespace_ + ")";
