@@ -161,6 +161,8 @@ void TaskTokens::obtain_for_vault(Turn& turn, const TaskName& name, const schema
 }
 
 void TaskTokens::take(Turn& turn, const ProcessStarted& input) {
+    // A recovered task has no holder if the previous agent could not save its record.
+    if (turn.settings.vault.contains(input.block.cluster())) (void)add(name_of_task(input.key));
     const auto found = holders_.find(name_of_task(input.key));
     if (found == holders_.end()) return;
     Holder& holder = found->second;
@@ -175,7 +177,8 @@ void TaskTokens::take(Turn& turn, const ProcessFollowed& input) {
     if (found == holders_.end() || found->second.process != input.key) return;
     Holder& holder = found->second;
     holder.is_followed = true;
-    if (!holder.vault || !turn.settings.vault.contains(holder.block.cluster())) return;
+    if (!turn.settings.vault.contains(holder.block.cluster())) return;
+    if (!holder.vault && holder.block.allow_token_expiration()) return;
     // A token that was restored after an agent restart has no renewal scheduled yet.
     if (holder.is_undelivered || holder.upkeep == 0) {
         interrupt(turn, holder);

@@ -46,7 +46,7 @@ std::optional<ConsulUse> consul_use_of(const client::StartTask& start, const Set
 
 schema::Vault vault_block_of(const schema::Task& task) {
     schema::Vault block = task.vault();
-    if (block.cluster().empty()) block.set_cluster("default");
+    if (task.has_vault() && block.cluster().empty()) block.set_cluster("default");
     return block;
 }
 

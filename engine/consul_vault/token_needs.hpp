@@ -26,7 +26,7 @@ struct TokenNeeds {
 // Returns the error for a task that needs a cluster which this node does not have.
 [[nodiscard]] std::optional<std::string> missing_cluster(const TokenNeeds& needs,
                                                          const Settings& settings);
-// Returns the task's `vault` block, with the name of its cluster filled in.
+// Returns the task's `vault` block, with its cluster filled in, or an empty one if it has none.
 [[nodiscard]] schema::Vault vault_block_of(const schema::Task& task);
 
 }  // namespace drover::consul_vault

@@ -47,13 +47,14 @@ void TaskTokens::retry(Turn& turn, Holder& holder, const std::string& error) {
     turn.warn("the Vault token of task " + key_of_task(holder.name) +
               " is not renewed yet: " + error);
     Duration pause = pause_after(++holder.failures, upkeep_pause_max);
-    if (const Duration left = holder.vault->life_left(turn.wall); left > Duration{})
-        pause = std::min(pause, std::max(left / 2, upkeep_pause_min));
+    const Duration left = holder.vault ? holder.vault->life_left(turn.wall) : Duration{};
+    if (left > Duration{}) pause = std::min(pause, std::max(left / 2, upkeep_pause_min));
     maintain_after(turn, holder, pause);
 }
 
 void TaskTokens::maintain(Turn& turn, Holder& holder) {
     holder.upkeep = 0;
+    if (!holder.vault) return replace_and_deliver(turn, holder);
     const Token& token = *holder.vault;
     if (token.ttl == Duration{} || holder.block.allow_token_expiration())
         return deliver(turn, holder);

@@ -68,7 +68,11 @@ public:
 
     const client::TaskKey key{Uuid{}, "web", 1};
     const TaskName task = name_of_task(key);
-    const schema::Vault block = vault_block_of({});
+    const schema::Vault block = [] {
+        schema::Vault named;
+        named.set_cluster("default");
+        return named;
+    }();
     Integrations engine{
         Settings{{{"default", {.token = "agent"}}}, {{"default", {.auth_path = "jwt"}}}}};
     Effects effects;
@@ -117,6 +121,20 @@ TEST(Integrations, AReplacedTokenIsRevokedWithItsTaskAlsoAfterAnAgentRestart) {
     ASSERT_EQ(revoked.size(), 2U);
     EXPECT_EQ(revoked[0].call.token, "first");
     EXPECT_EQ(revoked[1].call.token, "second");
+}
+
+TEST(Integrations, ARecoveredTaskWithoutARecordLogsInOnlyIfItUsesVault) {
+    Node node;
+    node.step(ProcessStarted{node.key, vault_block_of({})});
+    node.step(ProcessFollowed{node.key});
+    EXPECT_TRUE(node.take<SignIdentity>().empty());
+
+    node.step(ProcessStarted{node.key, node.block});
+    node.step(ProcessFollowed{node.key});
+    node.sign(fail(Errc::timed_out, "no server answers"));
+    node.wait(seconds{15});
+    node.grant_token("new");
+    EXPECT_EQ(node.take<WriteToken>().at(0).token.secret, "new");
 }
 
 TEST(Integrations, FetchesOfOneSecretShareOneCredential) {
