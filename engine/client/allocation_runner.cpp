@@ -353,7 +353,7 @@ void AllocationRunner::settle_tasks(Turn& turn) {
             const bool admitted = ground_ == Ground::built && !restarting_all_ &&
                                   !may_be_replaced && !awaits_registration() &&
                                   lifecycle_.admits(task.facts().kind) &&
-                                  (!killing_ || is_poststop(task.facts()));
+                                  (!(killing_ || stopping_) || is_poststop(task.facts()));
             task.advance(admitted, assignment_, turn);
         }
         if (facts() == before) return;
