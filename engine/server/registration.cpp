@@ -1,10 +1,21 @@
 // See registration.hpp.
 #include "engine/server/registration.hpp"
 
+#include <algorithm>
+
 namespace drover::server {
 namespace {
 
 constexpr Duration interval = std::chrono::seconds{1};
+constexpr Duration leader_timeout = std::chrono::seconds{10};
+
+// Returns when a non-voter starts to doubt its membership. It has no election timer, so it never
+// forgets a leader that has removed it during a partition.
+std::optional<Instant> doubts_from(const Group& group) {
+    if (group.outside || !group.leader() || group.raft.leads()) return std::nullopt;
+    if (group.raft.conf().votes(group.raft.id())) return std::nullopt;
+    return group.raft.last_contact() + leader_timeout;
+}
 
 }  // namespace
 
@@ -27,7 +38,8 @@ Registration::Need Registration::need(const Group& group, const OwnMembership& b
 Registration::Need Registration::due(Instant now, const Group& group,
                                      const OwnMembership& belonging,
                                      const schema::ServerInfo& self) {
-    const Need needed = need(group, belonging, self);
+    const auto doubts = under_way_ ? std::nullopt : doubts_from(group);
+    const Need needed = doubts && now >= *doubts ? Need::question : need(group, belonging, self);
     if (needed == Need::nothing) {
         if (is_known(group, self)) row_ = group.view.server(self.raft_id());
         return needed;
@@ -41,8 +53,10 @@ Registration::Need Registration::due(Instant now, const Group& group,
 std::optional<Instant> Registration::next_deadline(const Group& group,
                                                    const OwnMembership& belonging,
                                                    const schema::ServerInfo& self) const {
-    if (need(group, belonging, self) == Need::nothing) return std::nullopt;
-    return next_try_;
+    if (need(group, belonging, self) != Need::nothing) return next_try_;
+    const auto doubts = under_way_ ? std::nullopt : doubts_from(group);
+    if (!doubts) return std::nullopt;
+    return std::max(*doubts, next_try_);
 }
 
 std::optional<raft::RaftId> Registration::next_server_to_ask(const Group& group) {
