@@ -45,10 +45,15 @@ bool awaits_operator(const schema::Deployment& deployment) {
     const auto is_empty = [](const auto& group) { return group.desired_total() == 0; };
     if (deployment.status() == "running" && std::ranges::all_of(deployment.task_groups(), is_empty))
         return true;
-    return deployment.status() == "running" &&
-           std::ranges::any_of(deployment.task_groups(), [](const auto& group) {
-               return group.desired_canaries() > 0 && !group.promoted() && !group.auto_promote();
-           });
+    // One group without auto_promote makes the promotion of all groups manual.
+    bool on_trial = false;
+    bool is_manual = false;
+    for (const auto& group : deployment.task_groups()) {
+        if (group.desired_canaries() == 0) continue;
+        on_trial = on_trial || !group.promoted();
+        is_manual = is_manual || !group.auto_promote();
+    }
+    return deployment.status() == "running" && on_trial && is_manual;
 }
 
 // The allocation has ended, and the job's own rules say that nothing replaces it.
@@ -149,6 +154,18 @@ private:
             });
     }
 
+    // The leader counts reschedule attempts by its own clock when it hears of the failure.
+    [[nodiscard]] bool was_given_up_by_slow_clock(const std::string& id) const {
+        const auto row = view_.allocation(state::to_uuid(id));
+        if (!row || row->client_status != ClientStatus::failed) return false;
+        const auto& policy = group_named(*row->job, row->body.task_group())->reschedule_policy();
+        if (policy.unlimited() || row->body.reschedule_tracker().events_size() < policy.attempts())
+            return false;
+        return std::ranges::any_of(row->body.task_states(), [&](const auto& task) {
+            return task.finished_at() > row->body.modify_time();
+        });
+    }
+
     // A drain does not replace batch work. A later evaluation may run it for a newer version.
     [[nodiscard]] bool has_drained_older_work() const {
         return job_.type() == "batch" && std::ranges::any_of(rows_, [&](const auto& row) {
@@ -175,6 +192,7 @@ private:
             for (const schema::Allocation& one : node.allocations()) {
                 if (view_.allocation(state::to_uuid(one.id())) || has_failed_on(one.node_id()))
                     continue;
+                if (was_given_up_by_slow_clock(one.previous_allocation())) continue;
                 return "lacks an evaluation, which would place " + one.name() + " on " +
                        one.node_name();
             }
