@@ -1,4 +1,5 @@
 // /v1/namespaces and /v1/namespace/:name.
+#include "agent/api/json/acl.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/schema/json.hpp"
 
@@ -8,11 +9,22 @@ using schema::JsonValue;
 
 namespace {
 
+JsonValue namespace_json(schema::Namespace row) {
+    JsonValue json = schema::to_json_value(row);
+    for (const char* key : {"NodePoolConfiguration", "VaultConfiguration", "ConsulConfiguration"})
+        json.set(key, {});
+    // The hash is the same in all regions, but the indexes are not.
+    row.clear_create_index();
+    row.clear_modify_index();
+    json.set("Hash", acl_hash({row.SerializeAsString()}));
+    return json;
+}
+
 void show_namespace(const ExchangePtr& exchange, const std::string& name) {
     auto request = exchange->envelope();
     request->mutable_query()->set_namespace_(name);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(schema::to_json_value(response.namespace_()), &response);
+        one.answer(namespace_json(response.namespace_()), &response);
     });
 }
 
@@ -45,7 +57,7 @@ void route_namespaces(const ExchangePtr& exchange, const Rest& rest) {
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
         JsonValue::Array list;
         for (const auto& row : response.namespaces().namespaces()) {
-            list.push_back(schema::to_json_value(row));
+            list.push_back(namespace_json(row));
         }
         one.answer(std::move(list), &response);
     });

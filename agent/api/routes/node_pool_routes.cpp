@@ -1,4 +1,5 @@
 // /v1/node/pools and /v1/node/pool/:name: pools, what is in them and who uses them.
+#include "agent/api/json/acl.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/schema/json.hpp"
 
@@ -8,13 +9,23 @@ using schema::JsonValue;
 
 namespace {
 
+JsonValue pool_json(schema::NodePool pool) {
+    JsonValue json = schema::to_json_value(pool);
+    json.set("NodeIdentityTTL", pool.node_identity_ttl());
+    // The hash is the same in all regions, but the indexes are not.
+    pool.clear_create_index();
+    pool.clear_modify_index();
+    json.set("Hash", acl_hash({pool.SerializeAsString()}));
+    return json;
+}
+
 void list_pools(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_node_pools();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
         JsonValue::Array list;
         for (const auto& pool : response.node_pools().pools()) {
-            list.push_back(schema::to_json_value(pool));
+            list.push_back(pool_json(pool));
         }
         one.answer(std::move(list), &response);
     });
@@ -24,7 +35,7 @@ void show_pool(const ExchangePtr& exchange, const std::string& name) {
     auto request = exchange->envelope();
     request->mutable_query()->set_node_pool(name);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(schema::to_json_value(response.node_pool()), &response);
+        one.answer(pool_json(response.node_pool()), &response);
     });
 }
 

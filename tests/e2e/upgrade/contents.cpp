@@ -45,12 +45,20 @@ bool is_built_in_description(const Json& row, const std::string& name) {
     return name == "Description" && (of == "default" || of == "all");
 }
 
+// Since release 0.4.0, the API adds these members to namespaces and node pools. They hold no data.
+bool is_derived(const Json& row, const std::string& name, const Json& value) {
+    if (row.find("Quota") == nullptr && row.find("SchedulerConfiguration") == nullptr) return false;
+    return name == "Hash" || (name.ends_with("Configuration") && value.is_null()) ||
+           (name == "NodeIdentityTTL" && text(row, {"NodeIdentityTTL"}).empty());
+}
+
 std::string first_difference(const Json& then, const Json& now) {
     if (const auto* members = then.object()) {
         for (const auto& [name, value] : *members) {
             const Json* const found = now.object() == nullptr ? nullptr : now.find(name);
             // Releases before 0.4.0 lack this field, which is null until the upgrade is finalized.
             if (found == nullptr && name == "PlanAnnotations" && value.is_null()) continue;
+            if (found == nullptr && is_derived(then, name, value)) continue;
             if (found == nullptr) return name + " is gone";
             if (name == "Children" &&
                 (are_no_children(value, *found) || are_no_children(*found, value)))
