@@ -201,6 +201,18 @@ void Responder::respond(std::string bytes) const {
         });
 }
 
+void Responder::refuse(std::string reason) const {
+    if (state_->answered.exchange(true)) return;
+    const std::shared_ptr<Core> core = state_->core.lock();
+    if (!core) return;
+    core->post([weak = state_->connection, wire = state_->wire, reason = std::move(reason)] {
+        const std::shared_ptr<Connection> open = weak.lock();
+        if (!open || open->incoming.erase(wire) == 0) return;
+        open->outbox.push_control(FrameKind::request_refused, wire, reason);
+        open->flush();
+    });
+}
+
 void Responder::on_abandoned(std::function<void()> callback) const {
     const std::shared_ptr<Core> core = state_->core.lock();
     if (!core) return;

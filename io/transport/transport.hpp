@@ -67,6 +67,8 @@ using RequestId = std::uint64_t;
 class Responder {
 public:
     void respond(std::string bytes) const;
+    // Tells the asker that the request had no effect, and why.
+    void refuse(std::string reason) const;
     // Called once if the asker cancels, times out or disconnects before the answer.
     void on_abandoned(std::function<void()> callback) const;
 
