@@ -74,6 +74,7 @@ constexpr std::array inner_routes{InnerRoute{"acl", "identity", route_introducti
                                   InnerRoute{"agent", "pprof", route_profile},
                                   InnerRoute{"agent", "reload", route_reload},
                                   InnerRoute{"operator", "keyring", route_root_keyring},
+                                  InnerRoute{"operator", "regions", route_region_operations},
                                   InnerRoute{"operator", "autopilot", route_autopilot},
                                   InnerRoute{"agent", "keyring", route_gossip_keyring}};
 constexpr std::array<std::string_view, 6> login_routes{
@@ -133,7 +134,7 @@ void dispatch(const ExchangePtr& exchange) {
 }
 
 void dispatch_in_region(const ExchangePtr& exchange) {
-    unless_meant_for_global(exchange, dispatch);
+    resolve_global(exchange, dispatch);
     exchange->audit_arrival();
 }
 

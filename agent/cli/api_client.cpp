@@ -166,7 +166,8 @@ std::string ApiClient::target(const std::string& path, const Parameters& paramet
     const auto add = [&](const std::string& name, const std::string& value) {
         query += (query.empty() ? "?" : "&") + name + "=" + percent_encoded(value);
     };
-    if (!region_.empty()) add("region", region_);
+    if (!region_.empty() && io::find_parameter(parameters, "region") == nullptr)
+        add("region", region_);
     bool named = false;
     for (const auto& [name, value] : parameters) {
         named = named || name == "namespace";

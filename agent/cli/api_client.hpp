@@ -61,6 +61,7 @@ public:
     [[nodiscard]] const io::HttpClientOptions& options() const { return options_; }
     [[nodiscard]] const std::string& address() const { return address_; }
     [[nodiscard]] const std::string& region() const { return region_; }
+    void set_region(std::string region) { region_ = std::move(region); }
     [[nodiscard]] const std::string& namespace_name() const { return namespace_; }
 
 private:

@@ -138,7 +138,7 @@ private:
 int Monitor::follow_deployment(const std::string& id) {
     title("Monitoring deployment \"" + short_id(id, options_.verbose) + "\"");
     std::uint64_t index = 0;
-    std::string shown;
+    std::string shown, waits_for;
     while (true) {
         const auto reply =
             api_.get("/v1/deployment/" + id, {{"index", std::to_string(index)}, {"wait", "5s"}});
@@ -151,7 +151,12 @@ int Monitor::follow_deployment(const std::string& id) {
         if (progress != shown) line(progress);
         shown = progress;
         const std::string status = text(reply->json, "Status");
-        if (status == "running" || status == "pending" || status == "initializing") continue;
+        if (status == "pending" || status == "blocked") {
+            const std::string reason = text(reply->json, "StatusDescription");
+            if (std::exchange(waits_for, reason) != reason) line(reason);
+            continue;
+        }
+        if (status == "running" || status == "initializing") continue;
         title("Deployment \"" + short_id(id, options_.verbose) + "\" " + status + ": " +
               text(reply->json, "StatusDescription"));
         return status == "successful" || status == "paused" ? 0 : 2;

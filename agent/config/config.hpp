@@ -73,6 +73,7 @@ struct ServerBlock {
     std::uint64_t raft_trailing_logs{10240};
     // The feature level to work at, for rehearsals of the next release; 0: this release's own.
     std::uint32_t supported_feature_level{};
+    std::string authoritative_region{};  // empty: this region
     bool finalize_upgrades{};  // by itself, once every server supports a higher level
     // How many plans this server makes at a time once the cluster has nodes enough for several
     // (control::Config::nodes_per_lane), for its leader too; 0: for itself alone, as a leader.

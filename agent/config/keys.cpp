@@ -198,27 +198,14 @@ void read_server(ConfigBlock& block, ServerBlock& server, std::vector<std::strin
         tracker->read("node_window", server.plan_rejection_window);
         tracker->finish();
     }
-    block.accept({"authoritative_region",
-                  "protocol_version",
-                  "raft_snapshot_interval",
-                  "raft_boltdb",
-                  "raft_logstore",
-                  "enabled_schedulers",
-                  "csi_volume_claim_gc_interval",
-                  "csi_volume_claim_gc_threshold",
-                  "csi_plugin_gc_threshold",
-                  "rejoin_after_leave",
-                  "non_voting_server",
-                  "redundancy_zone",
-                  "upgrade_version",
-                  "plan_apply_pipeline",
-                  "deploy_query_rate_limit",
-                  "start_timeout",
-                  "license_path",
-                  "license_env",
-                  "log_file",
-                  "non_production"},
-                 ignored);
+    block.read("authoritative_region", server.authoritative_region);
+    block.accept(
+        {"protocol_version", "raft_snapshot_interval", "raft_boltdb", "raft_logstore",
+         "enabled_schedulers", "csi_volume_claim_gc_interval", "csi_volume_claim_gc_threshold",
+         "csi_plugin_gc_threshold", "rejoin_after_leave", "non_voting_server", "redundancy_zone",
+         "upgrade_version", "plan_apply_pipeline", "deploy_query_rate_limit", "start_timeout",
+         "license_path", "license_env", "log_file", "non_production"},
+        ignored);
     block.finish();
 }
 

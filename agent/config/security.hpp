@@ -68,6 +68,7 @@ struct AuditBlock {
 
 struct SecuritySettings {
     acl::Config acl;
+    std::string replication_token;
     TlsBlock tls;
     LimitsBlock limits;
     KeyringBlock keyring;

@@ -25,13 +25,14 @@ void read_time(ConfigBlock& block, std::string_view key, Duration& target) {
     if (target < Duration::zero()) block.refuse(key, "must not be negative");
 }
 
-void read_acl(ConfigBlock& block, acl::Config& acl, std::vector<std::string>& ignored) {
+void read_acl(ConfigBlock& block, SecuritySettings& security, std::vector<std::string>& ignored) {
+    acl::Config& acl = security.acl;
+    block.read("replication_token", security.replication_token);
     block.read("enabled", acl.enabled);
     read_time(block, "token_min_expiration_ttl", acl.token_lifetime.shortest);
     read_time(block, "token_max_expiration_ttl", acl.token_lifetime.longest);
-    // These keys have no effect: agents cache no tokens or policies, and ACLs are not replicated
-    // between regions.
-    block.accept({"token_ttl", "policy_ttl", "role_ttl", "replication_token"}, ignored);
+    // These keys have no effect: agents cache no tokens or policies.
+    block.accept({"token_ttl", "policy_ttl", "role_ttl"}, ignored);
     block.finish();
 }
 
@@ -106,7 +107,7 @@ void read_audit(ConfigBlock& block, AuditBlock& audit) {
 
 void read_security(ConfigBlock& root, SecuritySettings& security,
                    std::vector<std::string>& ignored) {
-    if (auto block = root.block("acl")) read_acl(*block, security.acl, ignored);
+    if (auto block = root.block("acl")) read_acl(*block, security, ignored);
     if (auto block = root.block("tls")) read_tls(*block, security.tls);
     if (auto block = root.block("limits")) read_limits(*block, security.limits);
     if (auto block = root.block("audit")) read_audit(*block, security.audit);

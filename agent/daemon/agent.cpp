@@ -100,6 +100,7 @@ Agent::Impl::~Impl() {
     // A dev agent is the only server of its cluster: no other one could take over leadership.
     if (server && !config_.dev_mode) server->step_aside(hand_over_patience);
     if (server) server->on_membership({});
+    if (server) server->regions().connect(nullptr);
     join.reset();
     // The transport's handlers use the server; the server's thread uses the transport.
     if (server) server->stop();

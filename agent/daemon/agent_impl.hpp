@@ -68,7 +68,12 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     void watch_interfaces();
 
     [[nodiscard]] std::string non_member_warning(const io::DialResults& meetings) const;
-    void add_remote_servers(std::vector<Member>& members) const;
+    void add_region_handlers(JoinHandlers& handlers);
+    [[nodiscard]] std::vector<membership::RemoteServer> remote_servers() const;
+    [[nodiscard]] Result<StreamRoute> route_to_region(const std::string& region,
+                                                      const std::string& opening) const;
+    std::unique_ptr<FileStream> read_in_region(const std::string& region,
+                                               const std::string& opening, FileReceiver receiver);
     void answer_regions_calls();
     // Returns the TLS, gossip key and limit options for a transport that listens on or dials this
     // port.
@@ -95,7 +100,7 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     void abandon(RequestHandle handle) override;
     [[nodiscard]] const Config& config() const override { return *current_config; }
     [[nodiscard]] Result<void> reload() override;
-    bool forget_remote_server(const std::string& name) override;
+    bool spread_force_leave(const std::string& name, bool prunes) override;
     [[nodiscard]] std::string http_address() const;
     [[nodiscard]] AgentFacts facts() const override;
     [[nodiscard]] Uuid mint() override;
@@ -150,7 +155,6 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     std::unique_ptr<io::Transport> transport;
     std::unique_ptr<NodeAuthenticator> node_authenticator;  // only on a server with TLS and ACLs
     std::unique_ptr<ServerLink> link;
-    std::shared_ptr<OtherRegions> other_regions;  // null if `join` is null
     std::unique_ptr<Join> join;
     std::unique_ptr<ClientHost> client;
     struct Inspecting;

@@ -179,12 +179,17 @@ AgentFacts Agent::Impl::facts() const {
         own.set_status("alive");
     }
     facts.members = members_of(list, config_);
-    add_remote_servers(facts.members);
+    for (const membership::RemoteServer& other : remote_servers()) {
+        const auto member = std::ranges::find(facts.members, other.card.id.text(), &Member::id);
+        if (member != facts.members.end()) member->bootstrap_expect = other.card.bootstrap_expect;
+    }
     return facts;
 }
 
 std::unique_ptr<FileStream> Agent::Impl::read_files(const Uuid& node, FileRequest request,
                                                     FileReceiver receiver) {
+    if (!request.region.empty())
+        return read_in_region(request.region, opening_for(node, request), std::move(receiver));
     const auto begin = [&](FileReceiver watched) -> std::unique_ptr<FileStream> {
         if (!client || node != node_id) {
             return open_remote_stream(poller, *transport, route_to(node),
@@ -211,6 +216,10 @@ LocalFiles Agent::Impl::find_files(const FileRequest& request) const {
 
 std::unique_ptr<FileStream> Agent::Impl::execute(const Uuid& node, TaskRequest task_request,
                                                  FileReceiver receiver) {
+    if (!task_request.region.empty()) {
+        return read_in_region(task_request.region, opening_for(node, task_request),
+                              std::move(receiver));
+    }
     if (client && node == node_id) {
         execute_locally(task_request, std::move(receiver));
         return nullptr;
@@ -277,6 +286,14 @@ void Agent::Impl::execute_locally(const TaskRequest& task_request, FileReceiver 
 
 std::unique_ptr<ExecStream> Agent::Impl::run(const Uuid& node, ExecRequest task_request,
                                              CommandReceiver receiver) {
+    if (!task_request.region.empty()) {
+        const auto to = route_to_region(task_request.region, opening_for(node, task_request));
+        if (to) return run_remotely(*to->transport, to->target, to->opening, std::move(receiver));
+        CommandOutput last;
+        last.failure = to.error();
+        receiver.on_output(std::move(last));
+        return nullptr;
+    }
     const auto begin = [&](CommandReceiver watched) {
         if (client && node == node_id) return client->run(task_request, std::move(watched));
         return run_remotely(*transport, route_to(node), opening_for(node, task_request),

@@ -39,6 +39,7 @@ Result<void> Agent::Impl::describe_server() {
     if (!opened) return tl::unexpected{opened.error()};
     server = std::move(*opened);
     serve_migration_token_checks(server->front_end());
+    answer_regions_calls();
     return {};
 }
 
@@ -60,6 +61,9 @@ NodeService::Local Agent::Impl::local_services() {
         return ask(std::move(request), std::move(on_response));
     };
     here.abandon = [this](RequestHandle handle) { abandon(handle); };
+    here.route_to_region = [this](const std::string& region, const std::string& opening) {
+        return route_to_region(region, opening);
+    };
     here.inspector = &inspector;
     here.checks_access = config_.security.acl.enabled;
     return here;
@@ -215,6 +219,7 @@ Result<void> Agent::Impl::start_join() {
     handlers.is_of_region = [this](const io::Peer& peer) {
         return rights.check(peer, PeerAction::join).has_value();
     };
+    add_region_handlers(handlers);
     const auto regions =
         std::make_shared<OtherRegions>(config_.server_dir() + "/other-regions", handshake.self);
     io::TransportOptions options = options_for(AgentPort::serf);
@@ -224,8 +229,7 @@ Result<void> Agent::Impl::start_join() {
                     config_.server_dir() + "/join-promise", regions, std::move(handlers));
     if (!started) return tl::unexpected{started.error()};
     join = std::move(*started);
-    other_regions = regions;
-    answer_regions_calls();
+    server->regions().connect(join.get());
     server->on_membership(
         [this](bool member) { member ? join->became_member() : join->lost_membership(); });
     return {};

@@ -123,6 +123,10 @@ struct Agent::Impl::Inspecting : Inspector {
     // ---- debug requests
 
     std::unique_ptr<FileStream> inspect(DebugRequest inspection, FileReceiver receiver) override {
+        if (!inspection.region.empty()) {
+            return agent.read_in_region(inspection.region, opening_for(inspection),
+                                        std::move(receiver));
+        }
         const auto begin = [&](FileReceiver watched) -> std::unique_ptr<FileStream> {
             const auto way = next_hop(inspection);
             if (way && *way) {

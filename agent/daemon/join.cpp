@@ -82,45 +82,6 @@ std::string Agent::Impl::non_member_warning(const io::DialResults& meetings) con
            "server.data_dir) and start it again";
 }
 
-void Agent::Impl::add_remote_servers(std::vector<Member>& members) const {
-    if (!other_regions) return;
-    for (const auto& [card, is_alive] : other_regions->servers()) {
-        schema::ServerInfo info;
-        info.set_id(card.id.raw());
-        info.set_name(card.name);
-        info.set_region(card.region);
-        info.set_datacenter(card.datacenter);
-        info.set_address(card.peer_address);
-        info.set_serf_address(card.join_address);
-        info.set_raft_protocol(card.raft_protocol);
-        info.set_release(card.release);
-        Member& member = members.emplace_back(member_of(info));
-        member.status = is_alive ? "alive" : "failed";
-        member.bootstrap_expect = card.bootstrap_expect;
-    }
-}
-
-void Agent::Impl::answer_regions_calls() {
-    server->front_end().on_call(
-        regions_call, [regions = other_regions](const server::RequestPtr& call, auto reply) {
-            const bool wants_all = call->host_call().payload() == all_regions;
-            std::set<std::string> names;
-            for (const auto& [card, is_alive] : regions->servers()) {
-                if (is_alive || wants_all) names.insert(card.region);
-            }
-            std::string lines;
-            for (const std::string& name : names) lines += name + "\n";
-            reply(std::move(lines));
-        });
-}
-
-bool Agent::Impl::forget_remote_server(const std::string& name) {
-    const auto is_meant = [&](const auto& one) { return one.card.name == name; };
-    if (!other_regions || std::ranges::none_of(other_regions->servers(), is_meant)) return false;
-    join->forget(name);
-    return true;
-}
-
 // Warns about a server of this region that belongs to another cluster. Two clusters never merge,
 // and the operator may not know that a server which first ran alone formed its own cluster.
 void Agent::Impl::greeted(const membership::Card& from) {

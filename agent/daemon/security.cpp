@@ -6,6 +6,7 @@
 #include "agent/log/log.hpp"
 #include "agent/server/membership/gossip_rotation.hpp"
 #include "engine/schema/server.pb.h"
+#include "engine/state/global_rows.hpp"
 
 namespace drover::agent {
 namespace {
@@ -57,8 +58,8 @@ io::TransportOptions Agent::Impl::options_for(AgentPort port) const {
     io::TransportOptions options;
     options.handshake_timeout = timeout_of(security.limits.rpc_handshake_timeout);
     // A node's templates may hold HubLimits::lookups_max blocking queries open, and its heartbeats
-    // must still get through.
-    if (port == AgentPort::rpc) options.incoming_requests_max = 12288;
+    // must still get through. Another region may forward as many.
+    options.incoming_requests_max = 12288;
     options.connections_per_address_max = security.limits.rpc_max_conns_per_client;
     // The serf port also needs TLS, because any peer on it can add a server to the cluster.
     if (security.tls.rpc) {
@@ -94,6 +95,11 @@ Result<GossipKeyReport> Agent::Impl::apply_key_request(const GossipKeyRequest& k
                         "the serf address of " + other.name() + " is not known yet; try again");
         }
         holders.push_back({other.name(), other.serf_address()});
+    }
+    // Servers before release 0.4.0 may refuse a request from another region.
+    for (const membership::RemoteServer& other : remote_servers()) {
+        if (!other.has_left && other.card.level_max >= state::regions_level)
+            holders.push_back({other.card.name, other.card.join_address});
     }
     return apply_to_all_keyrings(
         *gossip_keyring, key_request, holders,

@@ -144,6 +144,14 @@ void gather_evaluations(const state::StateView& view, Report& to) {
     to.gauges.push_back({"nomad.blocked_evals.total_quota_limit", 0});  // Drover has no quotas
 }
 
+void gather_replication(const schema::ServerStatus& status, Report& to) {
+    if (!status.has_replication()) return;
+    const std::chrono::duration<double> lag = Duration{status.replication().lag()};
+    const bool is_healthy = status.replication().problem().empty() && lag.count() == 0;
+    to.gauges.push_back({"nomad.replication.lag", lag.count()});
+    to.gauges.push_back({"nomad.replication.healthy", is_healthy ? 1.0 : 0.0});
+}
+
 void gather_state(const state::StateView& view, const Telemetry& telemetry, Report& to) {
     std::map<std::string, double> jobs{{"pending", 0.0}, {"running", 0.0}, {"dead", 0.0}};
     for (const state::JobPtr& job : view.jobs()) {
@@ -168,6 +176,7 @@ void gather_server(ServerHost& server, const Telemetry& telemetry, Report& to) {
         to.gauges.push_back({gauge.key(), gauge.value()});
     if (server.running() && server.meter().leads()) {
         gather_autopilot(server, to);
+        gather_replication(*server.regions().status(), to);
         const auto view =
             await_engine<state::StateView>([&](auto then) { server.show_state(std::move(then)); });
         if (view) gather_state(*view, telemetry, to);

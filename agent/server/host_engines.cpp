@@ -1,4 +1,4 @@
-// The part of ServerHost that runs the key rotator beside the server.
+// The part of ServerHost that runs the key rotator and the region gateway beside the server.
 #include <utility>
 
 #include "agent/log/log.hpp"
@@ -12,12 +12,15 @@ void ServerHost::Engines::step(Instant now, WallTime wall, std::vector<server::I
                                std::vector<server::Effect>& effects) {
     server.step(now, wall, std::move(inputs), effects);
     keys.step(now, wall, server.view(), server.leads(), key_effects);
+    gateway.step(now, wall, server.view(), server.leads(), {}, gateway_effects);
 }
 
 std::optional<Instant> ServerHost::Engines::next_deadline() const {
-    const auto of_server = server.next_deadline();
-    const auto of_keys = keys.next_deadline();
-    return of_keys && (!of_server || *of_keys < *of_server) ? of_keys : of_server;
+    std::optional<Instant> first = server.next_deadline();
+    for (const auto& other : {keys.next_deadline(), gateway.next_deadline()}) {
+        if (other && (!first || *other < *first)) first = other;
+    }
+    return first;
 }
 
 void ServerHost::carry_out_key_effects(Engines& engines) {
@@ -34,6 +37,20 @@ void ServerHost::carry_out_key_effects(Engines& engines) {
             });
         });
     }
+}
+
+void ServerHost::deliver_to_gateway(regions::Input input) {
+    if (!has_engine_) return;
+    engine_->visit([this, input = std::move(input)](Engines& engines) {
+        engines.gateway.step(io::now(), io::wall_now(), engines.server.view(),
+                             engines.server.leads(), {&input, 1}, engines.gateway_effects);
+        carry_out_gateway_effects(engines);
+    });
+}
+
+void ServerHost::carry_out_gateway_effects(Engines& engines) {
+    for (regions::Effect& effect : std::exchange(engines.gateway_effects, {}))
+        regions_.carry_out(effect);
 }
 
 }  // namespace drover::agent

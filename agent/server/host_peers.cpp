@@ -207,8 +207,11 @@ std::vector<server::ServerInfoPtr> ServerHost::servers() const {
 }
 
 schema::MemberList ServerHost::members() const {
-    const std::lock_guard lock{mutex_};
-    return book_.members(io::now(), leader_);
+    std::unique_lock lock{mutex_};
+    schema::MemberList list = book_.members(io::now(), leader_);
+    lock.unlock();
+    regions_.complete(list);
+    return list;
 }
 
 // The host answers member queries itself, because the engine does not know which connections are

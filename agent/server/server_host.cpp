@@ -236,14 +236,20 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
         }
     }
     engine_ = std::make_unique<Engine>(
-        Engines{std::move(*engine), control::KeyRotator{secrets::key_rules_of(config_.security)}},
+        Engines{std::move(*engine), control::KeyRotator{secrets::key_rules_of(config_.security)},
+                regions::Gateway{{config_.region, config_.server.authoritative_region,
+                                  config_.security.replication_token, config_.security.acl.enabled},
+                                 io::now(), *seed}},
         [this](Engines& engines, std::vector<server::Effect>& effects) {
             perform(engines.server, effects);
             carry_out_key_effects(engines);
+            carry_out_gateway_effects(engines);
         });
+    has_engine_ = true;
     running_ = true;
     engine_->start();
     engine_->deliver(server::TimePassed{});
+    regions_.deliver_members();
     if (const auto now = self(); now != engine_told.self) moved(now);  // in the meantime
     logins_ = Logins::start(front_end_, config_);
     return {};
@@ -252,10 +258,29 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
 // ---- requests
 
 std::uint64_t ServerHost::ask(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
-    return front_end_.ask(std::move(request), std::move(on_response), wake);
+    if (!regions::needs_gateway(*request, config_.region))
+        return front_end_.ask(std::move(request), std::move(on_response), wake);
+    if (running_)
+        return regions_.ask(std::move(request), regions::Origin::user, std::move(on_response));
+    on_response(failure(*request, Errc::no_leader, "No cluster leader"));
+    return 0;
 }
 
-void ServerHost::abandon(std::uint64_t asked) { front_end_.abandon(asked); }
+std::uint64_t ServerHost::ask_from_region(const std::string& bytes, OnResponse on_response) {
+    auto request = std::make_shared<schema::Request>();
+    if (!schema::parse_repairing(bytes, *request)) {
+        on_response(failure({}, Errc::invalid_argument, "the request cannot be decoded"));
+    } else if (!running_) {
+        on_response(failure(*request, Errc::no_leader, "No cluster leader"));
+    } else {
+        return regions_.ask(std::move(request), regions::Origin::region, std::move(on_response));
+    }
+    return 0;
+}
+
+void ServerHost::abandon(std::uint64_t asked) {
+    if (!regions_.abandon(asked)) front_end_.abandon(asked);
+}
 
 std::uint64_t ServerHost::ask_engine(server::RequestPtr request, OnResponse on_response,
                                      io::Wake wake) {
@@ -351,6 +376,7 @@ void ServerHost::request(const io::Peer& from, std::string bytes, const io::Resp
         auto check = std::make_shared<schema::Request>(*request);
         check->set_consistency(schema::STALE);
         check->clear_query();
+        check->clear_region();
         check->mutable_query()->mutable_check_access()->set_need("node:read");
         answer = [this, request, respond = std::move(answer)](const server::ResponsePtr& verdict) {
             if (verdict->has_failure() || !answer_members_query(*request, respond))

@@ -21,6 +21,7 @@
 #include "agent/server/login/logins.hpp"
 #include "agent/server/meter.hpp"
 #include "agent/server/plan_markers.hpp"
+#include "agent/server/region_host.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/membership/address_book.hpp"
 #include "engine/membership/boundary.hpp"
@@ -83,7 +84,10 @@ public:
     // Before start() nobody leads.
     std::uint64_t ask(server::RequestPtr request, OnResponse on_response,
                       io::Wake wake = io::Wake::now);
+    // The same for an encoded request that a server of another region has forwarded.
+    std::uint64_t ask_from_region(const std::string& bytes, OnResponse on_response);
     void abandon(std::uint64_t asked);
+    [[nodiscard]] RegionHost& regions() { return regions_; }
     // Every ask() passes it. This agent's own work asks it as a server.
     [[nodiscard]] FrontEnd& front_end() { return front_end_; }
 
@@ -122,11 +126,13 @@ public:
     void on_membership(std::function<void(bool member)> callback);
 
 private:
-    // The key rotator shares the server's thread and timer.
+    // The key rotator and the region gateway share the server's thread and timer.
     struct Engines {
         Recorded<server::Server> server;
         control::KeyRotator keys;
+        regions::Gateway gateway;
         std::vector<control::KeyEffect> key_effects{};
+        std::vector<regions::Effect> gateway_effects{};
 
         void step(Instant now, WallTime wall, std::vector<server::Input> inputs,
                   std::vector<server::Effect>& effects);
@@ -147,6 +153,8 @@ private:
     void perform(server::Server& engine, std::vector<server::Effect>& effects);
     void carry_out(server::Effect& effect);
     void carry_out_key_effects(Engines& engines);
+    void carry_out_gateway_effects(Engines& engines);
+    void deliver_to_gateway(regions::Input input);
     void write_log(const raft::WriteLog& write);
     void halted(const std::string& reason);
     void note_durable(const std::optional<raft::EntryId>& last);
@@ -203,6 +211,7 @@ private:
     std::function<void(bool)> on_membership_;
     std::atomic<std::uint64_t> leader_{0};
     std::atomic<bool> running_{false};
+    std::atomic<bool> has_engine_{false};  // stays set after a halt
 
     io::WorkerPool queries_{{.threads = 2}};
     PlanMarkers plan_markers_;
@@ -221,7 +230,12 @@ private:
          [this](std::uint64_t asked) { abandon_in_engine(asked); },
          [this](std::uint64_t raft_id, server::RequestPtr request, OnResponse on_response) {
              ask_server(raft_id, std::move(request), std::move(on_response));
+         },
+         [this](server::RequestPtr request, OnResponse on_response) {
+             regions_.ask(std::move(request), regions::Origin::server, std::move(on_response));
          }}};
+    RegionHost regions_{config_.region, front_end_,
+                        [this](regions::Input input) { deliver_to_gateway(std::move(input)); }};
     std::unique_ptr<Logins> logins_;
 };
 

@@ -24,6 +24,7 @@ struct DebugRequest {
     bool other_form{};        // log lines as JSON, or a profile as text
     std::uint32_t seconds{};  // duration of a profile
     std::string token{};      // the caller's ACL token
+    std::string region{};     // empty means this agent's region
 };
 
 constexpr std::uint32_t profile_seconds_max = 600;

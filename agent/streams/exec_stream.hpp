@@ -19,8 +19,9 @@ struct ExecRequest {
     std::string task;
     std::vector<std::string> arguments;  // the program, then its arguments
     bool tty{};
-    std::string token{};  // the caller's ACL token
-    bool sees_node{};     // the task has no file isolation, so alloc-node-exec is required
+    std::string token{};   // the caller's ACL token
+    bool sees_node{};      // the task has no file isolation, so alloc-node-exec is required
+    std::string region{};  // empty means this agent's region
 };
 
 struct CommandInput {

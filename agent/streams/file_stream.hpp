@@ -35,7 +35,8 @@ struct FileRequest {
     Wanted wanted = Wanted::output;
     std::string path{};  // unused for logs
     std::optional<std::int64_t> limit{};
-    std::string token{};  // the caller's ACL token
+    std::string token{};   // the caller's ACL token
+    std::string region{};  // empty means this agent's region
 };
 // `later` means that the receiver is full and must be offered the same chunk again. `never` means
 // that the receiver is gone.

@@ -209,6 +209,13 @@ std::string opening_for(const DebugRequest& inspection) {
     return opening.SerializeAsString() + caller_bytes({inspection.token});
 }
 
+std::string opening_for_region(const std::string& region, const std::string& opening) {
+    wire::NodeRequest message;
+    message.mutable_for_region()->set_region(region);
+    message.mutable_for_region()->set_opening(opening);
+    return message.SerializeAsString();
+}
+
 std::optional<NodeRequest> read_opening(const std::string& bytes) {
     schema::LogStreamOpening output;
     wire::NodeRequest other;
@@ -219,6 +226,8 @@ std::optional<NodeRequest> read_opening(const std::string& bytes) {
                           .data_proof = other.caller().data_proof()};
     const auto allocation = Uuid::from_raw(output.allocation_id());
     request.inspection = read_inspection(other);
+    request.region = other.for_region().region();
+    request.inner_opening = other.for_region().opening();
     if (!allocation || request.inspection) return request;
     if (other.has_restart_tasks()) {
         const auto& message = other.restart_tasks();

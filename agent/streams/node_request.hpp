@@ -32,6 +32,8 @@ struct Credential {
 [[nodiscard]] std::string opening_for(const Uuid& node, const TaskRequest& operation);
 [[nodiscard]] std::string opening_for(const Uuid& node, const ExecRequest& operation);
 [[nodiscard]] std::string opening_for(const DebugRequest& inspection);
+// Wraps one of the openings above for a server that is to pass it on.
+[[nodiscard]] std::string opening_for_region(const std::string& region, const std::string& opening);
 
 struct NodeRequest {
     std::optional<Uuid> node;  // empty if the id is missing or malformed
@@ -41,6 +43,8 @@ struct NodeRequest {
     Credential credential{};
     // This is set instead of `file`. A debug request may name a server rather than a node.
     std::optional<DebugRequest> inspection{};
+    // If `region` is set, the stream goes on to that region with `inner_opening`.
+    std::string region{}, inner_opening{};
 };
 // Returns nullopt if the bytes cannot be decoded.
 [[nodiscard]] std::optional<NodeRequest> read_opening(const std::string& bytes);

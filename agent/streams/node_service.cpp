@@ -35,6 +35,7 @@ struct NodeService::Impl {
     void serve_allowed(const NodeRequest& request, const Grant& grant, const io::Stream& stream);
     void serve_inspection(io::Transport& transport, DebugRequest inspection, const Grant& grant,
                           const io::Stream& stream);
+    void proxy_to_region(const NodeRequest& request, const io::Stream& stream);
     void proxy_to(io::Transport& transport, const io::Target& next, const std::string& opening,
                   const Grant& grant, const io::Stream& stream);
 
@@ -186,6 +187,16 @@ void NodeService::Impl::proxy_to(io::Transport& transport, const io::Target& nex
     });
 }
 
+void NodeService::Impl::proxy_to_region(const NodeRequest& request, const io::Stream& stream) {
+    if (!forwards) return refuse(stream, Errc::not_found, "this agent is not a server");
+    const auto inner = read_opening(request.inner_opening);
+    if (!inner || !inner->region.empty())
+        return refuse(stream, Errc::invalid_argument, "the request cannot be decoded");
+    const auto route = here.route_to_region(request.region, request.inner_opening);
+    if (!route) return refuse(stream, route.error().code, route.error().message);
+    proxy_to(*route->transport, route->target, route->opening, Grant{}, stream);
+}
+
 NodeService::NodeService(Poller& poller, std::string local_node, Local here, bool forwards)
     : impl_{std::make_unique<Impl>(poller, std::move(local_node), std::move(here), forwards)} {}
 
@@ -203,6 +214,11 @@ void NodeService::close() {
 void NodeService::serve(io::Transport& transport, const std::string& bytes, io::Stream stream) {
     const auto request = read_opening(bytes);
     if (!request) return refuse(stream, Errc::invalid_argument, "the request cannot be decoded");
+    if (!request->region.empty()) {
+        return impl_->strand.post([impl = impl_.get(), wanted = *request, stream] {
+            impl->proxy_to_region(wanted, stream);
+        });
+    }
     const bool is_here = request->node && request->node->text() == impl_->local_node;
     if (!request->inspection && (!request->node || (!is_here && !impl_->forwards)))
         return refuse(stream, Errc::not_found, "this agent does not know the node");

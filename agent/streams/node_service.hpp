@@ -11,6 +11,7 @@
 #include "agent/rpc/ask_server.hpp"
 #include "agent/streams/file_stream.hpp"
 #include "agent/streams/file_streams.hpp"
+#include "agent/streams/stream_route.hpp"
 #include "agent/streams/task_requests.hpp"
 #include "io/runtime/poller.hpp"
 #include "io/transport/transport.hpp"
@@ -32,6 +33,8 @@ public:
         // ask and abandon work as in Backend. They send the ACL queries to the servers.
         std::function<RequestHandle(RequestPtr, OnResponse)> ask;
         std::function<void(RequestHandle)> abandon;
+        std::function<Result<StreamRoute>(const std::string& region, const std::string& opening)>
+            route_to_region;
         bool checks_access{};
         const std::atomic<Inspector*>* inspector{};  // holds null while the agent starts
     };

@@ -43,6 +43,7 @@ struct TaskRequest {
     ScheduleOverride hours{};
     std::string token{};  // the caller's ACL token
     LogSearch search{};
+    std::string region{};  // empty means this agent's region
 };
 
 // The part of the backend that sends task requests and exec sessions to any node of the cluster.

@@ -71,6 +71,8 @@ NamespaceCapability capability_for(schema::UpdateDeploymentRequest::Action actio
             return NamespaceCapability::promote_deployment;
         case schema::UpdateDeploymentRequest::SET_HEALTH:
             return NamespaceCapability::set_alloc_health_deployment;
+        case schema::UpdateDeploymentRequest::UNBLOCK:
+            return NamespaceCapability::unblock_deployment;
         default:
             return NamespaceCapability::submit_job;
     }

@@ -369,10 +369,11 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
     const state::JobKey key{deployment.namespace_(), deployment.job_id()};
     const state::JobPtr job = view.job(key);
     const Uuid id = state::to_uuid(deployment.id());
-    if (!job) return nullptr;
+    // A blocked deployment is complete here, and the region gateway ends it.
+    if (!job || deployment.status() == "blocked") return nullptr;
     const Rows rows = view.allocations_by_deployment(id);
     const RowsByGroup groups = by_group(rows);
-    const bool paused = deployment.status() == "paused";
+    const bool paused = deployment.status() == "paused" || deployment.status() == "pending";
     Verdict verdict;
     if (const auto deadline = progress_deadline(deployment, groups); deadline && !paused) {
         if (const auto due = progress_due(deployment, *deadline, watch, moment)) {

@@ -217,7 +217,7 @@ constexpr BoundRow rows[]{
     {"CheckRestart", "grace", saturates},
 
     // ---- the envelope of a request
-    {"Request", "region", compared},
+    {"Request", "region region_hops", compared},
     {"Request", "namespace", a_job_key},
     {"Request", "authentication", {.reason = "it is only compared, and is not stored"}},
     {"Request", "timeout_ns", {.reason = "the server waits an hour at most"}},
@@ -300,6 +300,11 @@ constexpr BoundRow rows[]{
     {"AutopilotConfiguration",
      "last_contact_threshold_ns server_stabilization_time_ns max_trailing_logs min_quorum",
      compared},
+
+    // ---- regions
+    {"Request", "change_region", {.reason = "only the leader makes it, in batches"}},
+    {"Request", "set_authority advance_deployment", stored_as_is(mib)},
+    {"Query", "replication rollouts", compared},
 
     // ---- reads
     {"Query", "min_index known_index prefix next_token per_page turn_size", compared},

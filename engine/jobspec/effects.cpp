@@ -34,8 +34,8 @@ constexpr std::array table{
           "affinities spreads task_groups update periodic parameterized_job reschedule migrate "
           "meta ui stop parent_id dispatched dispatch_idempotency_token payload nomad_token_id "
           "status status_description stable version submit_time create_index modify_index "
-          "job_modify_index version_tag consul_namespace vault_namespace",
-          "multiregion"},
+          "job_modify_index version_tag consul_namespace vault_namespace multiregion",
+          ""},
     Parts{"TaskGroup",
           "name count constraints affinities spreads tasks volumes restart_policy disconnect "
           "reschedule_policy ephemeral_disk update migrate networks meta shutdown_delay "
@@ -94,6 +94,10 @@ constexpr std::array working_messages{
     "TaskScheduleCron",
     "WaitConfig",
     "UpdateStrategy",
+    "Multiregion",
+    "MultiregionStrategy",
+    "MultiregionRegion",
+    "MultiregionRollout",
     "PeriodicConfig",
     "ParameterizedJobConfig",
     "JobUI",

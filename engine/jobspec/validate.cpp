@@ -5,6 +5,7 @@
 #include "engine/cron/schedule.hpp"
 #include "engine/jobspec/bounds.hpp"
 #include "engine/jobspec/effects.hpp"
+#include "engine/jobspec/multiregion.hpp"
 #include "engine/jobspec/validator.hpp"
 
 namespace drover::jobspec {
@@ -179,6 +180,8 @@ Validation validate(const schema::Job& job, const ValidationLimits& limits) {
 Validation review(const schema::Job& job, const ValidationLimits& limits) {
     Validation validation = validate(job, limits);
     warn_of_ignored_fields(job, Findings{validation, {}});
+    for (std::string& one : multiregion_warnings(job))
+        validation.warnings.push_back(std::move(one));
     std::set<std::string> said;
     std::erase_if(validation.warnings, [&](const auto& one) { return !said.insert(one).second; });
     return validation;

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <variant>
@@ -15,6 +16,10 @@
 #include "engine/base/report.hpp"
 #include "engine/base/time.hpp"
 #include "engine/base/uuid.hpp"
+
+namespace drover::schema {
+class Gossip;
+}
 
 namespace drover::membership {
 
@@ -67,6 +72,7 @@ struct Hello {
     Card from;
     std::vector<Card> known;
     bool answer_wanted{};
+    std::shared_ptr<const schema::Gossip> gossip{};  // set only by Federation
 };
 // With a promise that is decided it asks for nothing: it tells so, and any of its servers may.
 struct PromiseRequested {

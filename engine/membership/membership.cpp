@@ -134,6 +134,7 @@ void Membership::receive(const Hello& hello) {
         if (hello.answer_wanted) greet(hello.from.join_address, false);
         return;
     }
+    if (hello.gossip) return;  // it is for Federation, whose card does not follow the membership
     const Card* const known = known_.find(hello.from.id);
     const Card before = known == nullptr ? hello.from : *known;
     remember(hello.from, Source::itself);

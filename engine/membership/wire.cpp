@@ -109,7 +109,8 @@ Result<Message> read_hello(const schema::MembershipMessage::Hello& in) {
     auto known = read_cards(in.known());
     if (!from) return tl::unexpected{from.error()};
     if (!known) return tl::unexpected{known.error()};
-    return Hello{std::move(*from), std::move(*known), in.answer_wanted()};
+    return Hello{std::move(*from), std::move(*known), in.answer_wanted(),
+                 in.has_gossip() ? std::make_shared<const schema::Gossip>(in.gossip()) : nullptr};
 }
 
 Result<Message> read_request(const schema::MembershipMessage::PromiseRequested& in) {
@@ -129,6 +130,7 @@ std::string encode(const Message& message) {
                          for (const auto& card : one.known)
                              fill(*out.mutable_hello()->add_known(), card);
                          out.mutable_hello()->set_answer_wanted(one.answer_wanted);
+                         if (one.gossip) *out.mutable_hello()->mutable_gossip() = *one.gossip;
                      },
                      [&](const PromiseRequested& one) {
                          fill(*out.mutable_promise_requested()->mutable_from(), one.from);

@@ -10,6 +10,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/schema/diff.pb.h"
 #include "engine/schema/entry.pb.h"
+#include "engine/schema/federation.pb.h"
 #include "engine/schema/json.hpp"
 #include "engine/schema/options.pb.h"
 #include "engine/schema/periodic_launch.pb.h"
@@ -100,7 +101,7 @@ Plans reach_all() {
     Plans plans;
     for (const pb::Descriptor* root :
          {Entry::descriptor(), Request::descriptor(), Response::descriptor(), JobDiff::descriptor(),
-          PeriodicLaunch::descriptor(), Overview::descriptor()}) {
+          PeriodicLaunch::descriptor(), Overview::descriptor(), RegionSummaries::descriptor()}) {
         // Whatever stands in the same files, used by the envelopes or not.
         for (int i = 0; i < root->file()->message_type_count(); ++i) {
             reach(*root->file()->message_type(i), plans);

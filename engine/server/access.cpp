@@ -5,6 +5,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/draft.hpp"
+#include "engine/server/write_check.hpp"
 
 namespace drover::server {
 
@@ -65,6 +66,17 @@ void Server::Core::confirm_leadership(Step& step, RequestKey key) {
         (void)leadership_->leader.heard_of(*id, step.now);
     requests_.give_back(key);
     ask_read_index(step, key);
+}
+
+void Server::Core::answer_check(Step& step, RequestKey key, const schema::Entry& drafted) {
+    const Pending& pending = requests_.at(key);
+    if (!pending.has_caught_up) return confirm_leadership(step, key);
+    auto checked = check_write(view(), state_.config(), drafted);
+    if (!checked) return refuse(step, key, std::move(checked.error()));
+    schema::Response response = new_response(*pending.request);
+    response.set_index(view().applied_index());
+    *response.mutable_write_checked() = std::move(*checked);
+    respond(step, key, std::move(response));
 }
 
 void Server::Core::renew_lock(Step& step, RequestKey key) {

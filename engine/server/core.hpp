@@ -172,6 +172,7 @@ private:
     [[nodiscard]] bool admit_read(Step& step, RequestKey key);
     void confirm_leadership(Step& step, RequestKey key);
     void renew_lock(Step& step, RequestKey key);
+    void answer_check(Step& step, RequestKey key, const schema::Entry& drafted);
 
     // own_answers.cpp; what this server knows beside the state
     [[nodiscard]] control::AutopilotConfig autopilot_config() const;

@@ -85,6 +85,9 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_change_acl(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_change_variable(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_change_root_key(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_change_region(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_set_authority(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_advance_deployment(const DraftContext& context);
 // Each checks what a request wrote and completes it for the log; draft_login.cpp.
 [[nodiscard]] Result<void> complete_auth_method(const DraftContext& context,
                                                 schema::AclAuthMethod& method);

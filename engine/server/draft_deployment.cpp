@@ -26,6 +26,8 @@ const char* too_late_for(schema::UpdateDeploymentRequest::Action action) {
             return "can't resume terminal deployment";
         case schema::UpdateDeploymentRequest::PROMOTE:
             return "can't promote terminal deployment";
+        case schema::UpdateDeploymentRequest::UNBLOCK:
+            return "can't unblock terminal deployment";
         default:
             return "can't set health of allocations for a terminal deployment";
     }
@@ -66,6 +68,9 @@ void fill(schema::DeploymentChange& change, const DraftContext& context,
                                          context.mint);
         case schema::UpdateDeploymentRequest::PAUSE:
             return set_status(change, deployment, "paused", "Deployment is paused");
+        case schema::UpdateDeploymentRequest::UNBLOCK:
+            change.mutable_status()->set_expected_status("blocked");
+            return set_status(change, deployment, "successful", "Deployment was unblocked");
         case schema::UpdateDeploymentRequest::RESUME:
             set_status(change, deployment, "running", "Deployment is running");
             break;
@@ -100,6 +105,12 @@ Result<Draft> draft_update_deployment(const DraftContext& context) {
     const state::DeploymentPtr deployment = context.view.deployment(id);
     if (!deployment) return fail(Errc::not_found, "deployment not found: " + id.text());
     if (is_over(*deployment)) return fail(Errc::invalid_argument, too_late_for(request.action()));
+    if (request.action() == schema::UpdateDeploymentRequest::UNBLOCK &&
+        deployment->status() != "blocked") {
+        return fail(Errc::invalid_argument,
+                    "deployment " + id.text() + " is " + deployment->status() +
+                        ": only a blocked deployment can be unblocked");
+    }
     auto entry = entry_for(context);
     auto& body = *entry->mutable_change_deployment();
     body.set_deployment_id(deployment->id());

@@ -7,9 +7,11 @@
 #include "engine/jobspec/bounds.hpp"
 #include "engine/jobspec/implied_constraints.hpp"
 #include "engine/jobspec/jobspec.hpp"
+#include "engine/jobspec/multiregion.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/server/draft.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/global_rows.hpp"
 #include "engine/state/group_index.hpp"
 #include "engine/state/names.hpp"
 #include "engine/state/scheduler_configuration.hpp"
@@ -137,6 +139,16 @@ void warn_of_idle_memory_max(const state::StateView& view, const schema::Job& jo
     }
 }
 
+// The region gateway adds the rollout wherever the block has an effect.
+void warn_of_idle_multiregion(const state::StateView& view, const schema::Job& job,
+                              std::vector<std::string>& warnings) {
+    if (!jobspec::is_multiregion(job) || job.multiregion().has_rollout()) return;
+    warnings.push_back(std::string{"multiregion has no effect, and the job runs only here: "} +
+                       (view.feature_level() < state::regions_level
+                            ? "it needs feature level 4; run `drover operator upgrade finalize`"
+                            : "no other region has joined; run `drover server join`"));
+}
+
 // Source of the usual size is kept, and nobody waits for a job because of it.
 std::string keep_source(const DraftContext& context, schema::JobRegistration& body) {
     const auto& request = context.request.register_job();
@@ -213,6 +225,7 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
         return tl::unexpected{allowed.error()};
     }
     warn_of_idle_memory_max(view, admitted.job, validation.warnings);
+    warn_of_idle_multiregion(view, admitted.job, validation.warnings);
     require_external_servers(view, admitted.job, validation.warnings);
     admitted.warnings = jobspec::warning_text(validation.warnings);
     return admitted;
@@ -233,6 +246,10 @@ Result<Draft> draft_register_job(const DraftContext& context) {
                               context.job_bounds);
     if (!admitted) return tl::unexpected{admitted.error()};
     schema::Job& job = admitted->job;
+    if (jobspec::is_multiregion(job) && !job.multiregion().has_rollout() &&
+        state::region_row(context.view.tables()) != nullptr) {
+        return fail(Errc::overloaded, "this server does not know the other regions yet; try again");
+    }
     keep_origin(context, job);
     if (request.preserve_resources()) keep_resources(context.view, job);
     if (auto within = check_preserved(context, job); !within) return tl::unexpected{within.error()};

@@ -154,9 +154,7 @@ void Server::Core::execute(Step& step, RequestKey key) {
                           pending.caller,
                           config_.acl.token_lifetime,
                           config_.job_bounds});
-    if (!drafted) {
-        return refuse(step, key, std::move(drafted.error()));
-    }
+    if (!drafted) return refuse(step, key, std::move(drafted.error()));
     pending.warnings = std::move(drafted->warnings);
     if (!drafted->entry) {
         SOMETIMES("server.write_changes_nothing");
@@ -167,6 +165,7 @@ void Server::Core::execute(Step& step, RequestKey key) {
         heard_of_node(step, *request, response);
         return respond(step, key, std::move(response));
     }
+    if (request->check_only()) return answer_check(step, key, *drafted->entry);
     if (!pending.has_caught_up && is_ahead_of_view(*request)) return confirm_leadership(step, key);
     const auto receipt = propose(step, drafted->entry, key);
     if (receipt) {
@@ -290,6 +289,20 @@ void Server::Core::expire(Step& step, RequestKey key) {
     }
 }
 
+namespace {
+
+// A follower may apply a job before the leader's response arrives, and the entry has no warnings.
+std::string job_warnings(const state::StateView& view, const schema::Request& request,
+                         const schema::Entry& entry, const Config& config) {
+    if (!request.has_register_job() && !request.has_revert_job()) return {};
+    const schema::Job& job =
+        request.has_register_job() ? request.register_job().job() : entry.register_job().job();
+    const auto admitted = admit_job(view, request, job, config.job_max_count, config.job_bounds);
+    return admitted ? admitted->warnings : std::string{};
+}
+
+}  // namespace
+
 void Server::Core::answer_written(Step& step, RequestKey key, const schema::Entry& entry,
                                   const state::ApplyResult& result) {
     const Pending& pending = requests_.at(key);
@@ -298,7 +311,9 @@ void Server::Core::answer_written(Step& step, RequestKey key, const schema::Entr
     if (result.outcome == state::Applied::done) {
         fill_written(response, *pending.request, entry, view());
         if (response.has_job_written()) {
-            response.mutable_job_written()->set_warnings(pending.warnings);
+            response.mutable_job_written()->set_warnings(
+                pending.forwarded_to ? job_warnings(view(), *pending.request, entry, config_)
+                                     : pending.warnings);
         }
         heard_of_node(step, *pending.request, response);
     } else if (entry.has_change_variable() && result.error.code == Errc::conflict) {

@@ -88,6 +88,11 @@ constexpr std::array writes{
     Write{Request::kChangeVariable, draft_change_variable, fill_variable_response},
     Write{Request::kChangeRootKey, draft_change_root_key, fill_root_key_response},
 
+    // ---- regions
+    Write{Request::kChangeRegion, draft_change_region},
+    Write{Request::kSetAuthority, draft_set_authority},
+    Write{Request::kAdvanceDeployment, draft_advance_deployment},
+
     // ---- the cluster
     Write{Request::kRegisterServer, draft_register_server},
     Write{Request::kTransferLeadership},

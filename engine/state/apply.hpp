@@ -183,6 +183,7 @@ void forget_restoration(Context& context);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::ServiceRemoval& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::NodePurge& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::JobRestart& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::RegionChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::AutopilotChange& body);
 
 }  // namespace drover::state

@@ -281,6 +281,12 @@ Result<void> check_deployment_status(const Context& context,
     const schema::Deployment* row = context.deployment(to_uuid(update.deployment_id()));
     std::string name = "deployment " + to_uuid(update.deployment_id()).text();
     if (row == nullptr) return fail(Errc::not_found, name + " not found");
+    if (!update.expected_status().empty()) {
+        const JobPtr job = context.job({row->namespace_(), row->job_id()});
+        if (row->status() != update.expected_status() || !job ||
+            job->version() != row->job_version())
+            return fail(Errc::conflict, name + " or its job has changed in the meantime");
+    }
     if (!deployment_terminal(*row)) return {};
     return fail(Errc::conflict, name + " has terminal status \"" + row->status() + "\"");
 }

@@ -134,6 +134,8 @@ void upsert_job(Context& context, schema::Job job) {
     JobPtr stored = context.job(key);
     job.set_create_index(stored ? stored->create_index() : context.index());
     job.set_version(stored ? stored->version() + 1 : 0);
+    if (job.parent_id().empty())
+        job.set_version(std::max(job.version(), job.multiregion().rollout().version()));
     job.set_modify_index(context.index());
     job.set_job_modify_index(context.index());
     job.set_stable(false);

@@ -94,6 +94,13 @@ Result<void> remove_namespace(Context& context, const std::string& name) {
 
 }  // namespace
 
+Result<void> check_name_unused(const Tables& tables, Table table, const std::string& name) {
+    if (table == Table::node_pools) return check_pool_unused(tables, name);
+    // Without its row, the default namespace is the built-in one again.
+    if (table != Table::namespaces || name == default_name) return {};
+    return check_namespace_unused(tables, name);
+}
+
 Result<void> apply_body(Context& context, const schema::NodePoolChange& body) {
     if (!body.has_pool()) return remove_pool(context, body.remove());
     const std::string& name = body.pool().name();

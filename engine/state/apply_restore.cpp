@@ -196,6 +196,14 @@ Result<void> State::restore(std::uint64_t index, const schema::StateRestoration&
     TableWriter write{fresh, index, result.changes};
     copy_rows(file->tables_, write, tables_.feature_level);
     for (const auto& row : tables_.of<Servers>().all()) write.put<Servers>(row);
+    // A snapshot from before the federation must not take the cluster's ID away.
+    if (!fresh.of<OwnRegion>().contains(OnlyRow::only)) {
+        for (const auto& row : tables_.of<OwnRegion>().all()) {
+            auto kept = std::make_shared<schema::Region>(*row);
+            kept->set_modify_index(index);
+            write.put<OwnRegion>(std::move(kept));
+        }
+    }
     if (tables_.feature_level != 0) write.set_feature_level(tables_.feature_level);
     const std::uint32_t level = effective_level(tables_.feature_level);
     if (level >= names_level && effective_level(file->tables_.feature_level) < names_level) {

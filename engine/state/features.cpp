@@ -24,7 +24,8 @@ constexpr std::array<std::uint32_t, 8> third_types{
     schema::Entry::kNoteDeparture,  schema::Entry::kStageRestoration, schema::Entry::kChangeAcl,
     schema::Entry::kChangeVariable, schema::Entry::kChangeRootKey,    schema::Entry::kRemoveService,
     schema::Entry::kPurgeNode,      schema::Entry::kChangeAutopilot};
-constexpr std::array<std::uint32_t, 1> fourth_types{schema::Entry::kRestartJob};
+constexpr std::array<std::uint32_t, 2> fourth_types{schema::Entry::kRestartJob,
+                                                    schema::Entry::kChangeRegion};
 constexpr std::array<std::uint32_t, 1> rehearsal_types{schema::Entry::kRehearse};
 
 constexpr std::array<FeatureLevel, 5> levels{
@@ -49,7 +50,8 @@ constexpr std::array<FeatureLevel, 5> levels{
                  "the secrets of auth methods are encrypted, a key file also wraps the root "
                  "keys that were made before it was set, evaluations keep their plan annotations, "
                  "a service without allocations is pending, snapshots with very deeply nested "
-                 "jobs can be restored, and the servers carry out rolling restarts of jobs",
+                 "jobs can be restored, the servers carry out rolling restarts of jobs, and "
+                 "regions replicate from their authority and run multiregion jobs",
                  fourth_types},
     FeatureLevel{rehearsal_level, "after 0.4.0",
                  "the rehearsal entry, which tests stand behind this level", rehearsal_types}};
@@ -85,6 +87,8 @@ bool has_parts_of_third_level(const schema::Entry& entry) {
 
 bool has_parts_of_fourth_level(const schema::Entry& entry) {
     return entry.change_root_key().has_rewrap() || entry.change_acl().reseal() ||
+           entry.register_job().job().multiregion().has_rollout() ||
+           !entry.change_deployment().status().expected_status().empty() ||
            !sealed_secrets_of(entry.change_acl().put_auth_method()).empty();
 }
 

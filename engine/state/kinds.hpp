@@ -26,6 +26,7 @@ class AclToken;
 class AutopilotConfiguration;
 class JobSubmission;
 class OneTimeToken;
+class Region;
 class RestorationPiece;
 class RootKey;
 class ServiceRegistration;
@@ -64,6 +65,7 @@ enum class Table : std::uint8_t {
     root_keys = 24,
     services = 25,
     autopilot = 26,
+    region = 27,
 };
 
 // ---- row keys
@@ -302,12 +304,17 @@ struct AutopilotSettings : Kind<Table::autopilot, schema::AutopilotConfiguration
     static constexpr std::string_view name = "autopilot";
 };
 
+struct OwnRegion : Kind<Table::region, schema::Region, OnlyRow> {
+    static constexpr std::uint32_t since = 4;
+    static constexpr std::string_view name = "region";
+};
+
 // The kinds in table-number order, which is also the order of a snapshot's sections.
 using Kinds = std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations,
                          AllocationJobs, Deployments, Servers, PeriodicLaunches, NodePools,
                          Namespaces, ScalingEvents, RestorationPieces, JobSubmissions, AclPolicies,
                          AclRoles, AclTokens, OneTimeTokens, AclBootstraps, AuthMethods,
-                         BindingRules, Variables, RootKeys, Services, AutopilotSettings>;
+                         BindingRules, Variables, RootKeys, Services, AutopilotSettings, OwnRegion>;
 
 // A plain kind stores its rows as unmodified messages. Only Allocations and AllocationJobs do not.
 template <class Kind>

@@ -6,6 +6,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/state/apply.hpp"
+#include "engine/state/global_rows.hpp"
 #include "engine/state/writer.hpp"
 
 namespace drover::state {
@@ -33,12 +34,15 @@ Result<void> dispatch_later_levels(Context& context, const schema::Entry& entry)
             return apply_body(context, entry.change_autopilot());
         case Body::kRestartJob:
             return apply_body(context, entry.restart_job());
+        case Body::kChangeRegion:
+            return apply_body(context, entry.change_region());
         default:
             return fail(Errc::internal, "an entry that no applier takes reached them");
     }
 }
 
 Result<void> dispatch(Context& context, const schema::Entry& entry) {
+    if (auto may = check_authority(context.tables(), entry); !may) return may;
     using Body = schema::Entry;
     switch (entry.body_case()) {
         case Body::kRegisterJob:

@@ -34,6 +34,8 @@ std::optional<Cause> deployment_cause(const state::StateView& view, const state:
         return make_cause(Cause::FAILING, Cause::DEPLOYMENT,
                           "the deployment of " + version + " ended with " + progress + ": " +
                               deployment->status_description());
+    if (status == "pending" || status == "blocked")
+        return make_cause(Cause::WAITING, Cause::DEPLOYMENT, deployment->status_description());
     if (status == "paused")
         return make_cause(Cause::WAITING, Cause::DEPLOYMENT,
                           "the deployment is paused with " + progress);

@@ -41,7 +41,8 @@ public:
         const bool deploys =
             deployment && deployment->job_create_index() == job_.create_index() &&
             deployment->job_version() == job_.version() &&
-            (deployment->status() == "running" || deployment->status() == "paused");
+            (deployment->status() == "running" || deployment->status() == "paused" ||
+             deployment->status() == "pending" || deployment->status() == "blocked");
         if (deploys && !has({Cause::DEPLOYMENT, Cause::PROMOTION}))
             return "has no cause for its unfinished deployment";
         if (std::ranges::count(causes_, "", &Cause::text) != 0) return "has a cause without a text";

@@ -141,10 +141,22 @@ std::optional<OneRun> read_one_run(const Arguments& arguments) {
     const auto seeds = seeds_for(file->scenario, arguments);
     if (!seeds || !find_releases({file->scenario})) return std::nullopt;
     print_warnings(file->scenario);
+    if (file->scenario.regions) {
+        std::cerr << "sim: this command sees only the first region, "
+                  << file->scenario.cluster.region << "\n";
+    }
     if (file->scenario.swarm.draws_everything) file = drawn_scenario(file->scenario, seeds->first);
     if (file) return OneRun{std::move(*file), seeds->first};
     std::cerr << file.error().message << "\n";
     return std::nullopt;
+}
+
+bool has_one_cluster(const Scenario& scenario) {
+    if (scenario.regions) {
+        std::cerr << "sim: this command does not support scenarios with regions; use sim run "
+                     "--trace, which lists every step\n";
+    }
+    return !scenario.regions;
 }
 
 bool write_output(const Arguments& arguments, std::string_view text) {

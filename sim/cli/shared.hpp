@@ -32,6 +32,8 @@ struct OneRun {
 };
 // Reads the FILE and --seed of a subcommand that works on a single run.
 [[nodiscard]] std::optional<OneRun> read_one_run(const Arguments& arguments);
+// Prints an error if the scenario has regions.
+[[nodiscard]] bool has_one_cluster(const Scenario& scenario);
 // Reads the FILE of a subcommand that works on a snapshot.
 [[nodiscard]] std::optional<Backup> read_backup_argument(const Arguments& arguments);
 // Prints the message, and returns exit_usage.

@@ -57,7 +57,7 @@ int shrink_command(const Arguments& arguments) {
     const auto limit = sim::parse_duration(arguments.limit.empty() ? "4m" : arguments.limit);
     if (!limit) std::cerr << "sim: --limit: " << limit.error().message << "\n";
     const auto one = limit ? read_one_run(arguments) : std::nullopt;
-    if (!one) return exit_usage;
+    if (!one || !has_one_cluster(one->file.scenario)) return exit_usage;
     const Scenario& scenario = one->file.scenario;
     const auto elapsed = [began = std::chrono::steady_clock::now()] {
         return std::chrono::steady_clock::now() - began;

@@ -178,9 +178,9 @@ server::ServerInfoPtr make_server(const Scenario& scenario, Prng& prng, std::uin
     auto info = std::make_shared<schema::ServerInfo>();
     info->set_raft_id(number + 1ULL);
     info->set_id(Uuid::mint(first_wall_time, prng).raw());
-    info->set_name("server-" + std::to_string(number + 1) + ".global");
+    info->set_name("server-" + std::to_string(number + 1) + "." + scenario.cluster.region);
     info->set_address(first_address(number));
-    info->set_region("global");
+    info->set_region(scenario.cluster.region);
     info->set_datacenter(
         scenario.cluster.datacenters[number % scenario.cluster.datacenters.size()]);
     info->set_release(std::string{own_release});

@@ -52,6 +52,7 @@ std::string NodeProcess::rack() const {
 Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
     client::Config config;
     config.node = node_;
+    config.region = world.scenario.cluster.region;
     config.alloc_dir = "/var/lib/drover/alloc";
     config.runs_checks = true;
     config.crashes = crashes_;

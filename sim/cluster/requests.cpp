@@ -86,6 +86,13 @@ void Requests::arrive(World& world, std::uint64_t id, server::RequestPtr request
     open->second.delivered = true;
     world.coverage.requests.insert(request->body_case());
     if (request->has_query()) world.coverage.queries.insert(request->query().kind_case());
+    // As in the HTTP API, "global" means the server's own region.
+    if (const std::string& own = world.scenario.cluster.region;
+        own != "global" && request->region() == "global") {
+        auto local = std::make_shared<schema::Request>(*request);
+        local->set_region(own);
+        request = std::move(local);
+    }
     if (!request->has_authentication() && has_access_control(world)) request = vouched(*request);
     server.tell(world, server::RequestReceived{server::Ticket{id}, std::move(request)});
 }

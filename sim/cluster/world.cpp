@@ -281,6 +281,7 @@ std::uint64_t World::times_seen(std::string_view mark) const {
 std::int64_t World::fact(std::string_view name, std::string_view argument) const {
     if (name == "mark") return times_seen(argument) > 0 ? 1 : 0;
     if (name == "count") return static_cast<std::int64_t>(times_seen(argument));
+    if (name.starts_with("region.")) return region_facts ? region_facts->fact(name, argument) : 0;
     if (name == "servers.up") {
         return std::count_if(servers.begin(), servers.end(),
                              [](const auto& one) { return one.runs(); });

@@ -161,6 +161,7 @@ public:
     Connections connections;
     JoinHandshakes join_handshakes;
     std::vector<NodeProcess> nodes;
+    const Facts* region_facts{};  // null unless the scenario has regions
 
 private:
     [[nodiscard]] std::uint64_t times_seen(std::string_view mark) const;

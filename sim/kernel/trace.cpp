@@ -47,6 +47,10 @@ void Trace::write(Instant at, std::string_view kind, std::uint32_t whom, std::ui
     *lines_ << R"({"at_ns":)" << at.time_since_epoch().count() << R"(,"kind":)";
     write_json_text(*lines_, kind);
     *lines_ << R"(,"whom":)" << whom << R"(,"first":)" << first << R"(,"second":)" << second;
+    if (!region_.empty()) {
+        *lines_ << R"(,"region":)";
+        write_json_text(*lines_, region_);
+    }
     if (!detail.empty()) {
         *lines_ << R"(,"detail":)";
         write_json_text(*lines_, detail);

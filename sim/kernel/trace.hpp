@@ -31,7 +31,10 @@ struct EventKind {
 class Trace {
 public:
     // `lines` may be null; it outlives the trace.
-    explicit Trace(std::ostream* lines) : lines_{lines} {}
+    // So does `region`, which names the cluster in each line of a run with regions.
+    explicit Trace(std::ostream* lines, std::string_view region = {})
+        : lines_{lines}, region_{region} {}
+    [[nodiscard]] std::string_view region() const { return region_; }
 
     // One event: when, what kind, at whom (servers from 1, nodes from 1), and numbers that tell it
     // from others of its kind. `detail` goes to the file only, and is asked for only if there is
@@ -51,6 +54,7 @@ private:
                std::uint64_t second, std::string_view detail);
 
     std::ostream* lines_;
+    std::string_view region_;
     std::uint64_t hash_{0xcbf29ce484222325ULL};
     std::uint64_t count_{0};
 };

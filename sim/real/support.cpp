@@ -112,6 +112,7 @@ public:
 RealSupport real_support(const Scenario& scenario) {
     SupportCheck check;
     check.add(scenario.cluster);
+    check.refuse_if(scenario.regions != nullptr, "regions");
     check.refuse_if(scenario.swarm.enabled, "a swarm");
     check.refuse_if(!scenario.releases().empty(), "other releases");
     check.refuse_if(!scenario.phases.later_rounds.empty(), "the phase rest");

@@ -32,7 +32,8 @@ FactCache::Version FactCache::version_of(Source source) const {
 }
 
 std::int64_t FactCache::fact(std::string_view name, std::string_view argument) const {
-    if (name == "mark" || name == "count") return world_->fact(name, argument);
+    if (name == "mark" || name == "count" || name.starts_with("region."))
+        return world_->fact(name, argument);
     const auto [found, is_new] = entries_.try_emplace({name, argument}, Entry{});
     Entry& entry = found->second;
     if (is_new) entry.source = source_of(name);

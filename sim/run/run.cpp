@@ -2,16 +2,13 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
+#include <list>
 
 #include "sim/cluster/world.hpp"
 #include "sim/faults/faults.hpp"
-#include "sim/faults/swarm.hpp"
-#include "sim/import/imported_state.hpp"
-#include "sim/run/assembly.hpp"
-#include "sim/run/assertions.hpp"
+#include "sim/regions/federated_worlds.hpp"
+#include "sim/run/cluster_run.hpp"
 #include "sim/run/convergence.hpp"
-#include "sim/run/fact_cache.hpp"
 #include "sim/run/quiescence.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "sim/workloads/workload.hpp"
@@ -31,13 +28,6 @@ constexpr std::uint64_t moment_events_max = 1'000'000;
 
 using WallClock = std::chrono::steady_clock;
 
-// A look reads whole tables, so a large imported state gets fewer of them.
-Duration look_interval_of(const Scenario& scenario) {
-    const auto& state = scenario.cluster.state;
-    const auto rows = state ? std::ssize(state->view.tables().of<state::Allocations>()) : 0;
-    return std::chrono::milliseconds{100 + rows / 20};
-}
-
 class Run {
 public:
     Run(const Scenario& scenario, std::uint64_t seed, const RunOptions& options)
@@ -45,188 +35,196 @@ public:
           options_{options},
           seed_{seed},
           began_{WallClock::now()},
-          background_{options.threads - 1},
-          world_{make_world(scenario, seed, Trace{options.trace}, background_, options.add_parts)},
-          facts_{world_},
-          assertions_{scenario.checks} {}
+          background_{options.threads - 1} {
+        if (scenario.regions) {
+            add_regions(*scenario.regions);
+            return;
+        }
+        clusters_.emplace_back(scenario, seed, Trace{options.trace}, background_,
+                               options.add_parts);
+    }
 
     RunReport report() {
-        if (options_.at_start) options_.at_start(world_);
-        world_.boot();
-        world_.start_parts();
+        if (options_.at_start) options_.at_start(first());
+        for (ClusterRun& cluster : clusters_) {
+            cluster.world.boot();
+            cluster.world.start_parts();
+        }
         live_until(Instant{scenario_.phases.chaos});
         live_later_rounds();
         if (goes_on()) heal();
         if (goes_on() && !scenario_.swarm.unlimited) converge(scenario_.phases.converge);
         if (goes_on() && !scenario_.swarm.unlimited) stay_idle();
         if (goes_on() && !scenario_.swarm.unlimited) await_final_conditions();
-        if (goes_on()) world_.notify(&Observer::finish);
-        if (goes_on()) assertions_.look(world_, facts_);  // checkers leave marks too
-        if (goes_on()) check_that_it_happened();
-        if (options_.at_end) options_.at_end(world_);
+        for (ClusterRun& cluster : clusters_) {
+            if (goes_on()) cluster.finish();
+        }
+        if (goes_on() && federation_) federation_->finish();
+        if (options_.at_end) options_.at_end(first());
         return make_report();
     }
 
 private:
-    [[nodiscard]] bool goes_on() const { return !world_.failure() && !is_cut_short_; }
+    // The options' hooks see the first region.
+    void add_regions(const RegionsScenario& all) {
+        federation_ = std::make_unique<FederatedWorlds>(all, seed_);
+        std::vector<World*> worlds;
+        for (const RegionSpec& region : all.regions) {
+            const auto add_parts = [&](Parts& parts) {
+                federation_->add_parts(worlds.size(), parts);
+                if (worlds.empty() && options_.add_parts) options_.add_parts(parts);
+            };
+            clusters_.emplace_back(region.scenario, Prng{seed_}.stream(region.name).next(),
+                                   Trace{options_.trace, region.name}, background_, add_parts);
+            worlds.push_back(&clusters_.back().world);
+        }
+        federation_->start(worlds);
+    }
+
+    [[nodiscard]] World& first() { return clusters_.front().world; }
+    [[nodiscard]] Instant next_look() { return first().now() + clusters_.front().look_interval; }
+
+    [[nodiscard]] bool goes_on() const {
+        const auto has_failed = [](const auto& one) { return one.world.failure().has_value(); };
+        return !is_cut_short_ && std::ranges::none_of(clusters_, has_failed);
+    }
+
+    // Returns the cluster with the earliest event, or null if none is due by then.
+    ClusterRun* next_due(Instant end) {
+        ClusterRun* next = nullptr;
+        for (ClusterRun& cluster : clusters_) {
+            if (!cluster.world.has_future() || cluster.world.next_event_at() > end) continue;
+            end = cluster.world.next_event_at();
+            next = &cluster;
+        }
+        return goes_on() ? next : nullptr;
+    }
 
     // Lets the world live until then, a failure, or the end of the budget.
     void live_until(Instant end) {
         if (options_.until) end = std::min(end, Instant{*options_.until});
-        assertions_.look(world_, facts_);
-        while (goes_on() && world_.has_future() && world_.next_event_at() <= end) {
-            if (world_.next_event_at() >= next_look_) {
-                world_.notify(&Observer::poll);
-                next_look_ = world_.next_event_at() + look_interval_;
-            }
-            if (world_.next_event_at() != world_.now()) at_this_moment_ = 0;
-            advance();
-            check_budget();
+        for (ClusterRun& cluster : clusters_) cluster.look();
+        while (ClusterRun* const next = next_due(end)) {
+            next->poll();
+            if (next->world.next_event_at() != next->world.now()) at_this_moment_ = 0;
+            next->advance();
+            check_budget(next->world);
         }
         // A quiet world has no events; its time passes all the same.
-        world_.at(end, [](World&) {});
-        while (goes_on() && world_.has_future() && world_.next_event_at() <= end) advance();
-        assertions_.check_deadlines(world_);
+        for (ClusterRun& cluster : clusters_) cluster.world.at(end, [](World&) {});
+        while (ClusterRun* const next = next_due(end)) next->advance();
+        for (ClusterRun& cluster : clusters_) cluster.assertions.check_deadlines(cluster.world);
         is_cut_short_ = options_.until == end.time_since_epoch();
     }
 
-    // A step whose condition has come true is an event of its own.
-    void advance() {
-        world_.advance();
-        do {
-            assertions_.look(world_, facts_);
-        } while (world_.part<Faults>().look(world_, facts_));
-    }
-
-    void check_budget() {
+    void check_budget(World& world) {
         if ((++steps_ & 0xfff) == 0) {
             if (WallClock::now() - began_ > scenario_.budget.wall)
-                world_.fail("wall", "the budget of wall time is used up");
+                world.fail("wall", "the budget of wall time is used up");
             if (options_.progress)
-                options_.progress(world_.now().time_since_epoch(), world_.trace.count());
+                options_.progress(world.now().time_since_epoch(), first().trace.count());
         }
-        if (world_.trace.count() > scenario_.budget.events) {
-            world_.fail("events", "the budget of events is used up");
+        if (world.trace.count() > scenario_.budget.events) {
+            world.fail("events", "the budget of events is used up");
         }
         if (++at_this_moment_ > moment_events_max)
-            world_.fail("events",
-                        "simulated time does not advance: events keep causing more events");
-        if (world_.now().time_since_epoch() > scenario_.budget.sim) {
-            world_.fail("sim", "the budget of simulated time is used up");
+            world.fail("events",
+                       "simulated time does not advance: events keep causing more events");
+        if (world.now().time_since_epoch() > scenario_.budget.sim) {
+            world.fail("sim", "the budget of simulated time is used up");
         }
     }
 
     // A rest heals nothing: the faults of the round before it must end by themselves.
     void live_later_rounds() {
+        World& world = first();
         std::uint32_t number = 1;
         for (const Phases::Round& round : scenario_.phases.later_rounds) {
-            world_.part<Workload>().rest(true);
+            world.part<Workload>().rest(true);
             converge(round.converge);
             if (!goes_on()) return;
-            world_.part<Workload>().rest(false);
-            world_.trace.event(world_.now(), "round", 0, ++number);
-            world_.part<Faults>().begin_round(world_, number);
-            live_until(world_.now() + round.chaos);
+            world.part<Workload>().rest(false);
+            world.trace.event(world.now(), "round", 0, ++number);
+            world.part<Faults>().begin_round(world, number);
+            live_until(world.now() + round.chaos);
         }
     }
 
     void heal() {
-        healed_at_ = world_.now();
-        world_.part<SwarmFaults>().stop(world_);
-        world_.part<Workload>().stop();
-        if (scenario_.phases.core_is_quorum) freeze_all_but_a_quorum();
-        world_.part<Faults>().heal(world_);
-        assertions_.heal(world_);
+        healed_at_ = first().now();
+        for (ClusterRun& cluster : clusters_) cluster.heal();
+        if (federation_) federation_->heal();
     }
 
-    void freeze_all_but_a_quorum() {
-        Prng prng = world_.stream("core");
-        std::set<std::uint32_t> others;
-        const std::size_t minority = (world_.servers.size() - 1) / 2;
-        while (others.size() < minority) {
-            others.insert(static_cast<std::uint32_t>(prng.below(world_.servers.size())));
+    // Returns the first world that is not at rest, with the reason, which is otherwise empty.
+    std::pair<World*, std::string> unrest(std::vector<Convergence>& convergences, bool in_full) {
+        std::string between_regions = federation_ ? federation_->missing() : "";
+        auto convergence = convergences.begin();
+        for (ClusterRun& cluster : clusters_) {
+            std::string reason = convergence++->missing(cluster.world, in_full);
+            if (reason.empty() && (healed_at_ || in_full))
+                reason = cluster.assertions.outstanding(cluster.world);
+            if (!reason.empty()) return {&cluster.world, std::move(reason)};
         }
-        for (const std::uint32_t server : others) world_.freeze(server);
+        return {&first(), std::move(between_regions)};
     }
 
     void converge(Duration limit) {
-        const Instant end = world_.now() + limit;
-        Convergence convergence{world_};
+        const Instant end = first().now() + limit;
+        std::vector<Convergence> convergences;
+        for (const ClusterRun& cluster : clusters_) convergences.emplace_back(cluster.world);
         std::optional<Instant> since;
-        while (goes_on() && world_.now() < end) {
-            live_until(world_.now() + look_interval_);
+        while (goes_on() && first().now() < end) {
+            live_until(next_look());
             // On a slow cluster, the registers' clients can keep an evaluation pending for ever.
-            if (!healed_at_ && end - world_.now() < limit / 4)
-                world_.part<Workload>().pause_clients();
-            const bool at_rest = convergence.missing(world_).empty();
-            if (!at_rest || (healed_at_ && !assertions_.outstanding(world_).empty())) {
+            if (!healed_at_ && end - first().now() < limit / 4)
+                first().part<Workload>().pause_clients();
+            if (!unrest(convergences, false).second.empty()) {
                 since.reset();
                 continue;
             }
-            if (!since) since = world_.now();
-            if (world_.now() - *since >= rest) return;
+            if (!since) since = first().now();
+            if (first().now() - *since >= rest) return;
         }
         if (!goes_on()) return;
-        std::string reason = convergence.missing(world_, true);
-        if (reason.empty()) reason = assertions_.outstanding(world_);
-        world_.fail("converge", "the healed cluster did not converge: " +
+        const auto [world, reason] = unrest(convergences, true);
+        world->fail("converge", "the healed cluster did not converge: " +
                                     (reason.empty() ? "time ran out" : reason));
     }
 
     void stay_idle() {
         std::string work;
         for (int attempt = 0; attempt < idle_attempts && goes_on(); ++attempt) {
-            const IdleCheck since{world_};
-            live_until(world_.now() + idle_time);
-            work = since.work_done(world_);
+            std::vector<IdleCheck> checks;
+            for (const ClusterRun& cluster : clusters_) checks.emplace_back(cluster.world);
+            live_until(first().now() + idle_time);
+            work.clear();
+            for (auto since = checks.begin(); const ClusterRun& cluster : clusters_) {
+                if (work.empty()) work = since++->work_done(cluster.world);
+            }
             if (work.empty()) return;
         }
-        if (goes_on()) world_.fail("idle", "the idle cluster wrote these log entries: " + work);
+        if (goes_on()) first().fail("idle", "the idle cluster wrote these log entries: " + work);
     }
 
     // A condition under `eventually` may come and go, as with tasks that exit by chance.
     void await_final_conditions() {
         const Instant end = *healed_at_ + scenario_.phases.converge;
-        while (goes_on() && world_.now() < end && assertions_.false_now(facts_) != nullptr)
-            live_until(world_.now() + look_interval_);
-        if (goes_on()) assertions_.check_end(world_, facts_);
-    }
-
-    void check_that_it_happened() {
-        std::string unfinished = world_.part<Faults>().unfinished_steps();
-        if (!unfinished.empty()) world_.fail("timeline", std::move(unfinished));
-        for (Endpoint machine = 0; machine < world_.hardware.size(); ++machine) {
-            if (world_.hardware[machine].planned_crash)
-                world_.fail("timeline", world_.machine_name(machine) + " misses its crash point");
+        for (ClusterRun& one : clusters_) {
+            while (goes_on() && first().now() < end && one.assertions.false_now(one.facts))
+                live_until(next_look());
+            if (goes_on()) one.assertions.check_end(one.world, one.facts);
         }
     }
 
     RunReport make_report() {
         RunReport report;
         report.seed = seed_;
-        if (const auto& failure = world_.failure()) {
-            report.verdict = failure->verdict;
-            report.check = failure->check;
-            report.message = failure->message;
-            report.failed_at = failure->at.time_since_epoch();
-        }
+        for (ClusterRun& cluster : clusters_) cluster.add_to(report);
         const Expectation& expect = scenario_.expect;
         report.as_expected = report.verdict == expect.verdict &&
                              (expect.check.empty() || expect.check == report.check);
-        report.drawn = world_.part<SwarmFaults>().describe();
-        report.hash = world_.trace.hash();
-        report.events = world_.trace.count();
-        report.simulated = world_.now().time_since_epoch();
         report.wall = WallClock::now() - began_;
-        const Network::Counts& counts = world_.network.counts();
-        world_.marks.add("network.lost", counts.lost);
-        world_.marks.add("network.duplicated", counts.duplicated);
-        world_.marks.add("network.reordered", counts.reordered);
-        world_.marks.add("network.slowed", counts.slowed);
-        world_.marks.add("network.dropped_by_cut", counts.cut);
-        report.marks = world_.marks;
-        report.coverage = world_.coverage;
-        report.sometimes = assertions_.sometimes();
         return report;
     }
 
@@ -235,13 +233,10 @@ private:
     std::uint64_t seed_;
     WallClock::time_point began_;
     Background background_;
-    World world_;
-    FactCache facts_;
-    Assertions assertions_;
+    std::unique_ptr<FederatedWorlds> federation_;  // null for a single cluster
+    std::list<ClusterRun> clusters_;
     std::optional<Instant> healed_at_;
     bool is_cut_short_{};
-    Duration look_interval_{look_interval_of(scenario_)};
-    Instant next_look_{};
     std::uint64_t steps_{0};
     std::uint64_t at_this_moment_{0};  // steps
 };

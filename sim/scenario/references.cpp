@@ -9,6 +9,7 @@
 #include "engine/base/release.hpp"
 #include "engine/schema/node.pb.h"
 #include "sim/scenario/names.hpp"
+#include "sim/scenario/regions.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/suggestion.hpp"
 #include "sim/scenario/vocabulary.hpp"
@@ -20,6 +21,9 @@ std::set<std::string> Scenario::releases() const {
     for (const auto& nodes : cluster.nodes) named.insert(nodes.release);
     for (const auto& step : timeline) named.insert(step.release.value_or(""));
     named.insert(swarm.releases.begin(), swarm.releases.end());
+    if (regions) {
+        for (const RegionSpec& region : regions->regions) named.merge(region.scenario.releases());
+    }
     named.erase("");
     return named;
 }
@@ -128,10 +132,13 @@ void check_condition(const Scenario& scenario, const Predicate& condition, Posit
             }
             check_number(*written, most, what, position);
         };
+        if (form.name.starts_with("region.") && !scenario.is_region)
+            throw ReadingError{position, std::string{form.name} + " needs the section regions"};
         switch (form.about) {
             case FactArgument::mark:
                 return check_mark(scenario, argument, position);
             case FactArgument::job:
+                if (std::ranges::count(scenario.shared_jobs, argument) != 0) return;
                 return check_job(scenario, argument, position);
             case FactArgument::server:
                 return number(scenario.cluster.servers, "server");

@@ -22,6 +22,7 @@
 namespace drover::sim {
 
 struct ImportedState;
+struct RegionsScenario;
 
 struct SeedRange {
     std::uint64_t first{1};
@@ -100,6 +101,7 @@ struct Cluster {
     std::vector<NodeClass> nodes;
     Knobs knobs;
     std::shared_ptr<const ImportedState> state{};  // null: the cluster starts empty
+    std::string region{"global"};
     bool operator==(const Cluster&) const = default;
 };
 
@@ -193,6 +195,10 @@ struct Scenario {
     Checks checks;
     Expectation expect;
     std::vector<std::string> warnings;  // about its job files
+    // Null for a single cluster. Otherwise the sections above are those of the first region.
+    std::shared_ptr<const RegionsScenario> regions;
+    bool is_region{};
+    std::vector<std::string> shared_jobs;  // the IDs of the multiregion jobs
     Sabotage sabotage;  // never read from a file
 
     // All that it names, but for this build's own.

@@ -9,6 +9,7 @@
 #include "sim/scenario/job_file.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/references.hpp"
+#include "sim/scenario/regions_reader.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/section.hpp"
 #include "sim/scenario/suggestion.hpp"
@@ -478,6 +479,20 @@ void read_expectation(Section& section, Expectation& expect) {
     }
 }
 
+void read_cluster_sections(Section& section, Scenario& scenario, const ImportedStatePtr& state) {
+    inside(section, "cluster", [&](Section& cluster) {
+        read_cluster(cluster, scenario.cluster);
+        read_imported_cluster(cluster, scenario, state);
+    });
+    inside(section, "world", [&](Section& world) { read_world(world, scenario.world); });
+    inside(section, "swarm", [&](Section& swarm) { read_swarm(swarm, scenario.swarm); });
+    section.each("load", [&](const YAML::Node& item) { read_load(item, scenario); });
+    if (section.has("timeline")) {
+        scenario.timeline = read_timeline(section.child("timeline"), scenario);
+    }
+    inside(section, "check", [&](Section& check) { read_checks(check, scenario.checks); });
+}
+
 Scenario read_document(const YAML::Node& document, const std::string& file,
                        const ImportedStatePtr& state) {
     Section section{document, "scenario"};
@@ -491,18 +506,8 @@ Scenario read_document(const YAML::Node& document, const std::string& file,
     scenario.seed = section.parsed("seed", parse_count);
     scenario.seeds = section.parsed("seeds", parse_seed_range);
     inside(section, "budget", [&](Section& budget) { read_budget(budget, scenario.budget); });
-    inside(section, "cluster", [&](Section& cluster) {
-        read_cluster(cluster, scenario.cluster);
-        read_imported_cluster(cluster, scenario, state);
-    });
-    inside(section, "world", [&](Section& world) { read_world(world, scenario.world); });
-    inside(section, "swarm", [&](Section& swarm) { read_swarm(swarm, scenario.swarm); });
-    section.each("load", [&](const YAML::Node& item) { read_load(item, scenario); });
-    if (section.has("timeline")) {
-        scenario.timeline = read_timeline(section.child("timeline"), scenario);
-    }
     section.each("phases", [&](const YAML::Node& item) { read_phase(item, scenario.phases); });
-    inside(section, "check", [&](Section& check) { read_checks(check, scenario.checks); });
+    read_cluster_sections(section, scenario, state);
     for (const char* const key : {"cluster", "world", "load", "timeline", "phases", "check"}) {
         if (scenario.swarm.draws_everything && section.has(key))
             section.refuse(key, "each seed draws this section; remove it, or remove swarm.draw");
@@ -510,8 +515,12 @@ Scenario read_document(const YAML::Node& document, const std::string& file,
     if (scenario.checks.imported_tasks && !scenario.cluster.state)
         section.refuse("check", "imported_tasks needs cluster.state");
     read_expectation(section, scenario.expect);
+    const auto read_region = [](Section& region, Scenario& one) {
+        read_cluster_sections(region, one, nullptr);
+    };
+    read_regions(section, scenario, {read_region, read_job});
     section.finish();
-    check_references(scenario);
+    if (!scenario.regions) check_references(scenario);
     return scenario;
 }
 

@@ -35,6 +35,8 @@ constexpr LazyRE2 consul_lookup{R"(\b(key|keyExists|keyOrDefault|ls|tree|service
 constexpr LazyRE2 git_source{R"(^git(::|@|hub\.com|lab\.com))"};
 
 constexpr TaskRule task_rules[]{
+    {[](auto& in) { return in.job.has_multiregion(); },
+     "If another region has joined, the next run of the job follows its multiregion block."},
     {[](auto& in) { return in.task.restart_policy().delay() < 1'000'000'000; },
      "A restart delay is at least 1 s."},
     {[](auto& in) { return in.job.type() == "batch" && schema::stop_on_client_after(in.group); },
@@ -79,6 +81,8 @@ constexpr TaskRule task_rules[]{
 };
 
 constexpr std::pair<const char*, const char*> changed_keys[]{
+    {"server.authoritative_region",
+     "After finalizing, the authority's policies, roles and global tokens replace this region's."},
     {"ui", "The block takes effect, and /ui is served unless ui.enabled is false."},
     {"client.template.max_stale", "Set it to \"0s\" to read only from Consul's leader, as before."},
     {"server.job_max_source_size", "A job file's variables count towards it."},

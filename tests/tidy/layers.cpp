@@ -27,7 +27,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "process container > alloc_dir > executor alloc_exec fingerprint > "
          "isolation cgroup logs > os plugin"},
         {"engine/",
-         "host > server templates consul_vault identity > "
+         "host > server regions templates consul_vault identity > "
          "control acl client jobspec membership storage views > "
          "scheduler state/query > state acl/policy > cron jobspec/hcl raft > schema > base"},
         {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
@@ -36,7 +36,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "time_zones"},
         {"sim/",
          "cli > what_if upgrade_plan replay real > upgrade_proof shrink timeline crash_points "
-         "coverage > run > faults checkers "
+         "coverage > run > regions > faults checkers "
          "narration > workloads draw > cluster > kernel > scenario releases > import"},
     };
     return layers;

@@ -105,6 +105,12 @@ public:
 
     // ---- questions
 
+    // The region that the request is for. A route about this agent itself is always for its own.
+    [[nodiscard]] std::string region() const;
+    // The same, but empty for this agent's own region.
+    [[nodiscard]] std::string other_region() const;
+    // From now on "global" means the region of that name, and not this agent's own.
+    void take_global_literally() { is_global_literal_ = true; }
     // An envelope with region, namespace, token and a fresh id.
     [[nodiscard]] std::shared_ptr<schema::Request> envelope() const;
     // Asks, answers failures by itself, and hands every other response to `then`, on any thread.
@@ -165,6 +171,7 @@ private:
     Gate gate_;
     mutable std::set<std::string, std::less<>> asked_for_;
     std::size_t body_bytes_ = 0;
+    bool is_global_literal_ = false;
     std::atomic<bool> has_caller_left_ = false;
 };
 

@@ -23,6 +23,22 @@ std::string plain_token(std::string_view text) {
     return schema::as_utf8(std::string{text.substr(0, token_bytes_max)});
 }
 
+// This agent does the work of these routes itself, so no other region may authorise them.
+bool is_about_this_agent(const io::HttpRequest& request) {
+    const auto& path = request.segments;
+    if (path.size() < 2 || path[0] != "v1" || path[1] == "regions") return true;
+    if (path.size() < 3) return false;
+    if (path[1] == "agent") {
+        return path[2] != "monitor" && path[2] != "host" && path[2] != "pprof" &&
+               path[2] != "force-leave";
+    }
+    if (path[1] == "client") {
+        return path[2] != "fs" && path[2] != "allocation" && path[2] != "metadata" &&
+               path[2] != "identity" && io::find_parameter(request.query, "node_id") == nullptr;
+    }
+    return path[1] == "jobs" && path[2] == "parse";
+}
+
 bool failed_with(const schema::Response& response, Errc code) {
     return response.failure().code() == static_cast<std::uint32_t>(code);
 }
@@ -77,11 +93,22 @@ bool Exchange::adopt_token(std::string_view text) {
     return token.empty() || token == token_;
 }
 
+std::string Exchange::region() const {
+    const std::string named = text("region");
+    const bool is_own = named.empty() || (named == "global" && !is_global_literal_) ||
+                        is_about_this_agent(request_);
+    return is_own ? backend_.config().region : named;
+}
+
+std::string Exchange::other_region() const {
+    const std::string name = region();
+    return name == backend_.config().region ? "" : name;
+}
+
 std::shared_ptr<schema::Request> Exchange::envelope() const {
     auto request = std::make_shared<schema::Request>();
     request->set_request_id(backend_.mint().raw());
-    const std::string region = text("region");
-    request->set_region(region.empty() || region == "global" ? backend_.config().region : region);
+    request->set_region(region());
     const std::string namespace_ = text("namespace");
     request->set_namespace_(namespace_.empty() ? "default" : namespace_);
     if (!token_.empty()) request->mutable_authentication()->set_token(token_);

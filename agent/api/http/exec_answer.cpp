@@ -131,6 +131,7 @@ private:
         if (!exec_target) return refuse(exec_target.error());
         ExecRequest& exec_request = exec_target->exec_request;
         exec_request.token = exchange_->token();
+        exec_request.region = exchange_->other_region();
         const bool runs_here = exec_target->node.text() == exchange_->backend().facts().node_id;
         exec_request.sees_node = exchange_->checks_access() &&
                                  sees_node(response.allocation(), exec_request.task, runs_here);

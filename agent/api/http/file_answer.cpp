@@ -160,6 +160,7 @@ private:
 void answer_with_files(const ExchangePtr& exchange, const Uuid& node, FileRequest request,
                        FileForm form) {
     request.token = exchange->token();
+    request.region = exchange->other_region();
     // Following a task's log waits for output, so a missing file is not an error and the headers
     // can go first.
     const bool waits = request.follow && request.wanted == Wanted::output;
@@ -179,6 +180,7 @@ void forward_task_request(const ExchangePtr& exchange, const Uuid& node, TaskReq
     auto* const operations = dynamic_cast<TaskOperations*>(&exchange->backend());
     if (operations == nullptr) return exchange->fail(500, "this agent cannot reach any task");
     task_request.token = exchange->token();
+    task_request.region = exchange->other_region();
     std::make_shared<FileAnswer>(exchange, form)
         ->start(
             [&](FileReceiver receiver) {

@@ -21,10 +21,10 @@ Result<FileRequest> followed_log(const io::HttpRequest& request) {
             log.stream = value;
         } else if (name == "offset") {
             log.offset = number_in<std::int64_t>(value).value_or(-1);
-        } else {
+        } else if (name != "region") {
             return fail(Errc::invalid_argument, "a subscription to a log has no parameter " +
                                                     drover::quoted(name) +
-                                                    "; it has task, type and offset");
+                                                    "; it has task, type, offset and region");
         }
     }
     if (log.offset < 0) return fail(Errc::invalid_argument, "offset must be a number of bytes");

@@ -15,7 +15,7 @@ Result<std::shared_ptr<schema::Request>> view_request(
         name != nullptr && !name->empty())
         request->set_namespace_(*name);
     if (const auto* name = io::find_parameter(parameters, "region");
-        name != nullptr && !name->empty() && *name != "global")
+        name != nullptr && !name->empty() && *name != exchange.text("region"))
         request->set_region(*name);
     std::erase_if(parameters, [&](const auto& one) {
         return one.first == "namespace" || one.first == "region" ||

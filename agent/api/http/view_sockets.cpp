@@ -186,8 +186,14 @@ private:
             audit->note_caller(tab.caller);
             audit->note_arrival();
         }
-        if (get->path.starts_with("/v1/client/fs/logs/"))
-            return followed_log(*get).map([&](const FileRequest& log) { find_log(tab, id, log); });
+        if (get->path.starts_with("/v1/client/fs/logs/")) {
+            return followed_log(*get).map([&](FileRequest log) {
+                const std::string* const named = io::find_parameter(get->query, "region");
+                log.region = named != nullptr ? *named : tab.exchange->region();
+                if (log.region == backend_.config().region) log.region.clear();
+                find_log(tab, id, log);
+            });
+        }
         if (!get->path.starts_with("/v1/view/") || get->segments.size() != 3)
             return fail(Errc::not_found, "Path must be /v1/view/NAME or /v1/client/fs/logs/ID");
         return view_request(*tab.exchange, get->segments.back(), get->query)
@@ -198,8 +204,10 @@ private:
     }
 
     void find_log(const Tab& tab, SubscriptionId id, const FileRequest& log) {
+        auto request = tab.exchange->allocation_request(log.allocation, required_capability(log));
+        request->set_region(log.region);
         backend_.ask(
-            tab.exchange->allocation_request(log.allocation, required_capability(log)),
+            std::move(request),
             with_tab(tab.id, [this, id, log](Tab& same, const server::ResponsePtr& response) {
                 open_log(same, id, log, *response);
             }));

@@ -21,6 +21,7 @@ struct Member {
     std::uint32_t raft_protocol{};
     bool leader{};
     std::uint32_t bootstrap_expect{};
+    bool is_remote{};  // of another region
 };
 
 }  // namespace drover::agent

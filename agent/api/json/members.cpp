@@ -41,11 +41,14 @@ Member member_of(const schema::ServerInfo& server) {
 
 std::vector<Member> members_of(const schema::MemberList& list, const Config& config) {
     std::vector<Member> members;
-    for (const auto& one : list.members()) {
+    auto all = list.members();
+    all.MergeFrom(list.of_other_regions());
+    for (const auto& one : all) {
         Member member = member_of(one.server());
         member.status = one.status();
         member.trouble = one.trouble();
         member.leader = one.leader();
+        member.is_remote = std::ssize(members) >= list.members_size();
         if (member.datacenter.empty()) member.datacenter = config.datacenter;
         member.bootstrap_expect = config.server.bootstrap_expect;
         members.push_back(std::move(member));
@@ -66,6 +69,7 @@ JsonValue member_json(const Member& member) {
                            {"role", "nomad"},
                            {"rpc_addr", member.address},
                            {"vsn", "1"}};
+    if (member.leader && member.is_remote) tags.emplace_back("leader", "1");
     if (!member.trouble.empty()) tags.emplace_back("trouble", member.trouble);
     return JsonValue::Object{
         {"Name", member.name},     {"Addr", member.address},  {"Port", int{member.serf_port}},

@@ -69,6 +69,7 @@ JsonValue server_block_json(const ServerBlock& block, const IdentityBlock& ident
     const SearchBlock& search = block.search;
     return JsonValue::Object{
         {"Enabled", block.enabled},
+        {"AuthoritativeRegion", block.authoritative_region},
         {"BootstrapExpect", whole_json(block.bootstrap_expect)},
         {"RaftProtocol", whole_json(block.raft_protocol)},
         {"RaftMultiplier", whole_json(block.raft_multiplier)},

@@ -161,9 +161,7 @@ void inspect_agent(const ExchangePtr& exchange, DebugRequest debug_request, Insp
                                        ? "Can only forward to either client node or server"
                                        : "Cannot target node and server simultaneously");
     }
-    const std::string region = exchange->envelope()->region();
-    if (region != exchange->backend().config().region)
-        return refuse_other_region(*exchange, region);
+    debug_request.region = exchange->other_region();
     debug_request.token = exchange->token();
     debug_request.node = Uuid::from_text(node);
     const std::string unknown = "Unknown node " + (is_of_meta ? node : "\"" + node + "\"");

@@ -71,7 +71,7 @@ void settle_region(const Exchange& exchange, const JsonValue& body, schema::Requ
         if (told != nullptr && told->text() != nullptr) chosen = *told->text();
     }
     if (chosen.empty()) chosen = job.region();
-    if (chosen.empty() || chosen == "global") chosen = exchange.backend().config().region;
+    if (chosen.empty() || chosen == "global") chosen = exchange.region();
     request.set_region(chosen);
     job.set_region(chosen);
 }
@@ -261,11 +261,13 @@ void deregister_job(const ExchangePtr& exchange, const std::string& id) {
     const auto purge = exchange->truth("purge");
     const auto priority = exchange->integer("eval_priority", 0);
     const auto no_delay = exchange->truth("no_shutdown_delay");
-    if (!purge || !priority || !no_delay) return;
+    const auto global = exchange->truth("global");
+    if (!purge || !priority || !no_delay || !global) return;
     auto request = exchange->envelope();
     auto& deregister = *request->mutable_deregister_job();
     deregister.set_job_id(id);
     deregister.set_purge(*purge);
+    deregister.set_global(*global);
     deregister.set_evaluation_priority(static_cast<std::int32_t>(*priority));
     deregister.set_no_shutdown_delay(*no_delay);
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
@@ -357,7 +359,7 @@ JsonValue planned_json(const schema::Response& response, bool diff, const schema
         {"NextPeriodicLaunch", next_launch_text(plan.next_periodic_launch_ns())},
         {"Warnings", plan.warnings()}};
     if (diff) {
-        schema::Job canonical = planned;
+        schema::Job canonical = plan.has_regional_job() ? plan.regional_job() : planned;
         jobspec::canonicalise(canonical);
         jobspec::add_implied_constraints(canonical);
         schema::JobDiff difference =

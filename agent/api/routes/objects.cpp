@@ -266,7 +266,7 @@ void change_deployment(const ExchangePtr& exchange, const std::string& what,
                        const std::string& raw) {
     if (!exchange->is_write()) return exchange->invalid_method();
     std::optional<JsonValue> body;
-    if (what != "fail") {
+    if (what != "fail" && what != "unblock") {
         body = exchange->body();
         if (!body) return;
         const std::string named = string_of(*body, "DeploymentID");
@@ -279,6 +279,8 @@ void change_deployment(const ExchangePtr& exchange, const std::string& what,
     using Action = schema::UpdateDeploymentRequest;
     if (what == "fail") {
         update.set_action(Action::FAIL);
+    } else if (what == "unblock") {
+        update.set_action(Action::UNBLOCK);
     } else if (what == "pause") {
         update.set_action(truth_in(body, "Pause") ? Action::PAUSE : Action::RESUME);
     } else if (what == "promote") {
@@ -308,12 +310,14 @@ void change_deployment(const ExchangePtr& exchange, const std::string& what,
     });
 }
 
-// Only deployments over several regions wait for others; there are none here.
+// The status is read first, because a leader before release 0.4.0 does not know the action.
 void unblock_deployment(const ExchangePtr& exchange, const std::string& raw) {
     if (!exchange->is_write()) return exchange->invalid_method();
     auto request = exchange->envelope();
     request->mutable_query()->set_deployment(raw);
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+    exchange->consult(std::move(request), [raw](Exchange& one, const schema::Response& response) {
+        if (response.has_failure() || response.deployment().is_multiregion())
+            return change_deployment(one.shared_from_this(), "unblock", raw);
         one.fail(400, "deployment " + id_text(response.deployment().id()) + " is " +
                           response.deployment().status() +
                           ": only a deployment that waits for other regions can be unblocked");

@@ -1,13 +1,40 @@
 // /v1/regions: lists this region, and the regions in which its servers know of a live server.
+// /v1/operator/regions: shows their replication, and moves the authority.
 #include <set>
 #include <sstream>
 
 #include "agent/api/http/agent_operations.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "engine/schema/federation.pb.h"
+#include "engine/schema/json.hpp"
 
 namespace drover::agent {
+namespace {
 
-void unless_meant_for_global(const ExchangePtr& exchange, void (*then)(const ExchangePtr&)) {
+void set_authority(const ExchangePtr& exchange) {
+    const auto body = exchange->body();
+    if (!body) return;
+    const schema::JsonValue* const region = body->find("AuthoritativeRegion");
+    const schema::JsonValue* const force = body->find("Force");
+    if (region == nullptr || region->text() == nullptr || region->text()->empty())
+        return exchange->fail(400, "AuthoritativeRegion is missing; give the name of a region");
+    if (force != nullptr && force->boolean() == nullptr)
+        return exchange->fail(400, "Force must be true or false");
+    if (body->object()->size() > (force != nullptr ? 2U : 1U))
+        return exchange->fail(400, "the body may have only AuthoritativeRegion and Force");
+    auto request = exchange->envelope();
+    request->mutable_set_authority()->mutable_authority()->set_region(*region->text());
+    request->mutable_set_authority()->set_force(force != nullptr && *force->boolean());
+    exchange->require("management", [request, name = *region->text()](Exchange& allowed) {
+        allowed.ask(request, [name](Exchange& one, const schema::Response& response) {
+            one.answer(schema::JsonValue::Object{{"AuthoritativeRegion", name}}, &response);
+        });
+    });
+}
+
+}  // namespace
+
+void resolve_global(const ExchangePtr& exchange, void (*then)(const ExchangePtr&)) {
     const std::string* const named = io::find_parameter(exchange->request().query, "region");
     Backend& backend = exchange->backend();
     if (named == nullptr || *named != "global" || backend.config().region == "global")
@@ -21,7 +48,7 @@ void unless_meant_for_global(const ExchangePtr& exchange, void (*then)(const Exc
     backend.ask(std::move(request), [exchange, then](const server::ResponsePtr& response) {
         const bool has_joined =
             ("\n" + response->host_answer()).find("\nglobal\n") != std::string::npos;
-        if (has_joined) return refuse_other_region(*exchange, "global");
+        if (has_joined) exchange->take_global_literally();
         // A request with a body moves to a worker, because parsing may be slow and other responses
         // wait for this thread.
         if (exchange->request().body.empty()) return then(exchange);
@@ -30,18 +57,29 @@ void unless_meant_for_global(const ExchangePtr& exchange, void (*then)(const Exc
     });
 }
 
-void refuse_other_region(const Exchange& exchange, const std::string& region) {
-    exchange.fail(500,
-                  "No path to region \"" + region + "\": this agent is in \"" +
-                      exchange.backend().config().region +
-                      "\"; name that region, or send the request to an agent in the other region");
+void route_region_operations(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest == Rest{"authority"})
+        return exchange->is_write() ? set_authority(exchange) : exchange->invalid_method();
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_host_call()->set_name(region_status_call);
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        schema::RegionSummaries summaries;
+        if (!summaries.ParseFromString(response.host_answer()))
+            return one.fail(500, "the server's response cannot be decoded");
+        one.answer(schema::to_json_value(summaries));
+    });
 }
 
 void route_regions(const ExchangePtr& exchange, const Rest& rest) {
     if (!rest.empty()) return exchange->fail(404, "");
     if (!exchange->is_get()) return exchange->invalid_method();
+    const auto wants_all = exchange->truth("all");
+    if (!wants_all) return;
     auto request = exchange->envelope();
     request->clear_authentication();
+    if (*wants_all) request->mutable_host_call()->set_payload(all_regions);
     request->mutable_host_call()->set_name(regions_call);
     // If the server is unreachable or runs an earlier release, the list holds only this agent's
     // region.

@@ -30,9 +30,9 @@ void route_operator(const ExchangePtr& exchange, const Rest& rest);     // /v1/o
 void route_namespaces(const ExchangePtr& exchange, const Rest& rest);   // /v1/namespaces
 void route_namespace(const ExchangePtr& exchange, const Rest& rest);    // /v1/namespace/…
 // Clients name the region "global" by default, so it stands for this agent's own. Where a region of
-// that name has joined, the request is refused instead of going on to `then`.
-void unless_meant_for_global(const ExchangePtr& exchange, void (*then)(const ExchangePtr&));
-void refuse_other_region(const Exchange& exchange, const std::string& region);
+// that name has joined, it means that one. `then` runs once this is known.
+void resolve_global(const ExchangePtr& exchange, void (*then)(const ExchangePtr&));
+void route_region_operations(const ExchangePtr& exchange, const Rest& rest);  // …/operator/regions
 void route_regions(const ExchangePtr& exchange, const Rest& rest);      // /v1/regions
 void route_search(const ExchangePtr& exchange, const Rest& rest);       // /v1/search
 void route_scaling(const ExchangePtr& exchange, const Rest& rest);      // /v1/scaling/…

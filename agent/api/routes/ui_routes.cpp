@@ -1,4 +1,6 @@
 // / and /ui serve the web UI. Its files are the same for all callers, and need no token.
+#include <set>
+
 #include <algorithm>
 
 #include "agent/api/http/raw_answer.hpp"
@@ -71,6 +73,15 @@ void redirect_to_ui(const Exchange& exchange) {
     exchange.redirect((is_browser ? "ui/" : "/ui/") + request.target.substr(request.path.size()));
 }
 
+// A server writes the regions into the page, which saves the page a request.
+schema::JsonValue known_regions(const AgentFacts& facts) {
+    std::set<std::string> names;
+    for (const Member& member : facts.members) {
+        if (member.status != "left") names.insert(member.region);
+    }
+    return schema::JsonValue::Array(names.begin(), names.end());
+}
+
 }  // namespace
 
 void route_ui(const Exchange& exchange) {
@@ -97,6 +108,7 @@ void route_ui(const Exchange& exchange) {
                 reason + ".</p></html>\n");
     }
     if (page.starts_with("assets/")) return answer_asset(exchange, page);
+    if (config.server.enabled) settings.set("Regions", known_regions(exchange.backend().facts()));
     answer_page(exchange, filled_index(index->uncompressed(), page, settings));
 }
 

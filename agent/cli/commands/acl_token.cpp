@@ -274,7 +274,7 @@ std::vector<Command> acl_token_commands() {
          .flags = with_token_flags(
              {{"type", true, "type of the token: client (default) or management"},
               {"ttl", true, "lifetime of the token, such as 8h (default: no expiry)"},
-              {"global", false, "mark the token as global; a cluster has only one region"}}),
+              {"global", false, "make the token valid in all regions"}}),
          .run = acl_token_create},
         {.names = {"acl token delete"},
          .usage = "[options] <accessor-id>",

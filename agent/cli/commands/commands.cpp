@@ -35,6 +35,7 @@ std::vector<Command> in_table_order() {
                                 operator_scheduler_commands,
                                 operator_snapshot_commands,
                                 operator_upgrade_commands,
+                                operator_region_commands,
                                 operator_simulate_commands,
                                 operator_flight_recorder_commands,
                                 operator_autopilot_commands,

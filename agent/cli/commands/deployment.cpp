@@ -4,6 +4,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/multiregion.hpp"
 #include "agent/cli/narrow_token.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
@@ -147,6 +148,12 @@ int deployment_status(const Invocation& invocation) {
     if (const auto code = print_as_asked(invocation, *deployment)) return *code;
     const bool verbose = invocation.flags.on("verbose");
     std::cout << deployment_text(*deployment, verbose);
+    if (truth(*deployment, "IsMultiregion")) {
+        const auto job = invocation.api->get("/v1/job/" + segment(text(*deployment, "JobID")),
+                                             {{"namespace", text(*deployment, "Namespace")}});
+        if (job && integer(job->json, "Version") == integer(*deployment, "JobVersion"))
+            std::cout << region_table(*invocation.api, job->json, verbose);
+    }
     if (!invocation.flags.on("monitor")) return 0;
     std::cout << "\n";
     return monitor_deployment(*invocation.api, text(*deployment, "ID"), verbose);
@@ -248,7 +255,8 @@ std::vector<Command> deployment_commands() {
          .run = deployment_resume},
         {.names = {"deployment unblock"},
          .usage = "[options] <deployment>",
-         .summary = "Resume a deployment that waits for other regions",
+         .summary = "Complete a deployment that waits for other regions",
+         .help = "The job's blocked deployments in the other regions then complete too.",
          .flags = {detach_flag, verbose_flag},
          .arguments = {1, 1},
          .run = deployment_unblock},

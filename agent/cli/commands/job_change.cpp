@@ -5,6 +5,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/multiregion.hpp"
 #include "agent/cli/narrow_token.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
@@ -38,7 +39,8 @@ std::optional<std::int64_t> version_named(const Invocation& invocation, const st
 }
 
 // Monitors the evaluation that a change created. With -detach, only prints the evaluation's ID.
-int follow(const Invocation& invocation, const JsonValue& written) {
+// `job` is given if the change covers all regions of a multiregion job.
+int follow(const Invocation& invocation, const JsonValue& written, const JsonValue& job = {}) {
     const std::string warnings = text(written, "Warnings");
     if (!warnings.empty()) std::cout << "Job Warnings:\n" << warnings << "\n\n";
     const std::string evaluation = text(written, "EvalID");
@@ -47,6 +49,8 @@ int follow(const Invocation& invocation, const JsonValue& written) {
         std::cout << "Evaluation ID: " << evaluation << "\n";
         return 0;
     }
+    if (!regions_of(*invocation.api, job).empty())
+        return monitor_regions(*invocation.api, job, invocation.flags.on("verbose"));
     return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), true});
 }
 
@@ -109,7 +113,7 @@ int job_revert(const Invocation& invocation) {
                                               {"JobVersion", *version},
                                               {"EnforcePriorVersion", integer(*job, "Version")}});
     if (!reply) return report_error("Error reverting job: " + reply.error().message);
-    return follow(invocation, reply->json);
+    return follow(invocation, reply->json, *job);
 }
 
 int job_scale(const Invocation& invocation) {
@@ -172,12 +176,15 @@ int stop_one(const Invocation& invocation, const std::string& given) {
     if (!means_it(invocation, given, id)) return 0;
     Parameters parameters;
     if (invocation.flags.on("purge")) parameters.emplace_back("purge", "true");
+    if (invocation.flags.on("global")) parameters.emplace_back("global", "true");
     if (invocation.flags.on("no-shutdown-delay"))
         parameters.emplace_back("no_shutdown_delay", "true");
     if (const auto* priority = invocation.flags.value("eval-priority"))
         parameters.emplace_back("eval_priority", *priority);
     const auto reply = invocation.api->remove("/v1/job/" + segment(id), parameters);
     if (!reply) return report_error("Error deregistering job: " + reply.error().message);
+    if (!invocation.flags.on("global") && regions_of(*invocation.api, *job).size() > 1)
+        std::cerr << "The job is stopped only in this region; -global stops it in all.\n";
     const std::string evaluation = text(reply->json, "EvalID");
     if (evaluation.empty()) return 0;
     if (invocation.flags.on("detach")) {
@@ -208,7 +215,7 @@ int job_start(const Invocation& invocation) {
     if (!reply) return report_error("Error starting job: " + reply.error().message);
     if (invocation.flags.on("detach") || text(reply->json, "EvalID").empty())
         std::cout << "Job start successful\n";
-    return follow(invocation, reply->json);
+    return follow(invocation, reply->json, *job);
 }
 
 int job_stop(const Invocation& invocation) {
@@ -278,7 +285,7 @@ std::vector<Command> job_change_commands() {
                    {"purge", false, "also delete the job and its history"},
                    {"yes", false,
                     "do not ask for confirmation if the argument is a prefix of the job ID"},
-                   {"global", false, ""},
+                   {"global", false, "stop a multiregion job in all of its regions"},
                    no_shutdown_delay_flag,
                    {"eval-priority", true,
                     "priority of the evaluation (default: the job's priority)"},

@@ -12,6 +12,7 @@
 #include "agent/cli/job_file.hpp"
 #include "agent/cli/launch_times.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/multiregion.hpp"
 #include "agent/cli/narrow_token.hpp"
 #include "agent/cli/output.hpp"
 #include "agent/cli/preemptions.hpp"
@@ -34,6 +35,8 @@ Result<jobspec::Parsed> read_job(const Invocation& invocation) {
     if (!parsed->job.has_namespace_() && !invocation.api->namespace_name().empty()) {
         parsed->job.set_namespace_(invocation.api->namespace_name());
     }
+    // The monitor must ask the region in which the job runs.
+    if (invocation.api->region().empty()) invocation.api->set_region(parsed->job.region());
     if (const auto* given = invocation.flags.value("consul-namespace"))
         parsed->job.set_consul_namespace(*given);
     if (const auto* given = invocation.flags.value("vault-namespace"))
@@ -154,6 +157,8 @@ int job_run(const Invocation& invocation) {
         if (!evaluation.empty()) std::cout << "Evaluation ID: " << evaluation << "\n";
         return 0;
     }
+    if (!regions_of(*invocation.api, at(body, "Job")).empty())
+        return monitor_regions(*invocation.api, at(body, "Job"), invocation.flags.on("verbose"));
     return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), true});
 }
 
@@ -193,38 +198,82 @@ int exit_code_of(const JsonValue& plan) {
     return 0;
 }
 
-int job_plan(const Invocation& invocation) {
-    constexpr int error_code = 255;
-    auto parsed = read_job(invocation);
-    if (!parsed) return report_error(parsed.error().message, error_code);
-    const schema::Job& job = parsed->job;
-    const bool diff = invocation.flags.on("diff", true);
-    const auto reply = invocation.api->put(
+constexpr int plan_error_code = 255;
+
+Result<Reply> request_plan(const Invocation& invocation, const schema::Job& job) {
+    return invocation.api->put(
         "/v1/job/" + segment(job.id()) + "/plan",
-        JsonValue::Object{{"Job", job_json(job)}, {"Diff", diff}}, namespace_of(job));
-    if (!reply) return report_error("Error during plan: " + reply.error().message, error_code);
-    const JsonValue& plan = reply->json;
+        JsonValue::Object{{"Job", job_json(job)}, {"Diff", invocation.flags.on("diff", true)}},
+        namespace_of(job));
+}
+
+// Returns the exit code if -t or -json-output has printed the plan.
+std::optional<int> print_plan_as_asked(const Invocation& invocation, const JsonValue& plan,
+                                       int code) {
     if (const std::string* const form = invocation.flags.value("t")) {
         const auto rendered = render_template(*form, plan);
-        if (!rendered) return report_error("-t: " + rendered.error().message, error_code);
+        if (!rendered) return report_error("-t: " + rendered.error().message, plan_error_code);
         raw_output() << *rendered << "\n";
-        return exit_code_of(plan);
+        return code;
     }
-    if (invocation.flags.on("json-output")) return print(plan) + exit_code_of(plan);
-    if (diff)
-        raw_output() << painted_diff(
-                            invocation.flags,
-                            job_diff_text(at(plan, "Diff"), invocation.flags.on("verbose")))
+    if (invocation.flags.on("json-output")) return print(plan) + code;
+    return std::nullopt;
+}
+
+void print_plan(const Invocation& invocation, const jobspec::Parsed& parsed,
+                const JsonValue& plan) {
+    const bool verbose = invocation.flags.on("verbose");
+    if (invocation.flags.on("diff", true))
+        raw_output() << painted_diff(invocation.flags, job_diff_text(at(plan, "Diff"), verbose))
                      << "\n";
     std::cout << "Scheduler dry-run:\n";
-    print_placements(job, plan);
+    print_placements(parsed.job, plan);
     std::cout << "\n";
-    const std::string preempted = would_preempt(plan, invocation.flags.on("verbose"));
+    const std::string preempted = would_preempt(plan, verbose);
     if (!preempted.empty()) std::cout << preempted << "\n";
-    const std::string launch = next_launch_text(job);
+    const std::string launch = next_launch_text(parsed.job);
     if (!launch.empty())
         std::cout << "- If submitted now, next periodic launch would be at " << launch << ".\n\n";
-    print_warnings(all_warnings(*parsed, plan));
+    print_warnings(all_warnings(parsed, plan));
+}
+
+int plan_in_regions(const Invocation& invocation, const jobspec::Parsed& parsed,
+                    const std::vector<std::string>& regions) {
+    JsonValue::Object plans;
+    int code = 0;
+    for (const std::string& region : regions) {
+        invocation.api->set_region(region);
+        auto reply = request_plan(invocation, parsed.job);
+        if (reply) {
+            code = std::max(code, exit_code_of(reply->json));
+            plans.emplace_back(region, std::move(reply->json));
+        } else {
+            code = report_error(
+                "Error during plan for region \"" + region + "\": " + reply.error().message,
+                plan_error_code);
+        }
+    }
+    if (const auto printed = print_plan_as_asked(invocation, plans, code)) return *printed;
+    for (const auto& [region, plan] : plans) {
+        std::cout << "Region: \"" << on_one_line(region) << "\"\n";
+        print_plan(invocation, parsed, plan);
+        std::cout << "Job Modify Index: " << integer(plan, "JobModifyIndex") << "\n\n";
+    }
+    return code;
+}
+
+int job_plan(const Invocation& invocation) {
+    auto parsed = read_job(invocation);
+    if (!parsed) return report_error(parsed.error().message, plan_error_code);
+    if (parsed->job.has_multiregion()) {
+        const auto regions = regions_of(*invocation.api, job_json(parsed->job));
+        if (!regions.empty()) return plan_in_regions(invocation, *parsed, regions);
+    }
+    const auto reply = request_plan(invocation, parsed->job);
+    if (!reply) return report_error("Error during plan: " + reply.error().message, plan_error_code);
+    const JsonValue& plan = reply->json;
+    if (const auto code = print_plan_as_asked(invocation, plan, exit_code_of(plan))) return *code;
+    print_plan(invocation, *parsed, plan);
     const std::string index = std::to_string(integer(plan, "JobModifyIndex"));
     std::cout
         << "Job Modify Index: " << index

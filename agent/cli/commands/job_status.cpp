@@ -8,6 +8,7 @@
 #include "agent/cli/job_diff.hpp"
 #include "agent/cli/launch_times.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/multiregion.hpp"
 #include "agent/cli/narrow_token.hpp"
 #include "agent/cli/output.hpp"
 #include "agent/cli/preemptions.hpp"
@@ -208,6 +209,7 @@ int job_status(const Invocation& invocation) {
         print_failures(*job, evaluations->json, is_placed);
     }
     print_deployment(*invocation.api, path, verbose);
+    std::cout << region_table(*invocation.api, *job, verbose);
     if (!allocations) return 0;
     std::cout << "\nAllocations\n" << allocation_rows(allocations->json, verbose);
     const std::string preemptions =

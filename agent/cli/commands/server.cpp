@@ -18,7 +18,7 @@ int server_members(const Invocation& invocation) {
     const auto& members = list(reply->json, "Members");
     if (members.empty()) return report_error("Agent doesn't know about server members");
     // The API identifies the leader by its RPC address.
-    const auto leader = invocation.api->get("/v1/status/leader");
+    const auto leader = invocation.api->get("/v1/status/leader", {{"region", ""}});
     const std::string leading =
         leader && leader->json.text() != nullptr ? *leader->json.text() : std::string{};
     const bool detailed = invocation.flags.on("detailed");
@@ -33,7 +33,8 @@ int server_members(const Invocation& invocation) {
         const JsonValue& tags = at(member, "Tags");
         std::string address = text(member, "Addr");
         if (address.find(':') != std::string::npos) address = "[" + address + "]";
-        const bool leads = !leading.empty() && leading == address + ":" + text(tags, "port");
+        const bool leads =
+            text(tags, "leader") == "1" || leading == address + ":" + text(tags, "port");
         Row row{text(member, "Name"), text(member, "Addr"),
                 std::to_string(integer(member, "Port"))};
         if (detailed) {

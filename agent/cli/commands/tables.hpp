@@ -29,6 +29,7 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> operator_scheduler_commands();
 [[nodiscard]] std::vector<Command> operator_snapshot_commands();
 [[nodiscard]] std::vector<Command> operator_upgrade_commands();
+[[nodiscard]] std::vector<Command> operator_region_commands();
 [[nodiscard]] std::vector<Command> operator_simulate_commands();
 [[nodiscard]] std::vector<Command> operator_flight_recorder_commands();
 [[nodiscard]] std::vector<Command> agent_look_commands();

@@ -55,7 +55,8 @@ bool Admission::concerns(const schema::Request& request) const {
     return request.has_change_variable() || request.has_change_root_key() ||
            request.change_acl().has_put_auth_method() || request.change_acl().reseal() ||
            request.query().has_variable() || request.query().has_list_root_keys() ||
-           request.has_restore_snapshot() || request.has_register_node() || verifies_jwt(request);
+           request.query().has_replication() || request.has_restore_snapshot() ||
+           request.has_register_node() || verifies_jwt(request);
 }
 
 bool Admission::holds_secrets(const schema::Request& request) {
@@ -165,6 +166,16 @@ Result<void> Admission::prepare_keyring(schema::Request& request) {
     return {};
 }
 
+Result<void> Admission::seal_replicated(schema::GlobalRows& rows) {
+    for (schema::AclAuthMethod& method : *rows.mutable_auth_methods()) {
+        if (!control::has_plain_secrets(method)) continue;
+        const auto keys = keyring_.with_sealing_key();
+        if (!keys) return tl::unexpected{keys.error()};
+        if (auto done = seal_secrets(**keys, method); !done) return done;
+    }
+    return {};
+}
+
 // ---- responses
 
 server::ResponsePtr Admission::release(const schema::Request& request, const std::string& jwt_error,
@@ -178,6 +189,8 @@ server::ResponsePtr Admission::release(const schema::Request& request, const std
         return explained;
     }
     if (response->has_failure()) return response;
+    if (!response->replication().rows().auth_methods().empty())
+        return blocking == Blocking::none ? nullptr : with_method_secrets(*response);
     if (response->has_variable() || response->has_variable_written())
         return with_items(std::move(response), blocking);
     if (request.has_change_root_key() || request.has_restore_snapshot())
@@ -185,6 +198,24 @@ server::ResponsePtr Admission::release(const schema::Request& request, const std
     if (request.has_register_node() && response->node_written().status() == "initializing")
         warn_of_missing_introduction(request, jwt_error);
     return response;
+}
+
+// A replica has other root keys. A method that cannot be decrypted is withheld, so that it does not
+// stop the revocation of tokens.
+server::ResponsePtr Admission::with_method_secrets(const schema::Response& response) {
+    auto opened = std::make_shared<schema::Response>(response);
+    schema::ReplicationUpdate& update = *opened->mutable_replication();
+    const KeySetPtr keys = keyring_.refresh(schema::STALE).value_or(keyring_.cached());
+    update.mutable_rows()->clear_auth_methods();
+    for (schema::AclAuthMethod method : response.replication().rows().auth_methods()) {
+        if (open_secrets(*keys, method)) {
+            *update.mutable_rows()->add_auth_methods() = std::move(method);
+            continue;
+        }
+        update.set_withheld("the authority cannot decrypt the secret of auth method " +
+                            drover::quoted(method.name()) + "; write the secret again");
+    }
+    return opened;
 }
 
 server::ResponsePtr Admission::with_items(server::ResponsePtr response, Blocking blocking) {

@@ -36,7 +36,11 @@ public:
                                               const std::string& jwt_error,
                                               server::ResponsePtr response, Blocking blocking);
 
+    // Encrypts the secrets of replicated auth methods with this region's key. It may block.
+    [[nodiscard]] Result<void> seal_replicated(schema::GlobalRows& rows);
+
 private:
+    [[nodiscard]] server::ResponsePtr with_method_secrets(const schema::Response& response);
     [[nodiscard]] bool verifies_jwt(const schema::Request& request) const;
     [[nodiscard]] Admitted vouch(schema::Request& request, Blocking blocking);
     [[nodiscard]] Result<void> prepare_variable(schema::Request& request, KeySetPtr keys);

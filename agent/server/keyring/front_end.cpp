@@ -166,6 +166,17 @@ struct FrontEnd::Impl {
         };
     }
 
+    void seal_and_ask(const Received& batch, const OnResponse& on_response) {
+        const auto work = [this, batch, on_response] {
+            const auto done =
+                admission.seal_replicated(*batch->mutable_change_region()->mutable_rows());
+            if (!done) return on_response(schema::failed_response(done.error()));
+            engine.ask(batch, on_response, io::Wake::now);
+        };
+        if (!offer(key_work, work, batch->ByteSizeLong()))
+            on_response(schema::failed_response(too_much_key_work()));
+    }
+
     RequestHandle hold(const Received& request, OnResponse on_response) {
         RequestHandle ticket = 0;
         {
@@ -288,9 +299,18 @@ RequestHandle FrontEnd::ask(server::RequestPtr request, OnResponse on_response, 
 RequestHandle FrontEnd::ask_as_server(schema::Request request, OnResponse on_response) {
     schema::Vouched& vouched = *request.mutable_authentication()->mutable_vouched();
     vouched.set_server(true);
+    if (!request.change_region().rows().auth_methods().empty()) {
+        impl_->seal_and_ask(std::make_shared<schema::Request>(std::move(request)), on_response);
+        return 0;
+    }
     if (needs_fresh_secret(request)) vouched.set_fresh_secret(secrets::random_id().text());
     return impl_->engine.ask(std::make_shared<const schema::Request>(std::move(request)),
                              std::move(on_response), io::Wake::now);
+}
+
+void FrontEnd::write_as_server(schema::Request request, OnResponse on_response) {
+    impl_->engine.ask_gateway(std::make_shared<const schema::Request>(std::move(request)),
+                              std::move(on_response));
 }
 
 RequestHandle FrontEnd::ask_on_behalf(const schema::Request& call, schema::Request outgoing,

@@ -25,6 +25,8 @@ public:
         std::function<void(RequestHandle)> abandon;
         // Sends a request to the host of the server with this Raft id, which may be this one.
         std::function<void(std::uint64_t, server::RequestPtr, OnResponse)> ask_server{};
+        // Passes this server's own request to the region gateway.
+        std::function<void(server::RequestPtr, OnResponse)> ask_gateway{};
     };
     // Handles a Request.host_call, and must not block. The request is not authorised yet: a handler
     // that needs a permission must ask the engine with the request's credentials.
@@ -47,6 +49,8 @@ public:
                       io::Wake wake = io::Wake::now);
     // Submits an internal request with all permissions. Variables in the response stay encrypted.
     RequestHandle ask_as_server(schema::Request request, OnResponse on_response);
+    // The same for a write that may belong to the authoritative region.
+    void write_as_server(schema::Request request, OnResponse on_response);
     // Submits a handler's request with the credentials of the host call that it is handling.
     RequestHandle ask_on_behalf(const schema::Request& call, schema::Request outgoing,
                                 OnResponse on_response);

@@ -122,6 +122,8 @@ private:
         };
         if (request.has_host_call()) {
             front_end_.ask(std::make_shared<const schema::Request>(std::move(request)), keep);
+        } else if (request.has_change_acl()) {
+            front_end_.write_as_server(std::move(request), keep);
         } else {
             front_end_.ask_as_server(std::move(request), keep);
         }

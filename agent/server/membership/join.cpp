@@ -22,10 +22,31 @@ constexpr std::size_t join_message_bytes_max = std::size_t{4} << 20;
 constexpr Duration keyring_patience = std::chrono::seconds{5};
 constexpr std::string_view join_purpose = "join";
 
-struct ForgetServer {
+// This text also starts each forwarded request, which tells it from a keyring request.
+constexpr std::string_view forward_purpose = "forwarded request";
+constexpr std::string_view stream_purpose = "forwarded stream";
+
+// The start of a sealed request holds its nonce, so a response cannot be replayed for another one.
+std::string response_purpose(std::string_view sealed_request) {
+    constexpr std::size_t nonce_bytes_max = 32;
+    return "response " + std::string{sealed_request.substr(0, nonce_bytes_max)};
+}
+
+std::string sealed_by(const GossipKeyring* keyring, std::string_view plain,
+                      std::string_view purpose) {
+    return keyring != nullptr ? keyring->seal(plain, purpose) : std::string{plain};
+}
+
+std::optional<std::string> unsealed_by(const GossipKeyring* keyring, std::string_view sealed,
+                                       std::string_view purpose) {
+    return keyring != nullptr ? keyring->unseal(sealed, purpose) : std::string{sealed};
+}
+
+struct ForceLeave {
     std::string name;
+    bool prunes{};
 };
-using JoinInput = std::variant<membership::Input, ForgetServer>;
+using JoinInput = std::variant<membership::Input, ForceLeave, membership::StatusPtr>;
 
 // The handshake takes one input at a time; the engine thread hands over batches.
 struct Handshaking {
@@ -39,8 +60,10 @@ struct Handshaking {
             if (const auto* input = std::get_if<membership::Input>(&one)) {
                 membership.step(now, *input, effects);
                 federation.step(now, *input, membership.known(), effects);
+            } else if (const auto* leave = std::get_if<ForceLeave>(&one)) {
+                federation.force_leave(now, leave->name, leave->prunes);
             } else {
-                federation.forget(std::get<ForgetServer>(one).name, effects);
+                federation.set_status(now, std::get<membership::StatusPtr>(one));
             }
         }
     }
@@ -100,8 +123,45 @@ struct Join::Impl {
         return !handlers.is_of_region || handlers.is_of_region(peer);
     }
 
+    [[nodiscard]] bool is_of_its_region(const io::Peer& peer) const {
+        return !handlers.is_of_its_region || handlers.is_of_its_region(peer);
+    }
+
+    void serve(const io::Peer& from, const std::string& bytes, const io::Responder& responder) {
+        if (!is_of_its_region(from)) return;
+        if (!bytes.starts_with(forward_purpose)) {
+            auto answer = keyring ? answer_keyring_request(*keyring, bytes) : std::nullopt;
+            if (answer) return responder.respond(std::move(*answer));
+            return responder.refuse("this port takes no requests but those of federated servers");
+        }
+        const auto sealed = std::string_view{bytes}.substr(forward_purpose.size());
+        const auto plain = unsealed_by(keyring.get(), sealed, forward_purpose);
+        if (!plain)
+            return refusals.warn("a request was dropped: no gossip key of this server decrypts it");
+        if (!handlers.on_forwarded) return;
+        responder.on_abandoned(handlers.on_forwarded(
+            *plain, [responder, keys = keyring,
+                     purpose = response_purpose(sealed)](const std::string& response) {
+                responder.respond(sealed_by(keys.get(), response, purpose));
+            }));
+    }
+
+    void serve(const io::Peer& from, const std::string& opening, io::Stream stream) const {
+        const auto plain = unsealed_by(keyring.get(), opening, stream_purpose);
+        if (plain && handlers.on_stream && is_of_its_region(from))
+            handlers.on_stream(*plain, std::move(stream));
+    }
+
+    void publish(const membership::Federation& federation, OtherRegions& file) {
+        if (std::exchange(published, federation.version()) == federation.version()) return;
+        if (handlers.on_members) handlers.on_members(federation.servers());
+        file.update(federation.servers());
+    }
+
     void receive(const io::Peer& from, const std::string& bytes) {
-        const auto plain = keyring ? keyring->unseal(bytes, join_purpose) : std::optional{bytes};
+        if (bytes.size() > join_message_bytes_max)
+            return refusals.warn("a message was dropped: it is larger than 4 MiB");
+        const auto plain = unsealed_by(keyring.get(), bytes, join_purpose);
         if (!plain)
             return refusals.warn("a message was dropped: no gossip key of this server decrypts it");
         auto message = membership::decode(*plain);
@@ -111,6 +171,11 @@ struct Join::Impl {
             return refusals.warn(
                 "a message was dropped: it claims to come from this region, but its sender's "
                 "certificate is for another region");
+        }
+        if (!is_of_its_region(from) || (hello != nullptr && hello->from.region != from.region)) {
+            return refusals.warn(
+                "a message was dropped: its sender's certificate is not for the region that it "
+                "names");
         }
         if (hello != nullptr && handlers.on_greeting) handlers.on_greeting(hello->from);
         (void)engine->offer(membership::MessageReceived{std::move(*message)}, bytes.size());
@@ -127,6 +192,7 @@ struct Join::Impl {
     }
 
     std::string promise_file, region;
+    std::uint64_t published{};  // a version of the Federation
     JoinHandlers handlers;
     std::shared_ptr<GossipKeyring> keyring;
     RateLimitedLog refusals{"server.join"};
@@ -150,17 +216,15 @@ Result<std::unique_ptr<Join>> Join::start(
     options.self = {io::Lane::general, "",           self.region, self.id.text(),
                     self.join_address, self.release, 1,           1};
     impl->region = self.region;
-    std::vector<membership::Card> remembered;
-    for (auto& one : regions->servers()) remembered.push_back(std::move(one.card));
-    membership::Federation federation{self, remembered, io::now()};
-    options.frames.message_bytes_max = options.frames.assembly_bytes_max = join_message_bytes_max;
+    membership::Federation federation{self, regions->servers(), io::now()};
+    impl->publish(federation, *regions);
     impl->engine = std::make_unique<Impl::Engine>(
         Handshaking{
             membership::Membership{std::move(config), std::move(*saved), io::now(), Prng{*seed}},
             std::move(federation)},
         [raw = impl.get(), regions = std::move(regions)](Handshaking& state,
                                                          std::vector<membership::Effect>& effects) {
-            regions->update(state.federation.servers());
+            raw->publish(state.federation, *regions);
             for (auto& effect : effects) raw->carry_out(effect);
         });
     io::TransportHandlers transport_handlers;
@@ -168,15 +232,16 @@ Result<std::unique_ptr<Join>> Join::start(
                                                        const std::string& bytes) {
         raw->receive(from, bytes);
     };
-    if (keyring) {
-        transport_handlers.on_request = [keyring, raw = impl.get()](
-                                            const io::Peer& from, const std::string& bytes,
-                                            const io::Responder& responder) {
-            if (!raw->is_of_region(from)) return;
-            if (auto answer = answer_keyring_request(*keyring, bytes))
-                responder.respond(std::move(*answer));
-        };
-    }
+    transport_handlers.on_request = [raw = impl.get()](const io::Peer& from,
+                                                       const std::string& bytes,
+                                                       const io::Responder& responder) {
+        raw->serve(from, bytes, responder);
+    };
+    transport_handlers.on_stream = [raw = impl.get()](const io::Peer& from,
+                                                      const std::string& opening,
+                                                      io::Stream stream) {
+        raw->serve(from, opening, std::move(stream));
+    };
     transport_handlers.on_peer = [raw = impl.get()](const io::PeerEvent& event) {
         raw->peer_event(event);
     };
@@ -203,7 +268,33 @@ void Join::ask(const std::string& address, std::string bytes, io::RequestCallbac
                               std::move(callback));
 }
 
-void Join::forget(std::string name) { impl_->engine->deliver(ForgetServer{std::move(name)}); }
+// An address with an ID gets a connection of its own, so a large response delays no Hello.
+io::RequestId Join::forward(const membership::Card& to, const std::string& bytes, Duration timeout,
+                            io::RequestCallback callback) {
+    const std::string sealed = sealed_by(impl_->keyring.get(), bytes, forward_purpose);
+    return impl_->transport->request(
+        io::Address{to.join_address, to.id.text()}, std::string{forward_purpose} + sealed, timeout,
+        [keys = impl_->keyring, purpose = response_purpose(sealed),
+         callback = std::move(callback)](io::RequestOutcome outcome) {
+            if (!outcome || !keys) return callback(std::move(outcome));
+            if (auto plain = keys->unseal(*outcome, purpose)) return callback(std::move(*plain));
+            callback(tl::unexpected{io::RequestFailure{
+                io::Delivery::unknown, "no gossip key of this server decrypts its response"}});
+        });
+}
+
+StreamRoute Join::route_stream(const membership::Card& to, const std::string& opening) const {
+    return {impl_->transport.get(), io::Address{to.join_address, to.id.text()},
+            sealed_by(impl_->keyring.get(), opening, stream_purpose)};
+}
+
+void Join::cancel(io::RequestId request) { impl_->transport->cancel(request); }
+
+void Join::set_status(membership::StatusPtr status) { impl_->engine->deliver(std::move(status)); }
+
+void Join::force_leave(std::string name, bool prunes) {
+    impl_->engine->deliver(ForceLeave{std::move(name), prunes});
+}
 
 void Join::became_member() { impl_->engine->deliver(membership::BecameMember{}); }
 void Join::lost_membership() { impl_->engine->deliver(membership::LostMembership{}); }

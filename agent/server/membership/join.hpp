@@ -1,6 +1,6 @@
 // Runs the join handshake (engine/membership) for real, on the serf port. Once this server is a
 // member of its cluster it answers newcomers, and hears of servers that have moved. It also
-// greets the servers of other regions.
+// greets the servers of other regions, and carries the requests and streams between regions.
 #pragma once
 
 #include <functional>
@@ -10,6 +10,7 @@
 
 #include "agent/server/membership/gossip_keyring.hpp"
 #include "agent/server/membership/other_regions.hpp"
+#include "agent/streams/stream_route.hpp"
 #include "engine/base/result.hpp"
 #include "engine/membership/membership.hpp"
 #include "io/transport/transport.hpp"
@@ -30,6 +31,14 @@ struct JoinHandlers {
     // False for a peer whose certificate is of another region: it may only greet as a server of
     // one. May be empty.
     std::function<bool(const io::Peer& peer)> is_of_region = {};
+    // False for a peer whose certificate is not for the region that it names. May be empty.
+    std::function<bool(const io::Peer& peer)> is_of_its_region = {};
+    // The list of Federation::servers() has changed. May be empty, as may the next two.
+    std::function<void(std::vector<membership::RemoteServer>)> on_members = {};
+    // Another region has sent a request. The result is called if the sender stops waiting.
+    using Reply = std::function<void(const std::string& bytes)>;
+    std::function<std::function<void()>(const std::string& bytes, Reply)> on_forwarded = {};
+    std::function<void(const std::string& opening, io::Stream stream)> on_stream = {};
 };
 
 class Join {
@@ -50,8 +59,15 @@ public:
     void greet(std::vector<std::string> addresses);
     // A request to the keyring of the server at this serf address.
     void ask(const std::string& address, std::string bytes, io::RequestCallback callback);
-    // The server of another region with this name is no longer listed.
-    void forget(std::string name);
+    // These two reach on_forwarded and on_stream of a server in another region.
+    io::RequestId forward(const membership::Card& to, const std::string& bytes, Duration timeout,
+                          io::RequestCallback callback);
+    [[nodiscard]] StreamRoute route_stream(const membership::Card& to,
+                                           const std::string& opening) const;
+    void cancel(io::RequestId request);
+    // See Federation for these two.
+    void set_status(membership::StatusPtr status);
+    void force_leave(std::string name, bool prunes);
     void became_member();
     // The server has left its cluster, or was taken for dead, and may come back: it asks for that
     // until became_member().

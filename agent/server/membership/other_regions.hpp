@@ -1,8 +1,6 @@
-// The servers of other regions, as last reported by the join handshake. The HTTP API's threads read
-// the list, and a file keeps it across restarts.
+// The file that keeps the servers of other regions across restarts.
 #pragma once
 
-#include <mutex>
 #include <string>
 #include <vector>
 
@@ -15,15 +13,13 @@ public:
     // If the file is unreadable, a warning is logged and the operator must join the regions again.
     OtherRegions(std::string file, membership::Card self);
 
-    [[nodiscard]] std::vector<membership::RemoteServer> servers() const;
-    // Rewrites the file if a server was added, removed or changed its address. Only one thread may
-    // call this function.
+    [[nodiscard]] const std::vector<membership::RemoteServer>& servers() const { return servers_; }
+    // Rewrites the file if a server was added, removed or changed its address or cluster.
     void update(std::vector<membership::RemoteServer> servers);
 
 private:
     const std::string file_;
     const membership::Card self_;
-    mutable std::mutex mutex_;
     std::vector<membership::RemoteServer> servers_;
 };
 

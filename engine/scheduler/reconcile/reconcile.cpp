@@ -7,6 +7,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/state/group_index.hpp"
 #include "engine/state/purged_job.hpp"
+#include "engine/state/rollouts.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -31,13 +32,17 @@ void choose_deployment(JobRun& run) {
                                                  : "Cancelled due to newer version of job"));
         }
         run.old_deployment = latest;
-    } else if (latest.status() == "successful") {
+    } else if (latest.status() == "successful" || latest.status() == "blocked") {
         run.old_deployment = latest;
     } else {
         run.result.current = latest;
         run.failed = latest.status() == "failed";
         run.paused = latest.status() == "paused" || latest.status() == "pending" ||
                      latest.status() == "initializing";
+        const auto has_placed = [](const auto& group) { return group.placed_allocs() > 0; };
+        run.awaits_turn = latest.is_multiregion() && (run.paused || run.failed) &&
+                          (latest.status() == "pending" ||
+                           std::ranges::none_of(latest.task_groups(), has_placed));
     }
 }
 
@@ -87,8 +92,27 @@ Reconciliation finish_deployment(const ReconcileInputs& inputs, const schema::De
     after.deployment = std::move(ended);
     auto result = reconcile(after, prng);
     result.deployment_updates.push_back(
-        status_update(current, "successful", "Deployment completed successfully"));
+        current.is_multiregion()
+            ? status_update(current, "blocked",
+                            "Deployment is complete but waiting for peer region")
+            : status_update(current, "successful", "Deployment completed successfully"));
     return result;
+}
+
+// Only the first deployment of a version takes part in its multiregion rollout.
+bool begins_rollout(const ReconcileInputs& inputs) {
+    return inputs.job != nullptr && state::needs_multiregion_deployment(*inputs.job) &&
+           (inputs.deployment == nullptr ||
+            inputs.deployment->job_create_index() != inputs.job->create_index() ||
+            inputs.deployment->job_version() != inputs.job->version());
+}
+
+void join_rollout(const JobRun& run, schema::Deployment& created) {
+    created.set_is_multiregion(true);
+    created.set_rollout_id(run.inputs.job->multiregion().rollout().id());
+    if (!run.awaits_turn) return;
+    created.set_status("pending");
+    created.set_status_description("Deployment is pending, waiting for peer region");
 }
 
 }  // namespace
@@ -150,6 +174,8 @@ Reconciliation reconcile(const ReconcileInputs& inputs, Prng& prng) {
     Reconciliation result;
     JobRun run{inputs, prng, result, std::nullopt};
     choose_deployment(run);
+    if (begins_rollout(inputs) && state::starts_after_other_regions(*inputs.job))
+        run.paused = run.awaits_turn = true;
     const auto groups = by_group(inputs);
     if (is_stopped(inputs)) {
         for (const auto& [name, set] : groups) run.stop_all(name, set);
@@ -172,12 +198,17 @@ Reconciliation reconcile(const ReconcileInputs& inputs, Prng& prng) {
         auto considered = relevant(set, inputs.batch);
         const auto* group = state::indexed_group(inputs.job, name);
         if (group == nullptr || (group->has_count() && group->count() <= 0)) {
-            run.stop_all(name, considered);
+            if (!run.awaits_turn) run.stop_all(name, considered);
             continue;
         }
         complete = GroupRun{run, *group, std::move(considered)}.run() && complete;
     }
     if (result.create) describe_new_deployment(*result.current);
+    if (result.create && begins_rollout(inputs)) join_rollout(run, *result.current);
+    if (run.awaits_turn) {
+        result.in_place.clear();
+        return result;
+    }
     const bool ends = complete && !result.create && result.current && is_active(*result.current);
     if (ends) return finish_deployment(inputs, *result.current, prng);
     return result;

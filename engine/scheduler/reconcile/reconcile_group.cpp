@@ -74,7 +74,16 @@ bool GroupRun::run() {
     take_out_lost_canaries();
     expect_its_end();
     note_later();
+    auto& stops = job_.result.stops;
+    const auto stopped_before = std::ssize(stops);
     stop_surplus();
+    if (job_.awaits_turn) {
+        const auto is_surplus = [](const Stop& one) {
+            return one.description == not_needed && !one.allocation->client_terminal();
+        };
+        stops.erase(std::remove_if(stops.begin() + stopped_before, stops.end(), is_surplus),
+                    stops.end());
+    }
     decide_updates();
     require_canaries();
     limit_ = update_limit();

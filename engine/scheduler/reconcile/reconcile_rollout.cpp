@@ -81,7 +81,7 @@ void GroupRun::create_deployment() {
     const bool had_running = std::any_of(all_.begin(), all_.end(), [&](const auto& entry) {
         return of_this_version(*entry.second);
     });
-    if (had_running && !updating) return;
+    if (had_running && !updating && !job_.awaits_turn) return;
     if (result.current && !result.create) return;
     if (!result.current) {
         const auto& inputs = job_.inputs;

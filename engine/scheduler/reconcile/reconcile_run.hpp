@@ -22,6 +22,7 @@ struct JobRun {
     std::optional<schema::Deployment> old_deployment;
     bool paused = false;
     bool failed = false;
+    bool awaits_turn = false;  // of a multiregion rollout: the new version changes nothing yet
     // All allocations of the inputs, in their order.
     std::map<std::string, std::vector<state::AllocationPtr>> rows_by_group{};
 

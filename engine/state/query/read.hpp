@@ -78,6 +78,7 @@ std::span<const Read> event_reads();
 std::span<const Read> search_reads();
 std::span<const Read> status_reads();  // job statuses, for overviews
 std::span<const Read> view_reads();
+[[nodiscard]] std::span<const Read> region_reads();
 
 // ---- shared helpers
 

@@ -18,7 +18,7 @@ const Read* find_read(const Query& query) {
         for (const auto reads :
              {job_reads(), allocation_reads(), evaluation_reads(), node_reads(), name_reads(),
               scaling_reads(), cluster_reads(), acl_reads(), variable_reads(), service_reads(),
-              event_reads(), search_reads(), status_reads(), view_reads()}) {
+              event_reads(), search_reads(), status_reads(), view_reads(), region_reads()}) {
             for (const Read& read : reads) by_kind.emplace(read.kind, &read);
         }
         return by_kind;

@@ -118,6 +118,19 @@ TEST(Upgrade, the_first_node_of_a_new_cluster_may_begin_as_ineligible) {
     }
 }
 
+TEST(JobWarnings, a_follower_returns_those_of_the_leader) {
+    Cluster cluster;
+    const std::size_t leader = cluster.elect();
+    const auto warnings_from = [&](std::size_t server, const std::string& name) {
+        schema::Job job = service_job(name, 1);
+        job.mutable_task_groups(0)->mutable_update()->set_max_parallel(5);
+        return cluster.call(server, register_job(job)).job_written().warnings();
+    };
+    const std::string warnings = warnings_from(leader, "a");
+    EXPECT_NE(warnings, "");
+    EXPECT_EQ(warnings_from(cluster.follower(), "b"), warnings);
+}
+
 TEST(Upgrade, a_cluster_that_cannot_agree_on_a_level_accepts_a_job_with_a_warning) {
     Cluster cluster;
     cluster.crash(2);

@@ -412,6 +412,9 @@ schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
             entry.mutable_restart_job()->set_job_id(dice.job());
             entry.mutable_restart_job()->set_cancel(dice.below(3) == 0);
             return entry;
+        case 22:
+            entry.mutable_change_region()->mutable_rows()->add_policies()->set_name(dice.job());
+            return entry;
         case 15:
         case 16:
         case 17:

@@ -195,6 +195,7 @@ bool has_keys(const std::string& place, const std::string& key, std::size_t kind
 void collect_places(const std::string& place, std::vector<std::string>& places) {
     places.push_back(place);
     for (const auto& [key, kind] : keys_at(place)) {
+        if (key == "regions") continue;  // it has a page of its own
         if (has_keys(place, key, kind))
             collect_places(place.empty() ? key : place + "." + key, places);
     }

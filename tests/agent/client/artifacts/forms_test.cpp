@@ -244,7 +244,7 @@ TEST_F(Forms, upper_case_http_proxy_is_used_except_for_loopback_and_no_proxy) {
     EXPECT_EQ(hosts_without_proxy("http://a/"), "*");
 }
 
-TEST_F(Forms, ssh_accepts_only_known_host_keys) {
+TEST_F(Forms, ssh_accepts_only_known_host_engines) {
     if (std::system("git --version >/dev/null 2>&1") != 0) GTEST_SKIP() << "git is not installed";
     const fs::path script = folder_.path() / "ssh", words = folder_.path() / "words";
     std::ofstream{script} << "echo \"$@\" > " << words

@@ -359,10 +359,11 @@ TEST(Regions, global_means_the_own_region_until_a_region_of_that_name_has_joined
     (void)send(west, "PUT", "/v1/agent/join?address=" + serf_of(global));
     ASSERT_TRUE(lists_regions(node, {"global", "west"}));
     for (const Machine* machine : {&west, &node}) {
-        EXPECT_TRUE(says(send(*machine, "GET", jobs).body, "No path to region"));
-        EXPECT_TRUE(says(send(*machine, "GET", "/v1/client/metadata?region=east").body,
-                         "No path to region"));
+        EXPECT_TRUE(
+            says(send(*machine, "GET", "/v1/status/leader?region=global").body, global.rpc()));
     }
+    EXPECT_TRUE(
+        says(send(node, "GET", "/v1/client/metadata?region=east").body, "No path to region"));
 }
 
 TEST(Regions, that_joined_list_each_other_everywhere_and_keep_their_own_clusters) {
@@ -390,7 +391,7 @@ TEST(Regions, that_joined_list_each_other_everywhere_and_keep_their_own_clusters
     EXPECT_TRUE(says(send(first, "GET", "/v1/agent/members").body, R"("dc":"far")"));
     EXPECT_EQ(peers_of(first), (Names{first.rpc(), second.rpc()}));
     EXPECT_EQ(peers_of(other), Names{other.rpc()});
-    EXPECT_TRUE(says(send(first, "GET", "/v1/jobs?region=b").body, "No path to region"));
+    EXPECT_TRUE(says(send(first, "GET", "/v1/status/leader?region=b").body, other.rpc()));
 
     first.kill();
     second.kill();
@@ -399,7 +400,7 @@ TEST(Regions, that_joined_list_each_other_everywhere_and_keep_their_own_clusters
     EXPECT_EQ(listed(other, "/v1/regions"), Names{"b"});
     ASSERT_TRUE(eventually([&] { return !peers_of(other).empty(); }));
     for (const std::string name : {"agent-1.a", "agent-2.a", "nope"})
-        EXPECT_EQ(send(other, "PUT", "/v1/agent/force-leave?node=" + name).status, 200U);
+        EXPECT_EQ(send(other, "PUT", "/v1/agent/force-leave?prune=true&node=" + name).status, 200U);
     EXPECT_TRUE(eventually([&] { return members_of(other) == Names{"agent-3.b"}; }));
 }
 

@@ -87,6 +87,8 @@ std::vector<WalkedRoute> all_routes(const AclCluster& cluster) {
         {"PUT", "/v1/acl/binding-rule", R"({"AuthMethod":"m","BindType":"management"})"},
         {"PUT", "/v1/acl/auth-method", R"({"Name":"m","Type":"JWT"})"},
         {"PUT", "/v1/agent/reload"},
+        {"GET", "/v1/operator/regions"},
+        {"PUT", "/v1/operator/regions/authority", R"({"AuthoritativeRegion":"global"})"},
         {"PUT", "/v1/agent/keyring/install", key},
         {"PUT", "/v1/agent/keyring/use", key},
         {"PUT", "/v1/agent/keyring/remove", key},

@@ -142,7 +142,7 @@ TEST(GossipKeys, a_replayed_handshake_authorizes_no_message_or_request) {
                         [&](io::TransportOptions& options) { options.self.proof = copied; }};
     peer.transport->send(io::Address{serf_of(server)}, io::Lane::general, "in plain text");
     EXPECT_TRUE(logs(server, "no gossip key of this server decrypts it"));
-    EXPECT_TRUE(says(peer.ask(serf_of(server)), "dropped the request without an answer"));
+    EXPECT_TRUE(says(peer.ask(serf_of(server)), "takes no requests"));
 }
 
 TEST(GossipKeys, the_keyring_needs_a_token_where_access_control_is_on) {

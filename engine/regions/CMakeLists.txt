@@ -1,0 +1,1 @@
+drover_room(engine_regions engine_state engine_membership engine_jobspec engine_scheduler)

@@ -1,0 +1,100 @@
+// See cluster_run.hpp.
+#include "sim/run/cluster_run.hpp"
+
+#include <bit>
+#include <set>
+
+#include "sim/faults/faults.hpp"
+#include "sim/faults/swarm.hpp"
+#include "sim/import/imported_state.hpp"
+#include "sim/run/assembly.hpp"
+#include "sim/workloads/workload.hpp"
+
+namespace drover::sim {
+namespace {
+
+// A look reads whole tables, so a large imported state gets fewer of them.
+Duration look_interval_of(const Scenario& scenario) {
+    const auto& state = scenario.cluster.state;
+    const auto rows = state ? std::ssize(state->view.tables().of<state::Allocations>()) : 0;
+    return std::chrono::milliseconds{100 + rows / 20};
+}
+
+}  // namespace
+
+ClusterRun::ClusterRun(const Scenario& scenario, std::uint64_t seed, Trace trace,
+                       Background& background, const std::function<void(Parts&)>& add_parts)
+    : world{make_world(scenario, seed, trace, background, add_parts)},
+      facts{world},
+      assertions{scenario.checks},
+      look_interval{look_interval_of(scenario)} {}
+
+void ClusterRun::poll() {
+    if (world.next_event_at() < next_look_) return;
+    world.notify(&Observer::poll);
+    next_look_ = world.next_event_at() + look_interval;
+}
+
+// A step whose condition has come true is an event of its own.
+void ClusterRun::advance() {
+    world.advance();
+    look();
+    while (world.part<Faults>().look(world, facts)) look();
+}
+
+void ClusterRun::heal() {
+    world.part<SwarmFaults>().stop(world);
+    world.part<Workload>().stop();
+    if (world.scenario.phases.core_is_quorum) freeze_all_but_a_quorum();
+    world.part<Faults>().heal(world);
+    assertions.heal(world);
+}
+
+void ClusterRun::freeze_all_but_a_quorum() {
+    Prng prng = world.stream("core");
+    std::set<std::uint32_t> others;
+    const std::size_t minority = (world.servers.size() - 1) / 2;
+    while (others.size() < minority)
+        others.insert(static_cast<std::uint32_t>(prng.below(world.servers.size())));
+    for (const std::uint32_t server : others) world.freeze(server);
+}
+
+void ClusterRun::finish() {
+    world.notify(&Observer::finish);
+    if (world.failure()) return;
+    look();  // checkers leave marks too
+    std::string unfinished = world.part<Faults>().unfinished_steps();
+    if (!unfinished.empty()) world.fail("timeline", std::move(unfinished));
+    for (Endpoint machine = 0; machine < world.hardware.size(); ++machine) {
+        if (world.hardware[machine].planned_crash)
+            world.fail("timeline", world.machine_name(machine) + " misses its crash point");
+    }
+}
+
+void ClusterRun::add_to(RunReport& report) {
+    const auto& failure = world.failure();
+    if (failure && report.check.empty()) {
+        const std::string region{world.trace.region()};
+        report.verdict = failure->verdict;
+        report.check = failure->check;
+        report.message = (region.empty() ? "" : "in " + region + ": ") + failure->message;
+        report.failed_at = failure->at.time_since_epoch();
+        report.drawn.clear();
+    }
+    if (report.drawn.empty()) report.drawn = world.part<SwarmFaults>().describe();
+    report.hash = std::rotl(report.hash, 1) ^ world.trace.hash();
+    report.events += world.trace.count();
+    report.simulated = std::max(report.simulated, world.now().time_since_epoch());
+    const Network::Counts& counts = world.network.counts();
+    report.marks.add_all(world.marks);
+    report.marks.add("network.lost", counts.lost);
+    report.marks.add("network.duplicated", counts.duplicated);
+    report.marks.add("network.reordered", counts.reordered);
+    report.marks.add("network.slowed", counts.slowed);
+    report.marks.add("network.dropped_by_cut", counts.cut);
+    report.coverage.add(world.coverage);
+    report.sometimes.insert(report.sometimes.end(), assertions.sometimes().begin(),
+                            assertions.sometimes().end());
+}
+
+}  // namespace drover::sim
