@@ -1,6 +1,7 @@
 // Starts the page.
 import { render } from "preact";
 import { finishSignIn } from "@/api/login";
+import { loadRegions } from "@/api/regions";
 import { startSession } from "@/api/session";
 import { startSubscriptions } from "@/api/subscriptions";
 import { App } from "@/frame/app";
@@ -10,6 +11,7 @@ import { startRouter } from "@/lib/router";
 startRouter();
 startKeys();
 void finishSignIn().then(() => {
+  void loadRegions();
   startSession();
   startSubscriptions();
   render(<App />, document.getElementById("app") ?? document.body);

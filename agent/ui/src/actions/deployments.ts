@@ -26,7 +26,8 @@ function change(
 const unpromoted = (deployment: Deployment) =>
   Object.values(deployment.TaskGroups).filter((group) => group.DesiredCanaries > 0 && !group.Promoted);
 
-export const isActive = (deployment: Deployment): boolean => ["running", "paused"].includes(deployment.Status);
+export const isActive = (deployment: Deployment): boolean =>
+  ["running", "paused", "pending", "blocked"].includes(deployment.Status);
 
 export function promote(deployment: Deployment): Action {
   const replaced = sum(unpromoted(deployment).map((group) => group.DesiredTotal));
@@ -35,14 +36,25 @@ export function promote(deployment: Deployment): Action {
   });
 }
 
+function pauseOrContinue(deployment: Deployment): Action {
+  switch (deployment.Status) {
+    case "blocked":
+      return change(deployment, "Unblock", "unblock", "marks it successful here and in every other blocked region");
+    case "pending":
+      return change(deployment, "Resume", "pause", "starts without waiting for other regions", { Pause: false });
+    case "paused":
+      return change(deployment, "Resume", "pause", "continues to place allocations", { Pause: false });
+    default:
+      return change(deployment, "Pause", "pause", "places no more allocations until you resume", { Pause: true });
+  }
+}
+
 export function deploymentActions(deployment: Deployment): Action[] {
   if (!isActive(deployment)) return [];
   const reverts = Object.values(deployment.TaskGroups).some((group) => group.AutoRevert);
   return [
     ...(unpromoted(deployment).length > 0 ? [promote(deployment)] : []),
-    deployment.Status === "paused"
-      ? change(deployment, "Resume", "pause", "continues to place allocations", { Pause: false })
-      : change(deployment, "Pause", "pause", "places no more allocations until you resume", { Pause: true }),
+    pauseOrContinue(deployment),
     change(
       deployment,
       "Fail",

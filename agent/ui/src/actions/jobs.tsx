@@ -51,9 +51,23 @@ const stop = (job: JobRow): Action => ({
   run: () => remove(jobRoute(job)),
 });
 
+export const stopEverywhere = (job: JobRow, regions: string[]): Action => ({
+  ...about(job, "Stop in all regions", "deregister-job"),
+  isDangerous: true,
+  reach: () => `stops the job in ${regions.join(", ")}`,
+  command: () => commandFor(job, "stop", { global: true }),
+  run: () => remove(jobRoute(job, "", { global: true })),
+});
+
+function OtherRegions({ job }: { job: JobRow }) {
+  const listed = useFetch<Job>(jobRoute(job)).data?.Multiregion?.Regions?.map((one) => one.Name) ?? [];
+  return listed.length > 1 ? <p class="notice">This applies to all regions of the job: {listed.join(", ")}.</p> : null;
+}
+
 const start = (job: JobRow): Action => ({
   ...about(job, "Start", "register-job"),
   reach: () => "runs the stored job again, with its file and variables",
+  preview: () => <OtherRegions job={job} />,
   command: () => commandFor(job, "start"),
   async run() {
     const [stored, Submission] = await Promise.all([getText(jobRoute(job)), sourceOf(job)]);
@@ -130,7 +144,12 @@ export const revert = (job: JobRow, version: number): Action => ({
   ...about(job, "Revert", "revert-job"),
   subject: `${job.ID} to version ${version}`,
   reach: () => `deploys a copy of version ${version} over ${counted(job.Desired, "allocation")}`,
-  preview: () => <RevertDiff job={job} version={version} />,
+  preview: () => (
+    <>
+      <OtherRegions job={job} />
+      <RevertDiff job={job} version={version} />
+    </>
+  ),
   command: () => commandFor(job, "revert", {}, String(version)),
   async run() {
     await put(jobRoute(job, "/revert"), { JobID: job.ID, JobVersion: version, EnforcePriorVersion: job.Version });

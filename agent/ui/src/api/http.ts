@@ -29,7 +29,7 @@ export const asApiError = (error: unknown): ApiError =>
   error instanceof ApiError ? error : new ApiError(0, "The agent cannot be reached");
 
 export const route = (path: string, params: Params = {}): string =>
-  withQuery(`/v1/${path}`, { ...params, region: param("region") });
+  withQuery(`/v1/${path}`, { ...params, region: params.region ?? param("region") });
 
 const urlOf = (path: string): string => new URL(`..${path}`, base).href;
 

@@ -3,7 +3,7 @@ import { signal } from "@preact/signals";
 import type { AclToken } from "@schema";
 import { messageOf } from "@/lib/hooks";
 import { isWebUrl } from "@/lib/links";
-import { address, base, navigate, param, setParams } from "@/lib/router";
+import { address, base, link, navigate, param, setParams } from "@/lib/router";
 import { request, route, setToken } from "./http";
 
 export const SIGN_IN_PATH = "settings/tokens";
@@ -13,8 +13,8 @@ const redirectUri = new URL(SIGN_IN_PATH, base).href;
 export const signInError = signal("");
 
 // These requests carry no token, because the stored one may have expired.
-const post = async <T>(path: string, body: object): Promise<T> =>
-  (await request(route(`acl/${path}`), { method: "POST", body: JSON.stringify(body) }, "")).json();
+const post = async <T>(path: string, body: object, region?: string): Promise<T> =>
+  (await request(route(`acl/${path}`, { region }), { method: "POST", body: JSON.stringify(body) }, "")).json();
 
 export async function signInWithToken(secret: string): Promise<void> {
   if (/[^!-~]/.test(secret)) throw new Error("A token has no spaces or special characters. Paste its secret ID.");
@@ -34,8 +34,8 @@ export async function signInWithOidc(method: string): Promise<void> {
   };
   const { AuthURL } = await post<{ AuthURL: string }>("oidc/auth-url", attempt);
   if (!isWebUrl(AuthURL)) throw new Error("The provider's address is neither http nor https.");
-  const returnTo = address.value.path === SIGN_IN_PATH ? "./" : location.href;
-  sessionStorage.setItem("oidc", JSON.stringify({ attempt, returnTo }));
+  const returnTo = address.value.path === SIGN_IN_PATH ? link("") : location.href;
+  sessionStorage.setItem("oidc", JSON.stringify({ attempt, returnTo, region: param("region") }));
   location.assign(AuthURL);
 }
 
@@ -47,8 +47,8 @@ async function completeOidc(): Promise<void> {
   navigate(SIGN_IN_PATH, true);
   if (!saved) throw new Error("This tab did not start that sign-in. Try again.");
   if (refusal) throw new Error(`The provider refused the sign-in: ${refusal}`);
-  const { attempt, returnTo } = JSON.parse(saved);
-  setToken((await post<AclToken>("oidc/complete-auth", { ...attempt, ...response })).SecretID);
+  const { attempt, returnTo, region } = JSON.parse(saved);
+  setToken((await post<AclToken>("oidc/complete-auth", { ...attempt, ...response }, region)).SecretID);
   navigate(returnTo, true);
 }
 
@@ -64,6 +64,6 @@ export async function finishSignIn(): Promise<void> {
     else if (address.value.path === SIGN_IN_PATH && (param("code") || param("error"))) await completeOidc();
   } catch (error) {
     signInError.value = messageOf(error);
-    navigate(SIGN_IN_PATH, true);
+    navigate(link(SIGN_IN_PATH), true);
   }
 }

@@ -3,6 +3,8 @@ import { param } from "@/lib/router";
 
 interface Settings {
   Region: string;
+  /** Only servers know them. */
+  Regions?: string[];
   Release: string;
   Label: { Text: string; BackgroundColor: string; TextColor: string };
   Consul: { BaseUIURL: string };

@@ -2,7 +2,7 @@
 import { effect, signal, untracked } from "@preact/signals";
 import { setAgentTime } from "@/lib/clock";
 import { applyDelta, type Delta, type Document } from "./delta";
-import { ApiError, asApiError, openSocket, request, token } from "./http";
+import { ApiError, asApiError, openSocket, request, route, token } from "./http";
 
 const CONNECT_TIMEOUT = 6000;
 const SILENCE_TIMEOUT = 12_000; // the agent sends a heartbeat every 5 s
@@ -106,7 +106,7 @@ function fallBack(): void {
 }
 
 function connect(): void {
-  socket = openSocket("/v1/view/socket");
+  socket = openSocket(route("view/socket"));
   socket.onopen = () => {
     for (const [id, one] of subscriptions) send({ Subscribe: id, Path: one.path });
   };

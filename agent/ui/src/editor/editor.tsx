@@ -63,7 +63,8 @@ export function Editor({ name, namespace, original }: { name: string; namespace:
   async function run(confirmed: Planned) {
     await runJob(confirmed);
     save(null);
-    navigate(jobLink(confirmed.job.Namespace, confirmed.job.ID));
+    const [region] = confirmed.regions;
+    navigate(jobLink(confirmed.job.Namespace, confirmed.job.ID, "", region === selectedRegion() ? {} : { region }));
   }
 
   const open = (file?: File) => file && task.start(async () => change({ source: await textOf(file) }));
@@ -133,7 +134,8 @@ export function Editor({ name, namespace, original }: { name: string; namespace:
           <>
             <p>
               This {planned.plan.JobModifyIndex ? "updates" : "creates"} <b>{planned.job.ID}</b> in the namespace{" "}
-              {planned.job.Namespace} of the region {selectedRegion()}.
+              {planned.job.Namespace} of the region {planned.regions[0]}.
+              {planned.regions.length > 1 && ` It also runs in ${planned.regions.slice(1).join(", ")}.`}
             </p>
             <PlanResult plan={planned.plan} />
             <Code>

@@ -2,6 +2,9 @@
 import type { Evaluation, Job, JobDiff, JobSubmission, PlanAnnotations } from "@schema";
 import { jobRoute } from "@/actions/jobs";
 import { put, request, route, withMembers } from "@/api/http";
+import { regions } from "@/api/regions";
+import { selectedRegion } from "@/api/settings";
+import { param } from "@/lib/router";
 
 export interface Draft {
   source: string;
@@ -19,6 +22,8 @@ export interface Plan extends Pick<Evaluation, "FailedTGAllocs"> {
 export interface Planned {
   draft: Draft;
   job: { ID: string; Namespace: string };
+  /** Where the job will run. The plan covers the first of them. */
+  regions: string[];
   /** The text of a JSON object with the member "Job". */
   body: string;
   plan: Plan;
@@ -47,13 +52,20 @@ async function parse(draft: Draft, namespace: string): Promise<string> {
   return `{"Job":${await (await request(route("jobs/parse", { namespace }), { method: "POST", body })).text()}}`;
 }
 
+function regionsOf({ Region, Multiregion }: Job): string[] {
+  const asked = param("region") || (Region !== "global" && Region) || selectedRegion();
+  const listed = (regions().length > 1 && Multiregion?.Regions?.map((one) => one.Name)) || [asked];
+  return listed.includes(asked) ? [...new Set([asked, ...listed])] : listed;
+}
+
 /** `namespace` applies if the file names none. */
 export async function planJob(draft: Draft, namespace: string): Promise<Planned> {
   const body = await parse(draft, namespace);
   const parsed: Job | null = JSON.parse(body).Job;
   if (!parsed?.ID) throw new Error('The job has no "ID".');
   const job = { ID: parsed.ID, Namespace: parsed.Namespace || namespace };
-  return { draft, job, body, plan: await put<Plan>(jobRoute(job, "/plan"), withMembers(body, { Diff: true })) };
+  const plan = await put<Plan>(jobRoute(job, "/plan"), withMembers(body, { Diff: true }));
+  return { draft, job, regions: regionsOf(parsed), body, plan };
 }
 
 export async function runJob({ draft, job, body, plan }: Planned): Promise<void> {

@@ -2,12 +2,13 @@
 import { useState } from "preact/hooks";
 import { token } from "@/api/http";
 import { SIGN_IN_PATH } from "@/api/login";
+import { regions } from "@/api/regions";
 import { namespaces, session } from "@/api/session";
 import { selectedRegion, settings } from "@/api/settings";
 import { transport } from "@/api/subscriptions";
 import { ParamSelect } from "@/components/inputs";
 import { ExternalLink, State } from "@/components/values";
-import { address, link } from "@/lib/router";
+import { address, link, navigate } from "@/lib/router";
 import { show } from "./keys";
 import { SECTIONS } from "./sections";
 
@@ -31,6 +32,24 @@ function Footer() {
         {selectedRegion()}
       </span>
     </div>
+  );
+}
+
+/** An object of one region rarely exists in another, so the switch leads to the section's list. */
+function RegionSelect({ section }: { section?: string }) {
+  const path = SECTIONS.flat().find((one) => [one.path, one.also].includes(section))?.path ?? "";
+  return (
+    <select
+      aria-label="Selected region"
+      value={selectedRegion()}
+      onChange={(event) => navigate(link(path, { region: event.currentTarget.value }))}
+    >
+      {regions().map((name) => (
+        <option key={name} value={name}>
+          Region {name}
+        </option>
+      ))}
+    </select>
   );
 }
 
@@ -64,6 +83,7 @@ export function Sidebar() {
         Menu
       </button>
       <nav aria-label="Sections">
+        {regions().length > 1 && <RegionSelect section={current} />}
         {namespaces().length > 1 && (
           <ParamSelect
             name="namespace"

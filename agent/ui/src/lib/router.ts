@@ -39,6 +39,11 @@ export const changedLink = (params: Params): string =>
 
 export function navigate(to: string, replace = false): void {
   const url = new URL(to, base);
+  // Logs, shells and the socket belong to one region, so another region gets a fresh page.
+  if ((url.searchParams.get("region") ?? "") !== param("region")) {
+    location[replace ? "replace" : "assign"](url);
+    return;
+  }
   if (url.pathname !== location.pathname) document.querySelector("main")?.scrollTo(0, 0);
   history[replace || url.href === location.href ? "replaceState" : "pushState"](null, "", url);
   address.value = currentAddress();

@@ -2,6 +2,7 @@
 import type { JobView } from "@schema";
 import { ActionButtons } from "@/actions/buttons";
 import { jobActions, launchActions } from "@/actions/jobs";
+import { regions } from "@/api/regions";
 import { useSummary, useWindow } from "@/api/views";
 import { ParamSelect } from "@/components/inputs";
 import { Header, Loaded, Needs, Tabs } from "@/components/layout";
@@ -14,6 +15,7 @@ import { allocationTable } from "./allocations";
 import { deploymentTable } from "./deployments";
 import { evaluationTable } from "./evaluations";
 import { JobDefinition } from "./job_editor";
+import { JobRegions } from "./job_regions";
 import { JobStatus } from "./job_status";
 import { JobVersionList } from "./job_versions";
 import { JobShellButton, JobState } from "./jobs";
@@ -31,6 +33,11 @@ const TABS = [
   "evaluations",
   "services",
   "variables",
+];
+
+const tabsOf = (view: JobView) => [
+  ...(view.Row.IsParent ? PARENT_TABS : TABS),
+  ...(regions().length > 1 ? ["regions"] : []),
 ];
 
 function JobLogs({ view: { Row: job, Groups } }: { view: JobView }) {
@@ -81,6 +88,8 @@ function TabContent({ view, tab }: { view: JobView; tab: string }) {
       );
     case "definition":
       return <JobDefinition view={view} />;
+    case "regions":
+      return <JobRegions view={view} />;
     case "versions":
       return <JobVersionList view={view} />;
     case "deployments":
@@ -128,9 +137,7 @@ export function JobPage({ id, namespace, tab }: { id: string; namespace: string;
           </>
         )}
       </Header>
-      {view && (
-        <Tabs tabs={view.Row.IsParent ? PARENT_TABS : TABS} current={tab} href={(one) => jobLink(namespace, id, one)} />
-      )}
+      {view && <Tabs tabs={tabsOf(view)} current={tab} href={(one) => jobLink(namespace, id, one)} />}
       <Loaded state={state}>{(loaded) => <TabContent key={tab} view={loaded} tab={tab} />}</Loaded>
     </>
   );
