@@ -1,7 +1,7 @@
 // Tracks the servers of all regions. It receives the same inputs as the join handshake, but only
 // exchanges Hello messages and plays no part in forming or joining a cluster. Each server sends
 // Hello directly to every other one, and says in it whom it has heard. A server has therefore
-// failed only when nobody hears it.
+// failed only when no other server hears it.
 #pragma once
 
 #include <chrono>

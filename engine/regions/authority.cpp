@@ -64,8 +64,9 @@ void AuthorityKeeper::announce(const schema::Authority& authority) {
         schema::Request request;
         request.mutable_authentication()->set_token(context_.config.replication_token);
         *request.mutable_set_authority()->mutable_authority() = authority;
-        forwarder_.send_to(name, std::move(request),
-                           [this, told = name](const ResponsePtr&) { announcing_.erase(told); });
+        forwarder_.send_to(name, std::move(request), [this, region = name](const ResponsePtr&) {
+            announcing_.erase(region);
+        });
     }
 }
 

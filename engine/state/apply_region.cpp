@@ -31,7 +31,7 @@ void put_replicated(Context& context, const typename Kind::Row& received) {
     context.write.put<Kind>(std::move(row));
 }
 
-// Without this row, anybody could bootstrap a replica once it has become the authority.
+// Without this row, a replica that becomes the authority would accept a second ACL bootstrap.
 void close_bootstrap(Context& context) {
     if (context.tables().of<AclBootstraps>().contains(OnlyRow::only)) return;
     auto row = std::make_shared<schema::AclBootstrap>();

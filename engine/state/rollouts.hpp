@@ -8,7 +8,7 @@
 namespace drover::state {
 
 // True for a version that was registered in all regions together. A version that one region makes
-// by itself, by scaling, stopping or rolling back, has a higher number and waits for nobody.
+// by itself, by scaling, stopping or rolling back, has a higher number and deploys at once.
 [[nodiscard]] inline bool is_coordinated(const schema::Job& job) {
     const schema::MultiregionRollout& rollout = job.multiregion().rollout();
     return !rollout.id().empty() && rollout.version() == job.version();

@@ -21,7 +21,7 @@ public:
     void check_revocations(Instant healed_at) const;
     // Returns the first difference between a replica and its authority, or "".
     [[nodiscard]] std::string difference() const;
-    // Every acknowledged token exists, unless somebody has deleted it.
+    // Every acknowledged token exists, unless the operator has deleted it.
     void check_nothing_lost() const;
 
 private:
