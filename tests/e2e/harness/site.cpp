@@ -5,6 +5,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -54,6 +56,22 @@ std::string hardware_address(unsigned host) {
 
 int own_network() { return ::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC); }
 
+// The kernel activates links and IPv6 addresses in the background, after `ip` has exited, and drops
+// packets until then. A refused connection proves that packets pass in both directions.
+void wait_until_reachable(const std::string& address) {
+    namespace asio = boost::asio;
+    constexpr std::uint16_t closed_port = 9;
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{30};
+    asio::io_context context;
+    for (boost::system::error_code error;; ::usleep(2000)) {
+        asio::ip::tcp::socket{context}.connect({asio::ip::make_address(address), closed_port},
+                                               error);
+        if (error == asio::error::connection_refused) return;
+        if (std::chrono::steady_clock::now() > deadline)
+            throw std::runtime_error{address + " is not reachable: " + error.message()};
+    }
+}
+
 }  // namespace
 
 // ---- Host
@@ -67,6 +85,7 @@ Host::Host(Site& site, std::string name, unsigned number, HostOptions options)
     ip("link add " + port_of(number_) + " master bridge up type veth peer name eth0 address " +
        hardware_address(number_) + " netns " + std::to_string(first_process_.pid()) + "\n");
     configure("link set lo up\nlink set eth0 up\n" + with_new_addresses());
+    std::ranges::for_each(addresses_, wait_until_reachable);
 }
 
 Host::~Host() = default;
@@ -96,6 +115,7 @@ void Host::move() {
         lines += "addr del " + address + (is_ipv6 ? "/64" : "/16") + " dev eth0\n";
     }
     configure(lines + with_new_addresses());
+    std::ranges::for_each(addresses_, wait_until_reachable);
     site_->write_hosts_files();
 }
 
