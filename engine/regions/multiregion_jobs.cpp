@@ -2,6 +2,7 @@
 #include "engine/regions/multiregion_jobs.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "engine/base/quoted.hpp"
@@ -43,7 +44,21 @@ struct MultiregionJobs::Registration {
     Then reply;
     std::size_t done{};
     schema::Response response{};
-    std::set<std::string> warnings{};
+    // Maps each warning to the regions that gave it. A warning of this server has none.
+    std::map<std::string, std::vector<std::string>> warnings{};
+
+    [[nodiscard]] std::string warning_text() const {
+        std::string all;
+        for (const auto& [warning, regions] : warnings) {
+            if (warning.empty()) continue;
+            if (!all.empty()) all += '\n';
+            std::string names;
+            for (const std::string& region : regions) add_region_name(names, region);
+            if (!regions.empty() && regions.size() < requests.size()) all += "In " + names + ": ";
+            all += warning;
+        }
+        return all;
+    }
 };
 
 // A cluster that has met no other region runs the job as releases before 0.4.0 did.
@@ -178,26 +193,23 @@ void MultiregionJobs::choose_rollout(Registration& registration,
         if (is_unchanged) rollout = stored_rollout(checks[i]);
         for (const schema::MultiregionRegion& before : stored.multiregion().regions()) {
             if (jobspec::find_region(body.job(), before.name()) != nullptr) continue;
-            registration.warnings.insert("the job no longer lists region " +
-                                         drover::quoted(before.name()) +
-                                         ", but keeps running there until you stop it there");
+            registration.warnings.try_emplace("the job no longer lists region " +
+                                              drover::quoted(before.name()) +
+                                              ", but keeps running there until you stop it there");
         }
     }
 }
 
 void MultiregionJobs::register_next(const RegistrationPtr& registration) {
     if (registration->done == registration->requests.size()) {
-        std::string all;
-        for (const std::string& one : registration->warnings)
-            all += (all.empty() ? "" : "\n") + one;
-        registration->response.mutable_job_written()->set_warnings(all);
+        registration->response.mutable_job_written()->set_warnings(registration->warning_text());
         return registration->reply(std::make_shared<schema::Response>(registration->response));
     }
     const schema::Request& request = registration->requests[registration->done];
     const auto then = [this, registration, region = request.region()](const ResponsePtr& response) {
         if (!response->has_failure()) {
             if (region == registration->home) registration->response = *response;
-            registration->warnings.insert(response->job_written().warnings());
+            registration->warnings[response->job_written().warnings()].push_back(region);
             ++registration->done;
             return register_next(registration);
         }

@@ -112,6 +112,9 @@ struct AdmittedJob {
 [[nodiscard]] Result<AdmittedJob> admit_job(const state::StateView& view,
                                             const schema::Request& request, const schema::Job& job,
                                             std::int64_t max_count, const JobBounds& bounds = {});
+// Returns whether a job's source is kept. Adds a warning if the user expects it to be.
+bool admit_source(const state::StateView& view, const schema::JobSubmission& submission,
+                  const JobBounds& bounds, std::string& warnings);
 [[nodiscard]] Result<void> check_capabilities(const state::StateView& view, const schema::Job& job);
 // Keeps groups that use Consul or Vault to the nodes that have it. Where no node has, the group is
 // placed anywhere, as in release 0.2.0, and a warning says what it will lack.

@@ -149,28 +149,28 @@ void warn_of_idle_multiregion(const state::StateView& view, const schema::Job& j
                             : "no other region has joined; run `drover server join`"));
 }
 
+}  // namespace
+
 // Source of the usual size is kept, and nobody waits for a job because of it.
-std::string keep_source(const DraftContext& context, schema::JobRegistration& body) {
-    const auto& request = context.request.register_job();
-    const schema::JobSubmission& submission = request.submission();
-    if (submission.source().empty()) return {};
-    if (context.view.feature_level() == 0) {
-        return "the source of the job is not kept: the cluster has not agreed on its feature "
-               "level; see `drover operator upgrade status`";
+bool admit_source(const state::StateView& view, const schema::JobSubmission& submission,
+                  const JobBounds& bounds, std::string& warnings) {
+    const auto refuse = [&](const std::string& why) {
+        warnings += (warnings.empty() ? "" : "\n") + why;
+        return false;
+    };
+    if (submission.source().empty()) return false;
+    if (view.feature_level() == 0) {
+        return refuse(
+            "the source of the job is not kept: the cluster has not agreed on its feature "
+            "level; see `drover operator upgrade status`");
     }
-    if (context.view.feature_level() < 3) return {};
+    if (view.feature_level() < 3) return false;
     std::size_t size = submission.source().size() + submission.variables().size();
     for (const auto& flag : submission.variable_flags()) size += 1 + flag.ByteSizeLong();
-    const std::size_t source_bytes_max = context.job_bounds.source_bytes_max;
-    if (size > source_bytes_max) {
-        return "the source of the job has " + std::to_string(size) +
-               " bytes and is not kept: " + std::to_string(source_bytes_max) + " are the most";
-    }
-    *body.mutable_submission() = request.submission();
-    return {};
+    if (size <= bounds.source_bytes_max) return true;
+    return refuse("the source of the job has " + std::to_string(size) + " bytes and is not kept: " +
+                  std::to_string(bounds.source_bytes_max) + " are the most");
 }
-
-}  // namespace
 
 bool only_a_parent(const schema::Job& job) {
     return job.has_periodic() || (job.has_parameterized_job() && !job.dispatched());
@@ -270,8 +270,8 @@ Result<Draft> draft_register_job(const DraftContext& context) {
     body.set_preserve_counts(request.preserve_counts());
     *body.mutable_job() = std::move(job);
     note_beginning(context, body);
-    const std::string warning = keep_source(context, body);
-    if (!warning.empty()) admitted->warnings += (admitted->warnings.empty() ? "" : "\n") + warning;
+    if (admit_source(context.view, request.submission(), context.job_bounds, admitted->warnings))
+        *body.mutable_submission() = request.submission();
     return Draft{sealed(std::move(entry)), admitted->warnings};
 }
 

@@ -297,8 +297,10 @@ std::string job_warnings(const state::StateView& view, const schema::Request& re
     if (!request.has_register_job() && !request.has_revert_job()) return {};
     const schema::Job& job =
         request.has_register_job() ? request.register_job().job() : entry.register_job().job();
-    const auto admitted = admit_job(view, request, job, config.job_max_count, config.job_bounds);
-    return admitted ? admitted->warnings : std::string{};
+    auto admitted = admit_job(view, request, job, config.job_max_count, config.job_bounds);
+    if (!admitted) return {};
+    admit_source(view, request.register_job().submission(), config.job_bounds, admitted->warnings);
+    return admitted->warnings;
 }
 
 }  // namespace

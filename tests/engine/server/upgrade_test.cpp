@@ -124,10 +124,13 @@ TEST(JobWarnings, a_follower_returns_those_of_the_leader) {
     const auto warnings_from = [&](std::size_t server, const std::string& name) {
         schema::Job job = service_job(name, 1);
         job.mutable_task_groups(0)->mutable_update()->set_max_parallel(5);
-        return cluster.call(server, register_job(job)).job_written().warnings();
+        schema::Request request = register_job(job);
+        request.mutable_register_job()->mutable_submission()->set_source(std::string(2 << 20, '#'));
+        return cluster.call(server, request).job_written().warnings();
     };
     const std::string warnings = warnings_from(leader, "a");
-    EXPECT_NE(warnings, "");
+    EXPECT_NE(warnings.find("max_parallel"), std::string::npos);
+    EXPECT_NE(warnings.find("not kept"), std::string::npos);
     EXPECT_EQ(warnings_from(cluster.follower(), "b"), warnings);
 }
 
