@@ -30,7 +30,7 @@ bool is_about_this_agent(const io::HttpRequest& request) {
     if (path.size() < 3) return false;
     if (path[1] == "agent") {
         return path[2] != "monitor" && path[2] != "host" && path[2] != "pprof" &&
-               path[2] != "force-leave";
+               path[2] != "force-leave" && path[2] != "health";
     }
     if (path[1] == "client") {
         return path[2] != "fs" && path[2] != "allocation" && path[2] != "metadata" &&

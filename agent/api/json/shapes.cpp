@@ -220,6 +220,7 @@ JsonValue whole_node(const schema::Node& node) {
     JsonValue whole = schema::to_json_value(node);
     const auto& resources = node.node_resources();
     whole.set("Drain", node.has_drain_strategy());
+    whole.set("IdentitySigningKeyID", "");  // servers do not record a node's identity
     whole.set("CSIControllerPlugins", JsonValue::Object{});
     whole.set("CSINodePlugins", JsonValue::Object{});
     whole.set("Resources",

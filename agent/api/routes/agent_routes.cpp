@@ -48,8 +48,7 @@ void agent_members(Exchange& exchange) {
     });
 }
 
-void agent_health(const ExchangePtr& exchange) {
-    const AgentFacts facts = exchange->backend().facts();
+void answer_health(const ExchangePtr& exchange, const AgentFacts& facts) {
     const Config& config = exchange->backend().config();
     bool wants_server = true, wants_client = true;
     const bool is_chosen = exchange->parameter("type") != nullptr;
@@ -81,6 +80,21 @@ void agent_health(const ExchangePtr& exchange) {
     }
     if (healthy) return exchange->answer(json);
     exchange->fail(500, schema::print_json(json));
+}
+
+// With the name of another region, a server is healthy only if it also reaches a leader there.
+void agent_health(const ExchangePtr& exchange) {
+    if (exchange->other_region().empty() || !exchange->backend().config().server.enabled)
+        return answer_health(exchange, exchange->backend().facts());
+    auto request = exchange->envelope();
+    request->clear_authentication();
+    request->mutable_query()->mutable_leader();
+    exchange->consult(std::move(request), [](Exchange& one, const schema::Response& response) {
+        AgentFacts facts = one.backend().facts();
+        if (facts.server_problem.empty()) facts.server_problem = response.failure().message();
+        if (response.leader().address().empty()) facts.server_healthy = false;
+        answer_health(one.shared_from_this(), facts);
+    });
 }
 
 }  // namespace

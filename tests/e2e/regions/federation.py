@@ -22,14 +22,14 @@ from cluster import BIN, isolate, shell, skip, wait_for
 __all__ = ["BIN", "ROOT", "Agent", "Federation", "Response", "skip", "wait_for", "write_job"]
 
 ROOT = "00000000-0000-4000-8000-000000000001"
-ONE_WAY_DELAY = 0.075
 TUNSETIFF, IFF_TUN_WITHOUT_HEADER = 0x400454CA, 0x1001
 
 
 class Router:
     """The address of a machine is 10.1.REGION.MACHINE. Region 0 is the operator, who is near to all and never cut off."""
 
-    def __init__(self) -> None:
+    def __init__(self, one_way_delay: float) -> None:
+        self.one_way_delay = one_way_delay
         self.devices: dict[bytes, int] = {}
         self.cut_off: set[int] = set()
         threading.Thread(target=self.route, daemon=True).start()
@@ -52,7 +52,7 @@ class Router:
                 regions = {packet[14], packet[18]}
                 is_far = len(regions - {0}) == 2
                 if packet[16:20] in self.devices and not (is_far and regions & self.cut_off):
-                    heapq.heappush(queue, (time.monotonic() + is_far * ONE_WAY_DELAY, self.devices[packet[16:20]], packet))
+                    heapq.heappush(queue, (time.monotonic() + is_far * self.one_way_delay, self.devices[packet[16:20]], packet))
             while queue and queue[0][0] <= time.monotonic():
                 with suppress(OSError):
                     os.write(*heapq.heappop(queue)[1:])
@@ -116,11 +116,11 @@ class Agent:
 
 
 class Federation:
-    def __init__(self) -> None:
+    def __init__(self, one_way_delay: float = 0.075) -> None:
         if not os.path.exists("/dev/net/tun"):
             skip("this machine has no TUN device")
         isolate()
-        self.router = Router()
+        self.router = Router(one_way_delay)
         self.router.attach("10.1.0.1")
         self.clusters: dict[str, list[Agent]] = {}
         self.program = BIN / "drover"

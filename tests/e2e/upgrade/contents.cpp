@@ -45,8 +45,10 @@ bool is_built_in_description(const Json& row, const std::string& name) {
     return name == "Description" && (of == "default" || of == "all");
 }
 
-// Since release 0.4.0, the API adds these members to namespaces and node pools. They hold no data.
+// Since release 0.4.0, the API adds these members to nodes, namespaces and node pools. They hold no
+// data.
 bool is_derived(const Json& row, const std::string& name, const Json& value) {
+    if (name == "IdentitySigningKeyID") return text(row, {"IdentitySigningKeyID"}).empty();
     if (row.find("Quota") == nullptr && row.find("SchedulerConfiguration") == nullptr) return false;
     return name == "Hash" || (name.ends_with("Configuration") && value.is_null()) ||
            (name == "NodeIdentityTTL" && text(row, {"NodeIdentityTTL"}).empty());
