@@ -74,6 +74,15 @@ int healthy_count(const RowsByGroup& rows, const std::string& group) {
     return healthy_names(rows, group, [](const auto& row) { return !row.terminal(); });
 }
 
+// An allocation that was updated in place is healthy too, but cannot stand in for a canary.
+int healthy_canaries(const RowsByGroup& rows, const schema::DeploymentState& group) {
+    const std::set<std::string_view> canaries{group.placed_canaries().begin(),
+                                              group.placed_canaries().end()};
+    return healthy_names(rows, group.group(), [&](const auto& row) {
+        return !row.terminal() && canaries.contains(row.body.id());
+    });
+}
+
 bool is_done(const schema::DeploymentState& group, const RowsByGroup& rows) {
     return !awaits_promotion(group) && healthy_count(rows, group.group()) >= group.desired_total();
 }
@@ -122,8 +131,9 @@ Verdict judge_progress(const schema::Deployment& deployment, const RowsByGroup& 
         const int wanted =
             awaits_promotion(group) ? group.desired_canaries() : group.desired_total();
         const auto ever = [](const state::AllocationRow&) { return true; };
-        const bool is_stuck = healthy_count(rows, group.group()) < wanted &&
-                              has_dead_end(rows, group, wall);
+        const int healthy = awaits_promotion(group) ? healthy_canaries(rows, group)
+                                                    : healthy_count(rows, group.group());
+        const bool is_stuck = healthy < wanted && has_dead_end(rows, group, wall);
         if (!is_stuck && healthy_names(rows, group.group(), ever) >= wanted) continue;
         verdict.fails = true;
         verdict.roll_back = verdict.roll_back || group.auto_revert();
@@ -185,12 +195,7 @@ bool may_be_promoted(const schema::Deployment& deployment, const RowsByGroup& ro
         if (group.desired_canaries() == 0) continue;
         if (!group.auto_promote()) return false;
         if (group.placed_canaries_size() < group.desired_canaries()) return false;
-        const std::set<std::string_view> canaries{group.placed_canaries().begin(),
-                                                  group.placed_canaries().end()};
-        const int healthy = healthy_names(rows, group.group(), [&](const auto& row) {
-            return !row.terminal() && canaries.contains(row.body.id());
-        });
-        if (healthy < group.desired_canaries()) return false;
+        if (healthy_canaries(rows, group) < group.desired_canaries()) return false;
         needed = needed || !group.promoted();
     }
     return needed;
