@@ -189,8 +189,10 @@ std::vector<std::string> tasks_of(Agents& agents, const std::string& job) {
         EXPECT_EQ(text(one, {"ClientStatus"}), "running") << id;
         EXPECT_EQ(number(one, {"TaskStates", "main", "Restarts"}), 0U) << id;
         // The task from cluster::job() prints one line each time it starts.
-        const std::string output = cluster::content_of(agents.client().data() / "alloc" / id /
-                                                       "alloc" / "logs" / "main.stdout.0");
+        // It counts as running before that line has reached its log.
+        const auto log = agents.client().data() / "alloc" / id / "alloc/logs/main.stdout.0";
+        EXPECT_TRUE(eventually([&] { return cluster::content_of(log).ends_with('\n'); })) << id;
+        const std::string output = cluster::content_of(log);
         EXPECT_EQ(std::ranges::count(output, '\n'), 1) << id << " was started again:\n" << output;
         const pid_t pid = output.starts_with("started ") ? std::stoi(output.substr(8)) : 0;
         EXPECT_TRUE(pid > 0 && ::kill(pid, 0) == 0) << id << " has ended";
