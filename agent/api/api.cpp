@@ -12,6 +12,7 @@
 #include "agent/api/route_names.hpp"
 #include "agent/api/routes/inspection_routes.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "agent/rpc/identity_calls.hpp"
 
 namespace drover::agent {
 namespace {
@@ -145,6 +146,19 @@ void dispatch_with_body(const ExchangePtr& exchange) {
     exchange->run_in_background(Exchange::Effort::by_size, dispatch_in_region);
 }
 
+// A task's socket bypasses TLS and the network's rules, so it needs a valid token on every route,
+// also without ACLs. This request does not open the gate: the route checks permissions as usual.
+void authenticate_task(const ExchangePtr& exchange) {
+    if (exchange->token().empty())
+        return exchange->fail(401, "Unauthorized: send the task's identity as the token");
+    auto request = exchange->envelope();
+    request->clear_region();
+    request->mutable_host_call()->set_name(secrets::token_check_call);
+    (void)exchange->backend().ask(std::move(request), [exchange](const server::ResponsePtr& reply) {
+        reply->has_failure() ? exchange->fail(*reply) : exchange->receive_body(dispatch_with_body);
+    });
+}
+
 }  // namespace
 
 struct Api::Impl {
@@ -175,6 +189,8 @@ void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
                               "Permission denied: the Origin of a web socket must name the same "
                               "host and port as its Host header");
     }
+    if (exchange->request().remote.starts_with(io::HttpRequest::added_listener))
+        return authenticate_task(exchange);
     exchange->receive_body(dispatch_with_body);
 }
 

@@ -52,8 +52,6 @@ constexpr std::array idle_switches{"rejoin",
                                    "vault-allow-unauthenticated"};
 constexpr std::array idle_options{"plugin-dir",
                                   "alloc-mounts-dir",
-                                  "host-volumes-dir",
-                                  "host-volume-plugin-dir",
                                   "eventlog-level",
                                   "acl-replication-token",
                                   "consul-client-service-name",
@@ -84,7 +82,10 @@ JsonValue::Object keys_of_block(const Flags& flags, const std::string& block) {
 }  // namespace
 
 std::vector<FlagSpec> key_flags() {
-    std::vector<FlagSpec> flags{network_speed_flag};
+    std::vector<FlagSpec> flags{
+        network_speed_flag,
+        {"host-volumes-dir", true, "directory for dynamic host volumes"},
+        {"host-volume-plugin-dir", true, "directory of host volume plugins"}};
     flags.insert(flags.end(), block_flags.begin(), block_flags.end());
     flags.insert(flags.end(), refused_flags.begin(), refused_flags.end());
     for (const char* name : idle_switches) flags.push_back({name, false, ""});

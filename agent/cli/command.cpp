@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <fstream>
 #include <iostream>
 
 #include "agent/cli/complete.hpp"
@@ -187,6 +188,16 @@ bool confirms(const Invocation& invocation, const std::string& question) {
     std::string answer;
     std::getline(std::cin, answer);
     return answer == "y" || answer == "Y" || answer == "yes";
+}
+
+int write_example(const std::string& noun, const std::string& name, const std::string& text) {
+    if (std::ifstream{name})
+        return report_error("'" + name + "' already exists; remove it or give another name");
+    std::ofstream out{name};
+    if (!(out << text).flush())
+        return report_error("Failed to write '" + name + "'; check that the directory is writable");
+    std::cout << "Example " << noun << " written to " << name << "\n";
+    return 0;
 }
 
 int print(const schema::JsonValue& json) {

@@ -70,6 +70,8 @@ int run_named(std::string_view name, const Invocation& invocation);
 int report_error(const std::string& message, int code = 1);
 // Asks on the terminal, unless -yes says it already.
 [[nodiscard]] bool confirms(const Invocation& invocation, const std::string& question);
+// Writes a new file, says so, and returns the exit code.
+int write_example(const std::string& noun, const std::string& name, const std::string& text);
 // Pretty JSON to standard output.
 int print(const schema::JsonValue& json);
 // As -json or -t ask for it, and the exit code; none where neither does.

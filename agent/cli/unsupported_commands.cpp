@@ -9,8 +9,7 @@ namespace {
 
 constexpr std::string_view of_enterprise = "it belongs to Nomad Enterprise";
 constexpr std::string_view no_volumes =
-    "Drover has neither CSI nor dynamic host volumes. Declare a host_volume in the client's "
-    "configuration";
+    "Drover has no CSI volumes. For a dynamic host volume, see `drover volume create`";
 constexpr std::string_view completion_is_installed = "the package installs the completion for bash";
 
 constexpr std::pair<std::string_view, std::string_view> refused_commands[]{
@@ -20,13 +19,8 @@ constexpr std::pair<std::string_view, std::string_view> refused_commands[]{
     {"sentinel", of_enterprise},
     {"operator utilization", of_enterprise},
     {"operator snapshot agent", of_enterprise},
-    {"volume claim delete", no_volumes},
-    {"volume create", no_volumes},
-    {"volume delete", no_volumes},
     {"volume deregister", no_volumes},
     {"volume detach", no_volumes},
-    {"volume init", no_volumes},
-    {"volume register", no_volumes},
     {"volume snapshot", no_volumes},
     {"event sink", "Drover has no event sinks. Use `drover event` to stream events"},
     {"operator raft migrate-backend",

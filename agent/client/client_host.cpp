@@ -14,6 +14,7 @@
 #include "agent/client/prestart.hpp"
 #include "agent/client/task_dir/crash_log.hpp"
 #include "agent/client/unclaimed_folders.hpp"
+#include "agent/client/volumes/volume_plugins.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/cgroup/cgroup.hpp"
 #include "drivers/shared/os/host_environment.hpp"
@@ -105,6 +106,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     auto node = describe_node(config_, http_address, questions);
     if (!node) return tl::unexpected{node.error()};
     node_ = std::move(*node);
+    schema::set_attributes(*node_, volumes::fingerprint(volumes::Directories{config_}));
     unanswered_plugins_ = questions.unanswered_plugins();
     auto meta = load_node_meta(config_);
     if (!meta) return tl::unexpected{meta.error()};
@@ -240,6 +242,24 @@ void ClientHost::follow_engines() {
     });
 }
 
+void ClientHost::reload_volume_plugins() {
+    work_.deliver([this] {
+        const auto found = volumes::fingerprint(volumes::Directories{config_});
+        update_node([&](schema::Node& node) {
+            auto& all = *node.mutable_attributes();
+            for (auto one = all.begin(); one != all.end();)
+                one = one->key().starts_with("plugins.host_volume.") ? all.erase(one) : one + 1;
+            schema::set_attributes(node, found);
+        });
+    });
+}
+
+void ClientHost::run_volume_plugin(const client::RunVolumePlugin& effect) {
+    work_.deliver(ElasticPool::Lane::general, "host volumes", [this, effect] {
+        engine_->deliver(volumes::run_plugin(volumes::Directories{config_}, effect));
+    });
+}
+
 void ClientHost::complete_node() {
     ParallelProbes rest{config_.client.network.plugin_path, drivers_, ParallelProbes::Which::slow};
     const RuntimeFingerprints found = rest.drivers();
@@ -316,6 +336,7 @@ void ClientHost::carry_out(client::Effect& effect) {
                      [&](client::RunSetupStep& one) { run_setup_step(std::move(one)); },
                      [&](client::CancelSetup& one) { cancel_setup(one); },
                      [&](client::FetchIdentity& one) { fetch_identity(one); },
+                     [&](client::RunVolumePlugin& one) { run_volume_plugin(one); },
                      [&](client::StartTask& one) { start_task(std::move(one)); },
                      [&](client::RecoverTask& one) { recover_task(one); },
                      [&](client::StopTask& one) { stop_task(one); },

@@ -21,6 +21,7 @@
 #include "agent/client/meter.hpp"
 #include "agent/client/migration.hpp"
 #include "agent/client/network/networks.hpp"
+#include "agent/client/task_sockets.hpp"
 #include "agent/config/config.hpp"
 #include "agent/flight_recorder/recorded.hpp"
 #include "agent/rpc/ask_server.hpp"
@@ -61,6 +62,9 @@ public:
     // The machine's addresses may have changed: where they have, the node is registered anew, and
     // its tasks go on. From one thread at a time.
     void moved(const std::string& http_address);
+    // Looks for host volume plugins again, in the background.
+    void reload_volume_plugins();
+    [[nodiscard]] TaskSockets& task_sockets() { return task_sockets_; }
     [[nodiscard]] const Uuid& node_id() const { return node_id_; }
     // As it was last told to the servers.
     [[nodiscard]] std::shared_ptr<const schema::Node> node() const;
@@ -154,6 +158,8 @@ private:
     void run_setup_step(client::RunSetupStep&& effect);
     void begin_setup(const client::StartTask& start, StartingTask& task);
     void cancel_setup(const client::CancelSetup& effect);
+    void run_volume_plugin(const client::RunVolumePlugin& effect);
+    void open_task_socket(const client::TaskKey& key, const std::string& driver);
     void fetch_identity(const client::FetchIdentity& effect);
     void start_task(client::StartTask&& effect);
     [[nodiscard]] std::function<void(std::string)> progress_of(const client::TaskKey& key,
@@ -211,6 +217,7 @@ private:
     std::map<client::AskId, OnDone> asked_;
     std::uint64_t asks_{};
     std::vector<std::weak_ptr<EndWatch>> end_watches_;
+    TaskSockets task_sockets_;
     Migrations arrivals_;
 
     std::unique_ptr<Prober> prober_;

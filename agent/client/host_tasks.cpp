@@ -141,6 +141,12 @@ void ClientHost::note_running(const client::TaskKey& key, const drivers::TaskHan
     running_[key] = handle;
 }
 
+void ClientHost::open_task_socket(const client::TaskKey& key, const std::string& driver) {
+    if (driver == "mock_driver") return;  // its tasks have no process
+    const drivers::AllocDir directory{config_.alloc_dir(), key.allocation.text()};
+    task_sockets_.open(key, directory.secrets(key.task));
+}
+
 void ClientHost::end_tasks() {
     const std::lock_guard lock{running_mutex_};
     for (const auto& [key, handle] : running_) {
@@ -185,6 +191,7 @@ bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& d
     if (!found || !*found) return false;  // the regular start reports any error
     const drivers::TaskHandle& handle = (*found)->handle;
     note_running(effect.key, handle);
+    open_task_socket(effect.key, handle.driver);
     driver.watch_output(handle, progress_of(effect.key, client::output_gap_event));
     auto task = std::make_shared<schema::Task>(*effect.task);
     task->clear_env();
@@ -287,12 +294,14 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
     spec.on_progress = [report = progress_of(effect.key, ""), redaction = prepared.redaction](
                            const std::string& message) { report(redaction.apply(message)); };
     spec.given_up = given_up;
+    open_task_socket(effect.key, effect.task->driver());
     auto started = driver.start(
         spec, [this, key = effect.key, redaction = prepared.redaction](drivers::TaskExit exit) {
             exit.error = redaction.apply(exit.error);
             exited(key, exit);
         });
     if (!started) {
+        task_sockets_.close(effect.key);
         setups_->ended(effect.key);
         return start_failed(effect.key, prepared.redaction.apply(started.error().message),
                             drivers::is_recoverable(started.error()));
@@ -326,6 +335,7 @@ void ClientHost::recover_task(const client::RecoverTask& effect) {
             engine_->deliver(client::TaskRecoveryFailed{effect.key, recovered.error().message});
         } else if (recovered->state == State::running) {
             note_running(effect.key, to_driver(effect.handle));
+            open_task_socket(effect.key, effect.handle.driver);
             engine_->deliver(client::TaskRecovered{effect.key, setups_->recovered(effect)});
             setups_->follow(effect.key);
         } else if (recovered->state == State::exited) {
@@ -358,6 +368,7 @@ void ClientHost::destroy_task(const client::DestroyTask& effect) {
             const std::lock_guard lock{running_mutex_};
             running_.erase(effect.key);
         }
+        task_sockets_.close(effect.key);
         setups_->ended(effect.key);  // the exit may have been reported before the start
         if (auto destroyed = driver->destroy(to_driver(effect.handle)); !destroyed) {
             log(LogLevel::warn, "client.task", effect.key.task + ": " + destroyed.error().message);

@@ -160,7 +160,7 @@ Prestart::Step Prestart::find_volumes(const client::StartTask& start,
     if (start.task->volume_mounts().empty()) return {};
     const auto group = start.job->group(start.allocation->task_group());
     const auto index = prepared.environment.find("NOMAD_ALLOC_INDEX");
-    auto mounts = mounts_of(*start.task, group.value_or(schema::TaskGroup{}),
+    auto mounts = mounts_of(*start.task, group.value_or(schema::TaskGroup{}), *start.allocation,
                             index == prepared.environment.end() ? "0" : index->second,
                             rules_.host_volumes, isolation_of(start.task->driver()) != "none");
     if (!mounts) return tl::unexpected{SetupFailure{mounts.error().message, false}};

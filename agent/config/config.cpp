@@ -61,25 +61,6 @@ void warn_of_idle(Config& config, const std::vector<std::string>& idle,
     }
 }
 
-Result<void> merge_values(Config& config, const ConfigSource& source, const hcl::Value& values) {
-    const auto object = hcl::as_one_object(values);
-    if (!object)
-        return fail(Errc::invalid_argument, source.name + ": the file must hold keys and blocks");
-    try {
-        ConfigBlock root{source, {}, *object};
-        std::vector<std::string> idle;
-        read_configuration(root, config, idle);
-        keep_dev_mode(config);
-        const WrittenKeys written = keys_of(*object);
-        warn_of_idle(config, idle, written);
-        add_keys(config.written, written);
-    } catch (const ConfigError& error) {
-        return fail(Errc::invalid_argument, error.message);
-    }
-    config.files.push_back(source.name);
-    return {};
-}
-
 Result<void> merge_file(Config& config, const std::string& path) {
     const auto text = io::read_whole_file(path, file_size_max);
     if (!text) return tl::unexpected{text.error()};
@@ -131,18 +112,15 @@ Config dev_config() {
 }
 
 Result<void> merge_text(Config& config, const std::string& name, std::string_view text) {
-    // No name ends a file that a program wrote: what it holds decides.
-    const std::size_t first = text.find_first_not_of(" \t\r\n");
-    if (name.ends_with(".json") || (first != std::string_view::npos && text[first] == '{')) {
-        const auto values = hcl::parse_json(text, name);
-        if (!values) return fail(Errc::invalid_argument, config_error_text(values.error()));
-        return merge_values(config, {name, nullptr}, *values);
-    }
-    const auto file = hcl::parse(text, name, hcl::Dialect::config);
-    if (!file) return fail(Errc::invalid_argument, config_error_text(file.error()));
-    const auto values = hcl::to_value(*file);
-    if (!values) return fail(Errc::invalid_argument, config_error_text(values.error()));
-    return merge_values(config, {name, &*file}, *values);
+    return read_config_text(name, text, [&](ConfigBlock& root) {
+        const WrittenKeys written = keys_of(root.values());
+        std::vector<std::string> idle;
+        read_configuration(root, config, idle);
+        keep_dev_mode(config);
+        warn_of_idle(config, idle, written);
+        add_keys(config.written, written);
+        config.files.push_back(name);
+    });
 }
 
 Result<void> merge_path(Config& config, const std::string& path) {

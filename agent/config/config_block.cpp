@@ -249,4 +249,28 @@ void ConfigBlock::finish() const {
     }
 }
 
+Result<void> read_config_text(const std::string& name, std::string_view text,
+                              const std::function<void(ConfigBlock&)>& read) {
+    const auto read_values = [&](const ConfigSource& source, const auto& values) -> Result<void> {
+        if (!values) return fail(Errc::invalid_argument, config_error_text(values.error()));
+        const auto object = hcl::as_one_object(*values);
+        if (!object)
+            return fail(Errc::invalid_argument, name + ": the file must hold keys and blocks");
+        try {
+            ConfigBlock root{source, {}, *object};
+            read(root);
+        } catch (const ConfigError& error) {
+            return fail(Errc::invalid_argument, error.message);
+        }
+        return {};
+    };
+    // No name ends a file that a program wrote: what it holds decides.
+    const std::size_t first = text.find_first_not_of(" \t\r\n");
+    if (name.ends_with(".json") || (first != std::string_view::npos && text[first] == '{'))
+        return read_values({name, nullptr}, hcl::parse_json(text, name));
+    const auto file = hcl::parse(text, name, hcl::Dialect::config);
+    if (!file) return fail(Errc::invalid_argument, config_error_text(file.error()));
+    return read_values({name, &*file}, hcl::to_value(*file));
+}
+
 }  // namespace drover::agent

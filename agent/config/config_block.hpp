@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -11,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "engine/jobspec/hcl/hcl.hpp"
 
@@ -68,6 +70,7 @@ public:
     // Keys that are known and do nothing yet; those that are set are added to `set`.
     void accept(const std::vector<std::string_view>& keys, std::vector<std::string>& set);
 
+    [[nodiscard]] const hcl::Object& values() const { return values_; }
     // Every key that nobody asked for is an error.
     void finish() const;
     [[noreturn]] void refuse(std::string_view key, const std::string& message) const;
@@ -85,5 +88,9 @@ private:
     hcl::Object values_;
     std::set<std::string, std::less<>> known_;
 };
+
+// Parses HCL or JSON, and passes the top level to `read`, which may throw a ConfigError.
+[[nodiscard]] Result<void> read_config_text(const std::string& name, std::string_view text,
+                                            const std::function<void(ConfigBlock&)>& read);
 
 }  // namespace drover::agent

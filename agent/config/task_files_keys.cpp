@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "agent/config/byte_size.hpp"
+
 namespace drover::agent {
 namespace {
 
@@ -58,36 +60,10 @@ void read_templates(ConfigBlock& block, TemplateRules& rules, std::vector<std::s
     block.finish();
 }
 
-// Parses "100GB", "512MiB" or a plain number of bytes. Returns 0 for any other text.
-std::int64_t bytes_in(const std::string& text) {
-    constexpr std::array<std::pair<std::string_view, std::int64_t>, 10> units{{
-        {"KiB", 1LL << 10U},
-        {"MiB", 1LL << 20U},
-        {"GiB", 1LL << 30U},
-        {"TiB", 1LL << 40U},
-        {"KB", 1'000},
-        {"MB", 1'000'000},
-        {"GB", 1'000'000'000},
-        {"TB", 1'000'000'000'000},
-        {"B", 1},
-        {"", 1},
-    }};
-    const std::size_t end = std::min(text.find_first_not_of("0123456789"), text.size());
-    if (end == 0 || end > 12) return 0;
-    const std::size_t unit = std::min(text.find_first_not_of(' ', end), text.size());
-    for (const auto& [name, factor] : units) {
-        std::int64_t bytes = 0;
-        if (text.substr(unit) == name &&
-            !__builtin_mul_overflow(std::stoll(text.substr(0, end)), factor, &bytes))
-            return bytes;
-    }
-    return 0;
-}
-
 void read_size(ConfigBlock& block, std::string_view key, std::int64_t& target) {
     std::string text = std::to_string(target / 1'000'000'000) + "GB";
     block.read(key, text);
-    target = bytes_in(text);
+    target = parse_byte_size(text).value_or(0);
     if (target <= 0) block.refuse(key, "\"" + text + "\" is not a size; write it like 100GB");
 }
 
@@ -119,6 +95,9 @@ void read_task_file_settings(ConfigBlock& block, ClientBlock& client,
         read_templates(*templates, client.templates, ignored);
     if (auto artifacts = block.block("artifact"))
         read_artifacts(*artifacts, client.artifacts, ignored);
+    block.read("host_volumes_dir", client.host_volumes_dir);
+    block.read("host_volume_plugin_dir", client.host_volume_plugin_dir);
+    block.read("gc_volumes_on_node_gc", client.gc_volumes_on_node_gc);
     for (auto& [name, volume] : block.labelled("host_volume")) {
         HostVolume& one = client.host_volumes[name];
         volume.read("path", one.path);

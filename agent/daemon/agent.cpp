@@ -90,6 +90,7 @@ Agent::Impl::~Impl() {
     if (logs) logs->close();  // streams of other agents use the inspector, the pools and the node
     if (own_inspector) own_inspector->stop();
     if (api) api->finish_streams();
+    if (client) client->task_sockets().serve_with(nullptr);
     http.clear();
     usage_sampling.reset();
     measuring.stop();

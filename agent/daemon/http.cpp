@@ -44,6 +44,7 @@ Result<void> Agent::Impl::start_http() {
         if (!started) return tl::unexpected{started.error()};
         http.push_back(std::move(*started));
     }
+    if (client && !http.empty()) client->task_sockets().serve_with(http.front().get());
     return {};
 }
 

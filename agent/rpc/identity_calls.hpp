@@ -15,6 +15,8 @@ constexpr const char* node_identity_call = "node-identity";
 // Returns a client introduction JWT. The call requires node:write, and its payload is {NodeName,
 // NodePool, TTL in nanoseconds}.
 constexpr const char* introduction_call = "introduction";
+// Succeeds if the token is valid. Without ACLs, only the identity of a running task is valid.
+constexpr const char* token_check_call = "token.check";
 // Returns the fingerprint of this server's key file, or an empty answer if it has no key file. The
 // call needs no token and has no payload.
 constexpr const char* key_file_call = "key-file";

@@ -27,6 +27,7 @@ constexpr EntryName names_of_entries[]{
     {schema::Entry::kChangeNodeEligibility, "node_eligibility_update"},
     {schema::Entry::kChangeNodeDrain, "node_drain_update"},
     {schema::Entry::kRestartJob, "restart_job"},
+    {schema::Entry::kChangeHostVolume, "change_host_volume"},
     {schema::Entry::kChangeRegion, "change_region"},
     {schema::Entry::kPurgeNode, "batch_deregister_node"},
     {schema::Entry::kUpsertEvaluations, "update_eval"},

@@ -21,6 +21,8 @@ public:
                 return is_itself(request.register_node().node().id());
             case Request::kUpdateNodeStatus:
                 return is_itself(request.update_node_status().node_id());
+            case Request::kReportHostVolumes:
+                return stored_ && is_itself(request.report_host_volumes().node_id());
             case Request::kUpdateNodeDrain:
                 return is_itself(request.update_node_drain().node_id());
             case Request::kUpdateAllocations:

@@ -123,6 +123,9 @@ Missing for_view(const Access& access, const schema::ViewQuery& view) {
         case View::EVALUATIONS:
         case View::SERVICES:
             return access.for_list(read_job);
+        case View::HOST_VOLUMES:
+        case View::VOLUME_CLAIMS:
+            return access.for_list(NamespaceCapability::host_volume_read);
         case View::JOB:
             return access.here(read_job);
         case View::ALLOCATION:

@@ -75,6 +75,7 @@ void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn)
 void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     ListedJobs jobs{list, jobs_};
     if (list.has_origin()) ownership_.learn(list.origin());
+    volumes_.take_list(list);
     if (!list.changes_only()) listed_.clear();
     std::map<Uuid, const schema::Allocation*> received;
     for (const auto& allocation : list.allocations()) {
@@ -151,6 +152,7 @@ void Client::Core::add(const schema::Allocation& allocation, SharedJobPtr job, T
     }
     const Uuid id = assignment->id();
     jobs_.hold(assignment->job(), turn);
+    volumes_.add_user(id, allocation);
     auto& runner =
         runners_.emplace(id, AllocationRunner{std::move(*assignment), turn}).first->second;
     (void)runner.servers_have_sequence(allocation.service_sequence());

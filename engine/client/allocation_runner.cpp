@@ -186,6 +186,18 @@ void AllocationRunner::on(const GroundFailed& news, Turn& turn) {
     for (auto& [name, task] : tasks_) task.fail_setup(news.reason, assignment_, turn);
 }
 
+void AllocationRunner::follow_volumes(const Result<bool>& available, Turn& turn) {
+    awaits_volumes_ = !available.value_or(false) && ground_ != Ground::failed && !all_tasks_dead();
+    if (available || !awaits_volumes_) return;
+    // A task that is still running has its volumes, whatever the plugin says.
+    const auto recovers = [](const auto& task) { return task.second.is_recovering(); };
+    if (std::ranges::any_of(tasks_, recovers)) return;
+    if (ground_ == Ground::building || ground_ == Ground::renewing) return;
+    ground_ = Ground::failed;
+    awaits_volumes_ = false;
+    for (auto& [name, task] : tasks_) task.fail_setup(available.error().message, assignment_, turn);
+}
+
 bool AllocationRunner::any_process() const {
     return std::any_of(tasks_.begin(), tasks_.end(),
                        [](const auto& entry) { return entry.second.process_expected(); });
@@ -266,7 +278,7 @@ void AllocationRunner::settle(bool clear, Turn& turn) {
         kill_poststop_ = true;
         end_tasks(events::ran_too_long(Duration{assignment_.group().max_run_duration()}), turn);
     }
-    prepare(clear, turn);
+    prepare(clear && !awaits_volumes_, turn);
     await_registration(turn);
     restart_for_checks(turn);
     settle_tasks(turn);
@@ -348,6 +360,7 @@ void AllocationRunner::settle_tasks(Turn& turn) {
         // Not even what an earlier life of the agent may have started goes on before its network is
         // known to be there.
         if (ground_ == Ground::renewing) return;
+        if (awaits_volumes_ && ground_ == Ground::built && !all_tasks_dead()) return;
         const bool may_be_replaced = awaits_servers_until_ && !stopping_;
         for (auto& [name, task] : tasks_) {
             const bool admitted = ground_ == Ground::built && !restarting_all_ &&
@@ -515,7 +528,7 @@ std::optional<WallTime> AllocationRunner::run_limit() const {
 std::optional<Instant> AllocationRunner::deadline() const {
     if (gone_) return std::nullopt;
     std::optional<Instant> next;
-    if (ground_ != Ground::renewing) {
+    if (ground_ != Ground::renewing && !awaits_volumes_) {
         for (const auto& [name, task] : tasks_) next = earlier(next, task.deadline());
     }
     if (stopping_ && !killing_) next = earlier(next, kill_at_);

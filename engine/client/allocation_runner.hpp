@@ -85,6 +85,10 @@ public:
     [[nodiscard]] bool awaits_registration() const;
     void end_registration_wait();
 
+    // No task starts until its dynamic volumes are available, and an error fails the tasks.
+    void follow_volumes(const Result<bool>& available, Turn& turn);
+    [[nodiscard]] bool may_run_tasks() const { return may_have_files() && !all_tasks_dead(); }
+
     // Brings everything that is due or possible as far as it goes. `clear` tells that allocations
     // which must end before this one starts have ended.
     void settle(bool clear, Turn& turn);
@@ -193,6 +197,7 @@ private:
     std::optional<Instant> awaits_servers_until_;
     bool disk_use_noted_{};
     bool orphaned_{};
+    bool awaits_volumes_{};
     std::string quarantine_reason_;  // not empty: the assignment is a stand-in (quarantine.hpp)
 
     std::optional<HealthTracker> health_;

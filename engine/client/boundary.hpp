@@ -26,6 +26,7 @@ class AllocNetworkStatus;
 class Allocation;
 class ChangeScript;
 class DriverNetwork;
+class HostVolume;
 class NetworkResource;
 class Node;
 class Request;
@@ -42,6 +43,7 @@ struct ServiceInstance;  // service_instance.hpp
 
 using RequestPtr = std::shared_ptr<const schema::Request>;
 using ResponsePtr = std::shared_ptr<const schema::Response>;
+using HostVolumePtr = std::shared_ptr<const schema::HostVolume>;
 using ScriptPtr = std::shared_ptr<const schema::ChangeScript>;
 using IdentityPtr = std::shared_ptr<const schema::WorkloadIdentity>;
 using DriverNetworkPtr = std::shared_ptr<const schema::DriverNetwork>;
@@ -296,6 +298,13 @@ struct NodeIdentityAsked {
     AskId ask;
     bool renews{};
 };
+struct VolumePluginEnded {
+    Uuid volume;
+    std::string path{};
+    std::int64_t bytes{};
+    std::string error{};  // empty if the call has succeeded
+};
+
 using Input =
     std::variant<TimePassed, ResponseReceived, RequestFailed, GroundPrepared, GroundFailed,
                  TaskStarted, TaskStartFailed, TaskExited, TaskRecovered, TaskRecoveryFailed,
@@ -304,7 +313,7 @@ using Input =
                  DataFetched, DataFetchFailed, DataProgress, ScriptEnded, ProbeEnded,
                  DiskSpaceMeasured, AbandonClusterAsked, TaskDestroyed, NetworkEnded,
                  GroundDestroyed, SetupStepEnded, IdentityFetched, IdentityFetchFailed,
-                 NodeIdentityAsked>;
+                 NodeIdentityAsked, VolumePluginEnded>;
 
 // ---- effects
 
@@ -432,6 +441,13 @@ struct AnnounceServices {
     Uuid allocation;
     std::vector<ServiceInstancePtr> instances;
 };
+// Calls `create` or `delete` of the volume's plugin once; for a registered volume, `create` only
+// checks the path. VolumePluginEnded answers, also after a timeout. Only a node that
+// schema::supports_dynamic_volumes() gets this effect.
+struct RunVolumePlugin {
+    HostVolumePtr volume;
+    bool deletes{};
+};
 // To whoever asked.
 struct Answer {
     AskId ask;
@@ -442,6 +458,6 @@ using drover::Severity;
 using Effect = std::variant<SendRequest, WriteState, PrepareGround, EndNetwork, DestroyGround,
                             StartTask, RecoverTask, StopTask, DestroyTask, SignalTasks, Answer,
                             Report, FetchData, AbandonData, RunScripts, RunProbe, AnnounceServices,
-                            RunSetupStep, CancelSetup, FetchIdentity>;
+                            RunSetupStep, CancelSetup, FetchIdentity, RunVolumePlugin>;
 
 }  // namespace drover::client

@@ -68,8 +68,11 @@ AllocationRunner& Client::Core::restore_runner(const records::StoredAllocation& 
         std::make_shared<const schema::Allocation>(stored.record.allocation()), stored.job);
     ENSURE(assignment.has_value());  // what is not valid was replaced by a stand-in
     const Uuid id = assignment->id();
-    return runners_.emplace(id, AllocationRunner{std::move(*assignment), stored, now})
-        .first->second;
+    AllocationRunner& runner =
+        runners_.emplace(id, AllocationRunner{std::move(*assignment), stored, now}).first->second;
+    volumes_.add_user(id, stored.record.allocation());
+    volumes_.set_active(id, runner.may_run_tasks());
+    return runner;
 }
 
 void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& inputs,
@@ -107,10 +110,12 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     if (config_->runs_setup_steps) identity_.advance(turn);
     collect_requested(turn);
     touch_due(turn);
+    for (const Uuid& id : volumes_.take_woken()) touched_.insert(id);
     settle(turn);
     probe_due(turn);
     settle(turn);
     answer_garbage_requests(turn);
+    volumes_.advance(post_, turn);
     if (registration_.registered()) reports_.advance(post_, turn);
     store_last_contact(turn);
     journal_.flush(effects);
@@ -178,6 +183,7 @@ std::optional<Instant> Client::Core::next_deadline() const {
     next = earlier(next, deadlines_.next());
     next = earlier(next, probes_.next());
     next = earlier(next, identity_.deadline());
+    next = earlier(next, volumes_.deadline());
     if (!garbage_requests_.empty()) next = earlier(next, garbage_requests_.front().deadline);
     for (const Uuid& id : bounded_) {
         const AllocationRunner& runner = runners_.at(id);
@@ -235,7 +241,7 @@ void Client::Core::on(const ResponseReceived& news, Turn& turn) {
         if (levels_.jobs_apart()) store_jobs_apart(turn);
         return;
     }
-    if (data_moves_.on(news, turn)) return;
+    if (data_moves_.on(news, turn) || volumes_.on(news, turn)) return;
     switch (watch_.on(news, turn)) {
         case AllocationWatch::Outcome::list:
             take_list(news.response->allocations(), turn);
@@ -270,7 +276,7 @@ void Client::Core::on(const ResponseReceived& news, Turn& turn) {
 
 void Client::Core::on(const RequestFailed& news, Turn& turn) {
     if (registration_.on(news, turn) || watch_.on(news, turn) || levels_.on(news, turn)) return;
-    if (data_moves_.on(news, turn)) return;
+    if (data_moves_.on(news, turn) || volumes_.on(news, turn)) return;
     reports_.on(news, turn);
 }
 
@@ -283,6 +289,8 @@ void Client::Core::on(const GroundFailed& news, Turn& turn) {
 
 template <class News>
 void Client::Core::on_task(const News& news, Turn& turn) {
+    if constexpr (std::is_same_v<News, TaskStarted> || std::is_same_v<News, TaskRecovered>)
+        volumes_.note_running_task(news.key.allocation);
     if (auto* runner = touch(news.key.allocation)) runner->on_task(news, turn);
 }
 void Client::Core::on(const TaskStarted& news, Turn& turn) { on_task(news, turn); }
@@ -442,6 +450,7 @@ void Client::Core::store_last_contact(Turn& turn) {
 // released its network.
 bool Client::Core::is_clear(const AllocationRunner& runner) const {
     if (runner.may_have_files()) return true;
+    if (volumes_.has_other_writer(runner.assignment().id())) return false;
     if (cleanups_.in_progress(runner.assignment().id())) return false;
     const auto blocks = [this](const std::string& raw) {
         const auto id = Uuid::from_raw(raw);
@@ -479,7 +488,9 @@ void Client::Core::tell_of_data_moves(Turn& turn) {
 void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
     const CrashScope scope{*config_, runner->first};
     const bool has_data = has_its_data(runner->second, turn);
+    runner->second.follow_volumes(volumes_.is_available(runner->first), turn);
     runner->second.settle(has_data && is_clear(runner->second), turn);
+    volumes_.set_active(runner->first, runner->second.may_run_tasks());
     deadlines_.set(runner->first, runner->second.deadline());
     probes_.set(runner->first, runner->second.probe_deadline());
     bounded_.erase(runner->first);
@@ -502,6 +513,7 @@ void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
     if (listed_.contains(runner->first)) collected_.insert(runner->first);
     data_moves_.forget(runner->first, turn);
     reports_.withdraw(runner->first);
+    volumes_.remove_user(runner->first);
     jobs_.release(runner->second.assignment().job(), turn);
     runners_.erase(runner);
 }

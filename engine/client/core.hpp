@@ -15,6 +15,7 @@
 #include "engine/client/data_migrations.hpp"
 #include "engine/client/deadlines.hpp"
 #include "engine/client/feature_level_watch.hpp"
+#include "engine/client/host_volumes.hpp"
 #include "engine/client/job_store.hpp"
 #include "engine/client/node_identity.hpp"
 #include "engine/client/node_registration.hpp"
@@ -83,6 +84,7 @@ private:
     void on(const IdentityFetched& input, Turn& turn);
     void on(const IdentityFetchFailed& input, Turn& turn);
     void on(const NodeIdentityAsked& input, Turn& turn) { identity_.on(input, turn); }
+    void on(const VolumePluginEnded& input, Turn& turn) { volumes_.on(input, turn); }
     void on(const DataFetched& news, Turn& turn) { data_moves_.on(news, turn); }
     void on(const DataFetchFailed& news, Turn& turn) { data_moves_.on(news, turn); }
     void on(const DataProgress& news, Turn& turn) { data_moves_.on(news, turn); }
@@ -148,6 +150,7 @@ private:
     DataMigrations data_moves_;
     Cleanups cleanups_;
     NodeIdentity identity_;
+    HostVolumes volumes_;
     std::vector<GarbageRequest> garbage_requests_;  // the oldest first
     Runners runners_;
     JobStore jobs_;

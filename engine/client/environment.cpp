@@ -70,12 +70,19 @@ void add_identity(Variables& variables, const Config& config, const Assignment& 
         variables["NOMAD_ALLOC_DIR"] = "/alloc";
         variables["NOMAD_TASK_DIR"] = "/local";
         variables["NOMAD_SECRETS_DIR"] = "/secrets";
+        variables["NOMAD_UNIX_ADDR"] = "unix:///secrets/api.sock";
         return;
     }
     const std::string root = config.alloc_dir + "/" + assignment.id().text();
     variables["NOMAD_ALLOC_DIR"] = root + "/alloc";
     variables["NOMAD_TASK_DIR"] = root + "/" + task + "/local";
     variables["NOMAD_SECRETS_DIR"] = root + "/" + task + "/secrets";
+    // No program can connect to a longer path. A task starts in its own directory.
+    constexpr std::size_t socket_path_bytes_max = 107;
+    const std::string socket = root + "/" + task + "/secrets/api.sock";
+    variables["NOMAD_UNIX_ADDR"] = socket.size() <= socket_path_bytes_max
+                                       ? "unix://" + socket
+                                       : "unix:///proc/self/cwd/secrets/api.sock";
 }
 
 void add_limits(Variables& variables, const Assignment& assignment, const std::string& name) {

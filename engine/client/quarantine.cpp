@@ -33,6 +33,9 @@ schema::Allocation identity_of(const Uuid& id, const schema::Allocation& origina
     allocation.set_deployment_id(original.deployment_id());
     if (original.has_deployment_status())
         *allocation.mutable_deployment_status() = original.deployment_status();
+    // Its tasks exclude other writers until they have stopped.
+    for (const auto& binding : original.allocated_resources().shared().volumes())
+        *allocation.mutable_allocated_resources()->mutable_shared()->add_volumes() = binding;
     allocation.set_desired_status("stop");
     return allocation;
 }

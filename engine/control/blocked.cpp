@@ -48,6 +48,15 @@ EvaluationPtr with_last_results(const EvaluationPtr& evaluation, const state::St
     return previous ? previous : evaluation;
 }
 
+bool has_missed_volume_change(const schema::Evaluation& evaluation, const state::StateView& view) {
+    const std::uint64_t changed = std::max(view.table_index(state::Table::host_volumes),
+                                           view.table_index(state::Table::volume_claims));
+    if (view.tables().of<state::HostVolumes>().size() == 0) return false;
+    if (changed <= evaluation.snapshot_index()) return false;
+    const state::JobPtr job = view.job(job_of(evaluation));
+    return job && std::ranges::any_of(job->task_groups(), &schema::TaskGroup::volumes_size);
+}
+
 void raise(state::Usage& to, const state::Usage& by) {
     to.cpu_mhz = std::max(to.cpu_mhz, by.cpu_mhz);
     to.memory_mb = std::max(to.memory_mb, by.memory_mb);
@@ -224,6 +233,13 @@ void BlockedEvaluations::level_changed(std::uint64_t index) {
     while (!blocked_.empty()) wake(blocked_.begin()->first);
 }
 
+void BlockedEvaluations::volumes_changed(const state::StateView& view) {
+    for (auto next = blocked_.begin(); next != blocked_.end();) {
+        const auto& [id, blocked] = *next++;
+        if (has_missed_volume_change(*blocked.evaluation, view)) wake(id);
+    }
+}
+
 void BlockedEvaluations::job_changed(const JobKey& job, std::uint64_t index) {
     const auto found = by_job_.find(job);
     if (found == by_job_.end()) return;
@@ -243,6 +259,7 @@ void BlockedEvaluations::retry_failed() {
 }
 
 void BlockedEvaluations::anything_changed(const state::StateView& view) {
+    volumes_changed(view);
     // The most that any one node of a class has: too much for none of them, so nothing is missed.
     std::map<std::string, state::Usage> rooms;
     std::map<std::string, const schema::Node*> newest;  // of each class
@@ -347,6 +364,7 @@ void BlockedEvaluations::offer_what_it_missed(const Uuid& id, const state::State
                                               Rooms& rooms) {
     const schema::Evaluation& evaluation = *blocked_.at(id).evaluation;
     const std::uint64_t seen = evaluation.snapshot_index();
+    if (has_missed_volume_change(evaluation, view)) return wake(id);
     if (seen < rules_index_) {
         SOMETIMES("control.rules_changed_during_plan");
         return wake(id);

@@ -40,6 +40,8 @@ public:
     void configuration_changed(const state::StateView& view, std::uint64_t index);
     // The entry at this index raised the feature level: no earlier result holds.
     void level_changed(std::uint64_t index);
+    // A dynamic host volume or a claim has changed.
+    void volumes_changed(const state::StateView& view);
     // Those that ran out of attempts: no change is awaited, only time.
     void retry_failed();
 

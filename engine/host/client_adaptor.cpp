@@ -174,6 +174,11 @@ std::optional<client::Input> to_completion(const wire::ClientInput& from) {
             return client::SetupStepEnded{
                 to_key(from.setup_step_ended().key()),
                 static_cast<client::SetupStep>(std::min(from.setup_step_ended().step(), 255U))};
+        case Kind::kVolumePluginEnded: {
+            const auto& one = from.volume_plugin_ended();
+            return client::VolumePluginEnded{to_uuid(one.volume()), one.path(), one.bytes(),
+                                             one.error()};
+        }
         case Kind::kIdentityFetched:
             return to_identity(from.identity_fetched());
         case Kind::kIdentityFetchFailed: {
@@ -388,6 +393,10 @@ void fill(wire::ClientEffect& out, const client::Effect& effect) {
               [&](const client::RunSetupStep& one) { fill(*out.mutable_run_setup_step(), one); },
               [&](const client::CancelSetup& one) { fill(*out.mutable_cancel_setup(), one.key); },
               [&](const client::FetchIdentity& one) { fill(*out.mutable_fetch_identity(), one); },
+              [&](const client::RunVolumePlugin& one) {
+                  *out.mutable_run_volume_plugin()->mutable_volume() = *one.volume;
+                  out.mutable_run_volume_plugin()->set_deletes(one.deletes);
+              },
               [&](const client::RunScripts& one) { fill(*out.mutable_run_scripts(), one); },
               [&](const client::AnnounceServices& one) {
                   fill(*out.mutable_announce_services(), one);

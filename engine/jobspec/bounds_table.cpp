@@ -301,6 +301,13 @@ constexpr BoundRow rows[]{
      "last_contact_threshold_ns server_stabilization_time_ns max_trailing_logs min_quorum",
      compared},
 
+    // ---- volumes
+    {"Request", "create_host_volume register_host_volume", stored_as_is(16 * kib)},
+    {"HostVolumeReports", "reports", many_blocks},
+    {"HostVolumeReport", "host_path error", a_line},
+    {"HostVolumeReport", "capacity_bytes", {.most = std::uint64_t{1} << 52}},
+    {"Query", "list_host_volumes list_volume_claims", compared},
+
     // ---- regions
     {"Request", "change_region", {.reason = "only the leader makes it, in batches"}},
     {"Request", "set_authority advance_deployment", stored_as_is(mib)},

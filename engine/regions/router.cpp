@@ -40,8 +40,8 @@ bool is_own_work(const schema::Request& request) {
 bool stays_in_region(const schema::Request& request) {
     return !request.authentication().node_id().empty() || request.has_register_node() ||
            request.has_update_node_status() || request.has_update_allocations() ||
-           request.has_register_server() || request.query().has_node_work() ||
-           request.query().has_members();
+           request.has_register_server() || request.has_report_host_volumes() ||
+           request.query().has_node_work() || request.query().has_members();
 }
 
 bool names_other_region(const schema::Request& request, const std::string& region) {

@@ -5,6 +5,13 @@
 
 namespace drover::schema {
 
+std::string_view attribute_of(const Node& node, std::string_view key) {
+    for (const StringPair& pair : node.attributes()) {
+        if (pair.key() == key) return pair.value();
+    }
+    return {};
+}
+
 void set_attributes(Node& node, const std::map<std::string, std::string>& attributes) {
     std::map<std::string, std::string> all = attributes;
     for (const auto& pair : node.attributes()) all.emplace(pair.key(), pair.value());

@@ -1,13 +1,16 @@
-// Changes the attributes of a node.
+// Reads and changes the attributes of a node.
 #pragma once
 
 #include <map>
 #include <string>
+#include <string_view>
 
 namespace drover::schema {
 
 class Node;
 
+// Returns an empty text if the node lacks the attribute.
+[[nodiscard]] std::string_view attribute_of(const Node& node, std::string_view key);
 // Adds or replaces these attributes and keeps the others. The result is sorted by key.
 void set_attributes(Node& node, const std::map<std::string, std::string>& attributes);
 

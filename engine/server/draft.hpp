@@ -85,6 +85,10 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_change_acl(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_change_variable(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_change_root_key(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_put_host_volume(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_delete_host_volume(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_delete_volume_claim(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_report_host_volumes(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_change_region(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_set_authority(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_advance_deployment(const DraftContext& context);
@@ -120,6 +124,8 @@ bool admit_source(const state::StateView& view, const schema::JobSubmission& sub
 // placed anywhere, as in release 0.2.0, and a warning says what it will lack.
 void require_external_servers(const state::StateView& view, schema::Job& job,
                               std::vector<std::string>& warnings);
+void warn_of_volume_options(const state::StateView& view, const schema::Job& job,
+                            std::vector<std::string>& warnings);
 [[nodiscard]] Result<void> check_pool_name(const std::string& name);
 // Registers what was made of a stored job as its next version, unless somebody registers another in
 // between. Its evaluation has this trigger.

@@ -227,6 +227,7 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
     warn_of_idle_memory_max(view, admitted.job, validation.warnings);
     warn_of_idle_multiregion(view, admitted.job, validation.warnings);
     require_external_servers(view, admitted.job, validation.warnings);
+    warn_of_volume_options(view, admitted.job, validation.warnings);
     admitted.warnings = jobspec::warning_text(validation.warnings);
     return admitted;
 }

@@ -88,6 +88,13 @@ constexpr std::array writes{
     Write{Request::kChangeVariable, draft_change_variable, fill_variable_response},
     Write{Request::kChangeRootKey, draft_change_root_key, fill_root_key_response},
 
+    // ---- volumes
+    Write{Request::kCreateHostVolume, draft_put_host_volume, fill_host_volume_response},
+    Write{Request::kRegisterHostVolume, draft_put_host_volume, fill_host_volume_response},
+    Write{Request::kDeleteHostVolume, draft_delete_host_volume, fill_host_volume_response},
+    Write{Request::kDeleteVolumeClaim, draft_delete_volume_claim},
+    Write{Request::kReportHostVolumes, draft_report_host_volumes},
+
     // ---- regions
     Write{Request::kChangeRegion, draft_change_region},
     Write{Request::kSetAuthority, draft_set_authority},

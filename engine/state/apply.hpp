@@ -129,6 +129,13 @@ void review_services(Context& context, const AllocationRow& row);
 void deregister_services(Context& context, const Uuid& allocation);
 void deregister_services_of_node(Context& context, const Uuid& node);
 
+void mark_volumes_unavailable(Context& context, const schema::Node& node, const char* reason);
+// The node's volumes stay, unless it has gc_volumes_on_node_gc.
+void erase_node(Context& context, const Uuid& id);
+// Records the claims of a new allocation on its sticky volumes.
+void record_claims(Context& context, const schema::Allocation& allocation);
+void erase_claims(Context& context, const JobKey& job);
+
 // Whether a change of this allocation can free a turn of a rolling restart, or ask for one.
 [[nodiscard]] bool concerns_turns(const Tables& tables, const AllocationRow& row);
 void grant_turns(Context& context, const JobKey& key);
@@ -184,6 +191,7 @@ void forget_restoration(Context& context);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::NodePurge& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::JobRestart& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::RegionChange& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::HostVolumeChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::AutopilotChange& body);
 
 }  // namespace drover::state

@@ -92,7 +92,7 @@ Result<void> apply_body(Context& context, const schema::Reaping& body) {
         context.touch_job(JobKey{row->namespace_(), row->job_id()});
         context.write.erase<Deployments>(id);
     }
-    for (const Uuid& id : ids_of(body.node_ids())) context.write.erase<Nodes>(id);
+    for (const Uuid& id : ids_of(body.node_ids())) erase_node(context, id);
     for (const schema::UnusedJob& unused : body.jobs()) {
         const JobKey key{unused.namespace_(), unused.job_id()};
         const JobPtr job = context.job(key);

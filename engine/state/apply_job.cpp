@@ -172,6 +172,7 @@ void purge_job(Context& context, const JobKey& key) {
     context.write.erase<JobSummaries>(key);
     context.write.erase<PeriodicLaunches>(key);
     context.write.erase<ScalingEvents>(key);
+    erase_claims(context, key);
     context.write.erase<Jobs>(key);
 }
 

@@ -57,6 +57,9 @@ Result<void> check_namespace_unused(const Tables& tables, const std::string& nam
     if (!variable.at_end() && variable.key().namespace_ == name)
         return in_use(what, "variable " + quoted(variable.key().id) + " is in it",
                       "purge it first");
+    const auto volume = tables.derived.volumes_by_name.lower_bound({{name, ""}, {}});
+    if (!volume.at_end() && volume.key().owner.namespace_ == name)
+        return in_use(what, "volume " + quoted(volume.key().owner.id) + " is in it", "delete it");
     // Of purged jobs, whose allocations have yet to be stopped.
     const auto jobs = tables.derived.jobs_in_use.from({name, ""});
     for (auto at = jobs.begin(); at != jobs.end() && at.key().namespace_ == name; ++at) {

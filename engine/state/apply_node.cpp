@@ -127,6 +127,7 @@ Result<void> apply_body(Context& context, const schema::NodeStatusChange& body) 
     auto node = std::make_shared<schema::Node>(*stored);
     set_status(*node, body.status(), context.index());
     if (!responsive) deregister_services_of_node(context, to_uuid(body.node_id()));
+    if (!responsive) mark_volumes_unavailable(context, *node, "its node is down");
     node->set_status_updated_at(body.updated_at_s() != 0 ? body.updated_at_s()
                                                          : context.wall_ns / ns_per_second);
     if (body.has_event()) append_event(*node, body.event(), context.index());
@@ -141,7 +142,7 @@ Result<void> apply_body(Context& context, const schema::NodePurge& body) {
     if (!context.node(id)) return unknown_node(body.node_id());
     if (auto checked = check_ids("an evaluation", body.evaluations()); !checked) return checked;
     deregister_services_of_node(context, id);
-    context.write.erase<Nodes>(id);
+    erase_node(context, id);
     upsert_evaluations(context, body.evaluations());
     return {};
 }

@@ -107,6 +107,7 @@ void place_new(Context& context, const schema::Plan& plan, const std::string& no
         change.set(Allocation::kDesiredStatusFieldNumber, "run");
     }
     link_previous(context, planned);
+    record_claims(context, planned);
     store_allocation(context,
                      make_allocation_row(change.applied_to(PackedAllocation{planned}),
                                          usage_of(planned), std::move(job)),

@@ -24,8 +24,8 @@ constexpr std::array<std::uint32_t, 8> third_types{
     schema::Entry::kNoteDeparture,  schema::Entry::kStageRestoration, schema::Entry::kChangeAcl,
     schema::Entry::kChangeVariable, schema::Entry::kChangeRootKey,    schema::Entry::kRemoveService,
     schema::Entry::kPurgeNode,      schema::Entry::kChangeAutopilot};
-constexpr std::array<std::uint32_t, 2> fourth_types{schema::Entry::kRestartJob,
-                                                    schema::Entry::kChangeRegion};
+constexpr std::array<std::uint32_t, 3> fourth_types{
+    schema::Entry::kRestartJob, schema::Entry::kChangeRegion, schema::Entry::kChangeHostVolume};
 constexpr std::array<std::uint32_t, 1> rehearsal_types{schema::Entry::kRehearse};
 
 constexpr std::array<FeatureLevel, 5> levels{
@@ -50,7 +50,8 @@ constexpr std::array<FeatureLevel, 5> levels{
                  "the secrets of auth methods are encrypted, a key file also wraps the root "
                  "keys that were made before it was set, evaluations keep their plan annotations, "
                  "a service without allocations is pending, snapshots with very deeply nested "
-                 "jobs can be restored, the servers carry out rolling restarts of jobs, and "
+                 "jobs can be restored, the servers carry out rolling restarts of jobs, "
+                 "nodes provide dynamic host volumes, and "
                  "regions replicate from their authority and run multiregion jobs",
                  fourth_types},
     FeatureLevel{rehearsal_level, "after 0.4.0",

@@ -24,6 +24,8 @@ class AclPolicy;
 class AclRole;
 class AclToken;
 class AutopilotConfiguration;
+class HostVolume;
+class HostVolumeClaim;
 class JobSubmission;
 class OneTimeToken;
 class Region;
@@ -66,6 +68,8 @@ enum class Table : std::uint8_t {
     services = 25,
     autopilot = 26,
     region = 27,
+    host_volumes = 28,
+    volume_claims = 29,
 };
 
 // ---- row keys
@@ -309,12 +313,23 @@ struct OwnRegion : Kind<Table::region, schema::Region, OnlyRow> {
     static constexpr std::string_view name = "region";
 };
 
+struct HostVolumes : Kind<Table::host_volumes, schema::HostVolume, ById> {
+    static constexpr std::uint32_t since = 4;
+    static constexpr std::string_view name = "host_volumes";
+};
+
+struct VolumeClaims : Kind<Table::volume_claims, schema::HostVolumeClaim, ById> {
+    static constexpr std::uint32_t since = 4;
+    static constexpr std::string_view name = "volume_claims";
+};
+
 // The kinds in table-number order, which is also the order of a snapshot's sections.
-using Kinds = std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations,
-                         AllocationJobs, Deployments, Servers, PeriodicLaunches, NodePools,
-                         Namespaces, ScalingEvents, RestorationPieces, JobSubmissions, AclPolicies,
-                         AclRoles, AclTokens, OneTimeTokens, AclBootstraps, AuthMethods,
-                         BindingRules, Variables, RootKeys, Services, AutopilotSettings, OwnRegion>;
+using Kinds =
+    std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations, AllocationJobs,
+               Deployments, Servers, PeriodicLaunches, NodePools, Namespaces, ScalingEvents,
+               RestorationPieces, JobSubmissions, AclPolicies, AclRoles, AclTokens, OneTimeTokens,
+               AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys, Services,
+               AutopilotSettings, OwnRegion, HostVolumes, VolumeClaims>;
 
 // A plain kind stores its rows as unmodified messages. Only Allocations and AllocationJobs do not.
 template <class Kind>

@@ -24,6 +24,23 @@ struct OwnedKey {
     friend auto operator<=>(const OwnedKey&, const OwnedKey&) = default;
 };
 
+[[nodiscard]] inline Uuid greatest_id() {
+    Uuid id;
+    id.bytes.fill(0xff);
+    return id;
+}
+
+template <class Tree, class Owner>
+[[nodiscard]] auto owned(const Tree& tree, const Owner& owner) {
+    return tree.between({owner, Uuid{}}, {owner, greatest_id()});
+}
+
+struct ClaimKey {
+    JobKey job;
+    std::string allocation_name, volume_name;
+    friend auto operator<=>(const ClaimKey&, const ClaimKey&) = default;
+};
+
 // A deployment below its job, in the order in which they were made.
 struct DeploymentPlace {
     JobKey owner;
@@ -73,6 +90,9 @@ using FactsByNode = CowTree<Uuid, NodeFacts>;
 using ScalingPolicies = CowTree<Uuid, ScalingPolicyPtr>;
 using AccessorsBySecret = CowTree<std::string, Uuid>;
 using ServicesByAllocation = CowTree<InstancePlace, Services::Pointer>;
+using VolumesByNode = CowTree<OwnedKey<Uuid>, HostVolumes::Pointer>;
+using VolumesByName = CowTree<OwnedKey<JobKey>, HostVolumes::Pointer>;  // the ID is the node's
+using ClaimsByJob = CowTree<ClaimKey, VolumeClaims::Pointer>;
 using WorkByNode = CowTree<Uuid, std::shared_ptr<const NodeWork>>;
 
 struct Derived {
@@ -91,6 +111,9 @@ struct Derived {
     ScalingPolicies scaling_policies;  // what the jobs say of their own scaling
     AccessorsBySecret accessors_by_secret;
     ServicesByAllocation services_by_allocation;
+    VolumesByNode volumes_by_node;
+    VolumesByName volumes_by_name;  // without those whose creation has failed
+    ClaimsByJob claims_by_job;
 };
 
 // Rows are found by their kind: `tables.of<Nodes>().find(id)`.

@@ -14,17 +14,6 @@ Pointer row_or_null(const Tree& tree, const Key& key) {
     return row != nullptr ? Pointer{*row} : nullptr;
 }
 
-Uuid greatest_id() {
-    Uuid id;
-    id.bytes.fill(0xff);
-    return id;
-}
-
-template <class Tree, class Owner>
-auto owned(const Tree& tree, const Owner& owner) {
-    return tree.between({owner, Uuid{}}, {owner, greatest_id()});
-}
-
 std::shared_ptr<const Tables> no_tables() {
     auto tables = std::make_shared<Tables>();
     tables->freeze();
@@ -49,6 +38,9 @@ void Tables::freeze() {
     derived.scaling_policies.freeze();
     derived.accessors_by_secret.freeze();
     derived.services_by_allocation.freeze();
+    derived.volumes_by_node.freeze();
+    derived.volumes_by_name.freeze();
+    derived.claims_by_job.freeze();
 }
 
 StateView::StateView() : tables_{no_tables()} {}

@@ -122,6 +122,8 @@ void visit_rows(const RowsOf<Kind>& rows, const Keys& keys) {
         if constexpr (requires { keys.row(Kind::key(*row)); }) keys.row(Kind::key(*row));
         if constexpr (below_a_job<Kind>) keys.job(JobKey{row->namespace_(), row->job_id()});
         if constexpr (std::is_same_v<Kind, Services>) keys.row(Kind::key(*row).service);
+        if constexpr (std::is_same_v<Kind, HostVolumes>)
+            keys.by(WatchScope::node, to_uuid(row->node_id()));
     }
 }
 

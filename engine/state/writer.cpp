@@ -5,6 +5,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/schema/canonical.hpp"
+#include "engine/schema/host_volumes.hpp"
 #include "engine/state/rows.hpp"
 
 namespace drover::state {
@@ -83,6 +84,28 @@ void TableWriter::follow(Services, const Services::Pointer& before, const Servic
     if (before) places.erase({to_uuid(before->alloc_id()), Services::key(*before)});
     if (now) places.put({to_uuid(now->alloc_id()), Services::key(*now)}, now);
     changes_.of<Services>().push_back(now ? now : before);
+}
+
+void TableWriter::follow(HostVolumes, const HostVolumes::Pointer& before,
+                         const HostVolumes::Pointer& now) {
+    const HostVolumes::Pointer& row = now ? now : before;  // its name and node never change
+    const OwnedKey<Uuid> on_node{to_uuid(row->node_id()), to_uuid(row->id())};
+    const OwnedKey<JobKey> named{{row->namespace_(), row->name()}, on_node.owner};
+    Derived& derived = tables_.derived;
+    if (before) derived.volumes_by_node.erase(on_node);
+    if (now) derived.volumes_by_node.put(on_node, now);
+    if (before && !schema::has_failed(*before)) derived.volumes_by_name.erase(named);
+    if (now && !schema::has_failed(*now)) derived.volumes_by_name.put(named, now);
+    changes_.of<HostVolumes>().push_back(row);
+}
+
+void TableWriter::follow(VolumeClaims, const VolumeClaims::Pointer& before,
+                         const VolumeClaims::Pointer& now) {
+    const VolumeClaims::Pointer& row = now ? now : before;
+    const ClaimKey key{{row->namespace_(), row->job_id()}, row->alloc_name(), row->volume_name()};
+    if (before) tables_.derived.claims_by_job.erase(key);
+    if (now) tables_.derived.claims_by_job.put(key, now);
+    changes_.of<VolumeClaims>().push_back(row);
 }
 
 void TableWriter::follow(Jobs, const JobPtr& before, const JobPtr& now) {

@@ -86,6 +86,9 @@ private:
     void follow(Deployments, const DeploymentPtr& before, const DeploymentPtr& now);
     void follow(AclTokens, const AclTokens::Pointer& before, const AclTokens::Pointer& now);
     void follow(Services, const Services::Pointer& before, const Services::Pointer& now);
+    void follow(HostVolumes, const HostVolumes::Pointer& before, const HostVolumes::Pointer& now);
+    void follow(VolumeClaims, const VolumeClaims::Pointer& before,
+                const VolumeClaims::Pointer& now);
 
     void touched(Table table);
     void add(Table table, const Digest& hash);

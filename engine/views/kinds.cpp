@@ -39,6 +39,8 @@ constexpr std::array view_kinds{
     ViewKind{"evaluations", View::EVALUATIONS, evaluation_window, "job"},
     ViewKind{"services", View::SERVICES, service_window, "job"},
     ViewKind{"variables", View::VARIABLES, variable_window, "job"},
+    ViewKind{"host-volumes", View::HOST_VOLUMES, host_volume_window},
+    ViewKind{"volume-claims", View::VOLUME_CLAIMS, volume_claim_window, "job"},
     ViewKind{"namespaces", View::NAMESPACES, namespace_window},
     ViewKind{"node-pools", View::NODE_POOLS, node_pool_window},
     ViewKind{"tokens", View::TOKENS, token_window},

@@ -28,6 +28,8 @@ Result<Json> deployment_window(Context& context);
 Result<Json> evaluation_window(Context& context);
 Result<Json> service_window(Context& context);
 Result<Json> variable_window(Context& context);
+[[nodiscard]] Result<Json> host_volume_window(Context& context);
+[[nodiscard]] Result<Json> volume_claim_window(Context& context);
 Result<Json> namespace_window(Context& context);
 Result<Json> node_pool_window(Context& context);
 Result<Json> token_window(Context& context);

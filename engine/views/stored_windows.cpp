@@ -1,5 +1,6 @@
 // The windows whose rows are stored objects. Secrets are removed from a row before a filter sees
 // it.
+#include "engine/schema/host_volumes.hpp"
 #include "engine/state/names.hpp"
 #include "engine/state/query/shown_acl.hpp"
 #include "engine/views/kinds.hpp"
@@ -129,6 +130,30 @@ Result<Json> variable_window(Context& context) {
             shown.clear_lock();
             return shown;
         });
+}
+
+Result<Json> host_volume_window(Context& context) {
+    using Row = schema::HostVolume;
+    auto rows = visible_rows<state::HostVolumes>(context);
+    std::erase_if(rows, [](const Row* row) { return schema::has_failed(*row); });
+    return Window{std::move(rows)}
+        .uuid(&Row::id)
+        .states({"unavailable", "pending", "ready"}, &Row::state)
+        .text("Name", &Row::name)
+        .text("Namespace", &Row::namespace_)
+        .text("PluginID", &Row::plugin_id)
+        .number("CapacityBytes", &Row::capacity_bytes)
+        .answer(context, "State", [](const Row* row) { return *row; });
+}
+
+Result<Json> volume_claim_window(Context& context) {
+    using Row = schema::HostVolumeClaim;
+    return Window{visible_rows<state::VolumeClaims>(context)}
+        .uuid(&Row::id)
+        .text("AllocName", &Row::alloc_name)
+        .text("Namespace", &Row::namespace_)
+        .text("VolumeName", &Row::volume_name)
+        .answer(context, "AllocName", [](const Row* row) { return *row; });
 }
 
 Result<Json> namespace_window(Context& context) {

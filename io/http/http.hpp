@@ -40,6 +40,9 @@ struct HttpRequest {
     HttpFields headers;
     std::string body;
     std::string remote;  // "address:port", or empty on a Unix socket
+
+    // The remote of a listener from HttpServer::add_listener() is this prefix and its name.
+    static constexpr std::string_view added_listener = "listener:";
 };
 
 struct HttpResponse {

@@ -39,7 +39,19 @@ Remote remote_of(Tcp::socket& socket) {
     const Tcp::endpoint peer = socket.remote_endpoint(ignored);
     return ignored ? Remote{} : Remote{text_of(peer), peer.address()};
 }
-Remote remote_of(const Unix::socket& /*socket*/) { return {}; }
+
+template <class Protocol>
+struct Listening : Protocol::acceptor {
+    explicit Listening(asio::io_context& loop) : Protocol::acceptor{loop}, pause{loop} {}
+    void stop() {
+        boost::system::error_code ignored;
+        this->close(ignored);
+        pause.cancel();
+    }
+
+    asio::steady_timer pause;
+    Remote remote;  // of every connection to a Unix socket
+};
 
 // Connections must leave files to the rest of the process: a server that cannot open its log halts.
 std::size_t connections_affordable() {
@@ -51,10 +63,10 @@ std::size_t connections_affordable() {
 }  // namespace
 
 struct HttpServer::Impl::Listeners {
-    explicit Listeners(asio::io_context& loop) : tcp{loop}, local{loop}, pause{loop} {}
-    Tcp::acceptor tcp;
-    Unix::acceptor local;
-    asio::steady_timer pause;
+    explicit Listeners(asio::io_context& loop) : tcp{loop}, local{loop} {}
+    Listening<Tcp> tcp;
+    Listening<Unix> local;
+    std::set<std::shared_ptr<Listening<Unix>>> added;
 };
 
 HttpServer::Impl::Impl(HttpServerOptions chosen, Handler given)
@@ -81,33 +93,33 @@ Result<void> HttpServer::Impl::listen() {
         if (!error) acceptor.listen(asio::socket_base::max_listen_connections, error);
         if (error) return listen_error(options.listen, error.message());
         address = options.listen;
-        accept(listeners->local);
+        accept(std::shared_ptr<Listening<Unix>>{listeners, &listeners->local});
         return {};
     }
     if (auto listening = listen_on(listeners->tcp, options.listen); !listening) return listening;
     address = text_of(listeners->tcp.local_endpoint());
-    accept(listeners->tcp);
+    accept(std::shared_ptr<Listening<Tcp>>{listeners, &listeners->tcp});
     return {};
 }
 
 template <class Acceptor>
-void HttpServer::Impl::accept(Acceptor& acceptor) {
+void HttpServer::Impl::accept(const std::shared_ptr<Acceptor>& acceptor) {
     HttpLoop& loop = *loops[next_loop++ % loops.size()];
     const auto socket = std::make_shared<typename Acceptor::protocol_type::socket>(loop.context);
-    acceptor.async_accept(*socket, [this, &acceptor, &loop,
-                                    socket](const boost::system::error_code& error) {
-        if (stopping) return;
+    acceptor->async_accept(*socket, [this, acceptor, &loop,
+                                     socket](const boost::system::error_code& error) {
+        if (stopping || !acceptor->is_open()) return;
         if (error) {  // out of descriptors, most likely: more come when others close
-            listeners->pause.expires_after(std::chrono::milliseconds{50});
-            listeners->pause.async_wait([this, &acceptor](const boost::system::error_code& stop) {
+            acceptor->pause.expires_after(std::chrono::milliseconds{50});
+            acceptor->pause.async_wait([this, acceptor](const boost::system::error_code& stop) {
                 if (!stop && !stopping) accept(acceptor);
             });
             return;
         }
         if (connection_count < options.connections_max) {
             ++connection_count;
-            asio::post(loop.context, [this, &loop, socket] {
-                Remote remote = remote_of(*socket);
+            asio::post(loop.context, [this, &loop, socket, remote = acceptor->remote]() mutable {
+                if constexpr (std::is_same_v<Acceptor, Listening<Tcp>>) remote = remote_of(*socket);
                 admit(loop, HttpSocket{std::move(*socket)}, std::move(remote.text), remote.address);
             });
         }
@@ -119,21 +131,22 @@ void HttpServer::Impl::admit(HttpLoop& loop, HttpSocket socket, std::string remo
                              const asio::ip::address& from) {
     if (loop.stopping) return;
     ConnectionLimit::Slot seat = seats.take(from);
+    const bool is_local =
+        options.listen.starts_with(unix_scheme) || remote.starts_with(HttpRequest::added_listener);
     const bool is_surplus = seat == nullptr;
     if (is_surplus) seat = refusals.take(from);
     const auto session = std::make_shared<HttpSession>(*this, loop, std::move(socket),
                                                        std::move(remote), std::move(seat));
     loop.sessions.insert(session);
-    session->start(options.tls != nullptr && !options.listen.starts_with(unix_scheme), is_surplus);
+    session->start(options.tls != nullptr && !is_local, is_surplus);
 }
 
 void HttpServer::Impl::shut_down() {
     stopping = true;
     asio::post(loops.front()->context, [this] {
-        boost::system::error_code ignored;
-        listeners->tcp.close(ignored);
-        listeners->local.close(ignored);
-        listeners->pause.cancel();
+        listeners->tcp.stop();
+        listeners->local.stop();
+        for (const auto& one : listeners->added) one->stop();
     });
     for (const auto& loop : loops) {
         asio::post(loop->context, [each = loop.get()] {
@@ -305,6 +318,29 @@ HttpServer::~HttpServer() {
         ENSURE(std::this_thread::get_id() != loop->thread.get_id());
     }
     impl_->shut_down();
+}
+
+HttpServer::Listener HttpServer::add_listener(int socket, const std::string& name) {
+    asio::io_context& loop = impl_->loops.front()->context;
+    const auto added = std::make_shared<Listening<Unix>>(loop);
+    // No peer has an address in 0.0.0.0/8, so the descriptor can stand for one.
+    added->remote = {std::string{HttpRequest::added_listener} + name,
+                     asio::ip::address_v4{static_cast<std::uint32_t>(socket)}};
+    boost::system::error_code error;
+    added->assign(Unix{}, socket, error);
+    if (error) ::close(socket);
+    asio::post(loop, [impl = impl_.get(), added] {
+        impl->listeners->added.insert(added);
+        impl->accept(added);
+    });
+    const auto remove = [server = std::weak_ptr{impl_}, weak = std::weak_ptr{added}](void*) {
+        const auto alive = server.lock();
+        if (!alive) return;
+        asio::post(alive->loops.front()->context, [impl = alive.get(), weak] {
+            if (const auto one = impl->listeners->added.extract(weak.lock())) one.value()->stop();
+        });
+    };
+    return {nullptr, remove};
 }
 
 std::string HttpServer::address() const { return impl_->address; }

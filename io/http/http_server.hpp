@@ -108,6 +108,11 @@ public:
     // "127.0.0.1:4646", with the port that was chosen.
     [[nodiscard]] std::string address() const;
 
+    // Takes over a listening Unix socket, and serves plain HTTP on it until the result is
+    // destroyed. Its connections count as those of one address.
+    using Listener = std::shared_ptr<void>;
+    [[nodiscard]] Listener add_listener(int socket, const std::string& name);
+
     struct Impl;
 
 private:

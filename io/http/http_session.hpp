@@ -189,7 +189,7 @@ struct HttpServer::Impl : std::enable_shared_from_this<HttpServer::Impl> {
 
     [[nodiscard]] Result<void> listen();
     template <class Acceptor>
-    void accept(Acceptor& acceptor);
+    void accept(const std::shared_ptr<Acceptor>& acceptor);
     void admit(HttpLoop& loop, HttpSocket socket, std::string remote,
                const asio::ip::address& from);
     void shut_down();

@@ -72,6 +72,11 @@ Fit node_fits(const schema::Job& job, const schema::TaskGroup& group, const sche
     if (job.node_pool() != "all" && job.node_pool() != node.node_pool()) return Fit::no;
     Fit fit = std::min(
         {datacenter_fits(job, node), constraints_fit(job, node), constraints_fit(group, node)});
+    for (const auto& volume : group.volumes()) {
+        const auto& known = node.host_volumes();
+        if (std::ranges::count(known, volume.source(), &schema::HostVolumeInfo::name) == 0)
+            fit = std::min(fit, Fit::unknown);  // it may be a dynamic one
+    }
     for (const schema::Task& task : group.tasks()) {
         fit = std::min(fit, constraints_fit(task, node));
         if (task.resources().cores() > 0 || !task.resources().devices().empty())

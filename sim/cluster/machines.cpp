@@ -2,6 +2,7 @@
 #include "sim/cluster/machines.hpp"
 
 #include "engine/base/release.hpp"
+#include "engine/schema/host_volumes.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node_attributes.hpp"
 #include "engine/schema/server.pb.h"
@@ -101,11 +102,7 @@ struct Equipment {
 
     void add(const schema::TaskGroup& group) {
         for (const auto& network : group.networks()) add(network);
-        for (const auto& volume : group.volumes()) {
-            volumes.insert(volume.source());
-            for (int i = 0; volume.per_alloc() && i < group.count(); ++i)
-                volumes.insert(volume.source() + "[" + std::to_string(i) + "]");
-        }
+        volumes.merge(volume_names_of(group));
         for (const schema::Task& task : group.tasks()) {
             drivers.insert(task.driver());
             attributes["driver." + task.driver()] = "1";
@@ -142,6 +139,12 @@ void equip_for_job_files(schema::Node& node, const Scenario& scenario, std::uint
         if (!load.spec) continue;
         for (const schema::TaskGroup& group : load.spec->task_groups()) equipment.add(group);
     }
+    if (std::ranges::count(scenario.clients, "volume-operator", &ClientLoad::kind) != 0) {
+        equipment.volumes.clear();
+        schema::set_attributes(node, {{schema::volume_plugin_attribute("mkdir"), "0.0.1"},
+                                      {schema::volume_plugin_attribute("flaky"), "0.0.1"},
+                                      {schema::volume_space_attribute, "10000000000"}});
+    }
     if (equipment.drivers.empty()) return;
     equipment.drivers.erase("mock_driver");
     for (const std::string& name : equipment.drivers) {
@@ -160,6 +163,16 @@ void equip_for_job_files(schema::Node& node, const Scenario& scenario, std::uint
 }
 
 }  // namespace
+
+std::set<std::string> volume_names_of(const schema::TaskGroup& group) {
+    std::set<std::string> names;
+    for (const auto& volume : group.volumes()) {
+        names.insert(volume.source());
+        for (int i = 0; volume.per_alloc() && i < group.count(); ++i)
+            names.insert(volume.source() + "[" + std::to_string(i) + "]");
+    }
+    return names;
+}
 
 std::shared_ptr<schema::Node> fingerprint_of(const schema::Node& stored) {
     auto node = std::make_shared<schema::Node>(stored);

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "engine/base/prng.hpp"
+#include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/server/boundary.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -22,5 +23,7 @@ namespace drover::sim {
 
 // Returns a stored node as its agent registers it.
 [[nodiscard]] std::shared_ptr<schema::Node> fingerprint_of(const schema::Node& stored);
+
+[[nodiscard]] std::set<std::string> volume_names_of(const schema::TaskGroup& group);
 
 }  // namespace drover::sim

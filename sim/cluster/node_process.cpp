@@ -32,7 +32,8 @@ NodeProcess::NodeProcess(std::uint32_t number, std::shared_ptr<const schema::Nod
       prng_{root.stream("node", number)},
       link_{number},
       templates_{number, root.stream("templates", number)},
-      integrations_{number} {}
+      integrations_{number},
+      volumes_{root.stream("volumes", number)} {}
 
 bool NodeProcess::is_current() const {
     return release_.empty() || level_of_release(release_) >= completions_level;
@@ -150,6 +151,7 @@ void NodeProcess::lose(World& world) {
     tasks_.clear();
     launching_.clear();
     networks_.clear();
+    volumes_.reboot();
     running_ = 0;
     world.notify(&Observer::machine_changed, world.endpoint_of_node(number_));
     world.marks.add("node.lost");
@@ -271,6 +273,7 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
               [&](client::AbandonData& one) { data_.fetching.erase(one.allocation); },
               [&](client::StartTask& one) {
                   finish_setup(world, one);
+                  volumes_.check_start(world, *this, one);
                   if (!crashes_on(world, one)) start_task(world, one);
               },
               [&](client::RunSetupStep& one) { run_setup_step(world, one); },
@@ -281,6 +284,7 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
                   integrations_.forget(world, one.key);
               },
               [&](client::FetchIdentity& one) { fetch_identity(world, one); },
+              [&](client::RunVolumePlugin& one) { volumes_.run_plugin(world, *this, one); },
               [&](client::RecoverTask& one) { recover_task(world, one); },
               [&](client::StopTask& one) { stop_task(world, one); },
               [&](client::DestroyTask& one) { destroy_task(world, one.key); },

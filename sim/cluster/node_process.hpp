@@ -21,6 +21,7 @@
 #include "sim/cluster/node_link.hpp"
 #include "sim/cluster/node_networks.hpp"
 #include "sim/cluster/node_templates.hpp"
+#include "sim/cluster/node_volumes.hpp"
 #include "sim/cluster/requests.hpp"
 #include "sim/kernel/engine_slot.hpp"
 #include "sim/releases/either_engine.hpp"
@@ -127,6 +128,7 @@ public:
     // ---- for the parts of the agent
 
     [[nodiscard]] NodeLink& link() { return link_; }
+    [[nodiscard]] NodeVolumes& volumes() { return volumes_; }
     [[nodiscard]] NodeTemplates& templates() { return templates_; }
     [[nodiscard]] const NodeTemplates& templates() const { return templates_; }
     [[nodiscard]] NodeIntegrations& integrations() { return integrations_; }
@@ -279,6 +281,7 @@ private:
     NodeLink link_;
     NodeTemplates templates_;
     NodeIntegrations integrations_;
+    NodeVolumes volumes_;
     std::map<client::TaskKey, Task> tasks_;
     std::map<client::TaskKey, Instant> destroyed_at_;
     std::set<client::TaskKey> failed_starts_;

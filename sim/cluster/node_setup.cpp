@@ -203,6 +203,7 @@ std::string NodeProcess::overdue_work(const World& world, const state::StateView
             return "allocation " + allocation.text() + " runs with the expired identity " +
                    identity;
     }
+    if (auto difference = volumes_.difference(*this, view); !difference.empty()) return difference;
     return integrations_.overdue_work(world);
 }
 

@@ -60,6 +60,11 @@ constexpr std::pair<std::string_view, std::string_view> allowed_fields[]{
     {"DrainMetadata", "status"},
     {"DriverInfo", "name"},
     {"HostVolumeInfo", "name"},
+    {"HostVolume", "namespace id name node_pool node_id requested_capabilities state"},
+    {"HostVolumeOperation", "id capabilities"},
+    {"HostVolumeClaim",
+     "id namespace job_id task_group_name alloc_id alloc_name volume_id volume_name"},
+    {"VolumeBinding", "request volume_id"},
     {"HostNetworkInfo", "name reserved_ports"},
 
     {"Allocation",

@@ -79,6 +79,13 @@ void fill_completion(wire::ClientInput& out, const client::Input& input) {
             [&](const client::IdentityFetchFailed& one) {
                 fill(*out.mutable_identity_fetch_failed(), one);
             },
+            [&](const client::VolumePluginEnded& one) {
+                auto& ended = *out.mutable_volume_plugin_ended();
+                ended.set_volume(one.volume.raw());
+                ended.set_path(one.path);
+                ended.set_bytes(one.bytes);
+                ended.set_error(one.error);
+            },
             [&](const client::ScriptEnded& one) {
                 fill(*out.mutable_script_ended()->mutable_key(), one.key);
                 *out.mutable_script_ended()->mutable_script() = *one.script;
@@ -329,6 +336,10 @@ std::optional<client::Effect> task_effect_of(const wire::ClientEffect& effect) {
     switch (effect.kind_case()) {
         case Kind::kRunSetupStep:
             return setup_step_of(effect.run_setup_step());
+        case Kind::kRunVolumePlugin:
+            return client::RunVolumePlugin{
+                std::make_shared<const schema::HostVolume>(effect.run_volume_plugin().volume()),
+                effect.run_volume_plugin().deletes()};
         case Kind::kCancelSetup:
             return client::CancelSetup{key_of(effect.cancel_setup())};
         case Kind::kFetchIdentity:

@@ -17,6 +17,7 @@
 #include "sim/workloads/rollouts.hpp"
 #include "sim/workloads/variable_locks.hpp"
 #include "sim/workloads/variables.hpp"
+#include "sim/workloads/volume_operators.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
@@ -42,6 +43,7 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(Operators{scenario, root});
     parts.add(MachineFaults{});
     parts.add(DiskFaults{root});
+    parts.add(VolumeOperators{scenario, root});
     // The narrator reads whole tables, which would take too long in a large world.
     if (trace.is_written() && !scenario.large) parts.add(Narrator{write_note_to_trace});
     if (add_parts) add_parts(parts);

@@ -43,6 +43,7 @@ inline constexpr std::array check_forms{
     CheckForm{"linearizable", Class::safety},
     CheckForm{"access", Class::safety},
     CheckForm{"lock", Class::safety},
+    CheckForm{"volumes", Class::safety},
     CheckForm{"log-matching", Class::safety},
     CheckForm{"network", Class::safety},
     CheckForm{"no-double-place", Class::safety},

@@ -19,7 +19,8 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"agent/api/", ". > routes > http > json"},
         {"agent/cli/", "commands > ."},
         {"agent/client/",
-         ". > consul_vault > templates identity artifacts fingerprint > task_dir network checks"},
+         ". > consul_vault > templates identity artifacts fingerprint volumes > task_dir network "
+         "checks"},
         {"agent/client/artifacts/", ". > getter"},
         {"agent/server/", ". > login membership > keyring"},
         {"drivers/", ". > docker podman exec raw_exec java qemu mock_driver nvidia > shared"},

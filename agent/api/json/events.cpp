@@ -41,6 +41,8 @@ JsonValue::Object payload_of(const Event& event) {
             return {{"AuthMethod", auth_method_json(event.auth_method())}};
         case Event::kBindingRule:
             return {{"ACLBindingRule", binding_rule_json(event.binding_rule())}};
+        case Event::kHostVolume:
+            return {{"Volume", schema::to_json_value(event.host_volume())}};
         case Event::kVariable:
             return {{"Metadata", schema::to_json_value(event.variable())},
                     {"Deleted", event.is_removal()}};

@@ -74,6 +74,8 @@ constexpr std::array kinds{
              for (const auto& one : response.scaling_policies().policies()) ids.push_back(one.id());
              return ids;
          }},
+    Kind{"host_volumes", false, [](schema::Query& query) { query.mutable_list_host_volumes(); },
+         [](const schema::Response& response) { return uuids(response.host_volumes().volumes()); }},
     Kind{"vars", false, [](schema::Query& query) { query.mutable_list_variables(); },
          [](const schema::Response& response) {
              std::vector<std::string> paths;
@@ -83,7 +85,7 @@ constexpr std::array kinds{
 };
 
 // Drover has no object of these kinds.
-constexpr std::array empty_kinds{"plugins", "volumes", "host_volumes"};
+constexpr std::array empty_kinds{"plugins", "volumes"};
 
 bool may_begin_uuid(const std::string& prefix) {
     return std::all_of(prefix.begin(), prefix.end(),
@@ -128,7 +130,8 @@ private:
     bool may_leave_out(const Kind& kind, const schema::Response& response) {
         if (wanted_ != "all") return false;
         if (response.failure().code() != static_cast<std::uint32_t>(Errc::permission_denied))
-            return std::string_view{kind.name} == "vars";
+            return std::string_view{kind.name} == "vars" ||
+                   std::string_view{kind.name} == "host_volumes";
         refusal_ = response;
         return !response.caller().empty();
     }

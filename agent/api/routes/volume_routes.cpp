@@ -1,5 +1,6 @@
-// The routes for volumes and CSI plugins, which Drover does not support. Reads respond as an empty
-// cluster would, and requests to create a volume are rejected.
+// Dispatches the routes of volumes and plugins. Drover has no CSI, so those reads respond as an
+// empty cluster would, and those writes are rejected.
+#include "agent/api/routes/host_volume_routes.hpp"
 #include "agent/api/routes/routes.hpp"
 
 namespace drover::agent {
@@ -10,9 +11,6 @@ using schema::JsonValue;
 constexpr const char* without_csi =
     "Drover does not support CSI volumes or snapshots: constrain the job to the nodes that have "
     "the data";
-constexpr const char* without_dynamic_volumes =
-    "Drover does not support dynamic host volumes: declare a host_volume block in the node's "
-    "configuration";
 
 // Checks the permission first, so that an unauthorised caller gets a 403 as on every other route.
 void refuse_if_allowed(const ExchangePtr& exchange, const char* need, unsigned status,
@@ -25,8 +23,7 @@ void refuse_if_allowed(const ExchangePtr& exchange, const char* need, unsigned s
 // tight loop. So the query waits on the namespaces, which any valid token may list and which rarely
 // change.
 void list_nothing(const ExchangePtr& exchange) {
-    for (const char* name :
-         {"plugin_id", "node_id", "node_pool", "job_id", "task_group", "volume_name", "filter"})
+    for (const char* name : {"plugin_id", "node_id", "node_pool", "filter"})
         (void)exchange->parameter(name);  // filters have no effect on an empty list
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_namespaces();
@@ -47,26 +44,17 @@ void route_csi_volume(const ExchangePtr& exchange, const Rest& rest) {
     refuse_if_allowed(exchange, "csi-write-volume", 404, "volume not found");
 }
 
-void route_host_volume(const ExchangePtr& exchange) {
-    if (exchange->is_write())
-        return refuse_if_allowed(exchange, "host-volume-create", 501, without_dynamic_volumes);
-    if (!exchange->is_get() && !exchange->is_delete()) return exchange->invalid_method();
-    refuse_if_allowed(exchange, exchange->is_get() ? "host-volume-read" : "host-volume-delete", 404,
-                      "volume not found");
-}
-
 }  // namespace
 
 void route_volumes(const ExchangePtr& exchange, const Rest& rest) {
     const std::string what = rest.empty() ? "" : rest[0];
     if (what == "claim" && rest.size() == 2) {
         if (!exchange->is_delete()) return exchange->invalid_method();
-        return refuse_if_allowed(exchange, "host-volume-write", 404,
-                                 "task group volume claim not found");
+        return delete_volume_claim(exchange, rest[1]);
     }
     if (rest.size() > 1) return exchange->fail(404, "");
     if (what == "claims")
-        return exchange->is_get() ? list_nothing(exchange) : exchange->invalid_method();
+        return exchange->is_get() ? list_volume_claims(exchange) : exchange->invalid_method();
     if (!what.empty() && what != "external" && what != "snapshot") return exchange->fail(404, "");
     const bool changes = (exchange->is_write() && what != "external") ||
                          (exchange->is_delete() && what == "snapshot");
@@ -75,12 +63,12 @@ void route_volumes(const ExchangePtr& exchange, const Rest& rest) {
     if (!what.empty()) return refuse_if_allowed(exchange, "csi-list-volume", 500, "no such plugin");
     const std::string type = exchange->text("type");
     if (!type.empty() && type != "csi" && type != "host") return exchange->fail(404, "");
-    list_nothing(exchange);
+    type == "host" ? list_host_volumes(exchange) : list_nothing(exchange);
 }
 
 void route_volume(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.size() >= 2 && rest[0] == "csi") return route_csi_volume(exchange, rest);
-    if (rest.size() >= 2 && rest[0] == "host") return route_host_volume(exchange);
+    if (rest.size() >= 2 && rest[0] == "host") return route_host_volume(exchange, rest[1]);
     exchange->fail(404, "");
 }
 

@@ -1,5 +1,4 @@
 // `node pool`: pools as they are described, what is in them, and who uses them.
-#include <fstream>
 #include <iostream>
 
 #include "agent/cli/command.hpp"
@@ -124,17 +123,10 @@ int node_pool_init(const Invocation& invocation) {
     }
     const std::string name =
         invocation.arguments().empty() ? "pool.nomad." + format : invocation.arguments()[0];
-    if (std::ifstream{name}) {
-        return report_error("'" + name + "' already exists; remove it or give another name");
-    }
-    std::ofstream out{name};
-    out << (format == "json"               ? std::string{example_json}
-            : invocation.flags.on("quiet") ? without_comments(example_hcl)
-                                           : std::string{example_hcl});
-    if (!out.flush())
-        return report_error("Failed to write '" + name + "'; check that the directory is writable");
-    std::cout << "Example node pool written to " << name << "\n";
-    return 0;
+    return write_example("node pool", name,
+                         format == "json"               ? std::string{example_json}
+                         : invocation.flags.on("quiet") ? without_comments(example_hcl)
+                                                        : std::string{example_hcl});
 }
 
 int node_pool_list(const Invocation& invocation) {

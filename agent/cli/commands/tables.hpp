@@ -40,6 +40,8 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> operator_autopilot_commands();
 [[nodiscard]] std::vector<Command> operator_debug_commands();
 [[nodiscard]] std::vector<Command> volume_commands();
+[[nodiscard]] std::vector<Command> host_volume_commands();
+int show_host_volume(const Invocation& invocation, const schema::JsonValue& stub);
 [[nodiscard]] std::vector<Command> scaling_commands();
 [[nodiscard]] std::vector<Command> server_commands();
 [[nodiscard]] std::vector<Command> service_commands();

@@ -1,10 +1,10 @@
-// Commands that list volumes and storage plugins. unsupported_commands.cpp rejects the other volume
-// commands.
+// Commands that list volumes, claims and storage plugins.
 #include <iostream>
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text.hpp"
+#include "engine/base/uuid.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -23,18 +23,29 @@ Result<JsonValue> ask_listing(const Invocation& invocation, const Listing& listi
     if (!invocation.arguments().empty())
         parameters.emplace_back("prefix", invocation.arguments()[0]);
     for (const auto& [flag, parameter] :
-         {std::pair{"node", "node_id"}, std::pair{"node-pool", "node_pool"},
-          std::pair{"job", "job_id"}, std::pair{"group", "task_group"},
-          std::pair{"volume-name", "volume_name"}}) {
+         {std::pair{"node-pool", "node_pool"}, std::pair{"job", "job_id"},
+          std::pair{"group", "task_group"}, std::pair{"volume-name", "volume_name"}}) {
         if (const auto* given = invocation.flags.value(flag))
             parameters.emplace_back(parameter, *given);
     }
+    if (const auto* given = invocation.flags.value("node")) {
+        const auto nodes = invocation.api->get("/v1/nodes", {{"prefix", *given}});
+        const bool is_prefix = nodes && elements(nodes->json).size() == 1;
+        parameters.emplace_back("node_id",
+                                is_prefix ? text(elements(nodes->json)[0], "ID") : *given);
+    }
     const auto reply = invocation.api->list(listing.path, parameters);
     if (!reply) return tl::unexpected{reply.error()};
-    return JsonValue{elements(reply->json)};
+    JsonValue::Array rows = elements(reply->json);
+    const auto is_named = [&](const JsonValue& one) {
+        return text(one, "Name") == invocation.arguments()[0];
+    };
+    if (!invocation.arguments().empty() && std::ranges::any_of(rows, is_named))
+        std::erase_if(rows, std::not_fn(is_named));
+    return JsonValue{std::move(rows)};
 }
 
-std::string listing_text(const Listing& listing, const JsonValue& found) {
+std::string listing_text(const Listing& listing, const JsonValue& found, bool verbose) {
     const std::string title = listing.title.empty() ? "" : listing.title + "\n";
     if (elements(found).empty()) return title + listing.none + "\n";
     std::vector<Row> rows{listing.heads};
@@ -43,6 +54,7 @@ std::string listing_text(const Listing& listing, const JsonValue& found) {
         for (const std::string& field : listing.fields) {
             const JsonValue& value = at(one, field);
             row.push_back(value.text() != nullptr ? *value.text() : schema::print_json(value));
+            if (Uuid::from_text(row.back())) row.back() = short_id(row.back(), verbose);
         }
     }
     return title + columns(rows);
@@ -59,13 +71,16 @@ int show_listings(const Invocation& invocation, const std::string& what,
         const auto found = ask_listing(invocation, listing);
         if (!found) return report_error("Error listing " + what + ": " + found.error().message);
         all.insert(all.end(), elements(*found).begin(), elements(*found).end());
-        shown += (shown.empty() ? "" : "\n") + listing_text(listing, *found);
+        shown += (shown.empty() ? "" : "\n") +
+                 listing_text(listing, *found, invocation.flags.on("verbose"));
     }
     if (shown.empty()) return report_error("-type=\"" + type + "\": write " + types);
     if (all.empty() && !invocation.arguments().empty()) {
         return report_error("Error listing " + what + ": no " + what + " with prefix or ID \"" +
                             invocation.arguments()[0] + "\" found");
     }
+    if (what == "volumes" && all.size() == 1 && !invocation.arguments().empty())
+        return show_host_volume(invocation, all.front());
     if (const auto code = print_as_asked(invocation, all)) return *code;
     std::cout << shown;
     return 0;
@@ -83,10 +98,11 @@ int volume_status(const Invocation& invocation) {
 }
 
 int volume_claim_list(const Invocation& invocation) {
-    return show_listings(invocation, "claims",
-                         {{"/v1/volumes/claims", "", "", "No task group host volume claims found",
-                           Row{"ID", "Namespace", "Job ID", "Volume ID", "Volume Name"},
-                           Row{"ID", "Namespace", "JobID", "VolumeID", "VolumeName"}}});
+    return show_listings(
+        invocation, "claims",
+        {{"/v1/volumes/claims", "", "", "No task group host volume claims found",
+          Row{"ID", "Namespace", "Job ID", "Volume ID", "Volume Name", "Allocation"},
+          Row{"ID", "Namespace", "JobID", "VolumeID", "VolumeName", "AllocName"}}});
 }
 
 int plugin_status(const Invocation& invocation) {
@@ -96,9 +112,6 @@ int plugin_status(const Invocation& invocation) {
                            Row{"ID", "Provider", "ControllersHealthy", "NodesHealthy"}}});
 }
 
-constexpr std::string_view no_storage_help =
-    "The list is always empty, because Drover supports neither CSI volumes nor dynamic host "
-    "volumes. The list does not include the host volumes in a client's configuration.";
 constexpr FlagSpec only_rows_flag{"short", false, "print only the list (always on)"};
 
 }  // namespace
@@ -106,12 +119,13 @@ constexpr FlagSpec only_rows_flag{"short", false, "print only the list (always o
 std::vector<Command> volume_commands() {
     return {{.names = {"volume status"},
              .usage = "[options] [volume]",
-             .summary = "List CSI volumes and dynamic host volumes",
-             .help = no_storage_help,
+             .summary = "List dynamic host volumes, or show one",
+             .help = "Give the start of a volume's name or ID. The list does not include the host "
+                     "volumes in a client's configuration.",
              .flags = {{"type", true, "volume type: csi or host (default: both)"},
                        {"node", true, "list only the volumes of this node"},
                        {"node-pool", true, "list only the volumes of this node pool"},
-                       only_rows_flag,
+                       {"short", false, "omit a volume's capabilities and allocations"},
                        json_flag,
                        template_flag,
                        verbose_flag},
@@ -120,7 +134,6 @@ std::vector<Command> volume_commands() {
             {.names = {"volume claim list"},
              .usage = "[options] [claim]",
              .summary = "List the claims of groups on dynamic host volumes",
-             .help = no_storage_help,
              .flags = {{"job", true, "list only the claims of this job"},
                        {"group", true, "list only the claims of this group"},
                        {"volume-name", true, "list only the claims on this volume"},

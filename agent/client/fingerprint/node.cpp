@@ -120,6 +120,7 @@ void fill_drivers(schema::Node& node,
 }
 
 void fill_volumes(schema::Node& node, const Config& config) {
+    node.set_gc_volumes_on_node_gc(config.client.gc_volumes_on_node_gc);
     for (const auto& [name, volume] : config.client.host_volumes) {
         std::error_code error;
         if (!fs::exists(volume.path, error)) {

@@ -9,6 +9,7 @@ namespace drover::agent {
 
 Result<std::vector<drivers::TaskMount>> mounts_of(const schema::Task& task,
                                                   const schema::TaskGroup& group,
+                                                  const schema::Allocation& allocation,
                                                   const std::string& index,
                                                   const HostVolumes& volumes, bool own_root) {
     std::vector<drivers::TaskMount> mounts;
@@ -21,10 +22,14 @@ Result<std::vector<drivers::TaskMount>> mounts_of(const schema::Task& task,
         if (request == group.volumes().end()) return refuse("the group has no such volume");
         const std::string source =
             request->source() + (request->per_alloc() ? "[" + index + "]" : "");
-        const auto known = volumes.find(source);
-        if (known == volumes.end())
+        const auto& dynamic = allocation.allocated_resources().shared().volumes();
+        const auto bound =
+            std::ranges::find(dynamic, mount.volume(), &schema::VolumeBinding::request);
+        if (bound == dynamic.end() && !volumes.contains(source))
             return refuse("this node has no host_volume \"" + source + "\" any more");
-        const std::string& path = known->second.path;
+        const HostVolume volume =
+            bound != dynamic.end() ? HostVolume{bound->host_path()} : volumes.at(source);
+        const std::string& path = volume.path;
         if (!own_root)
             return refuse(
                 "driver " + task.driver() +
@@ -34,8 +39,9 @@ Result<std::vector<drivers::TaskMount>> mounts_of(const schema::Task& task,
         if (::access(path.c_str(), F_OK) != 0)
             return refuse(path + " is not there; is its disk mounted?");
         mounts.push_back({path, mount.destination(),
-                          known->second.read_only || request->read_only() || mount.read_only(),
-                          mount.propagation_mode().empty() ? "private" : mount.propagation_mode()});
+                          volume.read_only || request->read_only() || mount.read_only(),
+                          mount.propagation_mode().empty() ? "private" : mount.propagation_mode(),
+                          mount.selinux_label()});
     }
     return mounts;
 }

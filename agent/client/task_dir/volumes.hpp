@@ -1,4 +1,4 @@
-// Resolves a task's `volume_mount` blocks to the host volumes in the agent's configuration.
+// Resolves a task's `volume_mount` blocks to the node's host volumes.
 #pragma once
 
 #include <string>
@@ -7,16 +7,15 @@
 #include "agent/config/task_files.hpp"
 #include "drivers/shared/plugin/driver.hpp"
 #include "engine/base/result.hpp"
+#include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 
 namespace drover::agent {
 
 // `index` is the allocation's index, which selects a per_alloc volume. `own_root` is true if the
 // driver gives tasks their own file system.
-[[nodiscard]] Result<std::vector<drivers::TaskMount>> mounts_of(const schema::Task& task,
-                                                                const schema::TaskGroup& group,
-                                                                const std::string& index,
-                                                                const HostVolumes& volumes,
-                                                                bool own_root);
+[[nodiscard]] Result<std::vector<drivers::TaskMount>> mounts_of(
+    const schema::Task& task, const schema::TaskGroup& group, const schema::Allocation& allocation,
+    const std::string& index, const HostVolumes& volumes, bool own_root);
 
 }  // namespace drover::agent

@@ -9,6 +9,7 @@
 #include "agent/config/consul_vault.hpp"
 #include "agent/log/log.hpp"
 #include "agent/rpc/identity_calls.hpp"
+#include "agent/server/keyring/identity_tokens.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/control/key_policy.hpp"
 #include "engine/identity/workload.hpp"
@@ -43,8 +44,8 @@ identity::Defaults identity_defaults(const Config& config) {
 }  // namespace
 
 std::vector<std::string> IdentityEndpoint::names() {
-    return {public_keys_call, issuer_call, workload_identity_call, node_identity_call,
-            introduction_call};
+    return {public_keys_call,   issuer_call,       workload_identity_call,
+            node_identity_call, introduction_call, token_check_call};
 }
 
 identity::Issuer IdentityEndpoint::issuer() const {
@@ -54,6 +55,7 @@ identity::Issuer IdentityEndpoint::issuer() const {
 Result<std::string> IdentityEndpoint::answer(const schema::Request& call) {
     const std::string& name = call.host_call().name();
     if (name == issuer_call) return issuer().url;
+    if (name == token_check_call) return check_token(call).map([] { return std::string{}; });
     Result<JsonValue> claims;
     if (name != public_keys_call) claims = claims_for(call);
     if (!claims) return tl::unexpected{claims.error()};
@@ -72,6 +74,33 @@ Result<std::string> IdentityEndpoint::answer(const schema::Request& call) {
         return fail(Errc::overloaded,
                     "this server cannot use the active root key; ask another one");
     return schema::print_json(public_key_set(**keys));
+}
+
+// Without ACLs the engine ignores tokens, so the identity is verified here.
+Result<void> IdentityEndpoint::check_token(const schema::Request& call) {
+    const auto refuse = [] {
+        return fail(Errc::permission_denied,
+                    "Permission denied: this needs the identity of a running task");
+    };
+    schema::Request request;
+    if (config_.security.acl.enabled) {
+        request.mutable_query()->mutable_list_namespaces();  // any valid token may do this
+        request.mutable_query()->set_per_page(1);
+        return requests_.on_behalf(call, std::move(request)).map([](const auto&) {});
+    }
+    const std::string& token = call.authentication().token();
+    auto verified = verify_identity(*keyring_.cached(), token, io::wall_now());
+    if (!verified && verified.error().code == Errc::not_found) {
+        const auto keys = keyring_.refresh();
+        if (!keys) return tl::unexpected{keys.error()};
+        verified = verify_identity(**keys, token, io::wall_now());
+    }
+    if (!verified || !verified->has_workload()) return refuse();
+    request.mutable_query()->set_allocation(verified->workload().allocation_id());
+    const auto found = requests_.as_server(std::move(request));
+    if (!found && found.error().code != Errc::not_found) return tl::unexpected{found.error()};
+    if (!found || identity::has_ended_on_node((*found)->allocation())) return refuse();
+    return {};
 }
 
 Result<JsonValue> IdentityEndpoint::claims_for(const schema::Request& call) {

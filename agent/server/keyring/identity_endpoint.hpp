@@ -17,6 +17,7 @@ public:
     [[nodiscard]] Result<std::string> answer(const schema::Request& call);
 
 private:
+    [[nodiscard]] Result<void> check_token(const schema::Request& call);
     [[nodiscard]] Result<schema::Node> calling_node(const schema::Request& call);
     [[nodiscard]] Result<schema::JsonValue> claims_for(const schema::Request& call);
     [[nodiscard]] Result<schema::JsonValue> for_workload(const schema::Node& node,

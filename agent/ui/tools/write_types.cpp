@@ -77,7 +77,7 @@ bool write_types(const char* path) {
     for (const Descriptor* const message :
          {Evaluation::descriptor(), JobDiff::descriptor(), JobSubmission::descriptor(),
           Variable::descriptor(), Namespace::descriptor(), NodePool::descriptor(),
-          AclObjects::descriptor()})
+          HostVolume::descriptor(), HostVolumeClaim::descriptor(), AclObjects::descriptor()})
         writer.declare(*message);
     std::ofstream out{path};
     writer.print(out);

@@ -183,8 +183,9 @@ void add_own_folders(ContainerBuilder& builder) {
         const std::string propagation = mount.propagation == "host-to-task"    ? "rslave"
                                         : mount.propagation == "bidirectional" ? "rshared"
                                                                                : "";
+        const std::string& own = mount.selinux_label.empty() ? label : mount.selinux_label;
         binds.push_back({mount.source, mount.target,
-                         joined({mount.read_only ? "ro" : "", propagation, label}), true});
+                         joined({mount.read_only ? "ro" : "", propagation, own}), true});
     }
 }
 

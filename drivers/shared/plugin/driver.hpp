@@ -48,6 +48,7 @@ struct TaskMount {
     std::string target;  // in the task
     bool read_only = false;
     std::string propagation = "private";  // or "host-to-task", "bidirectional"
+    std::string selinux_label{};          // "z" or "Z"; only container engines relabel
 };
 
 // A port that the allocation holds on the host, and the one on which the task listens for it.

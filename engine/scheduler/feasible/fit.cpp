@@ -5,6 +5,7 @@
 #include "engine/scheduler/feasible/cores.hpp"
 #include "engine/scheduler/feasible/devices.hpp"
 #include "engine/scheduler/feasible/ports.hpp"
+#include "engine/scheduler/feasible/volume_binding.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/placement_batch.hpp"
 #include "engine/state/view.hpp"
@@ -194,8 +195,8 @@ std::string misfit(const state::StateView& view, const schema::Node& node,
     if (ports_asked && !ports_fit(view, node, gone, arriving, batched)) {
         return "reserved node/alloc port collision";
     }
-    const char* reason = nullptr;
-    if (devices_asked) {
+    const char* reason = volume_misfit(view, node_id, leaving, arriving);
+    if (devices_asked && reason == nullptr) {
         reason = unit_misfit<NodeDevices>(view, node, gone, arriving,
                                           {"device is gone or unhealthy", "device oversubscribed"});
     }

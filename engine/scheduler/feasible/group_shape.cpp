@@ -208,12 +208,8 @@ std::string volume_objection(const GroupShape& shape, const schema::Node& node) 
         }
         const std::string source =
             request.source() + (request.per_alloc() ? shape.volume_suffix : "");
-        const auto& volumes = node.host_volumes();
-        const auto usable = std::any_of(volumes.begin(), volumes.end(), [&](const auto& volume) {
-            return volume.name() == source && (!volume.read_only() || request.read_only());
-        });
-        // A volume of the node's own configuration follows nobody.
-        if (!usable || request.sticky()) return "missing compatible host volumes";
+        if (shape.dynamic_volumes.covers(request.name())) continue;
+        if (!has_static_volume(node, request, source)) return missing_host_volumes;
     }
     return {};
 }
@@ -267,10 +263,15 @@ std::string first_failing(const std::vector<Condition>& conditions, const schema
 std::string volume_suffix_of(const schema::TaskGroup& group, std::string_view allocation) {
     const auto& volumes = group.volumes();
     const bool own = std::any_of(volumes.begin(), volumes.end(),
-                                 [](const auto& volume) { return volume.per_alloc(); });
+                                 [](const auto& one) { return one.per_alloc() || one.sticky(); });
     const auto open = allocation.rfind('[');
     return own && open != std::string_view::npos ? std::string{allocation.substr(open)}
                                                  : std::string{};
+}
+
+void find_volumes(GroupShape& shape, const state::StateView& view, std::string_view allocation) {
+    shape.volume_suffix = volume_suffix_of(*shape.group, allocation);
+    shape.dynamic_volumes = {view, *shape.job, *shape.group, shape.volume_suffix};
 }
 
 state::Usage ask_of(const schema::TaskGroup& group) {

@@ -10,6 +10,7 @@
 #include "engine/scheduler/feasible/plan_inputs.hpp"
 #include "engine/scheduler/feasible/score.hpp"
 #include "engine/scheduler/feasible/units.hpp"
+#include "engine/scheduler/feasible/volume_binding.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/network.pb.h"
 #include "engine/state/types.hpp"
@@ -64,6 +65,8 @@ struct GroupShape {
     // Appended to the names of volumes that are each for one allocation, as "[2]"; empty: the group
     // has none of those.
     std::string volume_suffix;
+    // No objection covers these requests: the caller must bind them on each node.
+    DynamicVolumes dynamic_volumes;
 
     std::vector<Condition> conditions;  // a computed class can answer for these
     std::vector<Condition> escaped;     // each node has to be asked
@@ -84,6 +87,8 @@ struct GroupShape {
 [[nodiscard]] GroupShape shape_of(const state::JobPtr& job, const schema::TaskGroup& group,
                                   const PlanInputs& inputs);
 
+// Sets the shape's volume_suffix and dynamic_volumes for the allocation of this name.
+void find_volumes(GroupShape& shape, const state::StateView& view, std::string_view allocation);
 // The part of an allocation's name by which its own volumes are known, where its group has any.
 [[nodiscard]] std::string volume_suffix_of(const schema::TaskGroup& group,
                                            std::string_view allocation);

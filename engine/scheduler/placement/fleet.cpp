@@ -177,6 +177,14 @@ void Fleet::count_names(std::uint32_t number, Known& known) const {
     for (const auto& resources : placed->second) known.add(resources);
 }
 
+Result<VolumeBindings> Fleet::bind(const DynamicVolumes& volumes, std::uint32_t number) const {
+    return volumes.bind(*node(number), [&] {
+        HeldVolumes held;
+        count_names(number, held);
+        return held;
+    });
+}
+
 void Fleet::give_names(std::uint32_t number, const state::AllocationRow& row) {
     const auto units = units_.find(number);
     NodePorts* const ports = known_ports(number);
@@ -247,7 +255,8 @@ void Fleet::place(std::uint32_t number, const std::string& group, const state::U
     ENSURE(number < facts_.size());
     change_used(number) += usage;
     events_.push_back({number, node(number), group, +1});
-    if (!holds_ports(resources) && !holds_units(resources)) return;
+    if (!holds_ports(resources) && !holds_units(resources) && resources.shared().volumes().empty())
+        return;
     placed_[number].push_back(resources);
     if (NodePorts* const ports = known_ports(number)) ports->add(resources);
     const auto units = units_.find(number);

@@ -16,6 +16,7 @@
 #include "engine/scheduler/feasible/node_part.hpp"
 #include "engine/scheduler/feasible/ports.hpp"
 #include "engine/scheduler/feasible/units.hpp"
+#include "engine/scheduler/feasible/volume_binding.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/state/types.hpp"
 #include "engine/state/view.hpp"
@@ -81,6 +82,8 @@ public:
     // Ports, devices and cores in use, counted when they are first asked for.
     [[nodiscard]] const NodePorts& ports(std::uint32_t number);
     [[nodiscard]] const NodeUnits& units(std::uint32_t number);
+    [[nodiscard]] Result<VolumeBindings> bind(const DynamicVolumes& volumes,
+                                              std::uint32_t number) const;
 
     [[nodiscard]] const std::vector<Event>& events() const { return events_; }
     // The first one of this run.

@@ -193,7 +193,7 @@ Ranking* Placer::ranking_of(const state::JobPtr& job, const Placement& placement
     const auto known = rankings_.find(key);
     if (known != rankings_.end()) return known->second;
     GroupShape shape = shape_of(job, *group, inputs_.plan);
-    shape.volume_suffix = std::get<3>(key);
+    find_volumes(shape, inputs_.view, placement.name);
     if (!may_rank(shape)) return nullptr;
     Ranking& ranking = memory_.ranking(std::move(shape), inputs_.plan);
     rankings_.emplace(key, &ranking);
@@ -369,6 +369,11 @@ void Placer::write(const Placement& placement, const Source& source, Ranking& ra
     }
     schema::Allocation placed = whole(placement, source, ranking, std::move(choice));
     placed.set_id(id);
+    auto& volumes = *placed.mutable_allocated_resources()->mutable_shared()->mutable_volumes();
+    volumes = fleet_.bind(shape.dynamic_volumes, node).value_or(VolumeBindings{});
+    for (schema::VolumeBinding& one : volumes) {
+        if (one.is_sticky()) one.set_claim_id(Uuid::mint(inputs_.plan.wall, ids_).raw());
+    }
     const state::Usage usage = shape.asks_cores() ? state::usage_of(placed) : shape.ask;
     fleet_.place(node, placement.group, usage, placed.allocated_resources());
     writer_.place(std::move(placed));
@@ -379,7 +384,7 @@ bool Placer::is_like_others(const Placement& placement, const Source& source,
                             const GroupShape& shape, const Choice& choice) const {
     return inputs_.plan.batches && source.job == inputs_.job && !placement.canary &&
            placement.previous == nullptr && choice.victims.empty() && !shape.asks_units() &&
-           shape.volume_suffix.empty();
+           shape.volume_suffix.empty() && shape.dynamic_volumes.empty();
 }
 
 void Placer::add_to_batch(const Placement& placement, const Source& source, Ranking& ranking,

@@ -16,7 +16,8 @@ constexpr std::size_t kept_max = 16;
 // from job to job.
 std::string what_it_asks(const GroupShape& shape, const PlanInputs& inputs) {
     if (shape.asks_ports() || shape.asks_units() || !shape.spreads.empty() ||
-        !shape.distinct_properties.empty() || !shape.volume_suffix.empty()) {
+        !shape.distinct_properties.empty() || !shape.volume_suffix.empty() ||
+        !shape.dynamic_volumes.empty()) {
         return {};
     }
     schema::Job asked;

@@ -237,6 +237,10 @@ std::pair<Ranking::Fate, std::uint32_t> Ranking::fate_of(std::uint32_t number) {
                 reason_number("distinct_property: " + property.property.target + "=" + *value +
                               " used by " + std::to_string(used->second) + " allocs")};
     }
+    if (!shape_.dynamic_volumes.empty()) {
+        const auto bound = fleet_.bind(shape_.dynamic_volumes, number);
+        if (!bound) return {Fate::filtered, reason_number(bound.error().message)};
+    }
     state::Usage wanted = fleet_.used(number);
     wanted += shape_.ask;
     if (const char* dimension = exceeded(fleet_.capacity(number), wanted)) {
@@ -301,7 +305,7 @@ Ranking::Decided Ranking::decide(std::uint32_t number) {
 // But for how much is used, and for the job's own allocations.
 bool Ranking::nodes_of_a_class_are_alike() const {
     return !asks_what_is_unique(shape_) && properties_.empty() &&
-           shape_.ports.reserved_ports_size() == 0;
+           shape_.ports.reserved_ports_size() == 0 && shape_.dynamic_volumes.empty();
 }
 
 void Ranking::seat_all() {

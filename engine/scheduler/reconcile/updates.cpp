@@ -45,10 +45,7 @@ bool may_stay(const state::StateView& view, const state::AllocationRow& row,
     const auto node = view.node(row.node_id);
     if (node == nullptr) return false;
     std::optional<GroupShape> own;
-    if (auto suffix = volume_suffix_of(*shape.group, row.body.name()); !suffix.empty()) {
-        own = shape;
-        own->volume_suffix = std::move(suffix);
-    }
+    if (!shape.group->volumes().empty()) find_volumes(own.emplace(shape), view, row.body.name());
     const GroupShape& asked = own ? *own : shape;
     if (!class_objection(asked, *node).empty()) return false;
     if (!node_objection(asked, *node).empty()) return false;

@@ -46,6 +46,7 @@ NodeInputs SystemRun::node_inputs() {
     if (!is_running()) return inputs;
     for (const auto& group : job_->task_groups()) {
         shapes_.emplace(group.name(), shape_of(job_, group, inputs_));
+        find_volumes(shapes_.at(group.name()), view_, {});
     }
     for (std::uint32_t number = 0; number < fleet_.size(); ++number) {
         const auto& node = fleet_.node(number);
@@ -74,6 +75,10 @@ std::string SystemRun::filtered(const NodePlacement& placement, const GroupShape
     std::string why = class_objection(shape, node);
     if (why.empty()) why = node_objection(shape, node);
     if (why.empty()) why = property_objection(shape, node);
+    if (why.empty() && !shape.dynamic_volumes.empty()) {
+        const auto bound = fleet_.bind(shape.dynamic_volumes, fleet_.find(placement.node));
+        if (!bound && bound.error().code == Errc::not_found) why = bound.error().message;
+    }
     if (!why.empty()) explanations_[placement.group].filter(node, why);
     return why;
 }
@@ -118,6 +123,9 @@ std::string SystemRun::missing_on(std::uint32_t number, const GroupShape& shape,
     state::Usage used = fleet_.used(number);
     used += shape.ask;
     if (const char* dimension = exceeded(fleet_.capacity(number), used)) return dimension;
+    auto volumes = fleet_.bind(shape.dynamic_volumes, number);
+    if (!volumes) return volumes.error().message;
+    given.volumes = std::move(*volumes);
     if (shape.asks_ports()) {
         auto offer =
             with_ports_on(shape, *fleet_.node(number), [&](const schema::NetworkResource& ports) {
@@ -206,6 +214,7 @@ void SystemRun::write(const NodePlacement& placement, const Source& source, std:
     placed.set_task_group(placement.group);
     *placed.mutable_allocated_resources() = with_ports(shape, given.ports);
     give_units(*placed.mutable_allocated_resources(), shape.units, given.units);
+    *placed.mutable_allocated_resources()->mutable_shared()->mutable_volumes() = given.volumes;
     const state::Usage usage = shape.asks_cores() ? state::usage_of(placed) : shape.ask;
     state::Usage used = fleet_.used(number);
     used += usage;

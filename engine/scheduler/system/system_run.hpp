@@ -24,6 +24,7 @@ namespace drover::scheduler {
 struct Given {
     std::vector<schema::PortMapping> ports;
     UnitOffer units;
+    VolumeBindings volumes;
 };
 
 // A version of the job that is placed, and whether it goes first.

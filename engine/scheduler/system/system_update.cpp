@@ -35,6 +35,7 @@ Source SystemRun::source_of(const std::string& group) {
         for (const auto& one : before->task_groups()) {
             if (one.name() != group) continue;
             known = shapes_before_.emplace(group, shape_of(before, one, inputs_)).first;
+            find_volumes(known->second, view_, {});
         }
     }
     return known == shapes_before_.end() ? source

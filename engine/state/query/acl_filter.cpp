@@ -48,6 +48,14 @@ bool AclFilter::allows(const schema::ScalingPolicy& row) const {
                                          Capability::list_scaling_policies);
 }
 
+bool AclFilter::allows(const schema::HostVolume& row) const {
+    return limited_->permissions->allows(row.namespace_(), Capability::host_volume_read);
+}
+
+bool AclFilter::allows(const schema::HostVolumeClaim& row) const {
+    return limited_->permissions->allows(row.namespace_(), Capability::host_volume_read);
+}
+
 bool AclFilter::allows(const schema::Variable& row) const {
     return limited_->permissions->allows_variable(row.namespace_(), row.path(),
                                                   acl::VariableCapability::list);

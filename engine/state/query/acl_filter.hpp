@@ -39,6 +39,8 @@ private:
     [[nodiscard]] bool allows(const schema::Namespace& row) const;
     [[nodiscard]] bool allows(const schema::ScalingPolicy& row) const;
     [[nodiscard]] bool allows(const schema::Variable& row) const;
+    [[nodiscard]] bool allows(const schema::HostVolume& row) const;
+    [[nodiscard]] bool allows(const schema::HostVolumeClaim& row) const;
     [[nodiscard]] bool allows(const schema::ServiceRegistration& row) const;
     [[nodiscard]] bool allows(const schema::AclPolicy& row) const;
     [[nodiscard]] bool allows(const schema::AclRole& row) const;

@@ -39,6 +39,7 @@ std::string_view event_type_of(const schema::Entry& entry) {
         case Entry::kChangeNodeDrain:
             return "NodeDrain";
         case Entry::kUpsertEvaluations:
+        case Entry::kChangeHostVolume:
             return "EvaluationUpdated";
         case Entry::kApplyPlan:
             return "PlanResult";

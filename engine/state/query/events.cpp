@@ -52,6 +52,10 @@ Event head_of(const schema::AclAuthMethod& row) { return event_about(row.name())
 Event head_of(const schema::AclBindingRule& row) {
     return event_about(event_id(row.id()), {}, {row.auth_method()});
 }
+Event head_of(const schema::HostVolume& row) {
+    return event_about(event_id(row.id()), row.namespace_(),
+                       {event_id(row.id()), row.name(), row.plugin_id()});
+}
 Event head_of(const schema::Variable& row) { return event_about(row.path(), row.namespace_()); }
 
 // ---- payloads
@@ -76,6 +80,7 @@ void carry(Event& event, const schema::AclAuthMethod& row) {
     *event.mutable_auth_method() = redacted(row);
 }
 void carry(Event& event, const schema::AclBindingRule& row) { *event.mutable_binding_rule() = row; }
+void carry(Event& event, const schema::HostVolume& row) { *event.mutable_host_volume() = row; }
 void carry(Event& event, const schema::Variable& row) {
     (*event.mutable_variable() = row).clear_sealed();
     event.mutable_variable()->clear_lock();
@@ -88,6 +93,7 @@ std::string type_of_event(const EventTopic& topic, const Happening& happening, b
         return name + (is_removal ? "Deleted" : "Upserted");
     }
     if (name == "Service") return is_removal ? "ServiceDeregistration" : "ServiceRegistration";
+    if (name == "HostVolume") return name + (is_removal ? "Deleted" : "Registered");
     if (name == "Variable") return "VariableUpdated";
     if (!is_removal) return std::string{happening.type};
     if (name == "Node") return "NodeDeregistration";

@@ -79,12 +79,15 @@ std::span<const Read> search_reads();
 std::span<const Read> status_reads();  // job statuses, for overviews
 std::span<const Read> view_reads();
 [[nodiscard]] std::span<const Read> region_reads();
+[[nodiscard]] std::span<const Read> host_volume_reads();
 
 // ---- shared helpers
 
 // Sets an error on the response.
 void refuse(schema::Response& response, Errc code, std::string message);
 
+// Lists the ready dynamic volumes beside those of the node's configuration.
+void add_dynamic_volumes(const StateView& view, const AclFilter& filter, schema::Node& node);
 // Unpacks an allocation and adds the display fields that are not stored.
 [[nodiscard]] schema::Allocation shown(const PackedAllocation& body);
 

@@ -3,7 +3,9 @@
 #include <array>
 #include <set>
 
+#include "engine/schema/host_volumes.hpp"
 #include "engine/schema/server.pb.h"
+#include "engine/state/host_volumes.hpp"
 #include "engine/state/node_work.hpp"
 #include "engine/state/query/job_stub.hpp"
 #include "engine/state/query/listing.hpp"
@@ -126,6 +128,10 @@ void list_work(const ReadContext& context) {
     const Uuid id = to_uuid(context.query.node_work().node_id());
     if (!context.view.node(id)) return refuse(context.response, Errc::not_found, "node not found");
     fill_origin(context.view, *context.response.mutable_allocations()->mutable_origin());
+    for (const auto& volume : volumes_on(context.view.tables(), id)) {
+        if (!schema::has_failed(*volume))
+            *context.response.mutable_allocations()->add_host_volumes() = *volume;
+    }
     // Below feature level 2 a restore keeps the snapshot's old indexes, so deltas are unsafe.
     const std::uint64_t known =
         context.view.feature_level() >= 2 ? context.query.node_work().known_index() : 0;
@@ -196,13 +202,17 @@ constexpr std::array reads{
     // Only server-side changes raise this index, so a client's own reports do not wake its watch.
     Read{Query::kNodeWork, list_work,
          [](const StateView& view, const ReadRequest& question) -> IndexSource {
-             const NodeWork* const work =
-                 view.work_of(to_uuid(question.query.node_work().node_id()));
-             return {work != nullptr ? work->index() : 1};
+             const Uuid node = to_uuid(question.query.node_work().node_id());
+             const NodeWork* const work = view.work_of(node);
+             std::uint64_t index = work != nullptr ? work->index() : 1;
+             for (const auto& volume : volumes_on(view.tables(), node))
+                 index = std::max(index, volume->modify_index());
+             return {index};
          },
          [](const ReadRequest& question) -> std::vector<WatchKey> {
-             return {watch_by(Table::allocations, WatchScope::work,
-                              to_uuid(question.query.node_work().node_id()))};
+             const Uuid node = to_uuid(question.query.node_work().node_id());
+             return {watch_by(Table::allocations, WatchScope::work, node),
+                     watch_by(Table::host_volumes, WatchScope::node, node)};
          }},
 };
 

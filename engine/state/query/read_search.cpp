@@ -187,6 +187,12 @@ void search_context(SearchResults& findings, const std::string& context) {
                            [&](const schema::Variable& row) {
                                findings.offer("vars", row.path(), {row.namespace_(), row.path()});
                            });
+    } else if (context == "host_volumes") {
+        findings.scan_rows("host_volumes", view.tables().derived.volumes_by_name.all(), here,
+                           [&](const schema::HostVolume& row) {
+                               findings.offer("host_volumes", row.name(),
+                                              {row.namespace_(), found_id(row)});
+                           });
     } else if (context == "evals") {
         findings.find_ids("evals", view.tables().of<Evaluations>(), own_namespace);
     } else if (context == "deployment") {
@@ -206,7 +212,7 @@ void search_names(const ReadContext& read) {
 
 constexpr std::array searched_tables{Table::jobs,        Table::allocations, Table::nodes,
                                      Table::node_pools,  Table::namespaces,  Table::variables,
-                                     Table::evaluations, Table::deployments};
+                                     Table::evaluations, Table::deployments, Table::host_volumes};
 
 constexpr std::array reads{
     Read{Query::kFuzzySearch, search_names,

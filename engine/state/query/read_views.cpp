@@ -32,6 +32,10 @@ std::vector<Table> tables_shown_by(schema::ViewQuery::Kind kind) {
             return {services};
         case View::VARIABLES:
             return {variables};
+        case View::HOST_VOLUMES:
+            return {host_volumes};
+        case View::VOLUME_CLAIMS:
+            return {volume_claims};
         default:
             return {node_pools, auth_methods, binding_rules};
     }

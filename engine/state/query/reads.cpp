@@ -18,7 +18,8 @@ const Read* find_read(const Query& query) {
         for (const auto reads :
              {job_reads(), allocation_reads(), evaluation_reads(), node_reads(), name_reads(),
               scaling_reads(), cluster_reads(), acl_reads(), variable_reads(), service_reads(),
-              event_reads(), search_reads(), status_reads(), view_reads(), region_reads()}) {
+              event_reads(), search_reads(), status_reads(), view_reads(), region_reads(),
+              host_volume_reads()}) {
             for (const Read& read : reads) by_kind.emplace(read.kind, &read);
         }
         return by_kind;
@@ -110,6 +111,7 @@ void query(const StateView& view, std::string_view namespace_, const Query& quer
         Error error = budget->error();
         return refuse(response, error.code, std::move(error.message));
     }
+    if (response.has_node()) add_dynamic_volumes(view, {caller, query}, *response.mutable_node());
     // The server's own host needs the node secrets to authenticate nodes.
     if (caller != nullptr && caller->kind != acl::Caller::Kind::unchecked &&
         caller->kind != acl::Caller::Kind::server)

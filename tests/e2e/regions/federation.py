@@ -116,7 +116,7 @@ class Agent:
 
 
 class Federation:
-    def __init__(self, one_way_delay: float = 0.075) -> None:
+    def __init__(self, one_way_delay: float = 0.075, drivers: str = "raw_exec") -> None:
         if not os.path.exists("/dev/net/tun"):
             skip("this machine has no TUN device")
         isolate()
@@ -125,6 +125,7 @@ class Federation:
         self.clusters: dict[str, list[Agent]] = {}
         self.program = BIN / "drover"
         self.has_tls = False
+        self.drivers = drivers
         self.config = ""
         self.server_config = ""
         self.client_config = ""
@@ -178,7 +179,7 @@ class Federation:
               network_interface = "wan"
               cpu_total_compute = 8000
               options = {{
-                "driver.allowlist" = "raw_exec"
+                "driver.allowlist" = "{self.drivers}"
                 {self.client_config}
               }}
             }}

@@ -113,6 +113,8 @@ protected:
         const auto look_at = [&](const fs::path& path) {
             struct stat info{};
             if (::lstat(path.c_str(), &info) != 0 || S_ISLNK(info.st_mode)) return;
+            // A task may change its user. The directory above the socket keeps all others out.
+            if (S_ISSOCK(info.st_mode) && path.string().ends_with("/secrets/api.sock")) return;
             if ((info.st_mode & 0077U) != 0) {
                 found[path.lexically_relative(data).string()] = info.st_mode & 07777U;
             }

@@ -564,6 +564,7 @@ private:
     // A test that enables Config::runs_setup_steps answers these three itself.
     void carry_out(const RunSetupStep& effect, int&) { log.emplace_back(effect); }
     void carry_out(const CancelSetup& effect, int&) { log.emplace_back(effect); }
+    void carry_out(const RunVolumePlugin& effect, int&) { log.emplace_back(effect); }
     void carry_out(const FetchIdentity& effect, int&) { log.emplace_back(effect); }
     void carry_out(const Answer& effect, int&) { log.emplace_back(effect); }
     void carry_out(const Report& effect, int&) { log.emplace_back(effect); }

@@ -21,7 +21,7 @@ namespace {
 using Names = std::set<std::string>;
 
 struct Parts {
-    Names working, idle, waiting;
+    Names working, idle;
 };
 
 Parts read_page() {
@@ -29,12 +29,9 @@ Parts read_page() {
     for (const manual::Row& row : manual::rows()) {
         const auto names = manual::quoted_words(row.cells.at(0));
         const std::string block = manual::block_of(row);
-        Names* const parts = row.heading == "What has no effect"         ? &page.idle
-                             : row.heading == "What keeps a job waiting" ? &page.waiting
-                                                                         : nullptr;
-        if (parts != nullptr) {
+        if (row.heading == "What has no effect") {
             for (const auto& part : manual::quoted_words(row.cells.at(1)))
-                parts->insert(names.at(0) + "." + part);
+                page.idle.insert(names.at(0) + "." + part);
         } else if (!block.empty()) {
             for (const auto& name : names) page.working.insert(block + "." + name);
         }
@@ -43,7 +40,7 @@ Parts read_page() {
 }
 
 // Collects every job-file attribute and block that is reachable through blocks that have an effect.
-Parts read_code(const Names& waiting) {
+Parts read_code() {
     Parts code;
     const std::function<void(const std::string&, const google::protobuf::Descriptor&)> walk =
         [&](const std::string& block, const google::protobuf::Descriptor& type) {
@@ -53,8 +50,7 @@ Parts read_code(const Names& waiting) {
                 const bool is_new = (works ? code.working : code.idle).insert(path).second;
                 const bool plain =
                     form_of(*field) == FieldForm::attribute || form_of(*field) == FieldForm::pairs;
-                if (works && is_new && !plain && !waiting.contains(path))
-                    walk(name, *field->message_type());
+                if (works && is_new && !plain) walk(name, *field->message_type());
             }
         };
     walk("job", *schema::Job::descriptor());
@@ -67,10 +63,9 @@ void expect_all_in(const Names& some, const Names& all, const std::string& other
 
 TEST(Manual, says_of_every_attribute_whether_it_has_an_effect) {
     const Parts page = read_page();
-    const Parts code = read_code(page.waiting);
+    const Parts code = read_code();
     ASSERT_GT(code.working.size(), 100U);
-    Names described = page.working;
-    described.insert(page.waiting.begin(), page.waiting.end());
+    const Names& described = page.working;
     expect_all_in(code.working, described,
                   " has an effect: describe it in docs/reference/job-specification.md");
     expect_all_in(

@@ -6,9 +6,11 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"
+#include "engine/schema/host_volumes.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/namespace.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/node_attributes.hpp"
 #include "engine/schema/node_pool.pb.h"
 #include "engine/schema/placement_batch.hpp"
 #include "engine/schema/scaling.pb.h"
@@ -168,6 +170,31 @@ std::string instance_id(std::uint32_t allocation) {
 }
 
 // Prefers an allocation that exists.
+schema::Entry random_volume_change(Dice& dice, const State& state) {
+    schema::Entry entry;
+    schema::HostVolumeChange& change = *entry.mutable_change_host_volume();
+    const StateView view = state.view();
+    const Uuid id = allocation_id(dice.below(2));
+    const auto stored = view.find<HostVolumes>(id);
+    if (!stored) {
+        change.mutable_create()->set_id(id.raw());
+        change.mutable_create()->set_namespace_("default");
+        change.mutable_create()->set_name(dice.one_of({"x", "y"}));
+        for (const auto& node : view.nodes()) change.add_candidates(node->id());
+    } else if (dice.below(3) == 0) {
+        change.mutable_remove()->set_volume_id(id.raw());
+        change.mutable_remove()->set_force(dice.below(2) == 0);
+    } else {
+        change.mutable_report()->set_node_id(stored->node_id());
+        schema::HostVolumeReport& report = *change.mutable_report()->add_reports();
+        report.set_volume_id(id.raw());
+        report.set_modify_index(stored->modify_index());
+        report.set_error(dice.one_of({"", "", "broken"}));
+        report.set_is_ready(report.error().empty());
+    }
+    return entry;
+}
+
 schema::Entry random_service_report(Dice& dice, const State& state) {
     std::uint32_t number = dice.below(12);
     for (int i = 0; i < 12 && !state.view().allocation(allocation_id(number)); ++i)
@@ -300,6 +327,8 @@ schema::Entry random_entry(Dice& dice, const State& state) {
             break;
         case 2:
             entry.mutable_register_node()->mutable_node()->set_id(node_id(dice.below(3)).raw());
+            schema::set_attributes(*entry.mutable_register_node()->mutable_node(),
+                                   {{schema::volume_plugin_attribute("mkdir"), "1"}});
             break;
         case 3: {
             auto& change = *entry.mutable_change_node_status();
@@ -413,6 +442,7 @@ schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
             entry.mutable_restart_job()->set_cancel(dice.below(3) == 0);
             return entry;
         case 22:
+            if (dice.below(4) != 0) return random_volume_change(dice, state);
             entry.mutable_change_region()->mutable_rows()->add_policies()->set_name(dice.job());
             return entry;
         case 15:

@@ -104,6 +104,7 @@ export class Shop {
       node: `clients/${NodeID}`,
       "node-details": `clients/${NodeID}/details`,
       pools: "node-pools?open=default",
+      volumes: "storage",
       servers: "servers",
       namespaces: "namespaces",
       tokens: "administration/tokens",

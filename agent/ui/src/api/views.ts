@@ -14,6 +14,8 @@ export interface Rows {
   services: schema.ServiceRow;
   variables: schema.Variable;
   namespaces: schema.Namespace;
+  "host-volumes": schema.HostVolume;
+  "volume-claims": schema.HostVolumeClaim;
   "node-pools": schema.NodePool;
   tokens: schema.AclToken;
   policies: schema.AclPolicy;

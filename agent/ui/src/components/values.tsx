@@ -5,7 +5,7 @@ import { duration, milliseconds, number } from "@/lib/format";
 import { isWebUrl } from "@/lib/links";
 
 const TONES = {
-  bad: ["failing", "failed", "failure", "lost", "down", "unhealthy"],
+  bad: ["failing", "failed", "failure", "lost", "down", "unhealthy", "unavailable"],
   warn: ["waiting", "blocked", "paused", "unknown", "disconnected", "warning"],
   busy: ["updating", "pending", "stopping", "draining", "initializing"],
   good: ["running", "ready", "passing", "successful", "success", "healthy", "alive"],

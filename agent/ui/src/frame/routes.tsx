@@ -23,6 +23,7 @@ import { ServicesPage } from "@/pages/services";
 import { AccountPage } from "@/pages/sign_in";
 import { NewVariablePage, VariablePage } from "@/pages/variable";
 import { VariablesPage } from "@/pages/variables";
+import { VolumesPage } from "@/pages/volumes";
 
 const JOB_TAB = "definition|versions|deployments|allocations|evaluations|clients|services|variables|dispatch";
 
@@ -97,10 +98,8 @@ const ROUTES: [string, (...parts: string[]) => ComponentChildren][] = [
   ["administration/?([^/]*)", (tab) => <AccessPage tab={tab || "tokens"} />],
   ["administration/([^/]+)/(.+)", (tab, open) => <Redirect to={link(`administration/${tab}`, { open })} />],
   ["settings(?:/.*)?", () => <AccountPage />],
-  [
-    "(?:storage|csi)(?:/.*)?",
-    () => <Header title="Volumes" subtitle="This release has only host volumes. Each node's details list them." />,
-  ],
+  ["storage/volumes/dynamic/([^@]+).*", (open) => <Redirect to={link("storage", { open })} />],
+  ["(?:storage|csi)(?:/(.*))?", (tab) => <VolumesPage tab={tab === "claims" ? tab : ""} />],
 ];
 
 export function CurrentPage() {

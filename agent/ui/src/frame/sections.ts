@@ -20,6 +20,7 @@ export const SECTIONS: Section[][] = [
   [
     { title: "Nodes", path: "clients", also: "topology" },
     { title: "Node pools", path: "node-pools" },
+    { title: "Volumes", path: "storage", also: "csi" },
     { title: "Servers", path: "servers" },
   ],
   [

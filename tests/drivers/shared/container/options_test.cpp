@@ -12,7 +12,8 @@ struct ShownDocker : Docker {
 
 using List = ConfigValue::List;
 
-Result<ContainerSpec> order_of(const Config& config, Config plugin = {}) {
+Result<ContainerSpec> order_of(const Config& config, Config plugin = {},
+                               const std::vector<TaskMount>& mounts = {}) {
     plugin["endpoint"] = "/nowhere";
     TaskSpec spec;
     spec.task = "web";
@@ -20,9 +21,18 @@ Result<ContainerSpec> order_of(const Config& config, Config plugin = {}) {
     spec.task_dir = "/a/web";
     spec.alloc_dir = "/a/alloc";
     spec.network.ports = {{"http", "10.0.0.1", 8080, 80}, {"admin", "10.0.0.1", 9000, 0}};
+    spec.mounts = mounts;
     spec.config = config;
     spec.config.emplace("image", "busy:1");
     return ShownDocker{*docker_options_of(plugin)}.order_of(spec);
+}
+
+TEST(ContainerOptions, a_mount_may_have_its_own_selinux_label) {
+    const auto order = order_of({}, {{"volumes", Config{{"selinuxlabel", "z"}}}},
+                                {{"/srv/a", "/a", true, "private", "Z"}, {"/srv/b", "/b"}});
+    ASSERT_TRUE(order.has_value()) << order.error().message;
+    EXPECT_EQ(order->binds.at(3).options, "ro,Z");
+    EXPECT_EQ(order->binds.at(4).options, "z");
 }
 
 TEST(ContainerOptions, are_taken_in_every_form) {

@@ -30,7 +30,7 @@ const std::string hcl_body = R"({"JobHCL":"job \"web\" {}"})";
 void add_web_ui_routes(const AclCluster& cluster, std::vector<WalkedRoute>& routes) {
     for (const std::string view :
          {"jobs", "allocations", "deployments", "evaluations", "services", "nodes", "node-map",
-          "tokens", "auth-methods", "binding-rules", "job?id=web"})
+          "tokens", "auth-methods", "binding-rules", "host-volumes", "volume-claims", "job?id=web"})
         routes.push_back({"GET", "/v1/view/" + view});
     for (const std::string view : {"overview", "rights", "variables", "namespaces", "node-pools",
                                    "policies", "roles", "jobs", "allocations", "evaluations"})
@@ -43,6 +43,15 @@ void add_web_ui_routes(const AclCluster& cluster, std::vector<WalkedRoute>& rout
                                              "?task=main&type=stdout&text=a"},
                                  {"PUT", "/v1/jobs/restart/web"},
                                  {"DELETE", "/v1/jobs/restart/web"}});
+}
+
+void add_volume_routes(std::vector<WalkedRoute>& routes) {
+    routes.insert(routes.end(), {{"PUT", "/v1/volume/host/register", "{}"},
+                                 {"GET", "/v1/volumes?type=host"},
+                                 {"GET", "/v1/volumes/claims"},
+                                 {"GET", "/v1/volume/host/" + unknown_id},
+                                 {"DELETE", "/v1/volume/host/" + unknown_id},
+                                 {"DELETE", "/v1/volumes/claim/" + unknown_id}});
 }
 
 // The routes use the IDs of existing objects, so that a 404 cannot hide a missing ACL check.
@@ -166,6 +175,7 @@ std::vector<WalkedRoute> all_routes(const AclCluster& cluster) {
         "/ui/", "/v1/acl/auth-methods", "/.well-known/jwks.json"});
     // clang-format on
     add_web_ui_routes(cluster, routes);
+    add_volume_routes(routes);
     return routes;
 }
 

@@ -1,0 +1,95 @@
+// See volume_file.hpp.
+#include "agent/cli/volume_file.hpp"
+
+#include "agent/cli/job_file.hpp"
+#include "agent/config/byte_size.hpp"
+#include "agent/config/config_block.hpp"
+#include "engine/base/quoted.hpp"
+#include "engine/base/uuid.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+std::string text_key(ConfigBlock& block, std::string_view key) {
+    std::string text;
+    block.read(key, text);
+    return text;
+}
+
+std::int64_t size_key(ConfigBlock& block, std::string_view key) {
+    const std::string text = text_key(block, key);
+    const auto bytes = parse_byte_size(text.empty() ? "0" : text);
+    if (!bytes) block.refuse(key, drover::quoted(text) + " is not a size; write it like 10GiB");
+    return *bytes;
+}
+
+std::string id_key(ConfigBlock& block, std::string_view key) {
+    const std::string text = text_key(block, key);
+    if (text.empty()) return {};
+    const auto id = Uuid::from_text(text);
+    if (!id)
+        block.refuse(key, drover::quoted(text) + " is not a whole ID; -verbose shows whole IDs");
+    return id->raw();
+}
+
+void read_volume_constraint(ConfigBlock& block, schema::Constraint& constraint) {
+    constraint.set_l_target(text_key(block, "attribute"));
+    constraint.set_operand(text_key(block, "operator"));
+    constraint.set_r_target(text_key(block, "value"));
+    for (const char* const shorthand : {"version", "semver", "regexp", "set_contains"}) {
+        const std::string value = text_key(block, shorthand);
+        if (value.empty()) continue;
+        if (!constraint.operand().empty() || !constraint.r_target().empty())
+            block.refuse(shorthand, "sets both operator and value; remove those");
+        constraint.set_operand(shorthand);
+        constraint.set_r_target(value);
+    }
+    block.finish();
+}
+
+void read_volume(ConfigBlock& root, schema::HostVolume& volume) {
+    if (const std::string type = text_key(root, "type"); type != "host")
+        root.refuse("type", "is " + drover::quoted(type) +
+                                "; write \"host\", because Drover has no CSI volumes");
+    volume.set_id(id_key(root, "id"));
+    volume.set_namespace_(text_key(root, "namespace"));
+    volume.set_name(text_key(root, "name"));
+    volume.set_plugin_id(text_key(root, "plugin_id"));
+    volume.set_node_pool(text_key(root, "node_pool"));
+    volume.set_node_id(id_key(root, "node_id"));
+    volume.set_host_path(text_key(root, "host_path"));
+    volume.set_capacity_bytes(size_key(root, "capacity"));
+    volume.set_requested_capacity_min_bytes(size_key(root, "capacity_min"));
+    volume.set_requested_capacity_max_bytes(
+        size_key(root, root.has("capacity_max") ? "capacity_max" : "capacity_min"));
+    for (ConfigBlock& block : root.blocks("constraint"))
+        read_volume_constraint(block, *volume.add_constraints());
+    for (const char* const key : {"capability", "capabilities"}) {
+        for (ConfigBlock& block : root.blocks(key)) {
+            schema::HostVolumeCapability& capability = *volume.add_requested_capabilities();
+            capability.set_access_mode(text_key(block, "access_mode"));
+            capability.set_attachment_mode(text_key(block, "attachment_mode"));
+            block.finish();
+        }
+    }
+    std::map<std::string, std::string> parameters;
+    root.read("parameters", parameters);
+    for (const auto& [key, value] : parameters) {
+        schema::StringPair& pair = *volume.add_parameters();
+        pair.set_key(key);
+        pair.set_value(value);
+    }
+    root.finish();
+}
+
+}  // namespace
+
+Result<schema::HostVolume> read_volume_file(const std::string& path) {
+    const auto text = read_source(path);
+    if (!text) return tl::unexpected{text.error()};
+    schema::HostVolume volume;
+    return read_config_text(path, *text, [&](ConfigBlock& root) { read_volume(root, volume); })
+        .map([&] { return volume; });
+}
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,85 @@
+// See volume_placement.hpp.
+#include "engine/scheduler/placement/volume_placement.hpp"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "engine/base/quoted.hpp"
+#include "engine/scheduler/feasible/constraint.hpp"
+#include "engine/schema/host_volumes.hpp"
+#include "engine/schema/node.pb.h"
+#include "engine/schema/node_attributes.hpp"
+#include "engine/state/host_volumes.hpp"
+
+namespace drover::scheduler {
+namespace {
+
+constexpr std::size_t volume_candidates_max = 64;
+
+// An operator who names a node may also use an ineligible one, and a plugin that it has not
+// fingerprinted yet.
+std::string objection_to_volume(const state::NodeFacts& facts, const schema::HostVolume& volume,
+                                const std::vector<Condition>& conditions) {
+    const schema::Node& node = *facts.node;
+    const bool is_named = !volume.node_id().empty();
+    if (node.status() != "ready") return "the status is " + node.status();
+    if (!is_named && !facts.ready) return "scheduling is disabled";
+    if (!volume.node_pool().empty() && volume.node_pool() != "all" &&
+        volume.node_pool() != node.node_pool())
+        return "the pool is not " + drover::quoted(volume.node_pool());
+    if (!schema::supports_dynamic_volumes(node))
+        return "the agent needs an upgrade to release 0.4.0";
+    if (!is_named &&
+        schema::attribute_of(node, schema::volume_plugin_attribute(volume.plugin_id())).empty())
+        return "the plugin " + drover::quoted(volume.plugin_id()) + " is missing";
+    for (const Condition& condition : conditions) {
+        if (!condition.holds(node))
+            return "the constraint " + drover::quoted(condition.text()) + " fails";
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> nodes_for_volume(const state::StateView& view,
+                                                  const schema::HostVolume& volume) {
+    std::vector<Condition> conditions;
+    for (const auto& one : volume.constraints())
+        conditions.emplace_back(one.l_target(), one.operand(), one.r_target());
+    std::vector<std::tuple<std::int64_t, std::size_t, std::string>> loads;
+    std::map<std::string, std::size_t> reasons;
+    for (const state::NodeFacts& facts : view.node_facts().all()) {
+        if (!volume.node_id().empty() && volume.node_id() != facts.node->id()) continue;
+        std::string why = objection_to_volume(facts, volume, conditions);
+        if (why.empty()) why = state::lack_of_room(view.tables(), *facts.node, volume);
+        if (!why.empty()) {
+            ++reasons[why];
+            continue;
+        }
+        // Failed volumes count too, so a node with a broken plugin is not chosen every time.
+        const Uuid node = state::to_uuid(facts.node->id());
+        std::size_t count = 0;
+        for ([[maybe_unused]] const auto& one : state::volumes_on(view.tables(), node)) ++count;
+        const bool needs_space = schema::is_built_in(volume) && schema::reserved_bytes(volume) > 0;
+        loads.emplace_back(needs_space ? state::committed_bytes(view.tables(), node, {}) : 0, count,
+                           facts.node->id());
+    }
+    std::ranges::sort(loads);
+    std::vector<std::string> best;
+    for (std::size_t i = 0; i < std::min(loads.size(), volume_candidates_max); ++i)
+        best.push_back(std::get<std::string>(loads[i]));
+    if (!best.empty()) return best;
+    std::string text;
+    for (const auto& [why, count] : reasons)
+        text += (text.empty() ? "on " : "; on ") + std::to_string(count) +
+                (count == 1 ? " node, " : " nodes, ") + why;
+    if (text.empty())
+        text = volume.node_id().empty()
+                   ? "the cluster has no node"
+                   : "node " + state::to_uuid(volume.node_id()).text() + " does not exist";
+    return fail(Errc::invalid_argument,
+                "could not place volume " + drover::quoted(volume.name()) + ": " + text);
+}
+
+}  // namespace drover::scheduler

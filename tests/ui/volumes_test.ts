@@ -1,0 +1,27 @@
+// The lists of dynamic host volumes and their claims.
+import { after, before, describe, test } from "node:test";
+import { Agent, until } from "./harness/agent";
+import { jobFile } from "./harness/jobs";
+import { closeBrowser, inTab } from "./harness/tab";
+
+describe("volumes", () => {
+  const agent = new Agent("one");
+  before(() => agent.start());
+  after(() => Promise.all([closeBrowser(), agent.remove()]));
+
+  test(
+    "a new volume appears, and its claim leads to it",
+    inTab(agent, async (tab) => {
+      await tab.go("storage");
+      await tab.sees("There are no dynamic host volumes");
+      await until("the node takes the volume", () =>
+        agent.api("volume/host/create", { Volume: { Name: "ledger", PluginID: "mkdir" } }),
+      );
+      await tab.sees("ledger");
+      await agent.run(jobFile("db", { group: 'volume "data" {\nsource = "ledger"\nsticky = true\n}' }));
+      await tab.go("storage/claims");
+      await tab.page.getByRole("link", { name: "ledger" }).click();
+      await tab.sees("single-node-writer");
+    }),
+  );
+});
