@@ -3,11 +3,13 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 
 #include "engine/base/prng.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/server/boundary.hpp"
+#include "engine/server/server.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace drover::sim {
