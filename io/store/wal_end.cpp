@@ -111,7 +111,9 @@ Result<RecordsEnd> end_of_records(std::string_view log) {
     }
     if (is_cut_off(log, walked.good)) return RecordsEnd{walked.whole, true};
     const auto header = header_at(log, walked.good);
-    if (lacks_a_sector(log, walked.good, std::max(written, header ? header->end : 0))) {
+    // The header itself may reach into the sector that is missing.
+    const std::size_t known_end = header ? header->end : walked.good + header_size;
+    if (lacks_a_sector(log, walked.good, std::max(written, known_end))) {
         return RecordsEnd{walked.whole, true};
     }
     return fail(Errc::corrupt, "the last record, " + where + ", does not match its checksum");
