@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
+#include "engine/base/text.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/host_volumes.hpp"
 
@@ -20,7 +21,7 @@ constexpr std::size_t plugin_text_bytes_max = 4096;
 
 // Allocations keep the path, so it must not change.
 std::string error_of_call(const RunVolumePlugin& call, const VolumePluginEnded& ended) {
-    if (!ended.error.empty() || call.deletes) return ended.error.substr(0, plugin_text_bytes_max);
+    if (!ended.error.empty() || call.deletes) return clean_text(ended.error, plugin_text_bytes_max);
     const std::string& before = call.volume->host_path();
     if (!ended.path.starts_with('/') || ended.path.size() > plugin_text_bytes_max)
         return "the plugin returned the path " + drover::quoted(ended.path) +

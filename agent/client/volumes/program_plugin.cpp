@@ -22,16 +22,15 @@ using schema::JsonValue;
 constexpr Duration fingerprint_timeout = std::chrono::seconds{5};
 constexpr std::size_t reason_bytes_max = 500, version_bytes_max = 64;
 
-// Scripts trace their commands, so the end of their errors says most.
+// Scripts trace their commands, so the cause is at the end of their error output.
 std::string failure_of(const drivers::ProgramOutput& printed) {
     std::string text =
         schema::text_member(schema::parse_json(printed.output).value_or(JsonValue{}), "error");
     if (text.empty()) text = printed.errors.substr(0, printed.errors.find_last_not_of("\r\n") + 1);
-    if (text.size() > reason_bytes_max) text.erase(0, text.size() - reason_bytes_max);
     const std::string end = WIFSIGNALED(printed.status)
                                 ? "was killed by signal " + std::to_string(WTERMSIG(printed.status))
                                 : "exited with " + std::to_string(WEXITSTATUS(printed.status));
-    return text.empty() ? end : end + ": " + clean_text(text, reason_bytes_max);
+    return text.empty() ? end : end + ": " + repaired_utf8(tail_text(text, reason_bytes_max));
 }
 
 Result<std::string> call_program(const Directories& directories, const std::string& name,
