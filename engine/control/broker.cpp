@@ -147,6 +147,7 @@ void Broker::remove(const Uuid& id) {
 
 // Of those that waited, one run is enough: it sees everything that the others would have seen.
 // One follow-up stays queued too: the plan that just ended relies on it, and may cancel the first.
+// It may also cancel a blocked one, so that never stands for the others.
 void Broker::free_job(const JobKey& job) {
     job_holder_.erase(job);
     const auto queue = pending_.find(job);
@@ -154,11 +155,13 @@ void Broker::free_job(const JobKey& job) {
     const std::set<PendingOrder> waiting = std::move(queue->second);
     pending_.erase(queue);
     bool follow_up_kept = false;
+    bool is_run_certain = false;
     for (const PendingOrder& order : waiting) {
         Known& known = known_.at(std::get<Uuid>(order));
         ENSURE(known.place == Place::pending);
         const bool is_follow_up = known.evaluation->wait_until() != 0;
-        if (order == *waiting.begin() || (is_follow_up && !follow_up_kept)) {
+        if (!is_run_certain || (is_follow_up && !follow_up_kept)) {
+            is_run_certain = is_run_certain || known.evaluation->status() != "blocked";
             follow_up_kept = follow_up_kept || is_follow_up;
             SOMETIMES("control.next_evaluation_of_job");
             admit(known);

@@ -95,6 +95,19 @@ TEST(Broker, of_those_that_waited_for_their_job_only_the_best_runs) {
     EXPECT_FALSE(broker.knows(uuid(2)));
 }
 
+TEST(Broker, a_blocked_evaluation_does_not_replace_those_that_waited_with_it) {
+    Broker broker{Config{}};
+    auto blocked = std::make_shared<schema::Evaluation>(*evaluation(2, "a", 80, 2));
+    blocked->set_status("blocked");
+    broker.enqueue(evaluation(1, "a", 50, 1), start, wall);
+    broker.enqueue(blocked, start, wall);
+    broker.enqueue(evaluation(3, "a", 50, 3), start, wall);
+    EXPECT_EQ(next_of(broker), 1);
+    broker.remove(uuid(1));
+    broker.remove(uuid(2));  // the same plan cancels it
+    EXPECT_EQ(next_of(broker), 3);
+}
+
 TEST(Broker, retries_after_growing_delays_and_gives_up_at_the_limit) {
     Broker broker{Config{}};
     broker.enqueue(evaluation(1, "a", 50, 1), start, wall);
