@@ -81,8 +81,9 @@ void Server::Core::tell_if_no_member(Step& step, raft::RaftId from) {
 void Server::Core::on(Step& step, raft::RaftId from, const NoMember& notice) {
     const raft::RaftId self = raft_.id();
     const bool has_row = view().server(self.value()) != nullptr;
-    const auto result =
-        belonging_.hear(notice, {raft_.commit_index(), group().is_member(self), has_row});
+    // A snapshot from just before its admission has its row, but does not make it a member.
+    const bool was_admitted = group().is_member(self) || (has_row && group().is_stranded());
+    const auto result = belonging_.hear(notice, {raft_.commit_index(), was_admitted, has_row});
     if (result == OwnMembership::NoticeResult::none) return;
     if (result == OwnMembership::NoticeResult::taken_out) {
         SOMETIMES("server.removal_learnt_from_peer");
