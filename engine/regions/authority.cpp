@@ -32,7 +32,7 @@ void AuthorityKeeper::step() {
                         "no effect; set it to " +
                             drover::quoted(authority.region()));
     }
-    if (!context_.is_replica()) announce(authority);
+    announce(authority);
 }
 
 void AuthorityKeeper::write_row() {
@@ -58,6 +58,11 @@ void AuthorityKeeper::announce(const schema::Authority& authority) {
         const membership::RemoteServer* const leader = region.leader();
         if (leader == nullptr || name == context_.config.region) continue;
         const schema::Authority& theirs = leader->status->authority();
+        // After two moves at the same time, the winner may follow the loser, and so never hear of
+        // its own.
+        const bool has_missed_own_move =
+            name == authority.region() && theirs.epoch() == authority.epoch();
+        if (context_.is_replica() && !has_missed_own_move) continue;
         if (theirs.origin() != authority.origin() || !state::is_newer(authority, theirs) ||
             !announcing_.insert(name).second)
             continue;
