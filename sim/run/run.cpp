@@ -21,7 +21,7 @@ constexpr Duration rest = std::chrono::seconds{1};
 // Then it must be idle for so long, in which agents say that they live; and so often it may try,
 // since rollouts and delays that had begun come to their end.
 constexpr Duration idle_time = std::chrono::seconds{10};
-constexpr int idle_attempts = 6;
+constexpr int idle_attempts = 9;
 
 // Nothing that ends by itself has so many events at one moment.
 constexpr std::uint64_t moment_events_max = 1'000'000;
