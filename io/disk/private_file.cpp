@@ -62,6 +62,12 @@ Result<void> make_tree_private(const std::filesystem::path& directory) {
         std::error_code gone;
         const fs::file_status status = entries->symlink_status(gone);
         if (gone || fs::is_symlink(status)) continue;
+        // A file system that is mounted here is not ours, and its parent is closed already.
+        if (struct statx info{}; ::statx(AT_FDCWD, entries->path().c_str(), 0, 0, &info) == 0 &&
+                                 (info.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0) {
+            entries.disable_recursion_pending();
+            continue;
+        }
         if (auto closed = make_path_private(entries->path(), fs::is_directory(status)); !closed) {
             return closed;
         }
