@@ -6,6 +6,7 @@ find_package(ZLIB REQUIRED)
 
 add_subdirectory(runtime)
 add_subdirectory(curl)
+add_subdirectory(grpc)
 add_subdirectory(recording)
 drover_room(io io_runtime engine_base engine_storage)
 target_link_libraries(io PUBLIC Threads::Threads PRIVATE Boost::headers RocksDB::rocksdb-shared PkgConfig::RE2

@@ -1,4 +1,4 @@
-drover_test(io_test io io_curl protobuf::libprotobuf)
+drover_test(io_test io io_curl io_grpc protobuf::libprotobuf)
 # What our reader of time zones is compared with.
 find_package(absl REQUIRED)
 target_link_libraries(io_test PRIVATE absl::time)
