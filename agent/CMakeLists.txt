@@ -12,7 +12,7 @@ add_subdirectory(offline)
 
 drover_protos(agent_generated streams/node_request.proto)
 
-drover_room(drover_agent drover_go_template drover_getter drover_job_functions drover_offline io io_curl io_recording drivers engine_server
+drover_room(drover_agent drover_go_template drover_getter drover_job_functions drover_offline io io_curl io_recording drivers drivers_external engine_server
             engine_client engine_templates engine_consul_vault engine_identity engine_membership engine_regions engine_scheduler engine_storage engine_jobspec spdlog::spdlog OpenSSL::Crypto)
 target_link_libraries(drover_agent PRIVATE agent_generated CURL::libcurl LibArchive::LibArchive PkgConfig::LDNS ZLIB::ZLIB)
 

@@ -1,4 +1,5 @@
 add_subdirectory(shared)
+add_subdirectory(external)
 drover_room(drivers drivers_process drivers_container)
 
 # A program of a few hundred bytes that Docker's driver carries with it.

@@ -61,6 +61,18 @@ void DriverRegistry::add(std::string name, std::unique_ptr<Driver> driver) {
     drivers_[std::move(name)] = std::move(driver);
 }
 
+void DriverRegistry::add_plugin(const std::string& name, std::unique_ptr<Driver> driver) {
+    aliases_.erase(name);
+    replaced_[name] = std::exchange(drivers_[name], std::move(driver));
+}
+
+Driver* DriverRegistry::owner_of(const TaskHandle& handle) const {
+    const auto replaced = replaced_.find(handle.driver);
+    const bool has_plugin = replaced != replaced_.end();
+    if (has_plugin == handle.opaque.starts_with(plugin_handle_prefix)) return find(handle.driver);
+    return has_plugin ? replaced->second.get() : nullptr;
+}
+
 void DriverRegistry::add_alias(std::string alias, std::string name) {
     aliases_[std::move(alias)] = std::move(name);
 }

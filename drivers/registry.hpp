@@ -18,12 +18,16 @@ public:
     static DriverRegistry with_builtin(const std::map<std::string, Config>& options);
 
     void add(std::string name, std::unique_ptr<Driver> driver);
+    // A built-in driver of that name gets no new tasks, and keeps those that it has.
+    void add_plugin(const std::string& name, std::unique_ptr<Driver> driver);
     void add_alias(std::string alias, std::string name);
     // The node no longer offers the driver, which still finds and stops the tasks that it has.
     void withhold(std::string name) { withheld_.insert(std::move(name)); }
 
     // Null for an unknown name.
     [[nodiscard]] Driver* find(std::string_view name) const;
+    // Null if the driver that started the task is gone.
+    [[nodiscard]] Driver* owner_of(const TaskHandle& handle) const;
     // Without aliases, in order.
     [[nodiscard]] std::vector<std::string> names() const;
     [[nodiscard]] bool is_offered(const std::string& name) const {
@@ -33,6 +37,7 @@ public:
 private:
     std::map<std::string, std::unique_ptr<Driver>, std::less<>> drivers_;
     std::map<std::string, std::string, std::less<>> aliases_;
+    std::map<std::string, std::unique_ptr<Driver>> replaced_;  // by each plugin; may be null
     std::set<std::string> withheld_;
 };
 

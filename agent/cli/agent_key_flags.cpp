@@ -50,8 +50,7 @@ constexpr std::array idle_switches{"rejoin",
                                    "consul-client-auto-join",
                                    "consul-server-auto-join",
                                    "vault-allow-unauthenticated"};
-constexpr std::array idle_options{"plugin-dir",
-                                  "alloc-mounts-dir",
+constexpr std::array idle_options{"alloc-mounts-dir",
                                   "eventlog-level",
                                   "acl-replication-token",
                                   "consul-client-service-name",
@@ -85,6 +84,7 @@ std::vector<FlagSpec> key_flags() {
     std::vector<FlagSpec> flags{
         network_speed_flag,
         {"host-volumes-dir", true, "directory for dynamic host volumes"},
+        {"plugin-dir", true, "directory of driver and device plugins"},
         {"host-volume-plugin-dir", true, "directory of host volume plugins"}};
     flags.insert(flags.end(), block_flags.begin(), block_flags.end());
     flags.insert(flags.end(), refused_flags.begin(), refused_flags.end());

@@ -179,7 +179,7 @@ std::string ApiClient::target(const std::string& path, const Parameters& paramet
 
 Result<Reply> ApiClient::send(const std::string& method, const std::string& path,
                               const Parameters& parameters, std::string body, unsigned also_good) {
-    auto response = http_->request(method, target(path, parameters), std::move(body));
+    auto response = http_->request(method, target(path, parameters), std::move(body), headers_);
     if (!response) return unanswered(response.error(), address_);
     const bool is_good = response->status == also_good && response->body.starts_with('{');
     if (response->status != 200 && !is_good) return unexpected(*response);

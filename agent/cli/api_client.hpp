@@ -61,6 +61,10 @@ public:
     [[nodiscard]] const io::HttpClientOptions& options() const { return options_; }
     [[nodiscard]] const std::string& address() const { return address_; }
     [[nodiscard]] const std::string& region() const { return region_; }
+    // Every later request with a JSON answer has it.
+    void add_header(std::string name, std::string value) {
+        headers_.emplace_back(std::move(name), std::move(value));
+    }
     void set_region(std::string region) { region_ = std::move(region); }
     [[nodiscard]] const std::string& namespace_name() const { return namespace_; }
 
@@ -72,6 +76,7 @@ private:
 
     io::HttpClientOptions options_;
     std::unique_ptr<io::HttpClient> http_;
+    io::HttpFields headers_;
     std::string address_, region_, namespace_;
 };
 

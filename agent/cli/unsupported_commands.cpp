@@ -8,8 +8,6 @@ namespace drover::agent::cli {
 namespace {
 
 constexpr std::string_view of_enterprise = "it belongs to Nomad Enterprise";
-constexpr std::string_view no_volumes =
-    "Drover has no CSI volumes. For a dynamic host volume, see `drover volume create`";
 constexpr std::string_view completion_is_installed = "the package installs the completion for bash";
 
 constexpr std::pair<std::string_view, std::string_view> refused_commands[]{
@@ -19,9 +17,6 @@ constexpr std::pair<std::string_view, std::string_view> refused_commands[]{
     {"sentinel", of_enterprise},
     {"operator utilization", of_enterprise},
     {"operator snapshot agent", of_enterprise},
-    {"volume deregister", no_volumes},
-    {"volume detach", no_volumes},
-    {"volume snapshot", no_volumes},
     {"event sink", "Drover has no event sinks. Use `drover event` to stream events"},
     {"operator raft migrate-backend",
      "Drover has only one Raft log store, so there is nothing to migrate to"},

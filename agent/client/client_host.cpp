@@ -21,6 +21,7 @@
 #include "drivers/shared/plugin/driver_kind.hpp"
 #include "engine/base/match.hpp"
 #include "engine/client/records.hpp"
+#include "engine/schema/csi_rules.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/node_attributes.hpp"
 #include "engine/schema/request.pb.h"
@@ -68,7 +69,9 @@ ClientHost::~ClientHost() {
     prober_.reset();
     arrivals_.end_all();
     for (const auto& [key, task] : starting_) task->cancellation.request_stop();
+    plugins_.stop(!config_.dev_mode);
     work_.stop();
+    csi_calls_.stop();
     if (config_.dev_mode) {
         end_tasks();
         for (const std::string& allocation : networks_.left_behind({})) end_network(allocation);
@@ -107,6 +110,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     if (!node) return tl::unexpected{node.error()};
     node_ = std::move(*node);
     schema::set_attributes(*node_, volumes::fingerprint(volumes::Directories{config_}));
+    schema::set_attributes(*node_, {{schema::csi_attribute, "1"}});
     unanswered_plugins_ = questions.unanswered_plugins();
     auto meta = load_node_meta(config_);
     if (!meta) return tl::unexpected{meta.error()};
@@ -115,6 +119,8 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     node_id_ = state::to_uuid(node_->id());
     node_name_ = node_->name();
     for (const auto& name : drivers_.names()) drivers_.find(name)->serve_node(node_id_.text());
+    plugins_.load(config_, *node_, drivers_);
+    plugins_.describe(*node_);
     prober_ = std::make_unique<Prober>(std::bind_front(&ClientHost::exec_in_task, this));
     if (auto found = prepare_external(); !found) return found;
     PrestartConfig rules;
@@ -122,6 +128,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     rules.external = external_.get();
     rules.alloc_dir = config_.alloc_dir();
     rules.client_dir = config_.client_dir();
+    rules.csi_dir = volumes::csi_directory(config_.data_dir);
     rules.mounts_secrets = ::geteuid() == 0;
     rules.fetch_dir = config_.data_dir + "/artifacts";
     rules.templates = config_.client.templates;
@@ -156,6 +163,7 @@ Result<void> ClientHost::restore() {
     engine.node = node_;
     engine.region = config_.region;
     engine.alloc_dir = config_.alloc_dir();
+    engine.csi_dir = volumes::csi_directory(config_.data_dir);
     for (auto& [name, value] : drivers::host_environment(config_.client.environment_denylist()))
         engine.host_environment.emplace(name, std::move(value));
     for (const auto& kind : drivers::driver_kinds()) {
@@ -164,6 +172,8 @@ Result<void> ClientHost::restore() {
     for (const auto& name : drivers_.names()) {
         if (drivers_.find(name)->capabilities().isolation != "none") {
             engine.own_root_drivers.insert(name);
+        } else if (drivers::find_driver_kind(name) == nullptr) {
+            engine.host_environment_drivers.insert(name);
         }
     }
     engine.ended_max = config_.client.gc_max_allocs;
@@ -194,6 +204,8 @@ Result<void> ClientHost::restore() {
             work_.deliver([this] { follow_engines(); });
         },
         DiskWatch::Space{{config_.client_dir(), config_.alloc_dir()}, on_space_measured()});
+    plugins_.start([this](client::PluginObserved one) { engine_->deliver(std::move(one)); },
+                   [this] { work_.deliver([this] { describe_plugins(); }); });
     engine_->start();
     engine_->deliver(client::TimePassed{});
     return {};
@@ -258,6 +270,24 @@ void ClientHost::run_volume_plugin(const client::RunVolumePlugin& effect) {
     work_.deliver(ElasticPool::Lane::general, "host volumes", [this, effect] {
         engine_->deliver(volumes::run_plugin(volumes::Directories{config_}, effect));
     });
+}
+
+void ClientHost::call_csi_plugin(const client::CallCsiPlugin& effect) {
+    work_.deliver(ElasticPool::Lane::general, effect.socket, [this, effect] {
+        csi_calls_.start(effect,
+                         [this](client::CsiCallEnded one) { engine_->deliver(std::move(one)); });
+    });
+}
+
+void ClientHost::supervise_plugin(const client::SupervisePlugin& effect) {
+    work_.deliver(ElasticPool::Lane::urgent, "plugins", [this, effect] {
+        engine_->deliver(plugins_.supervise(effect));
+        describe_plugins();
+    });
+}
+
+void ClientHost::describe_plugins() {
+    update_node([&](schema::Node& node) { plugins_.describe(node); });
 }
 
 void ClientHost::complete_node() {
@@ -337,6 +367,8 @@ void ClientHost::carry_out(client::Effect& effect) {
                      [&](client::CancelSetup& one) { cancel_setup(one); },
                      [&](client::FetchIdentity& one) { fetch_identity(one); },
                      [&](client::RunVolumePlugin& one) { run_volume_plugin(one); },
+                     [&](client::CallCsiPlugin& one) { call_csi_plugin(one); },
+                     [&](client::SupervisePlugin& one) { supervise_plugin(one); },
                      [&](client::StartTask& one) { start_task(std::move(one)); },
                      [&](client::RecoverTask& one) { recover_task(one); },
                      [&](client::StopTask& one) { stop_task(one); },

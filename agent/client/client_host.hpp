@@ -21,7 +21,9 @@
 #include "agent/client/meter.hpp"
 #include "agent/client/migration.hpp"
 #include "agent/client/network/networks.hpp"
+#include "agent/client/plugins/plugins.hpp"
 #include "agent/client/task_sockets.hpp"
+#include "agent/client/volumes/csi_host.hpp"
 #include "agent/config/config.hpp"
 #include "agent/flight_recorder/recorded.hpp"
 #include "agent/rpc/ask_server.hpp"
@@ -99,6 +101,10 @@ public:
                                      std::function<void()> on_end = {});
     // Of its running tasks, as their drivers tell them. It may wait for a container engine.
     [[nodiscard]] drivers::MainProcesses main_processes(const Uuid& allocation);
+    // By task, for the tasks whose driver measures them itself.
+    [[nodiscard]] std::map<std::string, drivers::ReportedUsage> reported_usage(
+        const Uuid& allocation);
+    [[nodiscard]] const Plugins& plugins() const { return plugins_; }
     [[nodiscard]] std::vector<client::TaskKey> running_tasks();  // the latest attempt of each
     // `on_done` is called once, from any thread, unless the agent ends before.
     using OnDone = std::function<void(std::optional<Error>)>;
@@ -159,6 +165,9 @@ private:
     void begin_setup(const client::StartTask& start, StartingTask& task);
     void cancel_setup(const client::CancelSetup& effect);
     void run_volume_plugin(const client::RunVolumePlugin& effect);
+    void call_csi_plugin(const client::CallCsiPlugin& effect);
+    void supervise_plugin(const client::SupervisePlugin& effect);
+    void describe_plugins();
     void open_task_socket(const client::TaskKey& key, const std::string& driver);
     void fetch_identity(const client::FetchIdentity& effect);
     void start_task(client::StartTask&& effect);
@@ -200,6 +209,8 @@ private:
     std::unique_ptr<io::RocksStore> store_;
     mutable std::mutex store_mutex_;  // guards the pointer once the engine runs
     std::atomic<bool> store_failed_{false};
+    Plugins plugins_;
+    volumes::CsiCalls csi_calls_;
     drivers::DriverRegistry drivers_;
     std::unique_ptr<ConsulVault> external_;
     std::unique_ptr<Prestart> setups_;

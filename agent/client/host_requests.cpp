@@ -51,7 +51,8 @@ void ClientHost::execute(const TaskRequest& request, OnDone on_done) {
 
 void ClientHost::run_scripts(const client::RunScripts& effect) {
     work_.deliver(ElasticPool::Lane::starts, "scripts of " + effect.key.task, [this, effect] {
-        drivers::Driver* const driver = drivers_.find(effect.handle.driver);
+        drivers::Driver* const driver =
+            drivers_.owner_of({effect.handle.driver, effect.handle.opaque});
         if (driver == nullptr) return;
         for (const client::ScriptPtr& script : effect.scripts) {
             const auto done =
@@ -97,7 +98,7 @@ Result<std::unique_ptr<drivers::ExecSession>> ClientHost::exec_in_task(
         return fail(Errc::not_found, "task \"" + task + "\" is not running");
     const drivers::TaskHandle handle = last->second;
     lock.unlock();
-    drivers::Driver* const driver = drivers_.find(handle.driver);
+    drivers::Driver* const driver = drivers_.owner_of({handle.driver, handle.opaque});
     if (driver == nullptr)
         return fail(Errc::not_found, "this node no longer has the driver " + handle.driver);
     return driver->exec(handle, command, std::move(receiver));
@@ -115,6 +116,19 @@ std::vector<client::TaskKey> ClientHost::running_tasks() {
     return keys;
 }
 
+std::map<std::string, drivers::ReportedUsage> ClientHost::reported_usage(const Uuid& allocation) {
+    std::map<std::string, drivers::ReportedUsage> found;
+    const std::lock_guard lock{running_mutex_};
+    for (auto at = running_.lower_bound({allocation, "", 0});
+         at != running_.end() && at->first.allocation == allocation; ++at) {
+        drivers::Driver* const driver = drivers_.owner_of(at->second);
+        if (const auto usage =
+                driver != nullptr ? driver->reported_usage(at->second) : std::nullopt)
+            found[at->first.task] = *usage;
+    }
+    return found;
+}
+
 drivers::MainProcesses ClientHost::main_processes(const Uuid& allocation) {
     std::map<std::string, drivers::TaskHandle> handles;
     {
@@ -126,7 +140,7 @@ drivers::MainProcesses ClientHost::main_processes(const Uuid& allocation) {
     }
     drivers::MainProcesses main;
     for (const auto& [task, handle] : handles) {
-        drivers::Driver* const driver = drivers_.find(handle.driver);
+        drivers::Driver* const driver = drivers_.owner_of({handle.driver, handle.opaque});
         if (driver == nullptr) continue;
         const auto status = driver->inspect(handle);
         if (status && status->state == drivers::TaskStatus::State::running && status->pid > 0)
@@ -155,7 +169,7 @@ void ClientHost::signal_tasks(const client::SignalTasks& effect) {
     work_.deliver(ElasticPool::Lane::urgent, owner, [this, effect] {
         std::optional<Error> error;
         for (const auto& [key, handle] : effect.tasks) {
-            drivers::Driver* const driver = drivers_.find(handle.driver);
+            drivers::Driver* const driver = drivers_.owner_of({handle.driver, handle.opaque});
             if (driver == nullptr) continue;
             const auto sent = driver->signal({handle.driver, handle.opaque}, effect.signal);
             if (!sent && !error)

@@ -150,7 +150,7 @@ void ClientHost::open_task_socket(const client::TaskKey& key, const std::string&
 void ClientHost::end_tasks() {
     const std::lock_guard lock{running_mutex_};
     for (const auto& [key, handle] : running_) {
-        drivers::Driver* const driver = drivers_.find(handle.driver);
+        drivers::Driver* const driver = drivers_.owner_of(handle);
         if (driver == nullptr) continue;
         if (auto ended = driver->destroy(handle); !ended)
             log(LogLevel::warn, "client.task", key.task + ": " + ended.error().message);
@@ -294,6 +294,13 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
     spec.on_progress = [report = progress_of(effect.key, ""), redaction = prepared.redaction](
                            const std::string& message) { report(redaction.apply(message)); };
     spec.given_up = given_up;
+    const bool has_own_root = driver.capabilities().isolation != "none";
+    if (const auto reserved = plugins_.reserve_devices(*effect.allocation, has_own_root, spec);
+        !reserved) {
+        setups_->ended(effect.key);
+        return start_failed(effect.key, reserved.error().message,
+                            drivers::is_recoverable(reserved.error()));
+    }
     open_task_socket(effect.key, effect.task->driver());
     auto started = driver.start(
         spec, [this, key = effect.key, redaction = prepared.redaction](drivers::TaskExit exit) {
@@ -319,7 +326,7 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
 void ClientHost::recover_task(const client::RecoverTask& effect) {
     work_.deliver(ElasticPool::Lane::general, effect.handle.driver, [this, effect] {
         const CrashScope working{effect.key.allocation};
-        drivers::Driver* const driver = drivers_.find(effect.handle.driver);
+        drivers::Driver* const driver = drivers_.owner_of(to_driver(effect.handle));
         if (driver == nullptr) {
             engine_->deliver(client::TaskRecoveryFailed{
                 effect.key, "this node no longer has the driver \"" + effect.handle.driver + "\""});
@@ -352,7 +359,7 @@ void ClientHost::stop_task(const client::StopTask& effect) {
         return;
     }
     work_.deliver(ElasticPool::Lane::urgent, effect.handle.driver, [this, effect] {
-        drivers::Driver* const driver = drivers_.find(effect.handle.driver);
+        drivers::Driver* const driver = drivers_.owner_of(to_driver(effect.handle));
         if (driver == nullptr) return;
         auto stopped = driver->stop(to_driver(effect.handle), effect.signal, effect.kill_timeout);
         if (!stopped)
@@ -362,7 +369,7 @@ void ClientHost::stop_task(const client::StopTask& effect) {
 
 void ClientHost::destroy_task(const client::DestroyTask& effect) {
     work_.deliver(ElasticPool::Lane::general, effect.handle.driver, [this, effect] {
-        drivers::Driver* const driver = drivers_.find(effect.handle.driver);
+        drivers::Driver* const driver = drivers_.owner_of(to_driver(effect.handle));
         if (driver == nullptr) return engine_->deliver(client::TaskDestroyed{effect.key});
         {
             const std::lock_guard lock{running_mutex_};

@@ -7,6 +7,7 @@
 #include "agent/client/consul_vault/consul_vault.hpp"
 #include "agent/client/task_dir/volumes.hpp"
 #include "agent/client/templates/cluster_functions.hpp"
+#include "agent/client/volumes/csi_host.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/alloc_dir/task_file.hpp"
 #include "engine/client/shared_job.hpp"
@@ -157,14 +158,19 @@ Prestart::Step Prestart::put_payload(const client::StartTask& start) {
 
 Prestart::Step Prestart::find_volumes(const client::StartTask& start,
                                       PreparedTask& prepared) const {
-    if (start.task->volume_mounts().empty()) return {};
     const auto group = start.job->group(start.allocation->task_group());
     const auto index = prepared.environment.find("NOMAD_ALLOC_INDEX");
-    auto mounts = mounts_of(*start.task, group.value_or(schema::TaskGroup{}), *start.allocation,
-                            index == prepared.environment.end() ? "0" : index->second,
-                            rules_.host_volumes, isolation_of(start.task->driver()) != "none");
+    auto mounts =
+        mounts_of(*start.task, group.value_or(schema::TaskGroup{}), *start.allocation,
+                  index == prepared.environment.end() ? "0" : index->second, rules_.host_volumes,
+                  isolation_of(start.task->driver()) != "none", rules_.csi_dir);
     if (!mounts) return tl::unexpected{SetupFailure{mounts.error().message, false}};
     prepared.mounts = std::move(*mounts);
+    if (!start.task->has_csi_plugin_config()) return {};
+    const auto own = volumes::prepare_csi_plugin(start, rules_.alloc_dir, rules_.csi_dir,
+                                                 isolation_of(start.task->driver()));
+    if (!own) return tl::unexpected{SetupFailure{"csi_plugin: " + own.error().message, true}};
+    prepared.mounts.insert(prepared.mounts.end(), own->begin(), own->end());
     return {};
 }
 

@@ -47,6 +47,7 @@ struct PrestartConfig {
     bool mounts_secrets{};
     lookups::AskCluster ask_server{};
     ConsulVault* external{};  // may be null; must outlive Prestart
+    std::string csi_dir{};
 };
 
 class Prestart {

@@ -107,6 +107,13 @@ struct ServerBlock {
 
 using client::ShutdownDrain;
 
+// A `plugin` block as a program in plugin_dir gets it.
+struct PluginBlock {
+    std::vector<std::string> args;
+    std::string config_json = "{}";
+    bool is_built_in = false;  // without such a program, a built-in driver reads it
+};
+
 struct ClientBlock {
     bool enabled{};
     std::string state_dir, alloc_dir;  // empty: below data_dir
@@ -147,6 +154,8 @@ struct ClientBlock {
     bool gc_volumes_on_node_gc = false;
     network::NetworkOptions network;
     std::map<std::string, drivers::Config> drivers;  // options of their plugin blocks, by name
+    std::string plugin_dir;                          // empty: below data_dir
+    std::map<std::string, PluginBlock> plugins;
 
     // Globs of the agent's own variables that no task inherits.
     [[nodiscard]] std::vector<std::string> environment_denylist() const;

@@ -6,6 +6,7 @@
 #include "drivers/shared/executor/task_process.hpp"
 #include "drivers/shared/os/host_environment.hpp"
 #include "drivers/shared/plugin/driver_kind.hpp"
+#include "engine/jobspec/hcl/hcl.hpp"
 
 namespace drover::agent {
 namespace {
@@ -160,12 +161,13 @@ bool is_same_user(const std::string& one, const std::string& other) {
 void read_plugins(ConfigBlock& root, ClientBlock& client, std::vector<std::string>& ignored) {
     for (auto& [name, plugin] : root.labelled("plugin")) {
         auto settings = plugin.block("config");
-        plugin.accept({"args"}, ignored);
+        PluginBlock& block = client.plugins[name];
+        plugin.read("args", block.args);
+        if (settings) block.config_json = hcl::to_json(hcl::Value::object(settings->values()));
         plugin.finish();
         const drivers::DriverKind* const kind = drivers::find_driver_kind(driver_of_plugin(name));
-        if (kind == nullptr || kind->options.empty()) {
-            ignored.push_back("plugin \"" + name + "\"");
-        } else if (settings) {
+        block.is_built_in = kind != nullptr && !kind->options.empty();
+        if (block.is_built_in && settings) {
             read_driver(*settings, kind->options, client.drivers[std::string{kind->name}], ignored);
         }
     }

@@ -336,7 +336,8 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     read_telemetry(root, config, ignored);
     read_plugins(root, config.client, ignored);
     external::read_clusters(root, config, ignored);
-    root.accept({"plugin_dir", "eventlog", "rpc", "reporting", "sentinel"}, ignored);
+    root.read("plugin_dir", config.client.plugin_dir);
+    root.accept({"eventlog", "rpc", "reporting", "sentinel"}, ignored);
     root.finish();
 }
 

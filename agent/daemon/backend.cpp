@@ -230,10 +230,15 @@ std::unique_ptr<FileStream> Agent::Impl::execute(const Uuid& node, TaskRequest t
 
 Result<schema::JsonValue> Agent::Impl::measure(const TaskRequest& request) {
     using Kind = TaskRequest::Kind;
-    if (request.kind == Kind::measure_node) return host_stats_json(config().alloc_dir());
+    if (request.kind == Kind::measure_node) {
+        schema::JsonValue stats = host_stats_json(config().alloc_dir());
+        stats.set("DeviceStats", client->plugins().device_stats());
+        return stats;
+    }
     if (request.kind == Kind::measure_allocation)
         return allocation_stats_json(request.allocation, request.task,
-                                     client->main_processes(request.allocation));
+                                     client->main_processes(request.allocation),
+                                     client->reported_usage(request.allocation));
     if (request.kind != Kind::search_log)
         return schema::to_json_value(usage_history.read(*client, request.allocation, request.task));
     const std::string directory = client->allocation_directory(request.allocation);

@@ -22,8 +22,9 @@ namespace fs = std::filesystem;
 // Whether the directory holds only the agent's files. The agent must not change the permissions of
 // a shared directory, such as a user's home.
 bool holds_only_agent_files(const fs::path& data_dir) {
-    constexpr std::array<std::string_view, 7> ours{
-        "alloc", "artifacts", "client", "host_volumes", "host_volume_plugins", "plugins", "server"};
+    constexpr std::array<std::string_view, 8> ours{"alloc",   "artifacts",    "client",
+                                                   "csi",     "host_volumes", "host_volume_plugins",
+                                                   "plugins", "server"};
     std::error_code error;
     const fs::directory_iterator entries{data_dir, error};
     return !error && std::all_of(begin(entries), end(entries), [&](const auto& entry) {

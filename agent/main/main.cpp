@@ -10,6 +10,7 @@
 #include "agent/client/artifacts/getter/fetch_request.hpp"
 #include "drivers/shared/alloc_exec/helper.hpp"
 #include "drivers/shared/executor/executor.hpp"
+#include "drivers/shared/logs/log_monitor.hpp"
 
 namespace {
 
@@ -35,6 +36,8 @@ int main(int argc, char** argv) {
         std::_Exit(
             drover::drivers::exec_helper_main(argc - 1, argv + 1));  // see executor_program.cpp
     }
+    if (argc > 1 && std::string{argv[1]} == "log-monitor")
+        std::_Exit(drover::drivers::log_monitor_main(argc - 1, argv + 1));
     google::protobuf::SetLogHandler(log_for_protobuf);
     return drover::agent::cli::run_command_line({argv + 1, argv + argc});
 }

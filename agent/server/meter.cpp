@@ -25,6 +25,8 @@ constexpr RequestNames names_of_writes[]{
     {schema::Request::kDeleteHostVolume, "host_volume.write", "host_volume.delete"},
     {schema::Request::kDeleteVolumeClaim, "host_volume.write", "host_volume.delete_claim"},
     {schema::Request::kReportHostVolumes, "host_volume.write", "host_volume.report"},
+    {schema::Request::kCsi, "csi_volume.write", "volume.request"},
+    {schema::Request::kReportCsi, "csi_volume.write", "volume.report"},
     {schema::Request::kChangeRegion, "region.write", "region.replicate"},
     {schema::Request::kSetAuthority, "region.write", "region.set_authority"},
     {schema::Request::kAdvanceDeployment, "deployment.write", "deployment.run"},

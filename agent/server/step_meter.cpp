@@ -28,6 +28,7 @@ constexpr EntryName names_of_entries[]{
     {schema::Entry::kChangeNodeDrain, "node_drain_update"},
     {schema::Entry::kRestartJob, "restart_job"},
     {schema::Entry::kChangeHostVolume, "change_host_volume"},
+    {schema::Entry::kChangeCsi, "change_csi"},
     {schema::Entry::kChangeRegion, "change_region"},
     {schema::Entry::kPurgeNode, "batch_deregister_node"},
     {schema::Entry::kUpsertEvaluations, "update_eval"},

@@ -23,6 +23,8 @@ public:
                 return is_itself(request.update_node_status().node_id());
             case Request::kReportHostVolumes:
                 return stored_ && is_itself(request.report_host_volumes().node_id());
+            case Request::kReportCsi:
+                return stored_ && is_itself(request.report_csi().node_id());
             case Request::kUpdateNodeDrain:
                 return is_itself(request.update_node_drain().node_id());
             case Request::kUpdateAllocations:

@@ -72,6 +72,12 @@ Missing for_pool_nodes(const Access& access, const std::string& pool) {
     return missing.empty() ? access.reading(Scope::node) : missing;
 }
 
+Missing for_csi_operation(const Access& access, const std::string& id) {
+    const auto stored = access.view.find<state::CsiOperations>(state::to_uuid(id));
+    if (!stored) return access.here(NamespaceCapability::csi_list_volume);
+    return missing_for_csi(access, stored->request().volume().namespace_(), stored->request());
+}
+
 // A search of several contexts omits the results that the caller may not read.
 Missing for_search(const Access& access, const schema::FuzzySearch& search) {
     constexpr std::array of_jobs{"jobs", "allocs", "evals", "deployment"};
@@ -123,6 +129,10 @@ Missing for_view(const Access& access, const schema::ViewQuery& view) {
         case View::EVALUATIONS:
         case View::SERVICES:
             return access.for_list(read_job);
+        case View::CSI_VOLUMES:
+            return access.for_list(NamespaceCapability::csi_read_volume);
+        case View::CSI_PLUGINS:
+            return access.reading(Scope::plugin);
         case View::HOST_VOLUMES:
         case View::VOLUME_CLAIMS:
             return access.for_list(NamespaceCapability::host_volume_read);
@@ -156,6 +166,8 @@ Missing missing_for_query(const Access& access) {
     switch (query.kind_case()) {
         case Query::kView:
             return for_view(access, query.view());
+        case Query::kCsiOperation:
+            return for_csi_operation(access, query.csi_operation());
         case Query::kFuzzySearch:
             return for_search(access, query.fuzzy_search());
         case Query::kScalingPolicy:

@@ -73,6 +73,8 @@ struct Access {
 // These two decide for the kinds that are declared `by_content`.
 [[nodiscard]] Missing missing_for_write(const Access& access);
 [[nodiscard]] Missing missing_for_query(const Access& access);
+[[nodiscard]] Missing missing_for_csi(const Access& access, std::string_view namespace_,
+                                      const schema::CsiRequest& request);
 // Decides for a caller that is a node.
 [[nodiscard]] Missing missing_of_node(const Access& access);
 

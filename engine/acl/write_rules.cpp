@@ -1,6 +1,7 @@
 // Authorizes the writes whose permission depends on their content.
 #include "engine/acl/rules.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/schema/csi_rules.hpp"
 
 namespace drover::acl {
 namespace {
@@ -16,6 +17,10 @@ Missing for_job(const Access& access, const schema::Job& job, NamespaceCapabilit
     const std::string_view space = namespace_for_job(access, job);
     if (Missing missing = access.in(space, capability); !missing.empty()) return missing;
     for (const schema::TaskGroup& group : job.task_groups()) {
+        if (schema::runs_csi_plugin(group)) {
+            Missing missing = access.in(space, NamespaceCapability::csi_register_plugin);
+            if (!missing.empty()) return missing;
+        }
         for (const schema::VolumeRequest& volume : group.volumes()) {
             if (volume.type() == "csi") {
                 Missing missing = access.in(space, NamespaceCapability::csi_mount_volume);
@@ -103,6 +108,20 @@ Missing for_root_key(const Access& access, const schema::RootKeyChange& change) 
 
 }  // namespace
 
+// A plugin serves all namespaces, so a request that changes storage also needs the right to read
+// plugins.
+Missing missing_for_csi(const Access& access, std::string_view namespace_,
+                        const schema::CsiRequest& request) {
+    using enum NamespaceCapability;
+    using Kind = schema::CsiRequest;
+    if (request.kind() == Kind::LIST_VOLUMES || request.kind() == Kind::LIST_SNAPSHOTS)
+        return access.in(namespace_, csi_list_volume);
+    Missing missing =
+        access.in(namespace_, request.kind() == Kind::DETACH ? csi_mount_volume : csi_write_volume);
+    if (!missing.empty() || request.kind() == Kind::DEREGISTER) return missing;
+    return access.reading(Scope::plugin);
+}
+
 Missing missing_for_write(const Access& access) {
     using enum NamespaceCapability;
     const Request& request = access.request;
@@ -131,6 +150,8 @@ Missing missing_for_write(const Access& access) {
             // `server force-leave` gives a name; `raft remove-peer` gives an id or an address.
             return request.remove_peer().name().empty() ? Access::management()
                                                         : access.writing(Scope::agent);
+        case Request::kCsi:
+            return missing_for_csi(access, access.own_namespace(), request.csi());
         case Request::kChangeAcl:
             return for_acl(access, request.change_acl());
         case Request::kChangeVariable:

@@ -76,6 +76,7 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     ListedJobs jobs{list, jobs_};
     if (list.has_origin()) ownership_.learn(list.origin());
     volumes_.take_list(list);
+    csi_.take_work(list.csi(), turn);
     if (!list.changes_only()) listed_.clear();
     std::map<Uuid, const schema::Allocation*> received;
     for (const auto& allocation : list.allocations()) {
@@ -114,6 +115,9 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
         add(*allocation, jobs.of(*allocation), turn);
     }
     collected_.clear();
+    for (const Uuid& id : touched_) {
+        if (runners_.contains(id)) csi_.mounts().observe(runners_.at(id));
+    }
     bound_ended(turn);
     for (const auto& [id, allocation] : received) {
         const CrashScope scope{*config_, id};
@@ -153,6 +157,7 @@ void Client::Core::add(const schema::Allocation& allocation, SharedJobPtr job, T
     const Uuid id = assignment->id();
     jobs_.hold(assignment->job(), turn);
     volumes_.add_user(id, allocation);
+    csi_.add_allocation(*assignment, *config_);
     auto& runner =
         runners_.emplace(id, AllocationRunner{std::move(*assignment), turn}).first->second;
     (void)runner.servers_have_sequence(allocation.service_sequence());

@@ -186,18 +186,6 @@ void AllocationRunner::on(const GroundFailed& news, Turn& turn) {
     for (auto& [name, task] : tasks_) task.fail_setup(news.reason, assignment_, turn);
 }
 
-void AllocationRunner::follow_volumes(const Result<bool>& available, Turn& turn) {
-    awaits_volumes_ = !available.value_or(false) && ground_ != Ground::failed && !all_tasks_dead();
-    if (available || !awaits_volumes_) return;
-    // A task that is still running has its volumes, whatever the plugin says.
-    const auto recovers = [](const auto& task) { return task.second.is_recovering(); };
-    if (std::ranges::any_of(tasks_, recovers)) return;
-    if (ground_ == Ground::building || ground_ == Ground::renewing) return;
-    ground_ = Ground::failed;
-    awaits_volumes_ = false;
-    for (auto& [name, task] : tasks_) task.fail_setup(available.error().message, assignment_, turn);
-}
-
 bool AllocationRunner::any_process() const {
     return std::any_of(tasks_.begin(), tasks_.end(),
                        [](const auto& entry) { return entry.second.process_expected(); });
@@ -266,7 +254,7 @@ StateWriteId AllocationRunner::save(Turn& turn) {
 
 void AllocationRunner::settle(bool clear, Turn& turn) {
     if (gone_) return;
-    if (stopping_ && !killing_ && turn.now >= *kill_at_) {
+    if (stopping_ && !killing_ && !holds_stop_ && turn.now >= *kill_at_) {
         killing_ = true;
         // What was never set up has nothing to clean up after.
         if (ground_ != Ground::built && ground_ != Ground::renewing) kill_poststop_ = true;
@@ -374,7 +362,10 @@ void AllocationRunner::settle_tasks(Turn& turn) {
 }
 
 void AllocationRunner::advance_lifecycle() {
-    const bool busy = any_process();
+    // A task whose start is being stored has been admitted already, in the old order.
+    const bool busy = any_process() || std::ranges::any_of(tasks_, [](const auto& task) {
+                          return !task.second.is_dead() && task.second.awaits_disk();
+                      });
     if (restarting_all_ && busy && !killing_) return;
     if (std::exchange(restarting_all_, false)) {
         SOMETIMES("client.all_tasks_restart");
@@ -531,7 +522,7 @@ std::optional<Instant> AllocationRunner::deadline() const {
     if (ground_ != Ground::renewing && !awaits_volumes_) {
         for (const auto& [name, task] : tasks_) next = earlier(next, task.deadline());
     }
-    if (stopping_ && !killing_) next = earlier(next, kill_at_);
+    if (stopping_ && !killing_ && !holds_stop_) next = earlier(next, kill_at_);
     if (health_) next = earlier(next, health_->deadline());
     if (has_offer()) next = earlier(next, offer_.front().registration_deadline);
     if (has_offer() && !stopping_ && !killing_) {

@@ -87,6 +87,15 @@ public:
 
     // No task starts until its dynamic volumes are available, and an error fails the tasks.
     void follow_volumes(const Result<bool>& available, Turn& turn);
+    // While this is set, the tasks go on although the servers have stopped the allocation.
+    void hold_stop(bool holds) { holds_stop_ = holds; }
+    [[nodiscard]] const TaskRunner& task(const std::string& name) const { return tasks_.at(name); }
+    // Adds an event to the task, or to all live tasks if the name is empty.
+    void note(const std::string& task, const std::string& type, const std::string& text,
+              Turn& turn);
+    void restart_unhealthy(const std::string& task, const std::string& check, Turn& turn) {
+        tasks_.at(task).restart_unhealthy(check, assignment_, turn);
+    }
     [[nodiscard]] bool may_run_tasks() const { return may_have_files() && !all_tasks_dead(); }
 
     // Brings everything that is due or possible as far as it goes. `clear` tells that allocations
@@ -198,6 +207,7 @@ private:
     bool disk_use_noted_{};
     bool orphaned_{};
     bool awaits_volumes_{};
+    bool holds_stop_{};
     std::string quarantine_reason_;  // not empty: the assignment is a stand-in (quarantine.hpp)
 
     std::optional<HealthTracker> health_;

@@ -15,6 +15,7 @@
 #include <variant>
 #include <vector>
 
+#include "engine/base/grpc_status.hpp"
 #include "engine/base/report.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/strong.hpp"
@@ -304,6 +305,23 @@ struct VolumePluginEnded {
     std::int64_t bytes{};
     std::string error{};  // empty if the call has succeeded
 };
+struct CsiCallEnded {
+    std::uint64_t call{};
+    GrpcStatus status{};
+    std::string response{};
+};
+// The outcome of a driver or device plugin's first start, or of a SupervisePlugin.
+struct PluginObserved {
+    enum class State : std::uint8_t {
+        healthy,
+        unresponsive,
+        ended,         // or it could not be started
+        disconnected,  // this one answers no effect, and may come at any time
+    };
+    std::string name;
+    State state{};
+    std::string reason{};
+};
 
 using Input =
     std::variant<TimePassed, ResponseReceived, RequestFailed, GroundPrepared, GroundFailed,
@@ -313,7 +331,7 @@ using Input =
                  DataFetched, DataFetchFailed, DataProgress, ScriptEnded, ProbeEnded,
                  DiskSpaceMeasured, AbandonClusterAsked, TaskDestroyed, NetworkEnded,
                  GroundDestroyed, SetupStepEnded, IdentityFetched, IdentityFetchFailed,
-                 NodeIdentityAsked, VolumePluginEnded>;
+                 NodeIdentityAsked, VolumePluginEnded, CsiCallEnded, PluginObserved>;
 
 // ---- effects
 
@@ -448,6 +466,23 @@ struct RunVolumePlugin {
     HostVolumePtr volume;
     bool deletes{};
 };
+// Makes one unary gRPC call to a plugin task; see Config::csi_dir. CsiCallEnded answers, at the
+// latest after the timeout.
+struct CallCsiPlugin {
+    std::uint64_t call{};
+    TaskKey plugin{};
+    std::string socket{};
+    std::string method{};
+    std::string request{};
+    Duration timeout{};
+    std::string creates{};               // a directory that must exist before the call
+    std::vector<std::string> removes{};  // directories to remove after a success, if they are empty
+};
+// Checks the health of a driver or device plugin, or replaces its process. PluginObserved answers.
+struct SupervisePlugin {
+    std::string name;
+    bool restarts{};
+};
 // To whoever asked.
 struct Answer {
     AskId ask;
@@ -458,6 +493,7 @@ using drover::Severity;
 using Effect = std::variant<SendRequest, WriteState, PrepareGround, EndNetwork, DestroyGround,
                             StartTask, RecoverTask, StopTask, DestroyTask, SignalTasks, Answer,
                             Report, FetchData, AbandonData, RunScripts, RunProbe, AnnounceServices,
-                            RunSetupStep, CancelSetup, FetchIdentity, RunVolumePlugin>;
+                            RunSetupStep, CancelSetup, FetchIdentity, RunVolumePlugin,
+                            CallCsiPlugin, SupervisePlugin>;
 
 }  // namespace drover::client

@@ -92,6 +92,8 @@ struct Config {
     // Called with the allocation that the engine begins to work on, and with null after it, so that
     // the host can attribute a crash. It must not influence the engine.
     void (*on_allocation)(const Uuid* allocation) = nullptr;
+    // Where CSI volumes are mounted. It is empty if the host does not answer CallCsiPlugin.
+    std::string csi_dir{};
 };
 
 // ---- what checkers and status pages see

@@ -53,6 +53,7 @@ Client::Core::Core(std::shared_ptr<const Config> config,
       levels_{stored.format > records::format_without_jobs},
       watch_{now},
       reports_{now},
+      csi_{agent_record_in(durable)},
       jobs_apart_{levels_.jobs_apart()},
       repairs_{quarantine::repairs(durable, stored)} {
     for (const auto& [id, kept] : stored.allocations) {
@@ -71,6 +72,7 @@ AllocationRunner& Client::Core::restore_runner(const records::StoredAllocation& 
     AllocationRunner& runner =
         runners_.emplace(id, AllocationRunner{std::move(*assignment), stored, now}).first->second;
     volumes_.add_user(id, stored.record.allocation());
+    csi_.add_allocation(runner.assignment(), *config_);
     volumes_.set_active(id, runner.may_run_tasks());
     return runner;
 }
@@ -93,6 +95,7 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
               jobs_apart_,
               registration_.catalog_epoch()};
     if (!begun_) begin(turn);
+    const bool had_lease = registration_.has_lease(now);
     const auto take = [&](const auto& news) {
         const CrashScope scope{*config_, allocation_in(news)};
         on(news, turn);
@@ -111,14 +114,24 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     collect_requested(turn);
     touch_due(turn);
     for (const Uuid& id : volumes_.take_woken()) touched_.insert(id);
+    csi_.wake(now, touched_);
     settle(turn);
     probe_due(turn);
     settle(turn);
     answer_garbage_requests(turn);
     volumes_.advance(post_, turn);
+    advance_plugins(had_lease, turn);
     if (registration_.registered()) reports_.advance(post_, turn);
     store_last_contact(turn);
     journal_.flush(effects);
+}
+
+void Client::Core::advance_plugins(bool had_lease, Turn& turn) {
+    if (!had_lease) csi_.end_lease();
+    csi_.advance(registration_.has_lease(turn.now), post_, turn);
+    if (csi_.take_list_request()) watch_.ask_anew(turn.now);
+    if (csi_.mounts().take_change()) store_agent(turn);
+    plugins_.advance(turn);
 }
 
 // Before the turn begins, so that all of it sees the new one.
@@ -137,8 +150,9 @@ void Client::Core::store_agent(Turn& turn) {
     agent.set_node_id(config_->node->id());
     agent.set_last_contact_ns(stored_contact_.value());
     ownership_.store(agent);
-    journal_.put(records::agent_key(),
-                 std::make_shared<const std::string>(agent.SerializeAsString()));
+    csi_.mounts().store(agent);
+    csi_.mounts().stored_by(journal_.put(
+        records::agent_key(), std::make_shared<const std::string>(agent.SerializeAsString())));
 }
 
 void Client::Core::store_jobs_apart(Turn& turn) {
@@ -184,6 +198,8 @@ std::optional<Instant> Client::Core::next_deadline() const {
     next = earlier(next, probes_.next());
     next = earlier(next, identity_.deadline());
     next = earlier(next, volumes_.deadline());
+    next = earlier(next, csi_.deadline());
+    next = earlier(next, plugins_.deadline());
     if (!garbage_requests_.empty()) next = earlier(next, garbage_requests_.front().deadline);
     for (const Uuid& id : bounded_) {
         const AllocationRunner& runner = runners_.at(id);
@@ -242,6 +258,7 @@ void Client::Core::on(const ResponseReceived& news, Turn& turn) {
         return;
     }
     if (data_moves_.on(news, turn) || volumes_.on(news, turn)) return;
+    if (csi_.on_report_ended(news.ticket, !news.response->has_failure(), turn)) return;
     switch (watch_.on(news, turn)) {
         case AllocationWatch::Outcome::list:
             take_list(news.response->allocations(), turn);
@@ -277,6 +294,7 @@ void Client::Core::on(const ResponseReceived& news, Turn& turn) {
 void Client::Core::on(const RequestFailed& news, Turn& turn) {
     if (registration_.on(news, turn) || watch_.on(news, turn) || levels_.on(news, turn)) return;
     if (data_moves_.on(news, turn) || volumes_.on(news, turn)) return;
+    if (csi_.on_report_ended(news.ticket, false, turn)) return;
     reports_.on(news, turn);
 }
 
@@ -289,8 +307,10 @@ void Client::Core::on(const GroundFailed& news, Turn& turn) {
 
 template <class News>
 void Client::Core::on_task(const News& news, Turn& turn) {
-    if constexpr (std::is_same_v<News, TaskStarted> || std::is_same_v<News, TaskRecovered>)
+    if constexpr (std::is_same_v<News, TaskStarted> || std::is_same_v<News, TaskRecovered>) {
         volumes_.note_running_task(news.key.allocation);
+        csi_.note_running(news.key, std::is_same_v<News, TaskRecovered>, turn.now);
+    }
     if (auto* runner = touch(news.key.allocation)) runner->on_task(news, turn);
 }
 void Client::Core::on(const TaskStarted& news, Turn& turn) { on_task(news, turn); }
@@ -488,9 +508,12 @@ void Client::Core::tell_of_data_moves(Turn& turn) {
 void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
     const CrashScope scope{*config_, runner->first};
     const bool has_data = has_its_data(runner->second, turn);
-    runner->second.follow_volumes(volumes_.is_available(runner->first), turn);
+    Result<bool> has_volumes = csi_.before_settling(runner->second, turn);
+    if (has_volumes.value_or(false)) has_volumes = volumes_.is_available(runner->first);
+    runner->second.follow_volumes(has_volumes, turn);
     runner->second.settle(has_data && is_clear(runner->second), turn);
     volumes_.set_active(runner->first, runner->second.may_run_tasks());
+    csi_.after_settling(runner->second, turn);
     deadlines_.set(runner->first, runner->second.deadline());
     probes_.set(runner->first, runner->second.probe_deadline());
     bounded_.erase(runner->first);

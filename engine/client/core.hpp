@@ -12,6 +12,7 @@
 #include "engine/client/allocation_runner.hpp"
 #include "engine/client/allocation_watch.hpp"
 #include "engine/client/client.hpp"
+#include "engine/client/csi.hpp"
 #include "engine/client/data_migrations.hpp"
 #include "engine/client/deadlines.hpp"
 #include "engine/client/feature_level_watch.hpp"
@@ -20,6 +21,7 @@
 #include "engine/client/node_identity.hpp"
 #include "engine/client/node_registration.hpp"
 #include "engine/client/ownership.hpp"
+#include "engine/client/plugin_supervisor.hpp"
 #include "engine/client/report_batch.hpp"
 
 namespace drover::client {
@@ -85,6 +87,8 @@ private:
     void on(const IdentityFetchFailed& input, Turn& turn);
     void on(const NodeIdentityAsked& input, Turn& turn) { identity_.on(input, turn); }
     void on(const VolumePluginEnded& input, Turn& turn) { volumes_.on(input, turn); }
+    void on(const CsiCallEnded& input, Turn& turn) { csi_.on(input, turn); }
+    void on(const PluginObserved& input, Turn& turn) { plugins_.on(input, turn); }
     void on(const DataFetched& news, Turn& turn) { data_moves_.on(news, turn); }
     void on(const DataFetchFailed& news, Turn& turn) { data_moves_.on(news, turn); }
     void on(const DataProgress& news, Turn& turn) { data_moves_.on(news, turn); }
@@ -116,6 +120,7 @@ private:
     void update(AllocationRunner& runner, const schema::Allocation& allocation, SharedJobPtr job,
                 Turn& turn);
     void add(const schema::Allocation& allocation, SharedJobPtr job, Turn& turn);
+    void advance_plugins(bool had_lease, Turn& turn);
     void store_agent(Turn& turn);
     void store_jobs_apart(Turn& turn);
     void refuse(const schema::Allocation& allocation, const std::string& reason, Turn& turn);
@@ -151,6 +156,8 @@ private:
     Cleanups cleanups_;
     NodeIdentity identity_;
     HostVolumes volumes_;
+    Csi csi_;
+    PluginSupervisor plugins_;
     std::vector<GarbageRequest> garbage_requests_;  // the oldest first
     Runners runners_;
     JobStore jobs_;

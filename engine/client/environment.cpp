@@ -8,6 +8,7 @@
 
 #include "engine/base/ranges.hpp"
 #include "engine/client/assignment.hpp"
+#include "engine/client/csi_paths.hpp"
 #include "engine/schema/node.pb.h"
 
 namespace drover::client {
@@ -59,6 +60,13 @@ void add_allocation(Variables& variables, const Config& config, const Assignment
     variables["NOMAD_DC"] = config.node->datacenter();
 }
 
+// No program can use a socket with a longer path. A task starts in its own directory.
+std::string socket_address(const std::string& task_directory, const std::string& path) {
+    constexpr std::size_t socket_path_bytes_max = 107;
+    const bool fits = task_directory.size() + path.size() <= socket_path_bytes_max;
+    return "unix://" + (fits ? task_directory : "/proc/self/cwd") + path;
+}
+
 void add_identity(Variables& variables, const Config& config, const Assignment& assignment,
                   const schema::Job& job, const std::string& task) {
     add_allocation(variables, config, assignment, job);
@@ -77,12 +85,14 @@ void add_identity(Variables& variables, const Config& config, const Assignment& 
     variables["NOMAD_ALLOC_DIR"] = root + "/alloc";
     variables["NOMAD_TASK_DIR"] = root + "/" + task + "/local";
     variables["NOMAD_SECRETS_DIR"] = root + "/" + task + "/secrets";
-    // No program can connect to a longer path. A task starts in its own directory.
-    constexpr std::size_t socket_path_bytes_max = 107;
-    const std::string socket = root + "/" + task + "/secrets/api.sock";
-    variables["NOMAD_UNIX_ADDR"] = socket.size() <= socket_path_bytes_max
-                                       ? "unix://" + socket
-                                       : "unix:///proc/self/cwd/secrets/api.sock";
+    variables["NOMAD_UNIX_ADDR"] = socket_address(root + "/" + task, "/secrets/api.sock");
+}
+
+std::string csi_endpoint(const Config& config, const Uuid& allocation, const schema::Task& task) {
+    if (config.own_root_drivers.contains(task.driver()))
+        return "unix://" + task.csi_plugin_config().mount_dir() + csi_socket_name;
+    return socket_address(csi_socket_directory(config.alloc_dir, allocation, task.name(), false),
+                          csi_socket_name);
 }
 
 void add_limits(Variables& variables, const Assignment& assignment, const std::string& name) {
@@ -194,6 +204,8 @@ TaskEnvironment task_environment(const Config& config, const Assignment& assignm
     const schema::Job job = assignment.job()->head();
     add_identity(variables, config, assignment, job, name);
     add_limits(variables, assignment, name);
+    if (task->has_csi_plugin_config() && !config.csi_dir.empty())
+        variables["CSI_ENDPOINT"] = csi_endpoint(config, assignment.id(), *task);
     add_group_ports(variables, *assignment.allocation());
     add_task_ports(variables, *assignment.allocation(), name);
 

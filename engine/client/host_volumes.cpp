@@ -158,8 +158,9 @@ bool HostVolumes::on(const RequestFailed& input, Turn& turn) {
 }
 
 void HostVolumes::add_user(const Uuid& id, const schema::Allocation& allocation) {
-    const auto& bindings = allocation.allocated_resources().shared().volumes();
-    if (!bindings.empty()) users_.emplace(id, User{bindings});
+    for (const auto& binding : allocation.allocated_resources().shared().volumes()) {
+        if (!binding.has_csi()) *users_[id].bindings.Add() = binding;
+    }
 }
 
 void HostVolumes::set_active(const Uuid& id, bool is_active) {

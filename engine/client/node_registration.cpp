@@ -70,6 +70,11 @@ Instant NodeRegistration::unheard_for(Duration limit) const {
     return after(last_success_, std::max(limit, ttl_ + heartbeat_timeout));
 }
 
+bool NodeRegistration::has_lease(Instant now) const {
+    constexpr Duration round_trip = std::chrono::seconds{1};  // within the servers' grace
+    return ever_beaten_ && now < after(last_success_, ttl_ + round_trip);
+}
+
 void NodeRegistration::resume(WallTime stored_contact, const Turn& turn) {
     const bool is_usable = stored_contact > WallTime{} && stored_contact <= turn.wall;
     last_contact_ = is_usable ? stored_contact : turn.wall;

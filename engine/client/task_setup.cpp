@@ -20,7 +20,8 @@ bool may_need_tokens(const schema::Task& task, const schema::TaskGroup& group) {
 std::vector<SetupStep> setup_steps_of(const StartTask& start, const schema::TaskGroup& group) {
     const schema::Task& task = *start.task;
     std::vector<SetupStep> steps;
-    if (!task.volume_mounts().empty()) steps.push_back(SetupStep::volumes);
+    if (!task.volume_mounts().empty() || task.has_csi_plugin_config())
+        steps.push_back(SetupStep::volumes);
     if (!task.artifacts().empty()) steps.push_back(SetupStep::artifacts);
     if (!delivered_identities(task).empty()) steps.push_back(SetupStep::identities);
     if (may_need_tokens(task, group)) steps.push_back(SetupStep::tokens);

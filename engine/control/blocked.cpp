@@ -7,6 +7,7 @@
 
 #include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/group_shape.hpp"
+#include "engine/schema/csi_rules.hpp"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/node.pb.h"
 
@@ -48,7 +49,19 @@ EvaluationPtr with_last_results(const EvaluationPtr& evaluation, const state::St
     return previous ? previous : evaluation;
 }
 
+bool has_missed_csi_change(const schema::Evaluation& evaluation, const state::StateView& view) {
+    if (view.tables().of<state::CsiVolumes>().size() == 0) return false;
+    using enum state::Table;
+    const std::uint64_t changed =
+        std::max({view.table_index(csi_volumes), view.table_index(csi_attachments),
+                  view.table_index(csi_nodes)});
+    if (changed <= evaluation.snapshot_index()) return false;
+    const state::JobPtr job = view.job(job_of(evaluation));
+    return job && std::ranges::any_of(job->task_groups(), schema::uses_csi_volume);
+}
+
 bool has_missed_volume_change(const schema::Evaluation& evaluation, const state::StateView& view) {
+    if (has_missed_csi_change(evaluation, view)) return true;
     const std::uint64_t changed = std::max(view.table_index(state::Table::host_volumes),
                                            view.table_index(state::Table::volume_claims));
     if (view.tables().of<state::HostVolumes>().size() == 0) return false;

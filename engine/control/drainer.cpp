@@ -10,6 +10,7 @@
 #include "engine/control/node_changes.hpp"
 #include "engine/scheduler/reconcile/holders.hpp"
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/csi_rules.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/state/future_times.hpp"
@@ -25,6 +26,13 @@ using Marks = std::map<Uuid, DrainRound::Mark>;
 
 bool of_every_node(const state::AllocationRow& row) {
     return row.job->type() == "system" || row.job->type() == "sysbatch";
+}
+
+// A CSI plugin leaves last, because the other allocations need it to unmount their volumes.
+bool of_csi_plugin(const state::AllocationRow& row) {
+    return std::ranges::any_of(row.job->task_groups(), [&](const schema::TaskGroup& group) {
+        return group.name() == row.body.task_group() && schema::runs_csi_plugin(group);
+    });
 }
 
 bool of_batch(const state::AllocationRow& row) { return row.job->type() == "batch"; }
@@ -52,7 +60,7 @@ Remaining remaining_on(const state::StateView& view, const schema::Node& node) {
     for (const state::AllocationPtr& row : view.allocations_on(state::to_uuid(node.id()))) {
         if (row->client_terminal()) continue;
         if (!of_every_node(*row)) {
-            remaining.ordinary.push_back(row);
+            (of_csi_plugin(*row) ? remaining.of_system : remaining.ordinary).push_back(row);
         } else if (!node.drain_strategy().ignore_system_jobs()) {
             SOMETIMES("control.drain_has_system_allocation");
             remaining.of_system.push_back(row);

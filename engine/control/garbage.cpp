@@ -19,6 +19,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/csi.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/group_index.hpp"
 #include "engine/state/purged_job.hpp"
@@ -246,6 +247,12 @@ private:
     void node(const schema::Node& node) {
         const std::int64_t since = node.status_updated_at() * 1'000'000'000;
         if (node.status() != "down" || !is_old(since, ages_.node, wall_)) return;
+        // Its removal ends its claims, although it may only be cut off and still write. So not even
+        // a forced collection is early.
+        constexpr Duration claims_kept = std::chrono::hours{24};
+        if (!state::attachments_on(view_.tables(), state::to_uuid(node.id())).empty() &&
+            !is_old(since, claims_kept, wall_))
+            return;
         if (all_terminal(view_.allocations_on(state::to_uuid(node.id())))) {
             SOMETIMES("control.node_collected");
             reaping_.add_node_ids(node.id());

@@ -186,7 +186,9 @@ void Leader::observe_capacity(std::uint64_t index, const schema::Entry& entry,
         }
     }
     if (entry.has_change_scheduler_configuration()) blocked_.configuration_changed(after, index);
-    if (!changes.of<state::HostVolumes>().empty() || entry.has_change_host_volume())
+    if (!changes.of<state::HostVolumes>().empty() || entry.has_change_host_volume() ||
+        entry.has_change_csi() || !changes.of<state::CsiAttachments>().empty() ||
+        !changes.of<state::CsiNodes>().empty())
         blocked_.volumes_changed(after);
     if (entry.has_change_feature_level()) blocked_.level_changed(index);
     if (entry.has_register_job()) {

@@ -179,6 +179,17 @@ std::optional<client::Input> to_completion(const wire::ClientInput& from) {
             return client::VolumePluginEnded{to_uuid(one.volume()), one.path(), one.bytes(),
                                              one.error()};
         }
+        case Kind::kCsiCallEnded: {
+            const auto& one = from.csi_call_ended();
+            return client::CsiCallEnded{
+                one.call(), {to_grpc_code(one.code()), one.message()}, one.response()};
+        }
+        case Kind::kPluginObserved: {
+            const auto& one = from.plugin_observed();
+            const auto state =
+                static_cast<client::PluginObserved::State>(std::min(one.state(), 3U));
+            return client::PluginObserved{one.name(), state, one.reason()};
+        }
         case Kind::kIdentityFetched:
             return to_identity(from.identity_fetched());
         case Kind::kIdentityFetchFailed: {
@@ -331,6 +342,22 @@ void fill(wire::ClientEffect::RunSetupStep& out, const client::RunSetupStep& run
     for (const std::string& name : run.identities) out.add_identities(name);
 }
 
+void fill(wire::ClientEffect::SupervisePlugin& out, const client::SupervisePlugin& effect) {
+    out.set_name(effect.name);
+    out.set_restarts(effect.restarts);
+}
+
+void fill(wire::ClientEffect::CallCsiPlugin& out, const client::CallCsiPlugin& call) {
+    out.set_call(call.call);
+    fill(*out.mutable_plugin(), call.plugin);
+    out.set_socket(call.socket);
+    out.set_method(call.method);
+    out.set_request(call.request);
+    out.set_timeout_ns(call.timeout.count());
+    out.set_creates(call.creates);
+    out.mutable_removes()->Add(call.removes.begin(), call.removes.end());
+}
+
 void fill(wire::ClientEffect::FetchIdentity& out, const client::FetchIdentity& fetch) {
     out.set_kind(static_cast<std::uint32_t>(fetch.kind));
     fill(*out.mutable_key(), fetch.key);
@@ -396,6 +423,10 @@ void fill(wire::ClientEffect& out, const client::Effect& effect) {
               [&](const client::RunVolumePlugin& one) {
                   *out.mutable_run_volume_plugin()->mutable_volume() = *one.volume;
                   out.mutable_run_volume_plugin()->set_deletes(one.deletes);
+              },
+              [&](const client::CallCsiPlugin& one) { fill(*out.mutable_call_csi_plugin(), one); },
+              [&](const client::SupervisePlugin& one) {
+                  fill(*out.mutable_supervise_plugin(), one);
               },
               [&](const client::RunScripts& one) { fill(*out.mutable_run_scripts(), one); },
               [&](const client::AnnounceServices& one) {

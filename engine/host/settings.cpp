@@ -188,6 +188,7 @@ Result<void> read_settings(const wire::ClientConfig& from, client::Config& confi
         config.crashes.push_back(Uuid::from_raw(raw).value_or(Uuid{}));
     config.confirms_cleanups = from.confirms_cleanups();
     config.runs_setup_steps = from.runs_setup_steps();
+    config.csi_dir = from.csi_dir();
     for (const std::string& raw : from.found_directories()) {
         if (const auto id = Uuid::from_raw(raw)) config.found_directories.push_back(*id);
     }
@@ -212,6 +213,7 @@ void write_settings(const client::Config& config, wire::ClientConfig& out) {
     for (const Uuid& allocation : config.crashes) out.add_crashes(allocation.raw());
     out.set_confirms_cleanups(config.confirms_cleanups);
     out.set_runs_setup_steps(config.runs_setup_steps);
+    out.set_csi_dir(config.csi_dir);
     for (const Uuid& id : config.found_directories) out.add_found_directories(id.raw());
     for (const Uuid& id : config.found_networks) out.add_found_networks(id.raw());
     write_changed(config, *out.mutable_settings());

@@ -306,6 +306,10 @@ constexpr BoundRow rows[]{
     {"HostVolumeReports", "reports", many_blocks},
     {"HostVolumeReport", "host_path error", a_line},
     {"HostVolumeReport", "capacity_bytes", {.most = std::uint64_t{1} << 52}},
+    {"Request", "csi", stored_as_is(256 * kib)},
+    {"Request", "report_csi", stored_as_is(4 * mib)},
+    {"Query", "list_csi_volumes csi_volume csi_plugin", compared},
+    {"Node", "csi_controller_plugins csi_node_plugins", stored_as_is(kib)},
     {"Query", "list_host_volumes list_volume_claims", compared},
 
     // ---- regions

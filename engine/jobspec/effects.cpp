@@ -47,8 +47,8 @@ constexpr std::array table{
         "name driver user lifecycle config constraints affinities env resources restart_policy "
         "meta kill_timeout log_config artifacts templates dispatch_payload volume_mounts leader "
         "shutdown_delay kill_signal scaling_policies secrets identity identities schedule actions "
-        "services vault consul",
-        "csi_plugin_config kind"},
+        "services vault consul csi_plugin_config",
+        "kind"},
     // Validation warns about each block inside `connect` separately.
     Parts{"Service",
           "name tags canary_tags enable_tag_override port_label address_mode address checks "
@@ -71,8 +71,10 @@ constexpr std::array table{
         "policies"},
     Parts{"Secret", "name provider path config", "env"},
     Parts{"VolumeRequest",
-          "name type source read_only sticky per_alloc access_mode attachment_mode",
-          "mount_options"},
+          "name type source read_only sticky per_alloc access_mode attachment_mode mount_options",
+          ""},
+    Parts{"CSIMountOptions", "fs_type mount_flags", ""},
+    Parts{"TaskCSIPluginConfig", "id type mount_dir stage_publish_base_dir health_timeout", ""},
     Parts{"VolumeMount", "volume destination read_only propagation_mode selinux_label", ""},
     Parts{"EphemeralDisk", "size_mb sticky migrate", ""},
     Parts{"NetworkResource", "mode hostname dns cni reserved_ports dynamic_ports",

@@ -41,7 +41,8 @@ bool stays_in_region(const schema::Request& request) {
     return !request.authentication().node_id().empty() || request.has_register_node() ||
            request.has_update_node_status() || request.has_update_allocations() ||
            request.has_register_server() || request.has_report_host_volumes() ||
-           request.query().has_node_work() || request.query().has_members();
+           request.has_report_csi() || request.query().has_node_work() ||
+           request.query().has_members();
 }
 
 bool names_other_region(const schema::Request& request, const std::string& region) {

@@ -89,6 +89,8 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_delete_host_volume(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_delete_volume_claim(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_report_host_volumes(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_csi_request(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_report_csi(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_change_region(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_set_authority(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_advance_deployment(const DraftContext& context);

@@ -1,10 +1,12 @@
 // Drafts the entries for requests about dynamic host volumes. See draft.hpp.
 #include <algorithm>
+#include <set>
 
 #include "engine/base/quoted.hpp"
 #include "engine/control/node_changes.hpp"
 #include "engine/jobspec/host_volume.hpp"
 #include "engine/scheduler/placement/volume_placement.hpp"
+#include "engine/schema/csi_rules.hpp"
 #include "engine/schema/host_volumes.hpp"
 #include "engine/server/writes.hpp"
 #include "engine/state/host_volumes.hpp"
@@ -57,6 +59,30 @@ Result<void> complete_volume(const DraftContext& context, schema::HostVolume& vo
     }
     jobspec::canonicalise_volume(volume);
     return jobspec::validate_volume(volume);
+}
+
+void warn_of_csi_options(const schema::Job& job, std::vector<std::string>& warnings) {
+    std::set<std::string> found;
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        for (const schema::VolumeRequest& one : group.volumes()) {
+            if (one.has_mount_options() &&
+                (one.type() != "csi" || one.attachment_mode() == "block-device"))
+                found.insert(
+                    "mount_options have no effect, except on a CSI volume with a file system");
+            if (one.type() != "csi") continue;
+            if (one.sticky()) found.insert("sticky has no effect on a CSI volume");
+            schema::CsiUsage usage;
+            usage.set_access_mode(one.access_mode());
+            usage.set_writes(!one.read_only());
+            const bool runs_several =
+                group.count() > 1 || group.update().canary() > 0 || job.type() == "system";
+            if (runs_several && !one.per_alloc() && schema::conflict(usage, usage, true))
+                found.insert(
+                    "the access_mode of a CSI volume does not let all allocations of its group run "
+                    "at once, so some may wait for their claim");
+        }
+    }
+    warnings.insert(warnings.end(), found.begin(), found.end());
 }
 
 }  // namespace
@@ -121,6 +147,7 @@ Result<Draft> draft_report_host_volumes(const DraftContext& context) {
 
 void warn_of_volume_options(const state::StateView& view, const schema::Job& job,
                             std::vector<std::string>& warnings) {
+    warn_of_csi_options(job, warnings);
     std::string static_source, driver;  // the last of each, which bounds the warnings
     for (const schema::TaskGroup& group : job.task_groups()) {
         for (const schema::VolumeRequest& one : group.volumes()) {

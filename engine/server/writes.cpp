@@ -94,6 +94,8 @@ constexpr std::array writes{
     Write{Request::kDeleteHostVolume, draft_delete_host_volume, fill_host_volume_response},
     Write{Request::kDeleteVolumeClaim, draft_delete_volume_claim},
     Write{Request::kReportHostVolumes, draft_report_host_volumes},
+    Write{Request::kCsi, draft_csi_request, fill_csi_response},
+    Write{Request::kReportCsi, draft_report_csi},
 
     // ---- regions
     Write{Request::kChangeRegion, draft_change_region},

@@ -35,6 +35,7 @@ void fill_dispatched_job_response(const AppliedWrite& written);
 void fill_tagged_version_response(const AppliedWrite& written);
 void fill_stopped_allocation_response(const AppliedWrite& written);
 void fill_deployment_response(const AppliedWrite& written);
+void fill_csi_response(const AppliedWrite& written);          // draft_csi.cpp
 void fill_host_volume_response(const AppliedWrite& written);  // draft_host_volume.cpp
 void fill_acl_response(const AppliedWrite& written);          // draft_acl.cpp
 void fill_variable_response(const AppliedWrite& written);  // draft_variable.cpp, like the next two

@@ -58,6 +58,9 @@ public:
     // Turns of its rolling restarts are given out when the entry ends.
     void touch_turns(const JobKey& key) { turns_.insert(key); }
 
+    // The volume's claims are settled when the entry ends.
+    void touch_csi(const CsiAttachments::Key& key) { csi_[key.first].insert(key.second); }
+
     // The summary of its parent counts it no longer.
     void leave_parent(const schema::Job& child);
 
@@ -71,6 +74,7 @@ private:
     std::map<JobKey, schema::JobSummary> summaries_;
     std::set<JobKey> touched_;
     std::set<JobKey> turns_;
+    std::map<JobKey, std::set<Uuid>> csi_;
     std::set<JobKey> reaped_;  // an evaluation of these was removed
 };
 
@@ -192,6 +196,7 @@ void forget_restoration(Context& context);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::JobRestart& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::RegionChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::HostVolumeChange& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::CsiChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::AutopilotChange& body);
 
 }  // namespace drover::state

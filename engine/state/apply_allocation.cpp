@@ -4,6 +4,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/state/apply.hpp"
+#include "engine/state/apply_csi.hpp"
 #include "engine/state/children.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/group_index.hpp"
@@ -192,6 +193,7 @@ void store_allocation(Context& context, const AllocationPtr& row, const Allocati
     context.touch_job(job_of(*now));
     if (before) {
         review_services(context, *now);
+        if (now->terminal()) review_csi_claims(context, *now);
         if (concerns_turns(context.tables(), *before) || concerns_turns(context.tables(), *now))
             context.touch_turns(job_of(*now));
     }
@@ -211,6 +213,7 @@ void reap_allocation(Context& context, const AllocationPtr& row) {
     context.touch_job(job_of(*row));
     if (concerns_turns(context.tables(), *row)) context.touch_turns(job_of(*row));
     deregister_services(context, row->id);
+    review_csi_claims(context, *row);
     context.write.erase_allocation(row->id);
     if (row->client_terminal() || context.tables().feature_level < reaping_level) return;
     if (Group* const group = counters_of(context, *row)) counter_of(row->client_status)(*group, -1);

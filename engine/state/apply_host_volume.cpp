@@ -5,6 +5,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/schema/host_volumes.hpp"
 #include "engine/state/apply.hpp"
+#include "engine/state/apply_csi.hpp"
 #include "engine/state/host_volumes.hpp"
 #include "engine/state/names.hpp"
 
@@ -206,6 +207,7 @@ void erase_node(Context& context, const Uuid& id) {
     }
     mark_volumes_unavailable(context, *node, "its node was removed");
     context.write.erase<Nodes>(id);
+    review_csi_node(context, id);
 }
 
 void record_claims(Context& context, const schema::Allocation& allocation) {

@@ -60,6 +60,9 @@ Result<void> check_namespace_unused(const Tables& tables, const std::string& nam
     const auto volume = tables.derived.volumes_by_name.lower_bound({{name, ""}, {}});
     if (!volume.at_end() && volume.key().owner.namespace_ == name)
         return in_use(what, "volume " + quoted(volume.key().owner.id) + " is in it", "delete it");
+    const auto csi = tables.of<CsiVolumes>().lower_bound({name, ""});
+    if (!csi.at_end() && csi.key().namespace_ == name)
+        return in_use(what, "volume " + quoted(csi.key().id) + " is in it", "deregister it");
     // Of purged jobs, whose allocations have yet to be stopped.
     const auto jobs = tables.derived.jobs_in_use.from({name, ""});
     for (auto at = jobs.begin(); at != jobs.end() && at.key().namespace_ == name; ++at) {

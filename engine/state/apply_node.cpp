@@ -3,6 +3,7 @@
 #include "engine/schema/node_pool.pb.h"
 #include "engine/schema/server.pb.h"
 #include "engine/state/apply.hpp"
+#include "engine/state/apply_csi.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/names.hpp"
 
@@ -112,6 +113,7 @@ Result<void> apply_body(Context& context, const schema::NodeRegistration& body) 
     provide_pool(context, node, body.create_node_pool());
     node.set_modify_index(context.index());
     context.write.put<Nodes>(std::make_shared<schema::Node>(std::move(node)));
+    review_csi_node(context, to_uuid(body.node().id()));
     upsert_evaluations(context, body.evaluations());
     return {};
 }
@@ -133,6 +135,7 @@ Result<void> apply_body(Context& context, const schema::NodeStatusChange& body) 
     if (body.has_event()) append_event(*node, body.event(), context.index());
     node->set_modify_index(context.index());
     context.write.put<Nodes>(std::move(node));
+    review_csi_node(context, to_uuid(body.node_id()));
     upsert_evaluations(context, body.evaluations());
     return {};
 }

@@ -7,6 +7,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/placement_batch.hpp"
 #include "engine/state/apply.hpp"
+#include "engine/state/apply_csi.hpp"
 #include "engine/state/placed_together.hpp"
 #include "engine/state/report_order.hpp"
 
@@ -108,6 +109,7 @@ void place_new(Context& context, const schema::Plan& plan, const std::string& no
     }
     link_previous(context, planned);
     record_claims(context, planned);
+    add_csi_claims(context, planned, planned.node_id().empty() ? node_id : planned.node_id());
     store_allocation(context,
                      make_allocation_row(change.applied_to(PackedAllocation{planned}),
                                          usage_of(planned), std::move(job)),

@@ -3,6 +3,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/state/apply.hpp"
+#include "engine/state/apply_csi.hpp"
 #include "engine/state/group_index.hpp"
 #include "engine/state/view.hpp"
 
@@ -95,6 +96,7 @@ schema::JobSummary* Context::edit_summary(const JobKey& key) {
 }
 
 void Context::finish() {
+    for (const auto& [volume, nodes] : csi_) settle_csi_volume(*this, volume, nodes);
     for (const JobKey& key : turns_) grant_turns(*this, key);
     for (auto& [id, row] : deployments_) {
         touched_.insert(JobKey{row.namespace_(), row.job_id()});

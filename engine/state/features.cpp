@@ -24,8 +24,9 @@ constexpr std::array<std::uint32_t, 8> third_types{
     schema::Entry::kNoteDeparture,  schema::Entry::kStageRestoration, schema::Entry::kChangeAcl,
     schema::Entry::kChangeVariable, schema::Entry::kChangeRootKey,    schema::Entry::kRemoveService,
     schema::Entry::kPurgeNode,      schema::Entry::kChangeAutopilot};
-constexpr std::array<std::uint32_t, 3> fourth_types{
-    schema::Entry::kRestartJob, schema::Entry::kChangeRegion, schema::Entry::kChangeHostVolume};
+constexpr std::array<std::uint32_t, 4> fourth_types{
+    schema::Entry::kRestartJob, schema::Entry::kChangeRegion, schema::Entry::kChangeHostVolume,
+    schema::Entry::kChangeCsi};
 constexpr std::array<std::uint32_t, 1> rehearsal_types{schema::Entry::kRehearse};
 
 constexpr std::array<FeatureLevel, 5> levels{
@@ -51,7 +52,7 @@ constexpr std::array<FeatureLevel, 5> levels{
                  "keys that were made before it was set, evaluations keep their plan annotations, "
                  "a service without allocations is pending, snapshots with very deeply nested "
                  "jobs can be restored, the servers carry out rolling restarts of jobs, "
-                 "nodes provide dynamic host volumes, and "
+                 "nodes provide dynamic host volumes and CSI volumes, and "
                  "regions replicate from their authority and run multiregion jobs",
                  fourth_types},
     FeatureLevel{rehearsal_level, "after 0.4.0",

@@ -24,6 +24,10 @@ class AclPolicy;
 class AclRole;
 class AclToken;
 class AutopilotConfiguration;
+class CsiAttachment;
+class CsiNode;
+class CsiOperation;
+class CsiVolume;
 class HostVolume;
 class HostVolumeClaim;
 class JobSubmission;
@@ -70,6 +74,10 @@ enum class Table : std::uint8_t {
     region = 27,
     host_volumes = 28,
     volume_claims = 29,
+    csi_volumes = 30,
+    csi_attachments = 31,
+    csi_nodes = 32,
+    csi_operations = 33,
 };
 
 // ---- row keys
@@ -323,13 +331,41 @@ struct VolumeClaims : Kind<Table::volume_claims, schema::HostVolumeClaim, ById> 
     static constexpr std::string_view name = "volume_claims";
 };
 
+struct ByVolumeAndNode : ByJob {
+    using Key = std::pair<JobKey, Uuid>;
+    static Key key(const auto& row) {
+        return {{row.namespace_(), row.volume_id()}, to_uuid(row.node_id())};
+    }
+};
+
+struct CsiAttachments : Kind<Table::csi_attachments, schema::CsiAttachment, ByVolumeAndNode> {
+    static constexpr std::uint32_t since = 4;
+    static constexpr std::string_view name = "csi_attachments";
+};
+
+struct CsiVolumes : Kind<Table::csi_volumes, schema::CsiVolume, JobItself> {
+    static constexpr std::uint32_t since = 4;
+    static constexpr std::string_view name = "csi_volumes";
+};
+
+struct CsiNodes : Kind<Table::csi_nodes, schema::CsiNode, ById> {
+    static constexpr std::uint32_t since = 4;
+    static constexpr std::string_view name = "csi_nodes";
+};
+
+struct CsiOperations : Kind<Table::csi_operations, schema::CsiOperation, ById> {
+    static constexpr std::uint32_t since = 4;
+    static constexpr std::string_view name = "csi_operations";
+};
+
 // The kinds in table-number order, which is also the order of a snapshot's sections.
 using Kinds =
     std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations, AllocationJobs,
                Deployments, Servers, PeriodicLaunches, NodePools, Namespaces, ScalingEvents,
                RestorationPieces, JobSubmissions, AclPolicies, AclRoles, AclTokens, OneTimeTokens,
                AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys, Services,
-               AutopilotSettings, OwnRegion, HostVolumes, VolumeClaims>;
+               AutopilotSettings, OwnRegion, HostVolumes, VolumeClaims, CsiVolumes, CsiAttachments,
+               CsiNodes, CsiOperations>;
 
 // A plain kind stores its rows as unmodified messages. Only Allocations and AllocationJobs do not.
 template <class Kind>

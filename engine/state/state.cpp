@@ -36,6 +36,8 @@ Result<void> dispatch_later_levels(Context& context, const schema::Entry& entry)
             return apply_body(context, entry.restart_job());
         case Body::kChangeHostVolume:
             return apply_body(context, entry.change_host_volume());
+        case Body::kChangeCsi:
+            return apply_body(context, entry.change_csi());
         case Body::kChangeRegion:
             return apply_body(context, entry.change_region());
         default:

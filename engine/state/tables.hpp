@@ -93,6 +93,7 @@ using ServicesByAllocation = CowTree<InstancePlace, Services::Pointer>;
 using VolumesByNode = CowTree<OwnedKey<Uuid>, HostVolumes::Pointer>;
 using VolumesByName = CowTree<OwnedKey<JobKey>, HostVolumes::Pointer>;  // the ID is the node's
 using ClaimsByJob = CowTree<ClaimKey, VolumeClaims::Pointer>;
+using AttachmentsByNode = CowTree<std::pair<Uuid, CsiAttachments::Key>, CsiAttachments::Pointer>;
 using WorkByNode = CowTree<Uuid, std::shared_ptr<const NodeWork>>;
 
 struct Derived {
@@ -114,6 +115,8 @@ struct Derived {
     VolumesByNode volumes_by_node;
     VolumesByName volumes_by_name;  // without those whose creation has failed
     ClaimsByJob claims_by_job;
+    AttachmentsByNode attachments_by_node;
+    AttachmentsByNode attachments_by_controller;  // only those that need a controller now
 };
 
 // Rows are found by their kind: `tables.of<Nodes>().find(id)`.

@@ -41,6 +41,8 @@ void Tables::freeze() {
     derived.volumes_by_node.freeze();
     derived.volumes_by_name.freeze();
     derived.claims_by_job.freeze();
+    derived.attachments_by_node.freeze();
+    derived.attachments_by_controller.freeze();
 }
 
 StateView::StateView() : tables_{no_tables()} {}

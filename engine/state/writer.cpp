@@ -5,6 +5,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/schema/canonical.hpp"
+#include "engine/schema/csi_rules.hpp"
 #include "engine/schema/host_volumes.hpp"
 #include "engine/state/rows.hpp"
 
@@ -106,6 +107,19 @@ void TableWriter::follow(VolumeClaims, const VolumeClaims::Pointer& before,
     if (before) tables_.derived.claims_by_job.erase(key);
     if (now) tables_.derived.claims_by_job.put(key, now);
     changes_.of<VolumeClaims>().push_back(row);
+}
+
+void TableWriter::follow(CsiAttachments, const CsiAttachments::Pointer& before,
+                         const CsiAttachments::Pointer& now) {
+    const CsiAttachments::Key key = CsiAttachments::key(*(now ? now : before));
+    Derived& derived = tables_.derived;
+    if (before) derived.attachments_by_node.erase({key.second, key});
+    if (now) derived.attachments_by_node.put({key.second, key}, now);
+    if (before && schema::awaits_controller(*before))
+        derived.attachments_by_controller.erase({to_uuid(before->controller_id()), key});
+    if (now && schema::awaits_controller(*now))
+        derived.attachments_by_controller.put({to_uuid(now->controller_id()), key}, now);
+    changes_.of<CsiAttachments>().push_back(now ? now : before);
 }
 
 void TableWriter::follow(Jobs, const JobPtr& before, const JobPtr& now) {

@@ -87,6 +87,8 @@ private:
     void follow(AclTokens, const AclTokens::Pointer& before, const AclTokens::Pointer& now);
     void follow(Services, const Services::Pointer& before, const Services::Pointer& now);
     void follow(HostVolumes, const HostVolumes::Pointer& before, const HostVolumes::Pointer& now);
+    void follow(CsiAttachments, const CsiAttachments::Pointer& before,
+                const CsiAttachments::Pointer& now);
     void follow(VolumeClaims, const VolumeClaims::Pointer& before,
                 const VolumeClaims::Pointer& now);
 

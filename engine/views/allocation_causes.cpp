@@ -6,6 +6,7 @@
 #include "engine/base/saturating.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/evaluation.pb.h"
+#include "engine/state/csi.hpp"
 #include "engine/views/words.hpp"
 
 namespace drover::views {
@@ -129,6 +130,18 @@ bool may_have_pending_task(const state::AllocationRow& row) {
     return row.body.task_states_contain("pending");
 }
 
+std::optional<Cause> of_csi_claims(const state::StateView& view, const state::AllocationRow& row) {
+    if (row.client_status != ClientStatus::pending) return std::nullopt;
+    for (const auto& attachment : state::attachments_on(view.tables(), row.node_id)) {
+        const schema::CsiClaim* const claim = schema::claim_of(*attachment, row.id.raw());
+        const std::string delay = claim != nullptr ? schema::delay_of(*attachment, *claim) : "";
+        if (!delay.empty())
+            return make_cause(Cause::WAITING, Cause::TASK_BLOCKED,
+                              "CSI volume " + attachment->volume_id() + ": " + delay);
+    }
+    return std::nullopt;
+}
+
 std::optional<Cause> of_live(const state::AllocationRow& row) {
     if (row.body.restart_wish() == 0 && !may_have_pending_task(row)) return std::nullopt;
     std::optional<Cause> worst;
@@ -164,7 +177,8 @@ std::optional<Cause> allocation_cause(const state::StateView& view,
     } else if (row.client_status == ClientStatus::unknown) {
         cause = make_cause(Cause::WAITING, Cause::NODE_DOWN, "waits for a disconnected node");
     } else if (!row.terminal()) {
-        cause = of_live(row);
+        cause = of_csi_claims(view, row);
+        if (!cause) cause = of_live(row);
     }
     if (!cause) return std::nullopt;
     cause->set_allocations(1);

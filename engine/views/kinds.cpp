@@ -41,6 +41,8 @@ constexpr std::array view_kinds{
     ViewKind{"variables", View::VARIABLES, variable_window, "job"},
     ViewKind{"host-volumes", View::HOST_VOLUMES, host_volume_window},
     ViewKind{"volume-claims", View::VOLUME_CLAIMS, volume_claim_window, "job"},
+    ViewKind{"csi-volumes", View::CSI_VOLUMES, csi_volume_window},
+    ViewKind{"csi-plugins", View::CSI_PLUGINS, csi_plugin_window},
     ViewKind{"namespaces", View::NAMESPACES, namespace_window},
     ViewKind{"node-pools", View::NODE_POOLS, node_pool_window},
     ViewKind{"tokens", View::TOKENS, token_window},

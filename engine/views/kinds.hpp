@@ -30,6 +30,8 @@ Result<Json> service_window(Context& context);
 Result<Json> variable_window(Context& context);
 [[nodiscard]] Result<Json> host_volume_window(Context& context);
 [[nodiscard]] Result<Json> volume_claim_window(Context& context);
+[[nodiscard]] Result<Json> csi_volume_window(Context& context);
+[[nodiscard]] Result<Json> csi_plugin_window(Context& context);
 Result<Json> namespace_window(Context& context);
 Result<Json> node_pool_window(Context& context);
 Result<Json> token_window(Context& context);

@@ -86,6 +86,7 @@ std::string constraint_text(const schema::TaskGroup& group, const schema::AllocM
     const schema::IntPair& rule = most_frequent(metrics.constraint_filtered());
     const std::string nodes =
         std::to_string(rule.value()) + " of " + counted(metrics.nodes_evaluated(), "node");
+    if (rule.key().starts_with("CSI ")) return "is ruled out on " + nodes + ": " + rule.key();
     if (rule.key() != "missing drivers") return "is ruled out on " + nodes + " by " + rule.key();
     std::set<std::string_view> drivers;
     for (const schema::Task& task : group.tasks()) drivers.insert(task.driver());

@@ -3,6 +3,7 @@
 #include "engine/schema/host_volumes.hpp"
 #include "engine/state/names.hpp"
 #include "engine/state/query/shown_acl.hpp"
+#include "engine/state/query/shown_csi.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/window.hpp"
 
@@ -154,6 +155,34 @@ Result<Json> volume_claim_window(Context& context) {
         .text("Namespace", &Row::namespace_)
         .text("VolumeName", &Row::volume_name)
         .answer(context, "AllocName", [](const Row* row) { return *row; });
+}
+
+Result<Json> csi_volume_window(Context& context) {
+    using Row = schema::CsiVolume;
+    auto rows = visible_rows<state::CsiVolumes>(context);
+    std::erase_if(
+        rows, [&](const Row* row) { return !context.acl.may_read_csi_volumes(row->namespace_()); });
+    const state::CsiPluginSummaries plugins = state::csi_plugins(context.view);
+    return Window{std::move(rows)}
+        .id(&Row::id)
+        .text("ID", &Row::id)
+        .text("Namespace", &Row::namespace_)
+        .text("PluginID", &Row::plugin_id)
+        .number("Capacity", &Row::capacity)
+        .answer(context, "ID",
+                [&](const Row* row) { return state::shown_volume(context.view, plugins, *row); });
+}
+
+Result<Json> csi_plugin_window(Context& context) {
+    using Row = schema::CsiPlugin;
+    const state::CsiPluginSummaries plugins = state::csi_plugins(context.view);
+    std::vector<const Row*> rows;
+    for (const auto& [id, summary] : plugins) rows.push_back(&summary.plugin);
+    return Window{std::move(rows)}
+        .id(&Row::id)
+        .text("ID", &Row::id)
+        .text("Provider", &Row::provider)
+        .answer(context, "ID", [](const Row* row) { return *row; });
 }
 
 Result<Json> namespace_window(Context& context) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/csi_rules.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "sim/checkers/stored_job.hpp"
@@ -24,6 +25,7 @@ bool has_just_drained(const schema::Node& node) {
 // Returns true if a drain must wait for this allocation. System jobs may be exempt from a drain,
 // and a node may report a lost allocation as running at any time.
 bool holds_up_drain(const state::AllocationRow& row) {
+    if (std::ranges::any_of(row.job->task_groups(), schema::runs_csi_plugin)) return false;
     return !row.client_terminal() && !row.job->type().starts_with("sys") &&
            row.body.alloc_states().empty();
 }

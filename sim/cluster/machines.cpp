@@ -2,6 +2,7 @@
 #include "sim/cluster/machines.hpp"
 
 #include "engine/base/release.hpp"
+#include "engine/schema/csi_rules.hpp"
 #include "engine/schema/host_volumes.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node_attributes.hpp"
@@ -102,7 +103,8 @@ struct Equipment {
 
     void add(const schema::TaskGroup& group) {
         for (const auto& network : group.networks()) add(network);
-        volumes.merge(volume_names_of(group));
+        if (!schema::uses_csi_volume(group)) volumes.merge(volume_names_of(group));
+        if (schema::runs_csi_plugin(group)) attributes[schema::csi_attribute] = "1";
         for (const schema::Task& task : group.tasks()) {
             drivers.insert(task.driver());
             attributes["driver." + task.driver()] = "1";

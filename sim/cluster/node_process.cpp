@@ -11,6 +11,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/state/types.hpp"
+#include "sim/cluster/simulated_storage.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/releases/releases.hpp"
 
@@ -55,6 +56,8 @@ Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
     config.node = node_;
     config.region = world.scenario.cluster.region;
     config.alloc_dir = "/var/lib/drover/alloc";
+    config.csi_dir = is_current() ? "/var/lib/drover/csi" : "";
+    plugin_ = {};  // each agent starts its own
     config.runs_checks = true;
     config.crashes = crashes_;
     config.disk_percent_max = gc_disk_percent;
@@ -152,6 +155,7 @@ void NodeProcess::lose(World& world) {
     launching_.clear();
     networks_.clear();
     volumes_.reboot();
+    world.part<SimulatedStorage>().reboot(id());
     running_ = 0;
     world.notify(&Observer::machine_changed, world.endpoint_of_node(number_));
     world.marks.add("node.lost");
@@ -274,6 +278,7 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
               [&](client::StartTask& one) {
                   finish_setup(world, one);
                   volumes_.check_start(world, *this, one);
+                  world.part<SimulatedStorage>().check_start(world, *this, one);
                   if (!crashes_on(world, one)) start_task(world, one);
               },
               [&](client::RunSetupStep& one) { run_setup_step(world, one); },
@@ -285,6 +290,10 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
               },
               [&](client::FetchIdentity& one) { fetch_identity(world, one); },
               [&](client::RunVolumePlugin& one) { volumes_.run_plugin(world, *this, one); },
+              [&](client::CallCsiPlugin& one) {
+                  world.part<SimulatedStorage>().call(world, *this, one);
+              },
+              [&](client::SupervisePlugin& one) { plugin_.supervise(world, *this, one); },
               [&](client::RecoverTask& one) { recover_task(world, one); },
               [&](client::StopTask& one) { stop_task(world, one); },
               [&](client::DestroyTask& one) { destroy_task(world, one.key); },

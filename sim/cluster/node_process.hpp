@@ -20,6 +20,7 @@
 #include "sim/cluster/node_integrations.hpp"
 #include "sim/cluster/node_link.hpp"
 #include "sim/cluster/node_networks.hpp"
+#include "sim/cluster/node_plugin.hpp"
 #include "sim/cluster/node_templates.hpp"
 #include "sim/cluster/node_volumes.hpp"
 #include "sim/cluster/requests.hpp"
@@ -129,6 +130,7 @@ public:
 
     [[nodiscard]] NodeLink& link() { return link_; }
     [[nodiscard]] NodeVolumes& volumes() { return volumes_; }
+    [[nodiscard]] NodePlugin& plugin() { return plugin_; }
     [[nodiscard]] NodeTemplates& templates() { return templates_; }
     [[nodiscard]] const NodeTemplates& templates() const { return templates_; }
     [[nodiscard]] NodeIntegrations& integrations() { return integrations_; }
@@ -282,6 +284,7 @@ private:
     NodeTemplates templates_;
     NodeIntegrations integrations_;
     NodeVolumes volumes_;
+    NodePlugin plugin_;
     std::map<client::TaskKey, Task> tasks_;
     std::map<client::TaskKey, Instant> destroyed_at_;
     std::set<client::TaskKey> failed_starts_;

@@ -7,6 +7,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/schema/task.pb.h"
 #include "sim/cluster/node_process.hpp"
+#include "sim/cluster/simulated_storage.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -204,6 +205,9 @@ std::string NodeProcess::overdue_work(const World& world, const state::StateView
                    identity;
     }
     if (auto difference = volumes_.difference(*this, view); !difference.empty()) return difference;
+    if (auto left = world.part<SimulatedStorage>().leftovers(*this, view); !left.empty())
+        return left;
+    if (!plugin_.is_healthy()) return "the driver plugin of " + name() + " is not restarted";
     return integrations_.overdue_work(world);
 }
 

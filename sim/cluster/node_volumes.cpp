@@ -54,6 +54,7 @@ client::VolumePluginEnded NodeVolumes::end_call(World& world, const NodeProcess&
 void NodeVolumes::check_start(World& world, const NodeProcess& node,
                               const client::StartTask& start) {
     for (const auto& binding : start.allocation->allocated_resources().shared().volumes()) {
+        if (binding.has_csi()) continue;
         const auto requests = start.job->group(start.allocation->task_group())
                                   .value_or(schema::TaskGroup{})
                                   .volumes();

@@ -105,6 +105,9 @@ ImportedStatePtr import_state(const Backup& backup, Scrubber scrubber) {
     copy_table<state::PeriodicLaunches>(from, to);
     copy_table<state::HostVolumes>(from, to);
     copy_table<state::VolumeClaims>(from, to);
+    copy_table<state::CsiVolumes>(from, to);
+    copy_table<state::CsiAttachments>(from, to);
+    copy_table<state::CsiNodes>(from, to);
     copy_table<state::NodePools>(from, to);
     copy_table<state::Namespaces>(from, to);
     copy_table<state::AutopilotSettings>(from, to);

@@ -86,6 +86,18 @@ void fill_completion(wire::ClientInput& out, const client::Input& input) {
                 ended.set_bytes(one.bytes);
                 ended.set_error(one.error);
             },
+            [&](const client::CsiCallEnded& one) {
+                auto& ended = *out.mutable_csi_call_ended();
+                ended.set_call(one.call);
+                ended.set_code(static_cast<std::uint32_t>(one.status.code));
+                ended.set_message(one.status.message);
+                ended.set_response(one.response);
+            },
+            [&](const client::PluginObserved& one) {
+                out.mutable_plugin_observed()->set_name(one.name);
+                out.mutable_plugin_observed()->set_state(static_cast<std::uint32_t>(one.state));
+                out.mutable_plugin_observed()->set_reason(one.reason);
+            },
             [&](const client::ScriptEnded& one) {
                 fill(*out.mutable_script_ended()->mutable_key(), one.key);
                 *out.mutable_script_ended()->mutable_script() = *one.script;
@@ -340,6 +352,17 @@ std::optional<client::Effect> task_effect_of(const wire::ClientEffect& effect) {
             return client::RunVolumePlugin{
                 std::make_shared<const schema::HostVolume>(effect.run_volume_plugin().volume()),
                 effect.run_volume_plugin().deletes()};
+        case Kind::kCallCsiPlugin: {
+            const auto& one = effect.call_csi_plugin();
+            return client::CallCsiPlugin{
+                one.call(),    key_of(one.plugin()),
+                one.socket(),  one.method(),
+                one.request(), Duration{one.timeout_ns()},
+                one.creates(), {one.removes().begin(), one.removes().end()}};
+        }
+        case Kind::kSupervisePlugin:
+            return client::SupervisePlugin{effect.supervise_plugin().name(),
+                                           effect.supervise_plugin().restarts()};
         case Kind::kCancelSetup:
             return client::CancelSetup{key_of(effect.cancel_setup())};
         case Kind::kFetchIdentity:

@@ -2,6 +2,7 @@
 #include "sim/run/assembly.hpp"
 
 #include "sim/checkers/checkers.hpp"
+#include "sim/cluster/simulated_storage.hpp"
 #include "sim/faults/disk_faults.hpp"
 #include "sim/faults/faults.hpp"
 #include "sim/faults/machine_faults.hpp"
@@ -9,6 +10,7 @@
 #include "sim/narration/narrator.hpp"
 #include "sim/workloads/acl_tokens.hpp"
 #include "sim/workloads/backups.hpp"
+#include "sim/workloads/csi_operators.hpp"
 #include "sim/workloads/drains.hpp"
 #include "sim/workloads/event_subscribers.hpp"
 #include "sim/workloads/list_readers.hpp"
@@ -44,6 +46,8 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(MachineFaults{});
     parts.add(DiskFaults{root});
     parts.add(VolumeOperators{scenario, root});
+    parts.add(SimulatedStorage{root});
+    parts.add(CsiOperators{scenario, root});
     // The narrator reads whole tables, which would take too long in a large world.
     if (trace.is_written() && !scenario.large) parts.add(Narrator{write_note_to_trace});
     if (add_parts) add_parts(parts);

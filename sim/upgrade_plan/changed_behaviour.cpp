@@ -78,11 +78,19 @@ constexpr TaskRule task_rules[]{
                 (in.task.driver() == "raw_exec" && !in.task.user().empty());
      },
      "The task gets its user's HOME, USER and LOGNAME."},
+    {[](auto& in) { return in.task.has_csi_plugin_config(); },
+     "The task becomes a CSI plugin at its next start, and its job needs csi-register-plugin."},
+    {[](auto& in) {
+         return std::ranges::any_of(in.task.volume_mounts(),
+                                    [](const auto& one) { return !one.selinux_label().empty(); });
+     },
+     "selinux_label takes effect."},
 };
 
 constexpr std::pair<const char*, const char*> changed_keys[]{
     {"server.authoritative_region",
      "After finalizing, the authority's policies, roles and global tokens replace this region's."},
+    {"plugin_dir", "The agent runs each program there that has a plugin block."},
     {"ui", "The block takes effect, and /ui is served unless ui.enabled is false."},
     {"client.template.max_stale", "Set it to \"0s\" to read only from Consul's leader, as before."},
     {"server.job_max_source_size", "A job file's variables count towards it."},

@@ -19,11 +19,13 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"agent/api/", ". > routes > http > json"},
         {"agent/cli/", "commands > ."},
         {"agent/client/",
-         ". > consul_vault > templates identity artifacts fingerprint volumes > task_dir network "
+         ". > consul_vault plugins > templates identity artifacts fingerprint volumes > task_dir "
+         "network "
          "checks"},
         {"agent/client/artifacts/", ". > getter"},
         {"agent/server/", ". > login membership > keyring"},
-        {"drivers/", ". > docker podman exec raw_exec java qemu mock_driver nvidia > shared"},
+        {"drivers/",
+         ". > docker podman exec raw_exec java qemu mock_driver nvidia external > shared"},
         {"drivers/shared/",
          "process container > alloc_dir > executor alloc_exec fingerprint > "
          "isolation cgroup logs > os plugin"},
@@ -33,7 +35,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "scheduler state/query > state acl/policy > cron jobspec/hcl raft > schema > base"},
         {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
         {"io/",
-         "http transport store address_template recording > tls > net disk curl > runtime "
+         "http transport store address_template recording > tls > net disk curl grpc > runtime "
          "time_zones"},
         {"sim/",
          "cli > what_if upgrade_plan replay real > upgrade_proof shrink timeline crash_points "

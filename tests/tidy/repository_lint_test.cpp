@@ -241,8 +241,9 @@ TEST(Lint, the_arrows_of_the_house_hold) {
             const std::string header = included(file.lines[i]);
             const std::string folder = header.substr(0, header.find('/'));
             if (std::find(folders().begin(), folders().end(), folder) == folders().end()) continue;
-            const bool is_runtime =
-                header.starts_with("io/runtime/") || header.starts_with("io/curl/");
+            const bool is_runtime = header.starts_with("io/runtime/") ||
+                                    header.starts_with("io/curl/") ||
+                                    header.starts_with("io/grpc/");
             if (from->first == "drivers" && is_runtime) continue;
             const bool leaves_simulation = file.path.starts_with("sim/cli/") ||
                                            file.path.starts_with("sim/real/") ||

@@ -1,4 +1,4 @@
-// The lists of dynamic host volumes and their claims.
+// The lists of dynamic host volumes and their claims, and of CSI volumes and plugins.
 import { after, before, describe, test } from "node:test";
 import { Agent, until } from "./harness/agent";
 import { jobFile } from "./harness/jobs";
@@ -22,6 +22,22 @@ describe("volumes", () => {
       await tab.go("storage/claims");
       await tab.page.getByRole("link", { name: "ledger" }).click();
       await tab.sees("single-node-writer");
+    }),
+  );
+
+  test(
+    "a CSI volume leads to its plugin, which is not healthy",
+    inTab(agent, async (tab) => {
+      await tab.go("storage/CSI");
+      await tab.sees("There are no CSI volumes");
+      await agent.run(jobFile("nfs", { task: 'csi_plugin {\nid = "shares"\ntype = "node"\n}' }));
+      const modes = [{ AccessMode: "multi-node-multi-writer", AttachmentMode: "file-system" }];
+      await agent.api("volume/csi/photos", {
+        Volumes: [{ ID: "photos", PluginID: "shares", RequestedCapabilities: modes }],
+      });
+      await tab.sees("photos");
+      await tab.page.getByRole("link", { name: "shares" }).click();
+      await tab.sees("0 of 1");
     }),
   );
 });

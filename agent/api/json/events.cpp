@@ -41,6 +41,10 @@ JsonValue::Object payload_of(const Event& event) {
             return {{"AuthMethod", auth_method_json(event.auth_method())}};
         case Event::kBindingRule:
             return {{"ACLBindingRule", binding_rule_json(event.binding_rule())}};
+        case Event::kCsiVolume:
+            return {{"Volume", schema::to_json_value(event.csi_volume())}};
+        case Event::kCsiNode:
+            return {{"NodePlugins", schema::to_json_value(event.csi_node())}};
         case Event::kHostVolume:
             return {{"Volume", schema::to_json_value(event.host_volume())}};
         case Event::kVariable:

@@ -221,8 +221,9 @@ JsonValue whole_node(const schema::Node& node) {
     const auto& resources = node.node_resources();
     whole.set("Drain", node.has_drain_strategy());
     whole.set("IdentitySigningKeyID", "");  // servers do not record a node's identity
-    whole.set("CSIControllerPlugins", JsonValue::Object{});
-    whole.set("CSINodePlugins", JsonValue::Object{});
+    if (node.csi_controller_plugins().empty())
+        whole.set("CSIControllerPlugins", JsonValue::Object{});
+    if (node.csi_node_plugins().empty()) whole.set("CSINodePlugins", JsonValue::Object{});
     whole.set("Resources",
               legacy_resources(resources.cpu().cpu_shares(), 0, resources.memory().memory_mb(),
                                resources.disk().disk_mb(), networks_of(resources.networks())));

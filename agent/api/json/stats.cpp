@@ -120,8 +120,11 @@ JsonValue host_stats_json(const std::string& alloc_dir) {
 }
 
 JsonValue allocation_stats_json(const Uuid& allocation, const std::string& task,
-                                const drivers::MainProcesses& main) {
+                                const drivers::MainProcesses& main,
+                                const std::map<std::string, drivers::ReportedUsage>& reported) {
     auto uses = drivers::measure_allocation(allocation.text(), sampling_interval, main);
+    for (const auto& [name, one] : reported)
+        uses[name] = {{one.memory_bytes, one.percent, one.mhz, one.system_percent}, {}, {}};
     if (!task.empty()) std::erase_if(uses, [&](const auto& one) { return one.first != task; });
     return allocation_json(uses);
 }

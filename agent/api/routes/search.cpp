@@ -37,6 +37,13 @@ std::vector<std::string> names(const Rows& rows) {
     return all;
 }
 
+std::vector<std::string> csi_ids(const schema::Response& response) {
+    std::vector<std::string> ids;
+    for (const auto& one : response.csi().volumes()) ids.emplace_back(one.id());
+    for (const auto& one : response.csi().plugins()) ids.emplace_back(one.id());
+    return ids;
+}
+
 constexpr std::array kinds{
     Kind{"jobs", false,
          [](schema::Query& query) {
@@ -76,6 +83,8 @@ constexpr std::array kinds{
          }},
     Kind{"host_volumes", false, [](schema::Query& query) { query.mutable_list_host_volumes(); },
          [](const schema::Response& response) { return uuids(response.host_volumes().volumes()); }},
+    Kind{"volumes", false, [](schema::Query& query) { query.mutable_list_csi_volumes(); }, csi_ids},
+    Kind{"plugins", false, [](schema::Query& query) { query.mutable_list_csi_plugins(); }, csi_ids},
     Kind{"vars", false, [](schema::Query& query) { query.mutable_list_variables(); },
          [](const schema::Response& response) {
              std::vector<std::string> paths;
@@ -84,8 +93,8 @@ constexpr std::array kinds{
          }},
 };
 
-// Drover has no object of these kinds.
-constexpr std::array empty_kinds{"plugins", "volumes"};
+// Servers of earlier releases cannot list these.
+constexpr std::array<std::string_view, 4> later_kinds{"vars", "host_volumes", "plugins", "volumes"};
 
 bool may_begin_uuid(const std::string& prefix) {
     return std::all_of(prefix.begin(), prefix.end(),
@@ -130,8 +139,7 @@ private:
     bool may_leave_out(const Kind& kind, const schema::Response& response) {
         if (wanted_ != "all") return false;
         if (response.failure().code() != static_cast<std::uint32_t>(Errc::permission_denied))
-            return std::string_view{kind.name} == "vars" ||
-                   std::string_view{kind.name} == "host_volumes";
+            return std::ranges::count(later_kinds, kind.name) != 0;
         refusal_ = response;
         return !response.caller().empty();
     }
@@ -168,11 +176,6 @@ private:
     }
     void finish() {
         if (refusal_.has_failure() && matches_.object()->empty()) return exchange_->fail(refusal_);
-        for (const char* name : empty_kinds) {
-            if (wanted_ != "all" && wanted_ != name) continue;
-            matches_.set(name, JsonValue::Array{});
-            truncations_.set(name, false);
-        }
         JsonValue json = JsonValue::Object{{"Matches", matches_}, {"Truncations", truncations_}};
         add_query_meta(json, last_);
         exchange_->answer(json, &last_);
@@ -197,7 +200,6 @@ void route_search(const ExchangePtr& exchange, const Rest& rest) {
     if (wanted.empty()) wanted = "all";
     std::set<std::string> known{"all"};
     for (const auto& kind : kinds) known.insert(kind.name);
-    known.insert(empty_kinds.begin(), empty_kinds.end());
     if (!known.contains(wanted)) {
         return exchange->fail(
             400, "Context \"" + wanted +

@@ -107,6 +107,7 @@ Result<void> apply_flags(Config& config, const Flags& flags) {
     take_text(flags, "preferred-address-family", config.client.preferred_address_family);
     take_text(flags, "alloc-dir", config.client.alloc_dir);
     take_text(flags, "host-volumes-dir", config.client.host_volumes_dir);
+    take_text(flags, "plugin-dir", config.client.plugin_dir);
     take_text(flags, "host-volume-plugin-dir", config.client.host_volume_plugin_dir);
     take_text(flags, "state-dir", config.client.state_dir);
     take_text(flags, "encrypt", config.security.gossip_key);

@@ -45,6 +45,7 @@ std::vector<Command> in_table_order() {
                                 fmt_commands,
                                 volume_commands,
                                 host_volume_commands,
+                                csi_volume_commands,
                                 scaling_commands,
                                 server_commands,
                                 service_commands,
@@ -109,8 +110,8 @@ const std::vector<Noun>& nouns() {
         {"fmt", "Format job files and configuration files", {}, true},
         {"agent-info", "Show the state of an agent", {}, true},
         {"check", "Check the health of an agent", {}, true},
-        {"volume", "Create and inspect dynamic host volumes", {}, true},
-        {"plugin", "List storage plugins", {}, true},
+        {"volume", "Create and inspect host volumes and CSI volumes", {}, true},
+        {"plugin", "Inspect CSI plugins", {}, true},
         {"ui", "Open the web UI"},
         {"system", "Run garbage collection and other maintenance", {}, true},
         {"version", "Print Drover's version", {}, true}};

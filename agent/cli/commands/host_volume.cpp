@@ -1,4 +1,5 @@
-// The commands that show, create and delete one dynamic host volume or claim.
+// The commands that show, create and delete one dynamic host volume or claim. Those that also take
+// a CSI volume pass it on to csi_volume.cpp.
 #include <iostream>
 
 #include "agent/cli/commands/tables.hpp"
@@ -46,14 +47,38 @@ constexpr const char* example_volume_json = R"({
 }
 )";
 
-constexpr FlagSpec host_type_flag{"type", true, "volume type; only host is valid"};
+constexpr const char* example_csi_hcl = R"(# Create this volume with: drover volume create FILE
+type      = "csi"
+id        = "data"  # the source in a job's volume block
+plugin_id = "disks" # the id in the plugin's csi_plugin block
 
-bool has_host_type(const Invocation& invocation) {
+capacity_min = "10GiB"
+
+# Jobs may use only the modes that are listed here.
+capability {
+  access_mode     = "single-node-writer"
+  attachment_mode = "file-system"
+}
+
+# The plugin's manual says what belongs here.
+parameters {}
+secrets {}
+)";
+
+constexpr const char* example_csi_json = R"({
+  "type": "csi",
+  "id": "data",
+  "plugin_id": "disks",
+  "capacity_min": "10GiB",
+  "capability": [{"access_mode": "single-node-writer", "attachment_mode": "file-system"}]
+}
+)";
+
+bool has_valid_type(const Invocation& invocation) {
     const std::string type = invocation.flags.value_or("type", "host");
-    if (type != "host")
-        report_error("-type=" + drover::quoted(type) +
-                     ": write host, because Drover has no CSI volumes");
-    return type == "host";
+    if (type == "host" || type == "csi") return true;
+    report_error("-type=" + drover::quoted(type) + ": write csi or host");
+    return false;
 }
 
 struct VolumeTarget {
@@ -102,8 +127,11 @@ std::string host_volume_text(const JsonValue& volume) {
 }
 
 int put_volume(const Invocation& invocation, const std::string& verb, const std::string& done) {
-    const auto volume = read_volume_file(invocation.arguments()[0]);
-    if (!volume) return report_error("Error reading the volume: " + volume.error().message);
+    const auto file = read_volume_file(invocation.arguments()[0]);
+    if (!file) return report_error("Error reading the volume: " + file.error().message);
+    const auto* const volume = std::get_if<schema::HostVolume>(&*file);
+    if (volume == nullptr)
+        return put_csi_volume(invocation, std::get<schema::CsiVolume>(*file), verb == "create");
     JsonValue json = schema::to_json_value(*volume);
     if (const std::string* const id = invocation.flags.value("id")) {
         Parameters where{{"type", "host"}};
@@ -129,8 +157,25 @@ int put_volume(const Invocation& invocation, const std::string& verb, const std:
 }
 
 int volume_delete(const Invocation& invocation) {
-    if (!has_host_type(invocation)) return 1;
-    auto target = find_host_volume(*invocation.api, invocation.arguments()[0]);
+    if (!has_valid_type(invocation)) return 1;
+    const std::string& word = invocation.arguments()[0];
+    const std::string type = invocation.flags.value_or("type", "");
+    if (type == "csi") return delete_csi_volume(invocation);
+    auto target = find_host_volume(*invocation.api, word);
+    if (type.empty()) {
+        const auto csi = invocation.api->get("/v1/volume/csi/" + segment(word));
+        const bool is_also_host =
+            target ? !Uuid::from_text(word) : target.error().code == Errc::conflict;
+        if (csi && is_also_host)
+            return report_error("Error: " + drover::quoted(word) +
+                                " names a host volume and a CSI volume; add -type");
+        if (csi) return delete_csi_volume(invocation);
+        if (csi.error().code != Errc::not_found && !Uuid::from_text(word))
+            return report_error("Error looking for a CSI volume of that name: " +
+                                csi.error().message + "; add -type");
+    }
+    if (target && invocation.flags.value("secret") != nullptr)
+        return report_error("-secret is only for CSI volumes");
     if (!target) return report_error("Error finding the volume: " + target.error().message);
     if (invocation.flags.on("force")) target->parameters.emplace_back("force", "true");
     const auto reply = invocation.api->remove("/v1/volume/host/" + target->id, target->parameters);
@@ -155,10 +200,12 @@ int volume_claim_delete(const Invocation& invocation) {
 }
 
 int volume_init(const Invocation& invocation) {
-    if (!has_host_type(invocation)) return 1;
+    if (!has_valid_type(invocation)) return 1;
     const bool is_json = invocation.flags.on("json");
     std::string name = is_json ? "volume.json" : "volume.hcl";
     if (!invocation.arguments().empty()) name = invocation.arguments()[0];
+    if (invocation.flags.value_or("type", "csi") == "csi")
+        return write_example("volume", name, is_json ? example_csi_json : example_csi_hcl);
     return write_example("volume", name, is_json ? example_volume_json : example_volume_hcl);
 }
 
@@ -192,30 +239,34 @@ std::vector<Command> host_volume_commands() {
         {.names = {"volume init"},
          .usage = "[options] [filename]",
          .summary = "Write an example volume file",
-         .flags = {host_type_flag, {"json", false, "write JSON instead of HCL"}},
+         .flags = {{"type", true, "volume type: csi (the default) or host"},
+                   {"json", false, "write JSON instead of HCL"}},
          .arguments = {0, 1},
          .run = volume_init,
          .uses_api = false},
         {.names = {"volume create"},
          .usage = "[options] <path>",
-         .summary = "Create or resize a dynamic host volume",
-         .help = "The servers choose a node, and its plugin creates the volume. Use - as the path "
+         .summary = "Create or resize a dynamic host volume or a CSI volume",
+         .help = "The command waits until the plugin has created the volume. Use - as the path "
                  "to read from standard input.",
          .flags = put_flags,
          .arguments = {1, 1},
          .run = [](const Invocation& one) { return put_volume(one, "create", "Created"); }},
         {.names = {"volume register"},
          .usage = "[options] <path>",
-         .summary = "Offer an existing path of a node as a dynamic host volume",
-         .help = "The file needs node_id and host_path. Drover never deletes such a path.",
+         .summary = "Offer existing storage as a volume",
+         .help = "A CSI volume needs external_id. A host volume needs node_id and host_path, and "
+                 "Drover never deletes that path.",
          .flags = put_flags,
          .arguments = {1, 1},
          .run = [](const Invocation& one) { return put_volume(one, "register", "Registered"); }},
         {.names = {"volume delete"},
          .usage = "[options] <volume>",
          .summary = "Delete an unused volume and its data",
-         .help = "Give the volume's name, or at least four characters of its ID.",
-         .flags = {host_type_flag,
+         .help = "Give a CSI volume's ID. For a host volume, give its name or at least four "
+                 "characters of its ID.",
+         .flags = {{"type", true, "volume type: csi or host (default: the one that exists)"},
+                   {"secret", true, "a secret for a CSI plugin, as key=value; may be repeated"},
                    {"force", false,
                     "also if the node is down or the plugin fails; the data then stays"}},
          .arguments = {1, 1},

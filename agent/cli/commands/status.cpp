@@ -49,6 +49,9 @@ int any_status(const Invocation& invocation) {
         {"evals", "eval status"},
         {"nodes", "node status"},
         {"deployment", "deployment status"},
+        {"host_volumes", "volume status"},
+        {"volumes", "volume status"},
+        {"plugins", "plugin status"},
         {"node_pools", "node pool info"},
         {"namespaces", "namespace status"}};
     const auto command = commands.find(kind);

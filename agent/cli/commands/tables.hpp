@@ -5,6 +5,10 @@
 
 #include "agent/cli/command.hpp"
 
+namespace drover::schema {
+class CsiVolume;
+}
+
 namespace drover::agent::cli {
 
 [[nodiscard]] std::vector<Command> agent_commands();
@@ -42,6 +46,11 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> volume_commands();
 [[nodiscard]] std::vector<Command> host_volume_commands();
 int show_host_volume(const Invocation& invocation, const schema::JsonValue& stub);
+[[nodiscard]] std::vector<Command> csi_volume_commands();
+int show_csi_volume(const Invocation& invocation, const schema::JsonValue& stub);
+int show_csi_plugin(const Invocation& invocation, const schema::JsonValue& stub);
+int put_csi_volume(const Invocation& invocation, const schema::CsiVolume& volume, bool creates);
+int delete_csi_volume(const Invocation& invocation);
 [[nodiscard]] std::vector<Command> scaling_commands();
 [[nodiscard]] std::vector<Command> server_commands();
 [[nodiscard]] std::vector<Command> service_commands();

@@ -38,7 +38,7 @@ Result<JsonValue> ask_listing(const Invocation& invocation, const Listing& listi
     if (!reply) return tl::unexpected{reply.error()};
     JsonValue::Array rows = elements(reply->json);
     const auto is_named = [&](const JsonValue& one) {
-        return text(one, "Name") == invocation.arguments()[0];
+        return text(one, listing.type == "csi" ? "ID" : "Name") == invocation.arguments()[0];
     };
     if (!invocation.arguments().empty() && std::ranges::any_of(rows, is_named))
         std::erase_if(rows, std::not_fn(is_named));
@@ -79,8 +79,11 @@ int show_listings(const Invocation& invocation, const std::string& what,
         return report_error("Error listing " + what + ": no " + what + " with prefix or ID \"" +
                             invocation.arguments()[0] + "\" found");
     }
-    if (what == "volumes" && all.size() == 1 && !invocation.arguments().empty())
-        return show_host_volume(invocation, all.front());
+    if (what != "claims" && all.size() == 1 && !invocation.arguments().empty()) {
+        if (what == "plugins") return show_csi_plugin(invocation, all.front());
+        return (all.front().find("NodeID") != nullptr ? show_host_volume : show_csi_volume)(
+            invocation, all.front());
+    }
     if (const auto code = print_as_asked(invocation, all)) return *code;
     std::cout << shown;
     return 0;
@@ -112,19 +115,19 @@ int plugin_status(const Invocation& invocation) {
                            Row{"ID", "Provider", "ControllersHealthy", "NodesHealthy"}}});
 }
 
-constexpr FlagSpec only_rows_flag{"short", false, "print only the list (always on)"};
+constexpr FlagSpec only_rows_flag{"short", false, "omit a plugin's instances and allocations"};
 
 }  // namespace
 
 std::vector<Command> volume_commands() {
     return {{.names = {"volume status"},
              .usage = "[options] [volume]",
-             .summary = "List dynamic host volumes, or show one",
+             .summary = "List dynamic host volumes and CSI volumes, or show one",
              .help = "Give the start of a volume's name or ID. The list does not include the host "
                      "volumes in a client's configuration.",
              .flags = {{"type", true, "volume type: csi or host (default: both)"},
                        {"node", true, "list only the volumes of this node"},
-                       {"node-pool", true, "list only the volumes of this node pool"},
+                       {"node-pool", true, "list only the host volumes of this node pool"},
                        {"short", false, "omit a volume's capabilities and allocations"},
                        json_flag,
                        template_flag,
@@ -144,8 +147,8 @@ std::vector<Command> volume_commands() {
              .run = volume_claim_list},
             {.names = {"plugin status"},
              .usage = "[options] [plugin]",
-             .summary = "List CSI plugins",
-             .help = "The list is always empty, because Drover runs no CSI plugins.",
+             .summary = "List CSI plugins, or show one",
+             .help = "Driver and device plugins appear in `drover node status`.",
              .flags = {{"type", true, "plugin type; only csi is valid"},
                        only_rows_flag,
                        json_flag,

@@ -26,7 +26,37 @@ void renew_attributes(schema::Node& node, const std::string& driver,
     schema::set_attributes(node, found);
 }
 
+void set_fingerprint(schema::Node& node, schema::DriverInfo& reported,
+                     const drivers::DriverFingerprint& now) {
+    reported.set_detected(now.health != Health::undetected);
+    reported.set_healthy(now.health == Health::healthy);
+    reported.set_health_description(now.description);
+    reported.set_update_time(io::wall_now().value());
+    reported.clear_attributes();
+    for (const auto& [key, value] : now.attributes) {
+        auto& pair = *reported.add_attributes();
+        pair.set_key(key);
+        pair.set_value(value);
+    }
+    renew_attributes(node, reported.name(), now.attributes);
+}
+
 }  // namespace
+
+void put_driver(schema::Node& node, const std::string& name,
+                const drivers::DriverFingerprint& now) {
+    auto& all = *node.mutable_drivers();
+    if (std::ranges::count(all, name, &schema::DriverInfo::name) == 0) {
+        all.Add()->set_name(name);
+        std::sort(all.begin(), all.end(),
+                  [](const auto& a, const auto& b) { return a.name() < b.name(); });
+    }
+    schema::DriverInfo& reported = *std::ranges::find(all, name, &schema::DriverInfo::name);
+    const schema::DriverInfo before = reported;
+    set_fingerprint(node, reported, now);
+    if (before.update_time() != 0 && before.healthy() == reported.healthy())
+        reported.set_update_time(before.update_time());
+}
 
 RuntimeFingerprints fingerprint_runtimes(const drivers::DriverRegistry& registry) {
     RuntimeFingerprints found;
@@ -49,17 +79,7 @@ bool update_runtimes(schema::Node& node, const RuntimeFingerprints& engines) {
         const bool was_asked = !ParallelProbes::is_left_out(reported.health_description());
         if (was_asked && reported.detected() == detected && reported.healthy() == healthy) continue;
         has_changed = true;
-        reported.set_detected(detected);
-        reported.set_healthy(healthy);
-        reported.set_health_description(now.description);
-        reported.set_update_time(io::wall_now().value());
-        reported.clear_attributes();
-        for (const auto& [key, value] : now.attributes) {
-            auto& pair = *reported.add_attributes();
-            pair.set_key(key);
-            pair.set_value(value);
-        }
-        renew_attributes(node, reported.name(), now.attributes);
+        set_fingerprint(node, reported, now);
     }
     return has_changed;
 }

@@ -17,6 +17,8 @@ using RuntimeFingerprints = std::map<std::string, drivers::DriverFingerprint>;  
 
 // Queries each container runtime, which may take several seconds.
 [[nodiscard]] RuntimeFingerprints fingerprint_runtimes(const drivers::DriverRegistry& registry);
+// Adds or replaces one driver. An unchanged fingerprint leaves the node unchanged.
+void put_driver(schema::Node& node, const std::string& name, const drivers::DriverFingerprint& now);
 // Updates the node's driver information. Returns false if no driver's health has changed.
 [[nodiscard]] bool update_runtimes(schema::Node& node, const RuntimeFingerprints& engines);
 

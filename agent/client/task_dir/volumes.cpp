@@ -4,14 +4,31 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
+
+#include "engine/client/csi_paths.hpp"
+#include "engine/state/types.hpp"
 
 namespace drover::agent {
+
+namespace {
+
+std::string bound_path(const schema::VolumeBinding& binding, const schema::Allocation& allocation,
+                       const std::string& csi_dir) {
+    if (!binding.has_csi()) return binding.host_path();
+    return client::csi_plugin_directory(csi_dir, binding.csi().plugin_id()) +
+           client::csi_target_path(state::to_uuid(binding.volume_id()),
+                                   state::to_uuid(allocation.id()));
+}
+
+}  // namespace
 
 Result<std::vector<drivers::TaskMount>> mounts_of(const schema::Task& task,
                                                   const schema::TaskGroup& group,
                                                   const schema::Allocation& allocation,
                                                   const std::string& index,
-                                                  const HostVolumes& volumes, bool own_root) {
+                                                  const HostVolumes& volumes, bool own_root,
+                                                  const std::string& csi_dir) {
     std::vector<drivers::TaskMount> mounts;
     for (const schema::VolumeMount& mount : task.volume_mounts()) {
         const auto refuse = [&](const std::string& why) {
@@ -27,8 +44,9 @@ Result<std::vector<drivers::TaskMount>> mounts_of(const schema::Task& task,
             std::ranges::find(dynamic, mount.volume(), &schema::VolumeBinding::request);
         if (bound == dynamic.end() && !volumes.contains(source))
             return refuse("this node has no host_volume \"" + source + "\" any more");
-        const HostVolume volume =
-            bound != dynamic.end() ? HostVolume{bound->host_path()} : volumes.at(source);
+        const HostVolume volume = bound != dynamic.end()
+                                      ? HostVolume{bound_path(*bound, allocation, csi_dir)}
+                                      : volumes.at(source);
         const std::string& path = volume.path;
         if (!own_root)
             return refuse(
@@ -42,6 +60,9 @@ Result<std::vector<drivers::TaskMount>> mounts_of(const schema::Task& task,
                           volume.read_only || request->read_only() || mount.read_only(),
                           mount.propagation_mode().empty() ? "private" : mount.propagation_mode(),
                           mount.selinux_label()});
+        if (std::error_code ignored;
+            bound != dynamic.end() && std::filesystem::is_block_file(path, ignored))
+            mounts.back().device_permissions = mounts.back().read_only ? "r" : "rw";
     }
     return mounts;
 }

@@ -1,4 +1,4 @@
-// Resolves a task's `volume_mount` blocks to the node's host volumes.
+// Resolves a task's `volume_mount` blocks to the node's host volumes and mounted CSI volumes.
 #pragma once
 
 #include <string>
@@ -16,6 +16,7 @@ namespace drover::agent {
 // driver gives tasks their own file system.
 [[nodiscard]] Result<std::vector<drivers::TaskMount>> mounts_of(
     const schema::Task& task, const schema::TaskGroup& group, const schema::Allocation& allocation,
-    const std::string& index, const HostVolumes& volumes, bool own_root);
+    const std::string& index, const HostVolumes& volumes, bool own_root,
+    const std::string& csi_dir);
 
 }  // namespace drover::agent

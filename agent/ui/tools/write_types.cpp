@@ -77,7 +77,8 @@ bool write_types(const char* path) {
     for (const Descriptor* const message :
          {Evaluation::descriptor(), JobDiff::descriptor(), JobSubmission::descriptor(),
           Variable::descriptor(), Namespace::descriptor(), NodePool::descriptor(),
-          HostVolume::descriptor(), HostVolumeClaim::descriptor(), AclObjects::descriptor()})
+          HostVolume::descriptor(), HostVolumeClaim::descriptor(), CsiVolume::descriptor(),
+          CsiPlugin::descriptor(), AclObjects::descriptor()})
         writer.declare(*message);
     std::ofstream out{path};
     writer.print(out);

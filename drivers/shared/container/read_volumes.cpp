@@ -168,6 +168,12 @@ void read_devices(ContainerBuilder& builder) {
                                 {"PathInContainer", inside.empty() ? on_host : inside},
                                 {"CgroupPermissions", rights.empty() ? "rwm" : rights}});
     }
+    for (const TaskMount& given : builder.spec.mounts) {
+        if (given.device_permissions.empty()) continue;
+        devices.push_back(ConfigValue::Object{{"PathOnHost", given.source},
+                                              {"PathInContainer", given.target},
+                                              {"CgroupPermissions", given.device_permissions}});
+    }
     if (!devices.empty()) builder.host["Devices"] = std::move(devices);
 }
 
@@ -180,6 +186,7 @@ void add_own_folders(ContainerBuilder& builder) {
     binds.push_back({spec.task_dir + "/local", "/local", label});
     binds.push_back({spec.task_dir + "/secrets", "/secrets", label});
     for (const TaskMount& mount : spec.mounts) {
+        if (!mount.device_permissions.empty()) continue;
         const std::string propagation = mount.propagation == "host-to-task"    ? "rslave"
                                         : mount.propagation == "bidirectional" ? "rshared"
                                                                                : "";

@@ -49,6 +49,7 @@ struct TaskMount {
     bool read_only = false;
     std::string propagation = "private";  // or "host-to-task", "bidirectional"
     std::string selinux_label{};          // "z" or "Z"; only container engines relabel
+    std::string device_permissions{};     // set for a device file: some of "rwm"
 };
 
 // A port that the allocation holds on the host, and the one on which the task listens for it.
@@ -106,6 +107,9 @@ struct TaskHandle {
     friend bool operator==(const TaskHandle&, const TaskHandle&) = default;
 };
 
+// The `opaque` of a task that a plugin has started begins with this.
+inline constexpr std::string_view plugin_handle_prefix = "plugin:";
+
 // The address that a driver gave a task, as a container's.
 struct TaskAddress {
     std::string address;               // empty: it has none of its own
@@ -152,6 +156,11 @@ struct TaskStatus {
     std::int64_t pid = 0;
     WallTime started_at{};
     TaskExit exit;
+};
+
+struct ReportedUsage {
+    std::uint64_t memory_bytes = 0;
+    double percent = 0, mhz = 0, system_percent = 0;  // percent of one core
 };
 
 struct DriverFingerprint {
@@ -207,6 +216,9 @@ public:
     // directory.
     [[nodiscard]] virtual Result<void> destroy(const TaskHandle& handle) = 0;
     [[nodiscard]] virtual Result<TaskStatus> inspect(const TaskHandle& handle) = 0;
+    // For a driver that gives no process ID, and measures its tasks itself. It does not block.
+    virtual std::optional<ReportedUsage> reported_usage(const TaskHandle&) { return std::nullopt; }
+
     // Runs a further command inside a task that runs: with its files, rights and limits.
     [[nodiscard]] virtual Result<std::unique_ptr<ExecSession>> exec(const TaskHandle& handle,
                                                                     const ExecCommand& command,

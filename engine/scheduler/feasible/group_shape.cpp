@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "engine/scheduler/feasible/text.hpp"
+#include "engine/schema/csi_rules.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 
@@ -202,10 +203,7 @@ std::string network_objection(const GroupShape& shape, const schema::Node& node)
 
 std::string volume_objection(const GroupShape& shape, const schema::Node& node) {
     for (const auto& request : shape.group->volumes()) {
-        // No node here offers volumes of other types: better not placed than without its data.
-        if (request.type() != "host" && !request.type().empty()) {
-            return "missing CSI Volume " + request.source();
-        }
+        if (request.type() == "csi") continue;
         const std::string source =
             request.source() + (request.per_alloc() ? shape.volume_suffix : "");
         if (shape.dynamic_volumes.covers(request.name())) continue;
@@ -262,8 +260,10 @@ std::string first_failing(const std::vector<Condition>& conditions, const schema
 
 std::string volume_suffix_of(const schema::TaskGroup& group, std::string_view allocation) {
     const auto& volumes = group.volumes();
-    const bool own = std::any_of(volumes.begin(), volumes.end(),
-                                 [](const auto& one) { return one.per_alloc() || one.sticky(); });
+    const bool own = std::any_of(volumes.begin(), volumes.end(), [](const auto& one) {
+        return one.per_alloc() || one.sticky() ||
+               (one.type() == "csi" && schema::shares_one_node(one.access_mode()));
+    });
     const auto open = allocation.rfind('[');
     return own && open != std::string_view::npos ? std::string{allocation.substr(open)}
                                                  : std::string{};

@@ -5,6 +5,7 @@
 
 #include "engine/schema/host_volumes.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/state/csi.hpp"
 #include "engine/state/host_volumes.hpp"
 
 namespace drover::scheduler {
@@ -44,6 +45,45 @@ Result<schema::VolumeBinding> binding_for(const schema::HostVolume& volume,
     return binding;
 }
 
+// Two jobs that were planned at the same time may both have found the volume free.
+bool has_rival_claim(const state::StateView& view, const Uuid& node,
+                     const schema::Allocation& allocation, const schema::CsiBinding& binding) {
+    for (const auto& attachment :
+         state::attachments_of(view.tables(), {allocation.namespace_(), binding.volume_id()})) {
+        for (const schema::CsiClaim& claim : attachment->claims()) {
+            if (claim.state() == schema::CsiClaim::RELEASED ||
+                !schema::conflict(claim.usage(), binding.usage(),
+                                  state::to_uuid(attachment->node_id()) == node))
+                continue;
+            const state::AllocationPtr row = view.allocation(state::to_uuid(claim.alloc_id()));
+            if (row && !row->terminal() && row->body.job_id() != allocation.job_id()) return true;
+        }
+    }
+    return false;
+}
+
+const char* binding_misfit(const state::StateView& view, const Uuid& node,
+                           const schema::Allocation& allocation,
+                           const schema::VolumeBinding& binding, const HeldVolumes& held) {
+    if (!binding.has_csi()) {
+        const auto volume = view.find<state::HostVolumes>(state::to_uuid(binding.volume_id()));
+        if (!volume || volume->state() != "ready") return "host volume is not ready";
+        return held.excludes(binding) ? "host volume has another writer" : nullptr;
+    }
+    const auto volume =
+        view.find<state::CsiVolumes>({allocation.namespace_(), binding.csi().volume_id()});
+    if (!volume || volume->uid() != binding.volume_id()) return "CSI volume is gone";
+    const auto* const plugin =
+        state::healthy_plugin(view.tables(), node, volume->plugin_id(), state::CsiRole::node);
+    if (plugin == nullptr) return "CSI plugin is unhealthy";
+    if (has_rival_claim(view, node, allocation, binding.csi())) return "CSI volume is claimed";
+    const std::int64_t limit = plugin->node_info().max_volumes();
+    return limit > 0 && held.csi_volumes_with(
+                            binding, allocation.allocated_resources().shared().volumes()) > limit
+               ? "CSI plugin has too many volumes"
+               : nullptr;
+}
+
 }  // namespace
 
 bool has_static_volume(const schema::Node& node, const schema::VolumeRequest& request,
@@ -58,9 +98,21 @@ bool HeldVolumes::excludes(const schema::VolumeBinding& binding) const {
         held_, [&](const auto& one) { return schema::exclude_each_other(one, binding); });
 }
 
+std::int64_t HeldVolumes::csi_volumes_with(const schema::VolumeBinding& binding,
+                                           const VolumeBindings& beside) const {
+    std::set<std::string> volumes{binding.volume_id()};
+    for (const VolumeBindings* const list : {&held_, &beside}) {
+        for (const schema::VolumeBinding& one : *list) {
+            if (one.csi().plugin_id() == binding.csi().plugin_id()) volumes.insert(one.volume_id());
+        }
+    }
+    return std::ssize(volumes);
+}
+
 DynamicVolumes::DynamicVolumes(const state::StateView& view, const schema::Job& job,
                                const schema::TaskGroup& group, const std::string& suffix) {
     for (const schema::VolumeRequest& request : group.volumes()) {
+        if (request.type() == "csi") csi_needs_.emplace_back(view, job, group, request, suffix);
         Need need{&request,
                   {job.namespace_(), request.source() + (request.per_alloc() ? suffix : "")}};
         if (request.type() == "csi" || state::volumes_named(view.tables(), need.source).empty())
@@ -112,6 +164,12 @@ Result<VolumeBindings> DynamicVolumes::bind(const schema::Node& node,
             return volume_refusal(Errc::conflict, volume, "is claimed by another allocation");
         bindings.Add(std::move(*binding));
     }
+    for (const CsiNeed& need : csi_needs_) {
+        auto binding = need.bind(
+            node, [&](const auto& one) { return held().csi_volumes_with(one, bindings); });
+        if (!binding) return tl::unexpected{binding.error()};
+        bindings.Add(std::move(*binding));
+    }
     return bindings;
 }
 
@@ -130,9 +188,8 @@ const char* volume_misfit(const state::StateView& view, const Uuid& node,
             }
         }
         for (const schema::VolumeBinding& binding : bindings) {
-            const auto volume = view.find<state::HostVolumes>(state::to_uuid(binding.volume_id()));
-            if (!volume || volume->state() != "ready") return "host volume is not ready";
-            if (held->excludes(binding)) return "host volume has another writer";
+            if (const char* const why = binding_misfit(view, node, *allocation, binding, *held))
+                return why;
         }
         held->add(allocation->allocated_resources());
     }

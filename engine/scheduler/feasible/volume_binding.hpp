@@ -1,5 +1,5 @@
-// Matches a group's `volume` blocks with the dynamic host volumes of a node. An allocation keeps
-// the resulting bindings in its resources, as it keeps its ports.
+// Matches a group's `volume` blocks with the dynamic host volumes of a node, or with CSI volumes.
+// An allocation keeps the resulting bindings in its resources, as it keeps its ports.
 #pragma once
 
 #include <functional>
@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/result.hpp"
+#include "engine/scheduler/feasible/csi_binding.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/state/view.hpp"
 
@@ -29,6 +30,9 @@ public:
         held_.MergeFrom(resources.shared().volumes());
     }
     [[nodiscard]] bool excludes(const schema::VolumeBinding& binding) const;
+    // Counts the CSI volumes of the binding's plugin, with those of `beside` and its own.
+    [[nodiscard]] std::int64_t csi_volumes_with(const schema::VolumeBinding& binding,
+                                                const VolumeBindings& beside) const;
 
 private:
     VolumeBindings held_;
@@ -42,7 +46,7 @@ public:
     DynamicVolumes(const state::StateView& view, const schema::Job& job,
                    const schema::TaskGroup& group, const std::string& suffix);
 
-    [[nodiscard]] bool empty() const { return needs_.empty(); }
+    [[nodiscard]] bool empty() const { return needs_.empty() && csi_needs_.empty(); }
     [[nodiscard]] bool covers(const std::string& request) const { return needs_.contains(request); }
     // `held` is called only for a node that has the volumes. The error is Errc::not_found if the
     // node has no fitting volume, and Errc::conflict if one cannot be used now.
@@ -62,6 +66,7 @@ private:
 
     state::StateView view_;
     std::map<std::string, Need> needs_;  // by the request's name
+    std::vector<CsiNeed> csi_needs_;
 };
 
 // Returns why the node cannot take the new allocations among `arriving`, or null if it can.

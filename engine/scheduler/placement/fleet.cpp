@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/schema/csi_rules.hpp"
 #include "engine/schema/node.pb.h"
 
 namespace drover::scheduler {
@@ -178,11 +179,25 @@ void Fleet::count_names(std::uint32_t number, Known& known) const {
 }
 
 Result<VolumeBindings> Fleet::bind(const DynamicVolumes& volumes, std::uint32_t number) const {
-    return volumes.bind(*node(number), [&] {
+    auto bindings = volumes.bind(*node(number), [&] {
         HeldVolumes held;
         count_names(number, held);
         return held;
     });
+    if (!bindings) return bindings;
+    for (const schema::VolumeBinding& one : *bindings) {
+        if (!schema::shares_one_node(one.csi().usage().access_mode())) continue;
+        const auto has_it = [&](const schema::AllocatedResources& resources) {
+            return std::ranges::count(resources.shared().volumes(), one.volume_id(),
+                                      &schema::VolumeBinding::volume_id) != 0;
+        };
+        for (const auto& [other, placed] : placed_) {
+            if (other != number && std::ranges::any_of(placed, has_it))
+                return fail(Errc::conflict,
+                            "CSI volume " + one.csi().volume_id() + " is on another node");
+        }
+    }
+    return bindings;
 }
 
 void Fleet::give_names(std::uint32_t number, const state::AllocationRow& row) {

@@ -56,6 +56,23 @@ bool AclFilter::allows(const schema::HostVolumeClaim& row) const {
     return limited_->permissions->allows(row.namespace_(), Capability::host_volume_read);
 }
 
+// A list has no more than stubs. The readers of whole volumes also check csi-read-volume.
+bool AclFilter::allows(const schema::CsiVolume& row) const {
+    return limited_->permissions->allows(row.namespace_(), Capability::csi_list_volume);
+}
+
+bool AclFilter::allows(const schema::CsiAttachment& row) const {
+    return may_read_csi_volumes(row.namespace_());
+}
+
+bool AclFilter::allows(const schema::CsiPlugin&) const {
+    return limited_->permissions->may_list(acl::Scope::plugin);
+}
+
+bool AclFilter::allows(const schema::CsiNode&) const {
+    return limited_->permissions->may_read(acl::Scope::plugin);
+}
+
 bool AclFilter::allows(const schema::Variable& row) const {
     return limited_->permissions->allows_variable(row.namespace_(), row.path(),
                                                   acl::VariableCapability::list);

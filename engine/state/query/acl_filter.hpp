@@ -24,6 +24,10 @@ public:
                limited_->permissions->allows(namespace_, acl::NamespaceCapability::read_job);
     }
 
+    [[nodiscard]] bool may_read_csi_volumes(std::string_view namespace_) const {
+        return limited_ == nullptr ||
+               limited_->permissions->allows(namespace_, acl::NamespaceCapability::csi_read_volume);
+    }
     template <class Row>
     [[nodiscard]] bool sees(const Row& row) const {
         return limited_ == nullptr || allows(row);
@@ -40,6 +44,10 @@ private:
     [[nodiscard]] bool allows(const schema::ScalingPolicy& row) const;
     [[nodiscard]] bool allows(const schema::Variable& row) const;
     [[nodiscard]] bool allows(const schema::HostVolume& row) const;
+    [[nodiscard]] bool allows(const schema::CsiVolume& row) const;
+    [[nodiscard]] bool allows(const schema::CsiAttachment& row) const;
+    [[nodiscard]] bool allows(const schema::CsiPlugin& row) const;
+    [[nodiscard]] bool allows(const schema::CsiNode& row) const;
     [[nodiscard]] bool allows(const schema::HostVolumeClaim& row) const;
     [[nodiscard]] bool allows(const schema::ServiceRegistration& row) const;
     [[nodiscard]] bool allows(const schema::AclPolicy& row) const;

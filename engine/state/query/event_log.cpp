@@ -40,6 +40,7 @@ std::string_view event_type_of(const schema::Entry& entry) {
             return "NodeDrain";
         case Entry::kUpsertEvaluations:
         case Entry::kChangeHostVolume:
+        case Entry::kChangeCsi:
             return "EvaluationUpdated";
         case Entry::kApplyPlan:
             return "PlanResult";

@@ -7,6 +7,7 @@
 
 #include "engine/state/query/read.hpp"
 #include "engine/state/query/shown_acl.hpp"
+#include "engine/state/query/shown_csi.hpp"
 
 namespace drover::state {
 namespace {
@@ -56,6 +57,18 @@ Event head_of(const schema::HostVolume& row) {
     return event_about(event_id(row.id()), row.namespace_(),
                        {event_id(row.id()), row.name(), row.plugin_id()});
 }
+Event head_of(const schema::CsiVolume& row) {
+    return event_about(row.id(), row.namespace_(), {row.id(), row.name(), row.plugin_id()});
+}
+Event head_of(const schema::CsiAttachment& row) {
+    return event_about(row.volume_id(), row.namespace_(),
+                       {row.volume_id(), event_id(row.node_id())});
+}
+Event head_of(const schema::CsiNode& row) {
+    Event event = event_about(event_id(row.id()), {});
+    for (const schema::CsiInfo& plugin : row.plugins()) event.add_filter_keys(plugin.plugin_id());
+    return event;
+}
 Event head_of(const schema::Variable& row) { return event_about(row.path(), row.namespace_()); }
 
 // ---- payloads
@@ -81,6 +94,15 @@ void carry(Event& event, const schema::AclAuthMethod& row) {
 }
 void carry(Event& event, const schema::AclBindingRule& row) { *event.mutable_binding_rule() = row; }
 void carry(Event& event, const schema::HostVolume& row) { *event.mutable_host_volume() = row; }
+void carry(Event& event, const schema::CsiVolume& row) {
+    *event.mutable_csi_volume() = schema::without_secrets(row);
+}
+void carry(Event& event, const schema::CsiAttachment& row) {
+    event.mutable_csi_volume()->set_id(row.volume_id());
+    event.mutable_csi_volume()->set_namespace_(row.namespace_());
+    if (!event.is_removal()) add_claims(row, *event.mutable_csi_volume());
+}
+void carry(Event& event, const schema::CsiNode& row) { *event.mutable_csi_node() = row; }
 void carry(Event& event, const schema::Variable& row) {
     (*event.mutable_variable() = row).clear_sealed();
     event.mutable_variable()->clear_lock();
@@ -94,6 +116,9 @@ std::string type_of_event(const EventTopic& topic, const Happening& happening, b
     }
     if (name == "Service") return is_removal ? "ServiceDeregistration" : "ServiceRegistration";
     if (name == "HostVolume") return name + (is_removal ? "Deleted" : "Registered");
+    if (topic.table == Table::csi_attachments) return "CSIVolumeClaim";
+    if (name == "CSIVolume") return name + (is_removal ? "Deregistered" : "Registered");
+    if (name == "CSIPlugin") return "CSIPluginUpdated";
     if (name == "Variable") return "VariableUpdated";
     if (!is_removal) return std::string{happening.type};
     if (name == "Node") return "NodeDeregistration";
@@ -109,6 +134,7 @@ struct EventReader {
     [[nodiscard]] bool wants(const Event& event) const {
         const std::string& own = event.namespace_();
         if (!own.empty() && namespace_ != "*" && own != namespace_) return false;
+        if (event.topic() == "CSIVolume" && !acl_filter.may_read_csi_volumes(own)) return false;
         return std::ranges::any_of(subscription.topics(), [&](const auto& one) {
             return (one.name() == "*" || one.name() == event.topic()) &&
                    (one.key() == "*" || one.key() == event.key() ||
@@ -134,7 +160,11 @@ void add_events(const EventTopic& topic, const Happening& happening, const Event
         Event event = head_of(**row);
         event.set_topic(std::string{topic.name});
         if (!reader.wants(event) || !reader.acl_filter.sees(**row)) continue;
-        if (!seen.emplace(event.namespace_(), event.key()).second) continue;
+        const bool is_per_node = Kind::table == Table::csi_attachments;
+        if (!seen.emplace(event.namespace_(),
+                          event.key() + (is_per_node ? event.filter_keys(1) : ""))
+                 .second)
+            continue;
         event.set_type(type_of_event(topic, happening, is_removal));
         if (event.type().empty()) continue;
         event.set_index(happening.index);

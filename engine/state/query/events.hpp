@@ -29,7 +29,7 @@ struct EventTopic {
     std::string_view name;
     Table table;
 };
-// The topics that produce events. Subscribing to Nomad's CSI topics is also allowed.
+// The topics that produce events.
 inline constexpr std::array event_topics{EventTopic{"Job", Table::jobs},
                                          EventTopic{"Evaluation", Table::evaluations},
                                          EventTopic{"Allocation", Table::allocations},
@@ -43,6 +43,9 @@ inline constexpr std::array event_topics{EventTopic{"Job", Table::jobs},
                                          EventTopic{"ACLAuthMethod", Table::auth_methods},
                                          EventTopic{"ACLBindingRule", Table::binding_rules},
                                          EventTopic{"HostVolume", Table::host_volumes},
+                                         EventTopic{"CSIVolume", Table::csi_volumes},
+                                         EventTopic{"CSIVolume", Table::csi_attachments},
+                                         EventTopic{"CSIPlugin", Table::csi_nodes},
                                          EventTopic{"Variable", Table::variables}};
 
 [[nodiscard]] std::vector<Table> tables_of(const schema::EventSubscription& subscription);

@@ -148,10 +148,10 @@ std::string list_by_name(const Rows& rows, const schema::Query& query, Wanted wa
 }
 
 // `wanted` is asked of each.
-template <class Wanted, class Add>
+template <class Kind = Jobs, class Wanted, class Add>
 std::string list_of_jobs(const StateView& view, std::string_view namespace_,
                          const schema::Query& query, Wanted wanted, Add add) {
-    const JobTable& jobs = view.tables().of<Jobs>();
+    const auto& jobs = view.tables().of<Kind>();
     PageCounter page{query};
     std::string next;
     std::optional<JobKey> token;
@@ -163,7 +163,7 @@ std::string list_of_jobs(const StateView& view, std::string_view namespace_,
     JobKey low{std::string{namespace_}, query.prefix()};
     JobKey high{low.namespace_, low.id + '\xff'};
     walk(jobs, everywhere ? jobs.all() : jobs.between(low, high), token, query.reverse(),
-         [&](const JobKey& key, const JobPtr& row) {
+         [&](const JobKey& key, const typename Kind::Pointer& row) {
              const bool over = page.turn_is_over();
              if (!over && (!key.id.starts_with(query.prefix()) || !wanted(row))) return true;
              if (over || page.full()) {

@@ -80,6 +80,7 @@ std::span<const Read> status_reads();  // job statuses, for overviews
 std::span<const Read> view_reads();
 [[nodiscard]] std::span<const Read> region_reads();
 [[nodiscard]] std::span<const Read> host_volume_reads();
+[[nodiscard]] std::span<const Read> csi_reads();
 
 // ---- shared helpers
 

@@ -10,6 +10,7 @@
 #include "engine/state/query/job_stub.hpp"
 #include "engine/state/query/listing.hpp"
 #include "engine/state/query/read.hpp"
+#include "engine/state/query/shown_csi.hpp"
 
 namespace drover::state {
 namespace {
@@ -132,6 +133,7 @@ void list_work(const ReadContext& context) {
         if (!schema::has_failed(*volume))
             *context.response.mutable_allocations()->add_host_volumes() = *volume;
     }
+    add_csi_work(context.view, id, *context.response.mutable_allocations());
     // Below feature level 2 a restore keeps the snapshot's old indexes, so deltas are unsafe.
     const std::uint64_t known =
         context.view.feature_level() >= 2 ? context.query.node_work().known_index() : 0;
@@ -207,12 +209,15 @@ constexpr std::array reads{
              std::uint64_t index = work != nullptr ? work->index() : 1;
              for (const auto& volume : volumes_on(view.tables(), node))
                  index = std::max(index, volume->modify_index());
+             if (const auto csi = view.find<CsiNodes>(node))
+                 index = std::max(index, csi->work_index());
              return {index};
          },
          [](const ReadRequest& question) -> std::vector<WatchKey> {
              const Uuid node = to_uuid(question.query.node_work().node_id());
              return {watch_by(Table::allocations, WatchScope::work, node),
-                     watch_by(Table::host_volumes, WatchScope::node, node)};
+                     watch_by(Table::host_volumes, WatchScope::node, node),
+                     watch_row(Table::csi_nodes, node)};
          }},
 };
 

@@ -8,6 +8,7 @@
 #include "engine/state/names.hpp"
 #include "engine/state/query/listing.hpp"
 #include "engine/state/query/read.hpp"
+#include "engine/state/query/shown_csi.hpp"
 
 namespace drover::state {
 namespace {
@@ -193,6 +194,15 @@ void search_context(SearchResults& findings, const std::string& context) {
                                findings.offer("host_volumes", row.name(),
                                               {row.namespace_(), found_id(row)});
                            });
+    } else if (context == "volumes") {
+        findings.scan_rows("volumes", view.tables().of<CsiVolumes>().all(), here,
+                           [&](const schema::CsiVolume& row) {
+                               findings.offer("volumes", row.id(), {row.namespace_(), row.id()});
+                           });
+    } else if (context == "plugins") {
+        for (const auto& [id, summary] : csi_plugins(view)) {
+            if (findings.read.acl_filter.sees(summary.plugin)) findings.offer("plugins", id, {});
+        }
     } else if (context == "evals") {
         findings.find_ids("evals", view.tables().of<Evaluations>(), own_namespace);
     } else if (context == "deployment") {
@@ -212,7 +222,8 @@ void search_names(const ReadContext& read) {
 
 constexpr std::array searched_tables{Table::jobs,        Table::allocations, Table::nodes,
                                      Table::node_pools,  Table::namespaces,  Table::variables,
-                                     Table::evaluations, Table::deployments, Table::host_volumes};
+                                     Table::evaluations, Table::deployments, Table::host_volumes,
+                                     Table::csi_volumes, Table::csi_nodes};
 
 constexpr std::array reads{
     Read{Query::kFuzzySearch, search_names,

@@ -34,6 +34,9 @@ std::vector<Table> tables_shown_by(schema::ViewQuery::Kind kind) {
             return {variables};
         case View::HOST_VOLUMES:
             return {host_volumes};
+        case View::CSI_VOLUMES:
+        case View::CSI_PLUGINS:
+            return {csi_volumes, csi_attachments, csi_nodes, jobs};
         case View::VOLUME_CLAIMS:
             return {volume_claims};
         default:

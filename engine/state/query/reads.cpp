@@ -6,6 +6,7 @@
 #include "engine/schema/task_events.hpp"
 #include "engine/state/query/query.hpp"
 #include "engine/state/query/read.hpp"
+#include "engine/state/query/shown_csi.hpp"
 
 namespace drover::state {
 
@@ -19,7 +20,7 @@ const Read* find_read(const Query& query) {
              {job_reads(), allocation_reads(), evaluation_reads(), node_reads(), name_reads(),
               scaling_reads(), cluster_reads(), acl_reads(), variable_reads(), service_reads(),
               event_reads(), search_reads(), status_reads(), view_reads(), region_reads(),
-              host_volume_reads()}) {
+              host_volume_reads(), csi_reads()}) {
             for (const Read& read : reads) by_kind.emplace(read.kind, &read);
         }
         return by_kind;
@@ -112,6 +113,7 @@ void query(const StateView& view, std::string_view namespace_, const Query& quer
         return refuse(response, error.code, std::move(error.message));
     }
     if (response.has_node()) add_dynamic_volumes(view, {caller, query}, *response.mutable_node());
+    if (response.has_node()) add_csi_plugins(view, *response.mutable_node());
     // The server's own host needs the node secrets to authenticate nodes.
     if (caller != nullptr && caller->kind != acl::Caller::Kind::unchecked &&
         caller->kind != acl::Caller::Kind::server)

@@ -46,8 +46,7 @@ TEST(AgentConfig, ignored_keys_warn_and_invalid_values_fail) {
         if (!merged) return merged.error().message;
         return config.warnings.empty() ? std::string{} : config.warnings.front();
     };
-    EXPECT_NE(read("plugin_dir = \"/p\"").find("key plugin_dir is accepted but"),
-              std::string::npos);
+    EXPECT_NE(read("eventlog = \"/p\"").find("key eventlog is accepted but"), std::string::npos);
     const std::string raw_exec = R"(client { options = { "driver.raw_exec.enable" = )";
     EXPECT_EQ(read(raw_exec + "\"1\" } }"), "");
     EXPECT_NE(read(raw_exec + "\"yes\" } }").find("driver.raw_exec.enable\" must be true or false"),

@@ -53,8 +53,7 @@ TEST(ClientConfig, a_plugin_may_have_its_nomad_executable_name) {
           config { enabled = true }
         })");
     EXPECT_EQ(config.client.drivers.count("podman"), 1U);
-    ASSERT_EQ(config.warnings.size(), 1U);
-    EXPECT_NE(config.warnings[0].find("nomad-driver-lxc"), std::string::npos);
+    EXPECT_EQ(config.client.plugins.at("nomad-driver-lxc").config_json, R"({"enabled":true})");
 }
 
 TEST(ClientConfig, an_invalid_id_list_is_rejected) {

@@ -73,7 +73,7 @@ class Agent:
 
     def start(self) -> None:
         with open(f"{self.name}.log", "a") as log:
-            command = ["ip", "netns", "exec", self.name, str(self.program), "agent", "-config", f"{self.name}.hcl"]
+            command = ["nsenter", f"--net=/run/netns/{self.name}", str(self.program), "agent", "-config", f"{self.name}.hcl"]
             self.process = subprocess.Popen(command, stdout=log, stderr=log)
 
     def stop(self) -> None:

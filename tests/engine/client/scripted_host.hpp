@@ -565,6 +565,8 @@ private:
     void carry_out(const RunSetupStep& effect, int&) { log.emplace_back(effect); }
     void carry_out(const CancelSetup& effect, int&) { log.emplace_back(effect); }
     void carry_out(const RunVolumePlugin& effect, int&) { log.emplace_back(effect); }
+    void carry_out(const CallCsiPlugin& effect, int&) { log.emplace_back(effect); }
+    void carry_out(const SupervisePlugin& effect, int&) { log.emplace_back(effect); }
     void carry_out(const FetchIdentity& effect, int&) { log.emplace_back(effect); }
     void carry_out(const Answer& effect, int&) { log.emplace_back(effect); }
     void carry_out(const Report& effect, int&) { log.emplace_back(effect); }

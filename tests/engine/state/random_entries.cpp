@@ -169,7 +169,13 @@ std::string instance_id(std::uint32_t allocation) {
     return schema::instance_id_prefix(allocation_id(allocation)) + "1";
 }
 
-// Prefers an allocation that exists.
+schema::Entry random_csi_report(Dice& dice) {
+    schema::Entry entry;
+    entry.mutable_change_csi()->mutable_report()->set_node_id(node_id(dice.below(3)).raw());
+    entry.mutable_change_csi()->mutable_report()->set_replaces_plugins(true);
+    return entry;
+}
+
 schema::Entry random_volume_change(Dice& dice, const State& state) {
     schema::Entry entry;
     schema::HostVolumeChange& change = *entry.mutable_change_host_volume();
@@ -195,6 +201,7 @@ schema::Entry random_volume_change(Dice& dice, const State& state) {
     return entry;
 }
 
+// Prefers an allocation that exists.
 schema::Entry random_service_report(Dice& dice, const State& state) {
     std::uint32_t number = dice.below(12);
     for (int i = 0; i < 12 && !state.view().allocation(allocation_id(number)); ++i)
@@ -442,6 +449,7 @@ schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
             entry.mutable_restart_job()->set_cancel(dice.below(3) == 0);
             return entry;
         case 22:
+            if (dice.below(5) == 0) return random_csi_report(dice);
             if (dice.below(4) != 0) return random_volume_change(dice, state);
             entry.mutable_change_region()->mutable_rows()->add_policies()->set_name(dice.job());
             return entry;

@@ -15,6 +15,8 @@ export interface Rows {
   variables: schema.Variable;
   namespaces: schema.Namespace;
   "host-volumes": schema.HostVolume;
+  "csi-volumes": schema.CsiVolume;
+  "csi-plugins": schema.CsiPlugin;
   "volume-claims": schema.HostVolumeClaim;
   "node-pools": schema.NodePool;
   tokens: schema.AclToken;

@@ -99,7 +99,9 @@ const ROUTES: [string, (...parts: string[]) => ComponentChildren][] = [
   ["administration/([^/]+)/(.+)", (tab, open) => <Redirect to={link(`administration/${tab}`, { open })} />],
   ["settings(?:/.*)?", () => <AccountPage />],
   ["storage/volumes/dynamic/([^@]+).*", (open) => <Redirect to={link("storage", { open })} />],
-  ["(?:storage|csi)(?:/(.*))?", (tab) => <VolumesPage tab={tab === "claims" ? tab : ""} />],
+  ["(?:storage/volumes/csi|csi/volumes)/([^@]+).*", (open) => <Redirect to={link("storage/CSI", { open })} />],
+  ["(?:storage|csi)/plugins/(.+)", (open) => <Redirect to={link("storage/plugins", { open })} />],
+  ["(?:storage|csi)(?:/(.*))?", (tab) => <VolumesPage tab={tab ?? ""} />],
 ];
 
 export function CurrentPage() {

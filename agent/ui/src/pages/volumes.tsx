@@ -1,9 +1,10 @@
-// The lists of dynamic host volumes and of the claims on them.
+// The page of volumes, with the lists of dynamic host volumes and of the claims on them.
 import { Facts, Header, Needs, Tabs } from "@/components/layout";
 import { State } from "@/components/values";
 import { bytes, shortId } from "@/lib/format";
 import { allocationLink, jobLink } from "@/lib/links";
 import { link, selectedNamespace } from "@/lib/router";
+import { csiPluginTable, csiVolumeTable } from "@/pages/csi";
 import { namespaceColumn, type TableSpec } from "@/table/spec";
 import { Table } from "@/table/table";
 
@@ -69,12 +70,22 @@ const claimTable: TableSpec<"volume-claims"> = {
   empty: "There are no claims. A volume block with sticky = true makes one for each allocation.",
 };
 
+const TABS = ["volumes", "claims", "CSI", "plugins"];
+
+const VolumeList = ({ tab }: { tab: string }) => {
+  if (tab === "plugins") return <Table spec={csiPluginTable} />;
+  if (tab === "CSI") return <Table spec={csiVolumeTable} />;
+  return (
+    <Needs right="host-volume-read" namespace={selectedNamespace()}>
+      {tab === "claims" ? <Table spec={claimTable} /> : <Table spec={volumeTable} />}
+    </Needs>
+  );
+};
+
 export const VolumesPage = ({ tab }: { tab: string }) => (
   <>
     <Header title="Volumes" />
-    <Tabs tabs={["volumes", "claims"]} current={tab || "volumes"} href={(one) => link(`storage/${one}`)} />
-    <Needs right="host-volume-read" namespace={selectedNamespace()}>
-      {tab === "claims" ? <Table key={tab} spec={claimTable} /> : <Table key={tab} spec={volumeTable} />}
-    </Needs>
+    <Tabs tabs={TABS} current={TABS.includes(tab) ? tab : "volumes"} href={(one) => link(`storage/${one}`)} />
+    <VolumeList key={tab} tab={tab} />
   </>
 );

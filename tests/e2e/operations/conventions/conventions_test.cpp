@@ -168,7 +168,7 @@ TEST_F(Conventions, status_codes_and_error_texts_are_what_clients_expect) {
         EXPECT_EQ(response.body, row.answer) << row.target;
         EXPECT_TRUE(header(response, "Date").ends_with(" GMT")) << row.target;
     }
-    EXPECT_EQ(send("PUT", "/v1/volume/csi/data/create", "{}").status, 501U);
+    EXPECT_EQ(send("PUT", "/v1/volume/csi/data/create", "{}").status, 500U);
     EXPECT_EQ(send("GET", "/v1/jobs?region=mars").status, 500U);
     EXPECT_NE(text(put("/v1/agent/force-leave?node=nope"), {"Warning"}), "");
     EXPECT_EQ(header(send("GET", "/?a=b"), "Location"), "/ui/?a=b");

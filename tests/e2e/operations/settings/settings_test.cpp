@@ -531,12 +531,12 @@ TEST(DevAgent, starts_and_registers_with_the_configuration_of_nomads_client_test
 
 TEST(CommandLine, validates_configurations_and_refuses_flags_by_name) {
     const Rig rig;
-    std::ofstream{rig.root() + "/base"} << "data_dir = \"/nowhere\"\nplugin_dir = \"/p\"\n";
+    std::ofstream{rig.root() + "/base"} << "data_dir = \"/nowhere\"\neventlog {}\n";
     std::ofstream{rig.root() + "/role"} << R"({"server":{"enabled":true}})";
     const auto whole = rig.type({"config", "validate", "base", "role"});
     EXPECT_EQ(whole.code, 0);
     EXPECT_TRUE(says(whole.output, "Configuration is valid!"));
-    EXPECT_TRUE(says(whole.output, "plugin_dir is accepted"));
+    EXPECT_TRUE(says(whole.output, "eventlog is accepted"));
     const auto part = rig.type({"config", "validate", "role"});
     EXPECT_EQ(part.code, 1);
     EXPECT_TRUE(says(part.output, "Configuration is invalid"));

@@ -30,7 +30,8 @@ const std::string hcl_body = R"({"JobHCL":"job \"web\" {}"})";
 void add_web_ui_routes(const AclCluster& cluster, std::vector<WalkedRoute>& routes) {
     for (const std::string view :
          {"jobs", "allocations", "deployments", "evaluations", "services", "nodes", "node-map",
-          "tokens", "auth-methods", "binding-rules", "host-volumes", "volume-claims", "job?id=web"})
+          "tokens", "auth-methods", "binding-rules", "host-volumes", "volume-claims", "csi-volumes",
+          "csi-plugins", "job?id=web"})
         routes.push_back({"GET", "/v1/view/" + view});
     for (const std::string view : {"overview", "rights", "variables", "namespaces", "node-pools",
                                    "policies", "roles", "jobs", "allocations", "evaluations"})
@@ -49,6 +50,11 @@ void add_volume_routes(std::vector<WalkedRoute>& routes) {
     routes.insert(routes.end(), {{"PUT", "/v1/volume/host/register", "{}"},
                                  {"GET", "/v1/volumes?type=host"},
                                  {"GET", "/v1/volumes/claims"},
+                                 {"DELETE", "/v1/volume/csi/data"},
+                                 {"DELETE", "/v1/volume/csi/data/delete"},
+                                 {"DELETE", "/v1/volume/csi/data/detach?node=" + unknown_id},
+                                 {"PUT", "/v1/volumes/snapshot", "{}"},
+                                 {"DELETE", "/v1/volumes/snapshot?plugin_id=a&snapshot_id=b"},
                                  {"GET", "/v1/volume/host/" + unknown_id},
                                  {"DELETE", "/v1/volume/host/" + unknown_id},
                                  {"DELETE", "/v1/volumes/claim/" + unknown_id}});

@@ -1,0 +1,3 @@
+find_library(MSGPUCK_LIBRARY msgpuck REQUIRED)
+drover_protos(drivers_external_generated plugin.proto)
+drover_room(drivers_external drivers_shared drivers_external_generated io_grpc engine_hcl ${MSGPUCK_LIBRARY})

@@ -1,0 +1,53 @@
+// Drafts the entries for CSI requests and reports. See draft.hpp.
+#include <algorithm>
+
+#include "engine/control/node_changes.hpp"
+#include "engine/jobspec/csi_volume.hpp"
+#include "engine/server/draft.hpp"
+#include "engine/server/writes.hpp"
+#include "engine/state/query/shown_csi.hpp"
+
+namespace drover::server {
+
+Result<Draft> draft_csi_request(const DraftContext& context) {
+    auto entry = entry_for(context);
+    schema::CsiOperation& operation = *entry->mutable_change_csi()->mutable_start();
+    const Uuid id = context.mint.uuid();
+    operation.set_id(id.raw());
+    schema::CsiRequest& request = *operation.mutable_request() = context.request.csi();
+    request.mutable_volume()->set_namespace_(namespace_of(context.request));
+    jobspec::canonicalise_csi_request(request);
+    if (auto valid = jobspec::validate_csi_request(request); !valid)
+        return tl::unexpected{valid.error()};
+    // The name makes a retried call idempotent.
+    if (request.snapshot().name().empty())
+        request.mutable_snapshot()->set_name("snapshot-" + id.text());
+    return Draft{sealed(std::move(entry))};
+}
+
+// A system job has no blocked evaluation for a node that lacks its plugin, so it gets a new one.
+Result<Draft> draft_report_csi(const DraftContext& context) {
+    auto entry = entry_for(context);
+    schema::CsiChange& change = *entry->mutable_change_csi();
+    const schema::CsiReport& report = *change.mutable_report() = context.request.report_csi();
+    const state::NodePtr node = context.view.node(state::to_uuid(report.node_id()));
+    if (!node || std::ranges::none_of(report.plugins(), &schema::CsiInfo::healthy))
+        return Draft{sealed(std::move(entry))};
+    for (schema::Evaluation& one : control::node_evaluations(context.view, *node, context.mint)) {
+        const state::JobPtr job = context.view.job({one.namespace_(), one.job_id()});
+        if (job && job->type().starts_with("sys") &&
+            std::ranges::any_of(job->task_groups(), schema::uses_csi_volume))
+            *change.add_evaluations() = std::move(one);
+    }
+    return Draft{sealed(std::move(entry))};
+}
+
+void fill_csi_response(const AppliedWrite& written) {
+    const Uuid id = state::to_uuid(written.entry.change_csi().start().id());
+    schema::CsiObjects& out = *written.response.mutable_csi();
+    out.mutable_operation()->set_id(id.raw());
+    if (const auto operation = written.after.find<state::CsiOperations>(id))
+        state::show_csi_operation(written.after, *operation, out);
+}
+
+}  // namespace drover::server

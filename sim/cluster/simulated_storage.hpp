@@ -1,0 +1,63 @@
+// The storage behind every simulated CSI plugin. It reads the real requests, and the check
+// "volumes" judges what happens to it: the order of the calls, and which tasks can write at the
+// same time. A plugin whose ID starts with "files" neither attaches nor stages, so it cannot fence
+// a node.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "engine/client/boundary.hpp"
+#include "engine/schema/csi.pb.h"
+#include "engine/state/view.hpp"
+#include "sim/cluster/observer.hpp"
+
+namespace drover::sim {
+
+class SimulatedStorage final : public Observer {
+public:
+    explicit SimulatedStorage(const Prng& root) : prng_{root.stream("storage")} {}
+
+    // While faults are on, calls fail, hang and lose their responses. Nothing is checked before the
+    // first time, because an imported cluster has volumes that this storage has never seen.
+    void set_faults(bool are_on);
+    void call(World& world, NodeProcess& node, const client::CallCsiPlugin& call);
+    void check_start(World& world, const NodeProcess& node, const client::StartTask& start);
+    void reboot(const Uuid& node);
+    void poll(World& world) override;
+    // Says what is left over on the node; empty if nothing is.
+    [[nodiscard]] std::string leftovers(const NodeProcess& node,
+                                        const state::StateView& view) const;
+
+private:
+    struct Mount {
+        Uuid node;
+        bool is_fenced{}, writes{}, wants_to_write_alone{};
+    };
+    struct Disk {
+        std::string plugin;
+        std::set<Uuid> attached, staged;
+        std::map<Uuid, Mount> mounts;  // by allocation
+    };
+    struct Call {
+        World& world;
+        const NodeProcess& node;
+        const schema::CsiInfo& plugin;
+        std::string method;
+        const std::string& request;
+    };
+
+    [[nodiscard]] const schema::CsiInfo* plugin_of(World& world, const client::TaskKey& task);
+    [[nodiscard]] client::CsiCallEnded serve(const Call& call);
+    [[nodiscard]] GrpcStatus change(const Call& call, Disk& disk);
+    void detach(const Call& call, Disk& disk);
+
+    Prng prng_;
+    bool has_faults_{}, is_strict_{};
+    std::map<std::pair<std::string, Uuid>, schema::CsiInfo> plugins_;  // by ID and node
+    std::map<std::string, Disk> disks_;                                // by external ID
+    std::map<std::string, std::string> disk_by_uid_;
+    std::set<Uuid> lost_nodes_;  // the servers may detach their volumes by force
+};
+
+}  // namespace drover::sim
