@@ -33,6 +33,9 @@ const std::map<std::string, Names> marks_of_fields{
     {"AclToken.secret_id", {"management token", "client token"}},
     {"Authentication.node_secret", {"node secret"}},
     {"Authentication.token", {"management token", "wrong token", "workload identity"}},
+    {"CsiAttachment.publish_context", {}},  // needs a running plugin; csi_volumes_test plants it
+    {"CsiSnapshot.secrets", {"volume secret"}},
+    {"CsiVolume.secrets", {"volume secret"}},
     {"HostCall.payload", {"login token"}},
     {"Node.secret_id", {"node secret"}},
     {"OidcClientAssertionKey.pem_key", {"assertion key"}},
@@ -50,7 +53,8 @@ const std::map<std::string, std::string> marks_of_keys{
     {"vault.token", "other systems token"}};
 // The replicated state stores these secrets unencrypted, so they also appear in snapshots and in a
 // server's data_dir.
-const Names in_the_state{"management token", "client token", "one-time token", "node secret"};
+const Names in_the_state{"management token", "client token", "one-time token", "node secret",
+                         "volume secret"};
 
 bool is_secret(const pb::FieldDescriptor& field) {
     return field.options().GetExtension(schema::secret);
@@ -168,7 +172,7 @@ protected:
 
     void start() {
         for (std::string name : {"client secret", "login token", "variable", "replication token",
-                                 "own introduction", "other systems token"}) {
+                                 "own introduction", "other systems token", "volume secret"}) {
             std::string& mark = marks[name];
             std::ranges::replace(name, ' ', '-');
             mark = "marked-" + name + "-5c1d";
@@ -234,6 +238,13 @@ protected:
             schema::print_json(pem) + "}}}}";
         put("/v1/acl/auth-method", method);
         put("/v1/var/some/path", R"({"Items":{"password":"<variable>"}})", {"variable"});
+        put("/v1/jobs", R"({"Job":{"ID":"disks","TaskGroups":[{"Name":"g","Count":0,"Tasks":[
+            {"Name":"t","Driver":"raw_exec","CSIPluginConfig":{"ID":"disks","Type":"node"}}]}]}})");
+        put("/v1/volume/csi/data", R"({"Volumes":[{"ID":"data","PluginID":"disks",
+            "Secrets":{"key":"<volume secret>"},"RequestedCapabilities":[
+            {"AccessMode":"single-node-writer","AttachmentMode":"file-system"}]}]})");
+        ask(cluster->server(), cluster->management.secret, "PUT", "/v1/volumes/snapshot",
+            R"({"Snapshots":[{"SourceVolumeID":"data","Secrets":{"key":"<volume secret>"}}]})");
         put("/v1/agent/keyring/install", R"({"Key":"<next gossip key>"})");
         put("/v1/operator/keyring/rotate?full=true&algo=aes256-gcm-eddsa", "{}");
     }
