@@ -29,7 +29,9 @@ def read_block_device(site: PluginSite, driver: str) -> None:
 def share_one_node(site: PluginSite, driver: str) -> None:
     mode = "single-node-multi-writer"
     site.use("pair", "pair", driver, AccessMode=mode)
-    site.server.api("job/pair/scale", {"Count": 3, "Target": {"Group": "main"}})
+    job = site.server.api("job/pair")
+    job["TaskGroups"][0]["Count"] = 3
+    site.server.api("jobs", {"Job": job})
     site.create("pair", mode=mode)
     wait_for(lambda: (site.claims("pair"), len(site.stored("pair")["published"])), (["held"] * 3, 3))
     site.release("pair", "pair")

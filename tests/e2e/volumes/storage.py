@@ -60,10 +60,13 @@ class Site:
                        "KillTimeout": 10**9, "Identity": {"Name": "default", "Env": True}}]}]}})
 
     def running(self, job: str) -> Any:
-        def found() -> list[Any]:
-            return [one for one in self.server.api(f"job/{job}/allocations") if (one["DesiredStatus"], one["ClientStatus"]) == ("run", "running")]
-        wait_for(lambda: len(found()), 1)
-        return found()[0]
+        found: list[Any] = []
+
+        def count() -> int:
+            found[:] = [one for one in self.server.api(f"job/{job}/allocations") if (one["DesiredStatus"], one["ClientStatus"]) == ("run", "running")]
+            return len(found)
+        wait_for(count, 1)
+        return found[0]
 
     def shell(self, job: str, script: str, code: int = 0) -> str:
         return self.server.run(f"alloc exec {self.running(job)['ID']} /bin/sh", code, script + "\n")
