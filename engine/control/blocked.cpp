@@ -52,10 +52,10 @@ EvaluationPtr with_last_results(const EvaluationPtr& evaluation, const state::St
 bool has_missed_csi_change(const schema::Evaluation& evaluation, const state::StateView& view) {
     if (view.tables().of<state::CsiVolumes>().size() == 0) return false;
     using enum state::Table;
-    const std::uint64_t changed =
+    const std::uint64_t latest =
         std::max({view.table_index(csi_volumes), view.table_index(csi_attachments),
                   view.table_index(csi_nodes)});
-    if (changed <= evaluation.snapshot_index()) return false;
+    if (latest <= evaluation.snapshot_index()) return false;
     const state::JobPtr job = view.job(job_of(evaluation));
     return job && std::ranges::any_of(job->task_groups(), schema::uses_csi_volume);
 }

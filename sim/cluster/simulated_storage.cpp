@@ -72,6 +72,21 @@ schema::CsiInfo first_plugin_info(const state::StateView& view, const std::strin
     return info;
 }
 
+// Every node returns when a run heals, so the check at rest cannot see a claim that waits for one.
+void check_fenced(World& world, const state::StateView& view, const NodeProcess& lost) {
+    const auto may_run = [&](const schema::CsiClaim& claim) {
+        const state::AllocationPtr row = view.allocation(state::to_uuid(claim.alloc_id()));
+        return row && !row->terminal();
+    };
+    for (const auto& attachment : state::attachments_on(view.tables(), lost.id())) {
+        if (attachment->needs_attach() &&
+            std::ranges::any_of(attachment->claims(), schema::is_held) &&
+            std::ranges::none_of(attachment->claims(), may_run))
+            world.fail("volumes", "volume " + attachment->volume_id() + " waits for the lost " +
+                                      lost.name() + ", which could be fenced");
+    }
+}
+
 }  // namespace
 
 void SimulatedStorage::set_faults(bool are_on) {
@@ -246,7 +261,9 @@ void SimulatedStorage::poll(World& world) {
             disks_, [&](const auto& one) { return one.second.staged.contains(node.id()); });
         if (!has_staged && state::attachments_on(view.tables(), node.id()).empty())
             lost_nodes_.erase(node.id());
-        if (!row || row->status() == "down") lost_nodes_.insert(node.id());
+        if (row && row->status() != "down") continue;
+        lost_nodes_.insert(node.id());
+        check_fenced(world, view, node);
     }
 }
 
