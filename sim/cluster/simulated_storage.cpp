@@ -252,6 +252,15 @@ void SimulatedStorage::reboot(const Uuid& node) {
     }
 }
 
+// A node may be down for less than the time between two polls.
+void SimulatedStorage::server_stepped(World&, const ServerProcess& server,
+                                      const std::vector<server::Effect>&) {
+    if (!is_strict_) return;
+    for (const auto& node : server.view().nodes()) {
+        if (node->status() == "down") lost_nodes_.insert(state::to_uuid(node->id()));
+    }
+}
+
 void SimulatedStorage::poll(World& world) {
     if (!is_strict_ || world.most_advanced() == nullptr) return;
     const state::StateView view = world.most_advanced()->view();

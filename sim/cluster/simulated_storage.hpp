@@ -24,6 +24,8 @@ public:
     void call(World& world, NodeProcess& node, const client::CallCsiPlugin& call);
     void check_start(World& world, const NodeProcess& node, const client::StartTask& start);
     void reboot(const Uuid& node);
+    void server_stepped(World& world, const ServerProcess& server,
+                        const std::vector<server::Effect>& effects) override;
     void poll(World& world) override;
     // Says what is left over on the node; empty if nothing is.
     [[nodiscard]] std::string leftovers(const NodeProcess& node,
