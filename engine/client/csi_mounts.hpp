@@ -15,7 +15,7 @@ class CsiMounts {
 public:
     explicit CsiMounts(const schema::ClientAgentRecord& stored);
     void store(schema::ClientAgentRecord& record) const;
-    // Returns true once after each change of what store() writes.
+    // Returns true once after each change of the stored mount records.
     [[nodiscard]] bool take_change() { return std::exchange(has_changed_, false); }
     void stored_by(StateWriteId write) { write_ = write; }
 
