@@ -55,6 +55,8 @@ void warn_of_idle(Config& config, const std::vector<std::string>& idle,
         std::string text =
             "configuration key " + key + " is accepted but has no effect in this release";
         if (is_enterprise_key(key)) text += "; it belongs to Nomad Enterprise";
+        if (key.starts_with("plugin") && key.find("nomad-driver-") != std::string::npos)
+            text += ", unless a program in plugin_dir replaces the built-in driver";
         if (const std::string inner = keys_below(key, written); !inner.empty())
             text += "; it holds " + inner;
         config.warnings.push_back(std::move(text));

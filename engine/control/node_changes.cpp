@@ -104,6 +104,18 @@ std::vector<schema::Evaluation> node_evaluations(const state::StateView& view,
     return evaluations;
 }
 
+std::vector<schema::Evaluation> system_job_evaluations(const state::StateView& view,
+                                                       const schema::Node& node, const Mint& mint,
+                                                       bool (*needs)(const schema::TaskGroup&)) {
+    std::vector<schema::Evaluation> evaluations = node_evaluations(view, node, mint);
+    std::erase_if(evaluations, [&](const schema::Evaluation& one) {
+        const state::JobPtr job = view.job({one.namespace_(), one.job_id()});
+        return !job || !job->type().starts_with("sys") ||
+               std::ranges::none_of(job->task_groups(), needs);
+    });
+    return evaluations;
+}
+
 bool status_change_matters(const std::string& from, const std::string& to) {
     if (to == "down") return from != "down";
     if (to == "ready") return from != "ready";

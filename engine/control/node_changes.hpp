@@ -15,6 +15,12 @@ namespace drover::control {
                                                                const schema::Node& node,
                                                                const Mint& mint);
 
+// Those of them that are for system jobs with a group that `needs` something new on the node. Such
+// a job has no blocked evaluation that could notice it.
+[[nodiscard]] std::vector<schema::Evaluation> system_job_evaluations(
+    const state::StateView& view, const schema::Node& node, const Mint& mint,
+    bool (*needs)(const schema::TaskGroup&));
+
 // Whether a change of status makes the node's jobs worth another look.
 [[nodiscard]] bool status_change_matters(const std::string& from, const std::string& to);
 

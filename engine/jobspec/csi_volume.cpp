@@ -96,11 +96,25 @@ Result<void> validate_csi_request(const schema::CsiRequest& request) {
     findings.require(request.kind() != Kind::DELETE_SNAPSHOT || !request.snapshot().id().empty(),
                      "snapshot_id is missing");
     if (is_whole) validate_csi_volume(request.volume(), findings);
-    if (validation.errors.empty()) return {};
-    std::string message = "validation failed:";
-    for (const std::string& error : validation.errors)
-        message += (validation.errors.size() == 1 ? " " : "\n* ") + error;
-    return fail(Errc::invalid_argument, std::move(message));
+    return result_of(validation, "validation failed:");
+}
+
+std::string csi_request_warning(const schema::CsiRequest& request,
+                                const schema::CsiVolume& stored) {
+    const schema::CsiVolume& given = request.volume();
+    if (stored.create_index() != stored.modify_index()) return {};
+    const std::string title = "volume " + drover::quoted(stored.id()) + ": ";
+    if (request.kind() == schema::CsiRequest::CREATE &&
+        (!given.external_id().empty() || !given.context().empty()))
+        return title +
+               "external_id and context have no effect, because the plugin chooses them for new "
+               "storage; `volume register` uses existing storage";
+    if (request.kind() == schema::CsiRequest::REGISTER &&
+        (!given.snapshot_id().empty() || !given.clone_id().empty()))
+        return title +
+               "snapshot_id and clone_id have no effect on existing storage; `volume create` makes "
+               "a copy";
+    return {};
 }
 
 }  // namespace drover::jobspec

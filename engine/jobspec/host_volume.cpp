@@ -89,11 +89,7 @@ Result<void> validate_volume(const schema::HostVolume& volume) {
         findings.require(
             !one.operand().starts_with("distinct_"),
             "constraint " + drover::quoted(one.operand()) + " is only for jobs; remove it");
-    if (validation.errors.empty()) return {};
-    std::string message = "volume validation failed:";
-    for (const std::string& error : validation.errors)
-        message += (validation.errors.size() == 1 ? " " : "\n* ") + error;
-    return fail(Errc::invalid_argument, std::move(message));
+    return result_of(validation, "volume validation failed:");
 }
 
 }  // namespace drover::jobspec

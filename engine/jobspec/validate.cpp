@@ -132,6 +132,13 @@ void validate_groups(const schema::Job& job, const TimeZones* zones, const Findi
 
 }  // namespace
 
+Result<void> result_of(const Validation& validation, std::string title) {
+    if (validation.errors.empty()) return {};
+    for (const std::string& error : validation.errors)
+        title += (validation.errors.size() == 1 ? " " : "\n* ") + error;
+    return fail(Errc::invalid_argument, std::move(title));
+}
+
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
     return std::find(words.begin(), words.end(), word) != words.end();
 }

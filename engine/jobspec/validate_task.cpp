@@ -186,6 +186,12 @@ void validate_csi_plugin(const schema::Task& task, Findings findings) {
         "type " + quoted(plugin.type()) + " is not known: it must be node, controller or monolith");
     const bool inside = plugin.stage_publish_base_dir().starts_with(plugin.mount_dir() + "/");
     findings.require(!inside, "stage_publish_base_dir must not be inside mount_dir");
+    const bool has_own_paths =
+        plugin.mount_dir() != "/csi" || plugin.stage_publish_base_dir() != "/local/csi";
+    if (has_own_paths && task.driver() == "raw_exec")
+        findings.warning(
+            "mount_dir and stage_publish_base_dir have no effect with raw_exec; the plugin finds "
+            "its socket in CSI_ENDPOINT");
 }
 
 }  // namespace

@@ -44,6 +44,9 @@ private:
     std::string where_;
 };
 
+// Joins the errors into one that starts with `title`. Succeeds if there are none.
+[[nodiscard]] Result<void> result_of(const Validation& validation, std::string title);
+
 [[nodiscard]] bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words);
 // Letters, digits and `extra`, between 1 and `size_max` of them.
 [[nodiscard]] bool is_name(std::string_view text, std::string_view extra, std::size_t size_max);

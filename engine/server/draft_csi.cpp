@@ -25,7 +25,6 @@ Result<Draft> draft_csi_request(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-// A system job has no blocked evaluation for a node that lacks its plugin, so it gets a new one.
 Result<Draft> draft_report_csi(const DraftContext& context) {
     auto entry = entry_for(context);
     schema::CsiChange& change = *entry->mutable_change_csi();
@@ -33,12 +32,9 @@ Result<Draft> draft_report_csi(const DraftContext& context) {
     const state::NodePtr node = context.view.node(state::to_uuid(report.node_id()));
     if (!node || std::ranges::none_of(report.plugins(), &schema::CsiInfo::healthy))
         return Draft{sealed(std::move(entry))};
-    for (schema::Evaluation& one : control::node_evaluations(context.view, *node, context.mint)) {
-        const state::JobPtr job = context.view.job({one.namespace_(), one.job_id()});
-        if (job && job->type().starts_with("sys") &&
-            std::ranges::any_of(job->task_groups(), schema::uses_csi_volume))
-            *change.add_evaluations() = std::move(one);
-    }
+    for (auto& one : control::system_job_evaluations(context.view, *node, context.mint,
+                                                     schema::uses_csi_volume))
+        *change.add_evaluations() = std::move(one);
     return Draft{sealed(std::move(entry))};
 }
 

@@ -127,7 +127,6 @@ Result<Draft> draft_delete_volume_claim(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-// A system job has no blocked evaluation for a node that lacks its volume, so it gets a new one.
 Result<Draft> draft_report_host_volumes(const DraftContext& context) {
     const schema::HostVolumeReports& reports = context.request.report_host_volumes();
     auto entry = entry_for(context);
@@ -136,12 +135,9 @@ Result<Draft> draft_report_host_volumes(const DraftContext& context) {
     const state::NodePtr node = context.view.node(state::to_uuid(reports.node_id()));
     if (!node || std::ranges::none_of(reports.reports(), &schema::HostVolumeReport::is_ready))
         return Draft{sealed(std::move(entry))};
-    for (schema::Evaluation& one : control::node_evaluations(context.view, *node, context.mint)) {
-        const state::JobPtr job = context.view.job({one.namespace_(), one.job_id()});
-        if (job && job->type().starts_with("sys") &&
-            std::ranges::any_of(job->task_groups(), &schema::TaskGroup::volumes_size))
-            *change.add_evaluations() = std::move(one);
-    }
+    const auto has_volume = [](const schema::TaskGroup& one) { return !one.volumes().empty(); };
+    for (auto& one : control::system_job_evaluations(context.view, *node, context.mint, has_volume))
+        *change.add_evaluations() = std::move(one);
     return Draft{sealed(std::move(entry))};
 }
 

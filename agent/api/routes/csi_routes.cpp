@@ -6,6 +6,7 @@
 
 #include "agent/api/json/shapes.hpp"
 #include "engine/base/text.hpp"
+#include "engine/jobspec/csi_volume.hpp"
 #include "engine/schema/failure.hpp"
 #include "engine/schema/json.hpp"
 
@@ -82,7 +83,7 @@ private:
         if (member_.empty()) return exchange.answer_empty(&response);
         exchange.answer(JsonValue::Object{{member_, std::move(results_)},
                                           {"NextToken", operation.result().next_token()},
-                                          {"Warnings", ""},
+                                          {"Warnings", warnings_},
                                           {"Index", response.index()},
                                           {"KnownLeader", true},
                                           {"LastContact", 0}},
@@ -115,14 +116,19 @@ private:
             for (const auto& one : found.operation().result().volumes())
                 results_.push_back(schema::to_json_value(one));
         } else if (request.kind() != CsiRequest::CREATE_SNAPSHOT) {
-            for (const auto& one : found.volumes())
+            for (const auto& one : found.volumes()) {
                 results_.push_back(csi_volume_json(one, response));
+                if (const auto warning = jobspec::csi_request_warning(request, one);
+                    !warning.empty())
+                    warnings_ += (warnings_.empty() ? "" : "\n") + warning;
+            }
         }
     }
 
     std::deque<CsiRequest> requests_;
     std::string member_;
     JsonValue::Array results_;
+    std::string warnings_;
     std::uint64_t seen_index_{};
 };
 
@@ -175,13 +181,15 @@ void run_csi_body(Exchange& exchange, CsiRequest::Kind kind) {
 void ask_csi_plugin(Exchange& exchange, CsiRequest::Kind kind, const std::string& member) {
     const auto per_page = exchange.integer("per_page", 0);
     if (!per_page) return;
+    if (*per_page < 0)
+        return exchange.fail(
+            400, "per_page is " + std::to_string(*per_page) + "; it must not be negative");
     CsiRequest request;
     request.set_kind(kind);
     request.mutable_volume()->set_plugin_id(exchange.text("plugin_id"));
     if (kind == CsiRequest::DELETE_SNAPSHOT)
         request.mutable_snapshot()->set_id(exchange.text("snapshot_id"));
-    request.set_per_page(
-        static_cast<std::int32_t>(std::clamp<std::int64_t>(*per_page, 0, INT32_MAX)));
+    request.set_per_page(static_cast<std::int32_t>(std::min<std::int64_t>(*per_page, INT32_MAX)));
     request.set_next_token(exchange.text("next_token"));
     run_csi_requests(exchange, {request}, member);
 }

@@ -5,6 +5,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/config/config.hpp"
+#include "agent/config/plugin_programs.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -16,6 +17,10 @@ int config_validate(const Invocation& invocation) {
         if (valid) valid = merge_path(config, path);
     }
     if (valid) valid = check(config);
+    if (valid) {
+        const PluginPrograms programs = find_plugin_programs(config);
+        for (const std::string& warning : programs.warnings) config.warnings.push_back(warning);
+    }
     for (const std::string& warning : config.warnings) std::cerr << "Warning: " << warning << "\n";
     if (!valid) return report_error(valid.error().message + "\nConfiguration is invalid");
     std::cout << "Configuration is valid!\n";

@@ -171,6 +171,8 @@ int put_csi_volume(const Invocation& invocation, const schema::CsiVolume& volume
     if (!reply)
         return report_error(std::string{creates ? "Error creating" : "Error registering"} +
                             " the volume: " + reply.error().message);
+    if (const std::string warning = text(reply->json, "Warnings"); !warning.empty())
+        std::cerr << "Warning: " << on_one_line(warning) << '\n';
     for (const JsonValue& one : list(reply->json, "Volumes")) {
         if (invocation.flags.on("json")) return print(one);
         const char* const done = creates ? "Created" : "Registered";

@@ -2,11 +2,11 @@
 #include "agent/client/plugins/plugins.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <sstream>
 
 #include "agent/client/fingerprint/container_runtimes.hpp"
 #include "agent/client/plugins/device_stats.hpp"
+#include "agent/config/plugin_programs.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/external/device_plugin.hpp"
 #include "drivers/external/plugin_driver.hpp"
@@ -20,33 +20,6 @@ namespace {
 // A plugin without devices may never send a fingerprint.
 constexpr Duration first_devices_timeout = std::chrono::seconds{5};
 constexpr std::size_t devices_bytes_max = std::size_t{256} << 10;
-
-// Returns the programs by their names, and warns of each that lacks a block and of each block that
-// lacks a program.
-std::map<std::string, std::string> find_plugin_programs(const Config& config) {
-    const std::string directory =
-        config.client.plugin_dir.empty() ? config.data_dir + "/plugins" : config.client.plugin_dir;
-    std::map<std::string, std::string> programs;
-    std::error_code error;
-    for (std::filesystem::directory_iterator file{directory, error}, end; file != end;
-         file.increment(error)) {
-        const std::string name = file->path().filename();
-        if (config.client.plugins.contains(name)) {
-            programs[name] = std::filesystem::absolute(file->path(), error);
-        } else if (file->is_regular_file(error)) {
-            log(LogLevel::warn, "client.plugin",
-                file->path().string() + " is not loaded; to load it, add the block plugin " +
-                    drover::quoted(name) + " {}");
-        }
-    }
-    for (const auto& [name, block] : config.client.plugins) {
-        if (programs.contains(name) || (block.is_built_in && block.args.empty())) continue;
-        log(LogLevel::warn, "client.plugin",
-            "plugin " + drover::quoted(name) + (block.is_built_in ? ": args" : "") +
-                " has no effect, because " + directory + " has no program of that name");
-    }
-    return programs;
-}
 
 // Plugins in Go log one JSON object per line, at every level.
 void log_plugin_output(const std::string& name, const std::string& output) {
@@ -98,7 +71,10 @@ void Plugins::load(const Config& config, const schema::Node& node,
                    drivers::DriverRegistry& registry) {
     const schema::NodeResources& resources = node.node_resources();
     built_in_devices_.assign(resources.devices().begin(), resources.devices().end());
-    for (const auto& [file, path] : find_plugin_programs(config)) {
+    const PluginPrograms programs = find_plugin_programs(config);
+    for (const std::string& warning : programs.warnings)
+        log(LogLevel::warn, "client.plugin", warning);
+    for (const auto& [file, path] : programs.paths) {
         const PluginBlock& block = config.client.plugins.at(file);
         std::vector<std::string> command = block.args;
         command.insert(command.begin(), path);
