@@ -90,7 +90,10 @@ bool DiskFaults::may_damage(const World& world, std::uint32_t server) const {
 
 void DiskFaults::take_down(World& world, std::uint32_t server, Duration downtime) {
     ServerProcess& process = world.servers[server];
-    const raft::Index last = process.disk().mark().value_or(raft::EntryId{}).index;
+    raft::Index last = process.disk().mark().value_or(raft::EntryId{}).index;
+    // A server that keeps crashing on a full disk acknowledges entries beyond its mark.
+    if (const ServerProcess* const leader = world.leader())
+        last = std::max(last, leader->last_index());
     const bool is_new = damaged_.try_emplace(server, Damaged{process.info(), last}).second;
     world.marks.add("disk.damaged");
     world.part<Faults>().crash(world, server, Persist::any, downtime);
