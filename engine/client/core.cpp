@@ -95,7 +95,7 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
               jobs_apart_,
               registration_.catalog_epoch()};
     if (!begun_) begin(turn);
-    const bool had_lease = registration_.has_lease(now);
+    const bool had_lease = registration_.has_lease(turn);
     const auto take = [&](const auto& news) {
         const CrashScope scope{*config_, allocation_in(news)};
         on(news, turn);
@@ -128,7 +128,7 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
 
 void Client::Core::advance_plugins(bool had_lease, Turn& turn) {
     if (!had_lease) csi_.end_lease();
-    csi_.advance(registration_.has_lease(turn.now), post_, turn);
+    csi_.advance(registration_.has_lease(turn), post_, turn);
     if (csi_.take_list_request()) watch_.ask_anew(turn.now);
     if (csi_.mounts().take_change()) store_agent(turn);
     plugins_.advance(turn);

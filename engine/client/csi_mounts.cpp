@@ -10,7 +10,7 @@
 namespace drover::client {
 namespace {
 
-// After this time an allocation whose claims are granted fails, so that it can be rescheduled.
+// After this time an allocation that waits only for plugins fails, so that it can be rescheduled.
 constexpr Duration csi_mount_timeout = std::chrono::minutes{10};
 constexpr Duration csi_unmount_timeout = std::chrono::minutes{5};
 constexpr std::uint32_t csi_refusals_max = 3;
@@ -102,7 +102,7 @@ Result<bool> CsiMounts::is_available(AllocationRunner& runner, Turn& turn) {
     if (runner.is_stopping() && !runner.may_have_files()) return false;
     User& user = found->second;
     user.is_served = true;
-    bool holds_all = true;
+    bool waits_for_rival = false;
     std::string delay;
     for (const auto& [volume, name] : user.volumes) {
         const std::string title = "CSI volume " + drover::quoted(name) + ": ";
@@ -110,15 +110,17 @@ Result<bool> CsiMounts::is_available(AllocationRunner& runner, Turn& turn) {
         if (mounted.value_or(false)) continue;
         user.is_served = false;
         if (!mounted) return fail(mounted.error().code, title + mounted.error().message);
-        holds_all = holds_all && holds(volume, id);
         const schema::CsiClaim* const claim = claim_of(volume, id);
+        const bool lacks_plugin =
+            claim != nullptr && claim->waits_for() == schema::waits_for_node_plugin;
+        waits_for_rival = waits_for_rival || !(holds(volume, id) || lacks_plugin);
         const std::string reason =
             claim != nullptr ? schema::delay_of(listed_.at(volume).attachment, *claim) : "";
         if (!reason.empty()) delay = title + reason;
     }
     if (!delay.empty() && std::exchange(user.last_event, delay) != delay)
         runner.note("", "Volume", delay, turn);
-    if (user.is_served || !holds_all) {
+    if (user.is_served || waits_for_rival) {
         user.fails_at.reset();
         return user.is_served;
     }

@@ -70,9 +70,11 @@ Instant NodeRegistration::unheard_for(Duration limit) const {
     return after(last_success_, std::max(limit, ttl_ + heartbeat_timeout));
 }
 
-bool NodeRegistration::has_lease(Instant now) const {
+// Only the wall clock goes on while a machine is suspended.
+bool NodeRegistration::has_lease(const Turn& turn) const {
     constexpr Duration round_trip = std::chrono::seconds{1};  // within the servers' grace
-    return ever_beaten_ && now < after(last_success_, ttl_ + round_trip);
+    return ever_beaten_ && turn.now < after(last_success_, ttl_ + round_trip) &&
+           turn.wall - last_contact_ < ttl_ + round_trip;
 }
 
 void NodeRegistration::resume(WallTime stored_contact, const Turn& turn) {

@@ -31,7 +31,7 @@ public:
     // its time to fail: between two of them silence means nothing.
     [[nodiscard]] Instant unheard_for(Duration limit) const;
     // Whether the servers cannot have marked the node as down since its last heartbeat.
-    [[nodiscard]] bool has_lease(Instant now) const;
+    [[nodiscard]] bool has_lease(const Turn& turn) const;
     // Called in the first step, with the last contact that an earlier run of the agent has stored.
     // Without one (0), the time without servers counts from now.
     void resume(WallTime stored_contact, const Turn& turn);

@@ -32,6 +32,14 @@ bool can_share(const CsiAttachment& attachment, const CsiUsage& usage) {
            !(attachment.is_read_only() && usage.writes());
 }
 
+bool obstructs(const CsiAttachment& attachment, const CsiClaim& claim, const CsiUsage& usage) {
+    if (claim.state() != CsiClaim::WAITING) return !can_share(attachment, usage);
+    const CsiUsage& own = claim.usage();
+    return own.attachment_mode() != usage.attachment_mode() ||
+           (is_reader_only(own.access_mode()) && usage.writes()) ||
+           (is_reader_only(usage.access_mode()) && own.writes());
+}
+
 bool is_accessible(const CsiVolume& volume, const CsiNodeInfo& node) {
     const auto node_has = [&](const StringPair& segment) {
         return std::ranges::any_of(node.accessible_topology().segments(), [&](const auto& one) {

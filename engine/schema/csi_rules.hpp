@@ -12,6 +12,8 @@ namespace drover::schema {
 // A node without this attribute runs a release that has no CSI.
 inline constexpr const char* csi_attribute = "plugins.csi.version";
 
+inline constexpr std::string_view waits_for_node_plugin = "waits for the node plugin";
+
 // The specification numbers the modes in this order, from 1.
 inline constexpr std::array<std::string_view, 7> csi_access_modes{
     "single-node-writer",       "single-node-reader-only", "multi-node-reader-only",
@@ -29,6 +31,10 @@ inline constexpr std::array<std::string_view, 7> csi_access_modes{
 [[nodiscard]] bool offers(const CsiVolume& volume, const CsiUsage& usage);
 // Whether a further allocation can use the volume in the way that it is attached and staged.
 [[nodiscard]] bool can_share(const CsiAttachment& attachment, const CsiUsage& usage);
+// Whether the claim, if it goes on, could keep a further allocation of its node waiting for ever. A
+// claim that is not granted yet may still decide how the volume is attached.
+[[nodiscard]] bool obstructs(const CsiAttachment& attachment, const CsiClaim& claim,
+                             const CsiUsage& usage);
 [[nodiscard]] bool is_accessible(const CsiVolume& volume, const CsiNodeInfo& node);
 
 [[nodiscard]] bool awaits_controller(const CsiAttachment& attachment);

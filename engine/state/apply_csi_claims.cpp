@@ -139,9 +139,7 @@ private:
     // With stop_on_client_after, the scheduler replaces an allocation only after its agent has had
     // the time to stop it.
     [[nodiscard]] bool may_still_write_alone(const CsiClaim& claim) const {
-        const schema::CsiUsage& usage = claim.usage();
-        if (!schema::is_held(claim) || !usage.writes() || !schema::conflict(usage, usage, false))
-            return false;
+        if (!is_exclusive_writer(claim)) return false;
         const AllocationPtr row = context_.allocation(to_uuid(claim.alloc_id()));
         if (!row || row->body.next_allocation().empty()) return true;
         return std::ranges::none_of(row->job->task_groups(), [&](const schema::TaskGroup& group) {
@@ -206,7 +204,8 @@ private:
             if (attachment.state() == CsiAttachment::DETACHED)
                 attach(attachment, claim.usage(), plugin->node_info());
         } else {
-            claim.set_waits_for("waits for " + (obstacle.empty() ? "the node plugin" : obstacle));
+            claim.set_waits_for(obstacle.empty() ? std::string{schema::waits_for_node_plugin}
+                                                 : "waits for " + obstacle);
         }
         put_attachment(context_, std::move(attachment));
     }

@@ -144,6 +144,7 @@ Result<void> apply_body(Context& context, const schema::NodePurge& body) {
     const Uuid id = to_uuid(body.node_id());
     if (!context.node(id)) return unknown_node(body.node_id());
     if (auto checked = check_ids("an evaluation", body.evaluations()); !checked) return checked;
+    if (auto checked = check_purge_of_csi_node(context.tables(), id); !checked) return checked;
     deregister_services_of_node(context, id);
     erase_node(context, id);
     upsert_evaluations(context, body.evaluations());

@@ -53,6 +53,16 @@ void count_reported_plugin(const schema::CsiNode& node, const schema::CsiInfo& i
     if (info.has_node_info()) plugin.set_nodes_healthy(plugin.nodes_healthy() + 1);
 }
 
+// Whether the node is in contact and has a monolith inside the volume's topology, healthy or not.
+bool has_monolith_for(const Tables& tables, const schema::CsiNode& node,
+                      const schema::CsiVolume& volume) {
+    const auto is_inside = [&](const schema::CsiInfo& info) {
+        return info.plugin_id() == volume.plugin_id() && info.has_controller_info() &&
+               info.has_node_info() && schema::is_accessible(volume, info.node_info());
+    };
+    return std::ranges::any_of(node.plugins(), is_inside) && serves_csi(tables, to_uuid(node.id()));
+}
+
 }  // namespace
 
 AttachmentsByNode::Range attachments_on(const Tables& tables, const Uuid& node) {
@@ -85,15 +95,19 @@ const schema::CsiInfo* healthy_plugin(const Tables& tables, const Uuid& node,
 
 CsiController choose_controller(const Tables& tables, const schema::CsiVolume& volume) {
     CsiController first;
+    bool waits = false;
     for (const auto& node : tables.of<CsiNodes>().all()) {
         const schema::CsiInfo* const info =
             healthy_plugin(tables, to_uuid(node->id()), volume.plugin_id(), CsiRole::controller);
-        if (info == nullptr) continue;
+        if (info == nullptr) {
+            waits = waits || has_monolith_for(tables, *node, volume);
+            continue;
+        }
         if (!info->has_node_info() || schema::is_accessible(volume, info->node_info()))
             return {node->id(), info->controller_info()};
         if (first.node_id.empty()) first = {node->id(), info->controller_info()};
     }
-    return first;
+    return waits ? CsiController{} : first;
 }
 
 CsiOperations::Pointer pending_change(const Tables& tables, const JobKey& volume) {
@@ -117,6 +131,23 @@ std::string describe_claim(const Tables& tables, const schema::CsiAttachment& at
            to_uuid(claim.alloc_id()).text().substr(0, 8) + ") on node " +
            (node != nullptr ? (*node)->name() : node_id.text()) +
            (delay.empty() ? "" : ": " + delay);
+}
+
+Result<void> check_purge_of_csi_node(const Tables& tables, const Uuid& node) {
+    if (!serves_csi(tables, node)) return {};
+    for (const auto& attachment : attachments_on(tables, node)) {
+        const auto claim = std::ranges::find_if(attachment->claims(), is_exclusive_writer);
+        if (attachment->needs_attach() || claim == attachment->claims().end()) continue;
+        return fail(Errc::conflict, "CSI volume " + attachment->volume_id() + " is in use by " +
+                                        describe_claim(tables, *attachment, *claim) +
+                                        "; drain the node or switch it off before you purge it");
+    }
+    return {};
+}
+
+bool is_exclusive_writer(const schema::CsiClaim& claim) {
+    const schema::CsiUsage& usage = claim.usage();
+    return schema::is_held(claim) && usage.writes() && schema::conflict(usage, usage, false);
 }
 
 CsiPluginSummaries csi_plugins(const StateView& view) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/result.hpp"
 #include "engine/schema/csi_rules.hpp"
 #include "engine/state/view.hpp"
 
@@ -40,6 +41,12 @@ struct CsiController {
 [[nodiscard]] std::string describe_claim(const Tables& tables,
                                          const schema::CsiAttachment& attachment,
                                          const schema::CsiClaim& claim);
+
+// Whether the claim is held, writes, and excludes an equal claim on another node.
+[[nodiscard]] bool is_exclusive_writer(const schema::CsiClaim& claim);
+// Fails if the node is in contact and has an exclusive writer that no controller could fence. A
+// purge would end that claim while the task still writes.
+[[nodiscard]] Result<void> check_purge_of_csi_node(const Tables& tables, const Uuid& node);
 
 struct CsiPluginSummary {
     schema::CsiPlugin plugin;  // without its lists of nodes and controllers

@@ -27,6 +27,8 @@ std::pair<Uuid, Uuid> ids_in_target(const std::string& path) {
             Uuid::from_text(path.substr(at + uuid_text_size + 1, uuid_text_size)).value_or(Uuid{})};
 }
 
+bool is_local(const schema::CsiInfo& plugin) { return plugin.plugin_id().starts_with("local"); }
+
 std::string abilities_response(std::initializer_list<int> types) {
     csi::Capabilities all;
     for (const int type : types) all.add_all()->mutable_code()->set_type(type);
@@ -69,6 +71,13 @@ schema::CsiInfo first_plugin_info(const state::StateView& view, const std::strin
         }
     }
     info.mutable_node_info()->set_id(node.text());
+    if (is_local(info)) {
+        schema::CsiTopology own;
+        schema::StringPair& segment = *own.add_segments();
+        segment.set_key("node");
+        segment.set_value(node.text());
+        *info.mutable_node_info()->mutable_accessible_topology() = own;
+    }
     return info;
 }
 
@@ -85,6 +94,13 @@ void check_fenced(World& world, const state::StateView& view, const NodeProcess&
             world.fail("volumes", "volume " + attachment->volume_id() + " waits for the lost " +
                                       lost.name() + ", which could be fenced");
     }
+}
+
+// Nothing can detach a volume while no allocation runs its plugin, as when all nodes are drained.
+bool has_lost_its_plugin(const state::StateView& view, const schema::CsiAttachment& attachment) {
+    if (attachment.state() != schema::CsiAttachment::DETACHING) return false;
+    const auto volume = view.find<state::CsiVolumes>(state::CsiAttachments::key(attachment).first);
+    return state::csi_plugins(view)[volume->plugin_id()].allocations.empty();
 }
 
 }  // namespace
@@ -138,12 +154,19 @@ client::CsiCallEnded SimulatedStorage::serve(const Call& call) {
     if (!is_strict_) return {};
     // Every other request starts with the volume's ID or name.
     const std::string id = parsed_call<csi::ContentSource::Source>(call.request).id();
+    const std::string suffix = is_local(call.plugin) ? "@" + call.node.name() : "";
     if (call.method == "CreateVolume") {
-        disks_[id].plugin = call.plugin.plugin_id();
+        disks_[id + suffix].plugin = call.plugin.plugin_id();
         csi::VolumeEntry entry;
-        entry.mutable_volume()->set_volume_id(id);
+        entry.mutable_volume()->set_volume_id(id + suffix);
+        if (is_local(call.plugin))
+            *entry.mutable_volume()->add_topologies() =
+                call.plugin.node_info().accessible_topology();
         return {.response = entry.SerializeAsString()};
     }
+    if (!id.ends_with(suffix))
+        call.world.fail("volumes", call.method + " on " + call.node.name() + " for " + id +
+                                       ", which is local to another node");
     Disk& disk = disks_[id];
     if (call.method == "NodePublishVolume")
         disk_by_uid_[ids_in_target(parsed_call<csi::NodePublish>(call.request).target_path())
@@ -285,6 +308,7 @@ std::string SimulatedStorage::leftovers(const NodeProcess& node,
                            ->external_id());
     }
     for (const auto& attachment : view.tables().of<state::CsiAttachments>().all()) {
+        if (has_lost_its_plugin(view, *attachment)) continue;
         for (const schema::CsiClaim& claim : attachment->claims()) {
             const state::AllocationPtr row = view.allocation(state::to_uuid(claim.alloc_id()));
             if (!row || row->terminal() || claim.state() != schema::CsiClaim::GRANTED)

@@ -1,7 +1,7 @@
 // The storage behind every simulated CSI plugin. It reads the real requests, and the check
 // "volumes" judges what happens to it: the order of the calls, and which tasks can write at the
 // same time. A plugin whose ID starts with "files" neither attaches nor stages, so it cannot fence
-// a node.
+// a node. One whose ID starts with "local" serves only the volumes that were created on its node.
 #pragma once
 
 #include <map>

@@ -54,7 +54,7 @@ void CsiNeed::find_rivals(const schema::Job& job, const schema::TaskGroup& group
          state::attachments_of(view_.tables(), state::CsiVolumes::key(*volume_))) {
         for (const schema::CsiClaim& claim : attachment->claims()) {
             if (!schema::conflict(claim.usage(), usage, false) &&
-                schema::can_share(*attachment, usage))
+                !schema::obstructs(*attachment, claim, usage))
                 continue;
             const state::AllocationPtr row = view_.allocation(state::to_uuid(claim.alloc_id()));
             if (!row || row->terminal() || claim.state() == schema::CsiClaim::RELEASED) continue;
@@ -80,7 +80,7 @@ Result<schema::VolumeBinding> CsiNeed::bind(
     for (const auto& [attachment, claim] : rivals_) {
         const bool is_here = attachment->node_id() == node.id();
         if (schema::conflict(claim->usage(), usage, is_here) ||
-            (is_here && !schema::can_share(*attachment, usage)))
+            (is_here && schema::obstructs(*attachment, *claim, usage)))
             return fail(Errc::conflict,
                         "CSI volume " + volume_->id() + " waits for " +
                             state::describe_claim(view_.tables(), *attachment, *claim));

@@ -51,10 +51,11 @@ bool has_rival_claim(const state::StateView& view, const Uuid& node,
     for (const auto& attachment :
          state::attachments_of(view.tables(), {allocation.namespace_(), binding.volume_id()})) {
         for (const schema::CsiClaim& claim : attachment->claims()) {
-            if (claim.state() == schema::CsiClaim::RELEASED ||
-                !schema::conflict(claim.usage(), binding.usage(),
-                                  state::to_uuid(attachment->node_id()) == node))
-                continue;
+            const bool is_here = state::to_uuid(attachment->node_id()) == node;
+            const bool is_rival =
+                schema::conflict(claim.usage(), binding.usage(), is_here) ||
+                (is_here && schema::obstructs(*attachment, claim, binding.usage()));
+            if (claim.state() == schema::CsiClaim::RELEASED || !is_rival) continue;
             const state::AllocationPtr row = view.allocation(state::to_uuid(claim.alloc_id()));
             if (row && !row->terminal() && row->body.job_id() != allocation.job_id()) return true;
         }
