@@ -8,6 +8,7 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/state/csi.hpp"
 #include "sim/checkers/dry_run.hpp"
 #include "sim/checkers/stored_job.hpp"
 #include "sim/cluster/world.hpp"
@@ -28,13 +29,28 @@ bool has_only_blocked_work(const ServerProcess& server) {
     return true;
 }
 
+// The evaluation is unblocked when that claim ends. An earlier placement would only wait for it.
+bool awaits_ending_claim(const state::StateView& view, const schema::Allocation& placed) {
+    for (const auto& binding : placed.allocated_resources().shared().volumes()) {
+        for (const auto& attachment : state::attachments_of(
+                 view.tables(), {placed.namespace_(), binding.csi().volume_id()})) {
+            for (const schema::CsiClaim& claim : attachment->claims()) {
+                const state::AllocationPtr row = view.allocation(state::to_uuid(claim.alloc_id()));
+                if (row && row->terminal()) return true;
+            }
+        }
+    }
+    return false;
+}
+
 // Replacements are left out, because they may wait for a deployment or a delay as well.
 std::string possible_placement(const state::StateView& view, const schema::Job& job, WallTime now) {
     const schema::SchedulerOutput output = dry_run(view, job, now);
     if (!output.plan().stops().empty()) return {};
     for (const auto& node : output.plan().placements()) {
         for (const schema::Allocation& one : node.allocations()) {
-            if (one.previous_allocation().empty() && !view.allocation(state::to_uuid(one.id())))
+            if (one.previous_allocation().empty() && !view.allocation(state::to_uuid(one.id())) &&
+                !awaits_ending_claim(view, one))
                 return one.name() + " fits on " + one.node_name();
         }
     }

@@ -10,7 +10,7 @@ namespace drover::sim {
 namespace {
 
 // Each kind of client is a trait of the cluster.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 8> client_patterns{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 10> client_patterns{{
     {"cas-register", "count: <2|3>, keys: <1|2>, rate: 1/<200..2000>ms"},
     {"watcher", "count: <2|8|10>, rate: 1/<2..8>s"},
     {"subscriber", "count: 2, rate: 1/<1..4>s"},
@@ -19,6 +19,8 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 8> client_pa
     {"variable-writer", "keys: 3, rate: 1/<3..15>s"},
     {"operator", "rate: 1/<500..2000>ms"},
     {"administrator", "rate: 1/<4..20>s"},
+    {"volume-operator", "rate: 1/<1..6>s"},
+    {"csi-operator", "rate: 1/<1..4>s"},
 }};
 
 // Patterns leave empty lines, and a comma after the last key of a mapping.
@@ -51,7 +53,10 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     const auto in_seconds = [](Duration time) {
         return std::to_string(std::chrono::ceil<std::chrono::seconds>(time).count()) + "s";
     };
-    const DrawnCluster cluster = draw_cluster(drawer("cluster"), swarm.swarm.releases);
+    DrawnCluster cluster = draw_cluster(drawer("cluster"), swarm.swarm.releases);
+    if (Drawer storage = drawer("storage");
+        cluster.traits.contains("current") && storage.percent(12))
+        cluster.traits.insert(storage.text("<volume|csi>-operator"));
     const std::vector<DrawnJob> jobs = draw_jobs(drawer("jobs"), cluster);
 
     std::string text = "format: sim/1\nname: " + schema::print_json(swarm.name) +
@@ -61,6 +66,7 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
             ", wall: " + in_seconds(swarm.budget.wall) + "}\n";
     text += cluster.yaml + "\nload:\n";
     for (const DrawnJob& job : jobs) text += job.yaml;
+    if (cluster.traits.contains("csi-operator")) text += draw_csi_jobs(drawer("csi jobs"));
     for (const auto& [kind, keys] : client_patterns) {
         if (cluster.traits.contains(kind))
             text +=

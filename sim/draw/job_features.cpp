@@ -69,6 +69,15 @@ constexpr JobFeature feature_table[]{
      "prevent_reschedule_on_lost = false>"},
     {"disk", 12, "", Scope::group,
      "ephemeral_disk {;sticky = true;migrate = <true|false>;size = <500|40000>;}"},
+    {"volume", 70, "volume-operator", Scope::group,
+     "volume 'data' {;type = 'host';source = 'data';<|read_only = true|"
+     "access_mode = 'single-node-<single|multi>-writer'>;}"},
+    {"volume", 70, "volume-operator,counted", Scope::group,
+     "volume 'data' {;type = 'host';source = 'own';sticky = true;}"},
+    {"volume", 80, "csi-operator", Scope::group,
+     "volume 'data' {;type = 'csi';source = 'data';attachment_mode = 'file-system';"
+     "access_mode = <'multi-node-multi-writer'|'single-node-multi-writer'|"
+     "'multi-node-reader-only';read_only = true>;}"},
     {"volume", 6, "", Scope::group,
      "volume 'data' {;type = 'host';source = 'data';read_only = <true|false>;}"},
     {"mount", 100, "volume", Scope::task, "volume_mount {;volume = 'data';destination = '/data';}"},

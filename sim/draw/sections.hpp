@@ -31,6 +31,8 @@ struct DrawnJob {
 
 [[nodiscard]] DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases);
 [[nodiscard]] std::vector<DrawnJob> draw_jobs(Drawer draw, const DrawnCluster& cluster);
+// Returns items of `load`: a CSI plugin, and mostly a volume's only writer. No step changes them.
+[[nodiscard]] std::string draw_csi_jobs(Drawer draw);
 // Returns the sections `timeline` and `phases`.
 [[nodiscard]] std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
                                         const std::vector<DrawnJob>& jobs);

@@ -128,6 +128,8 @@ std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
     draw.define("medium", "<2..50>s");
     draw.define("long", "<16..240>s");
     std::string timeline = "timeline:\n", phases = "phases:\n";
+    // A node without its CSI plugin gives up a mount after 10 minutes, and an unmount after 5 more.
+    const char* const limit = cluster.traits.contains("csi-operator") ? "30m" : "15m";
     const std::uint64_t rounds = draw.number(2, 3);
     const std::uint64_t upgrade_round =
         cluster.traits.contains("upgrade") ? draw.number(1, rounds) : 0;
@@ -138,7 +140,7 @@ std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
         timeline += round.steps();
         phases += "  - {name: chaos, for: " + std::to_string(round.seconds()) + "s}\n";
         phases += std::string{"  - {name: "} + (number < rounds ? "rest" : "liveness") +
-                  ", converge: 15m}\n";
+                  ", converge: " + limit + "}\n";
     }
     return timeline + phases;
 }

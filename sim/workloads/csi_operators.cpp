@@ -52,7 +52,7 @@ void CsiOperators::start(World& world) {
 }
 
 void CsiOperators::act(World& world, Duration interval) {
-    const bool is_working = !world.part<Workload>().stopped();
+    const bool is_working = !world.part<Workload>().stopped() && !world.part<Workload>().resting();
     world.part<SimulatedStorage>().set_faults(is_working);
     world.after(prng_.between(Duration{}, interval * 2),
                 [interval](World& later) { later.part<CsiOperators>().act(later, interval); });

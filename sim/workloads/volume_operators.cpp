@@ -97,7 +97,7 @@ void VolumeOperators::act(World& world, Duration interval) {
         return;
     }
     act_later(world, interval);
-    if (world.most_advanced() == nullptr) return;
+    if (world.most_advanced() == nullptr || world.part<Workload>().resting()) return;
     auto request = std::make_shared<schema::Request>(draw_request(world.most_advanced()->view()));
     request->mutable_authentication()->mutable_vouched()->set_server(true);
     const auto server = static_cast<std::uint32_t>(prng_.below(world.servers.size()));
