@@ -69,12 +69,13 @@ constexpr JobFeature feature_table[]{
      "prevent_reschedule_on_lost = false>"},
     {"disk", 12, "", Scope::group,
      "ephemeral_disk {;sticky = true;migrate = <true|false>;size = <500|40000>;}"},
-    {"volume", 70, "volume-operator", Scope::group,
+    // The launches of a periodic job would queue up for a volume without limit.
+    {"volume", 70, "volume-operator,!periodic", Scope::group,
      "volume 'data' {;type = 'host';source = 'data';<|read_only = true|"
      "access_mode = 'single-node-<single|multi>-writer'>;}"},
-    {"volume", 70, "volume-operator,counted", Scope::group,
+    {"volume", 70, "volume-operator,counted,!periodic", Scope::group,
      "volume 'data' {;type = 'host';source = 'own';sticky = true;}"},
-    {"volume", 80, "csi-operator", Scope::group,
+    {"volume", 80, "csi-operator,!periodic", Scope::group,
      "volume 'data' {;type = 'csi';source = 'data';attachment_mode = 'file-system';"
      "access_mode = <'multi-node-multi-writer'|'single-node-multi-writer'|"
      "'multi-node-reader-only';read_only = true>;}"},
