@@ -5,10 +5,11 @@ find_package(RocksDB REQUIRED)
 find_package(ZLIB REQUIRED)
 
 add_subdirectory(runtime)
+add_subdirectory(system_ca)
 add_subdirectory(curl)
 add_subdirectory(grpc)
 add_subdirectory(recording)
-drover_room(io io_runtime engine_base engine_storage)
+drover_room(io io_runtime io_system_ca engine_base engine_storage)
 target_link_libraries(io PUBLIC Threads::Threads PRIVATE Boost::headers RocksDB::rocksdb-shared PkgConfig::RE2
                       OpenSSL::SSL ZLIB::ZLIB)
 target_compile_definitions(io PRIVATE BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION)

@@ -5,6 +5,8 @@
 #include <future>
 #include <utility>
 
+#include "io/curl/curl_handle.hpp"
+
 namespace drover::io {
 namespace {
 
@@ -82,7 +84,7 @@ struct CurlClient::Transfer {
     }
 
     CURL* prepare() {
-        handle.reset(::curl_easy_init());
+        handle.reset(new_curl_handle());
         CURL* const curl = handle.get();
         set_destination(curl);
         set_tls_options(curl, request.tls);

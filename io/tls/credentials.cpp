@@ -9,6 +9,7 @@
 
 #include "io/disk/durable_file.hpp"
 #include "io/disk/whole_file.hpp"
+#include "io/system_ca/system_ca.hpp"
 #include "io/tls/openssl.hpp"
 #include "io/tls/verify_chain.hpp"
 
@@ -138,8 +139,12 @@ Result<void> trust(const Context& context, const CredentialFiles& files,
             return file_error(files.ca_path,
                               error.message() + "; specify a directory of PEM files");
     }
-    if (files.ca_file.empty() && files.ca_path.empty())
-        ::SSL_CTX_set_default_verify_paths(context.get());
+    if (files.ca_file.empty() && files.ca_path.empty()) {
+        if (const char* const file = system_ca_file())
+            ::SSL_CTX_load_verify_file(context.get(), file);
+        ::SSL_CTX_load_verify_dir(context.get(), system_ca_directory());
+        ::ERR_clear_error();  // a machine may trust no CA at all
+    }
     return {};
 }
 

@@ -2,13 +2,14 @@
 #include "agent/client/checks/web_probes.hpp"
 
 #include "agent/client/checks/web_request.hpp"
+#include "io/curl/curl_handle.hpp"
 
 namespace drover::agent {
 
 class WebProbes::Transfer : public Probe {
 public:
     Transfer(WebProbes& all, ProbeRequest probe) : all_{all}, probe_{std::move(probe)} {
-        request_.handle = ::curl_easy_init();
+        request_.handle = io::new_curl_handle();
         const auto made = prepare_web_request(request_, probe_);
         if (!made) {
             probe_.done({client::ProbeResult::Outcome::critical, 0, made.error().message});

@@ -92,10 +92,6 @@ void set_common_options(WebRequest& request, const ProbeRequest& probe) {
     // libcurl caches the system's CA certificates between connections only if no CA directory is
     // set.
     ::curl_easy_setopt(handle, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-    // SSL_CERT_FILE overrides the CA file, as it does in Nomad and other Go programs.
-    static const char* const authorities = std::getenv("SSL_CERT_FILE");
-    if (authorities != nullptr && *authorities != '\0')
-        ::curl_easy_setopt(handle, CURLOPT_CAINFO, authorities);
     if (probe.target->check.tls_skip_verify()) {
         ::curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
         ::curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "drivers/shared/container/api_version.hpp"
+#include "io/curl/curl_handle.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -33,7 +34,7 @@ struct HttpLoop::Transfer {
         : request{std::move(http_request)},
           on_data{std::move(data)},
           on_end{std::move(end)},
-          easy{::curl_easy_init()} {}
+          easy{io::new_curl_handle()} {}
     Transfer(const Transfer&) = delete;
     Transfer& operator=(const Transfer&) = delete;
     ~Transfer() {

@@ -6,9 +6,11 @@
 
 #include <array>
 
+#include "io/curl/curl_handle.hpp"
+
 namespace drover::drivers {
 
-RuntimeConnection::RuntimeConnection() : handle_{::curl_easy_init(), &::curl_easy_cleanup} {}
+RuntimeConnection::RuntimeConnection() : handle_{io::new_curl_handle(), &::curl_easy_cleanup} {}
 
 Result<void> RuntimeConnection::open(const RuntimeAddress& address) {
     address.direct(handle_.get(), "/");

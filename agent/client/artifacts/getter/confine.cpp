@@ -19,6 +19,7 @@
 #include <thread>
 
 #include "agent/client/artifacts/getter/steps.hpp"
+#include "io/system_ca/system_ca.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -53,6 +54,9 @@ void restrict_files() {
     for (const char* const path : {"/usr", "/bin", "/sbin", "/lib", "/lib64", "/etc", "/nix",
                                    "/run/resolvconf", "/run/systemd/resolve"})
         allow(rules, path, reading);
+    if (const char* const file = io::system_ca_file())
+        allow(rules, file, LANDLOCK_ACCESS_FS_READ_FILE);
+    allow(rules, io::system_ca_directory(), reading);
     allow(rules, "/dev/null", of_files);
     for (const char* const path : {"/dev/urandom", "/dev/random", "/dev/zero"})
         allow(rules, path, LANDLOCK_ACCESS_FS_READ_FILE);

@@ -12,6 +12,7 @@
 #include "agent/client/artifacts/getter/steps.hpp"
 #include "agent/client/artifacts/getter/url_text.hpp"
 #include "engine/base/quoted.hpp"
+#include "io/curl/curl_handle.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -152,7 +153,7 @@ void decode_gzip(const FetchRequest& request, const std::string& path) {
 
 void download(const FetchRequest& request, const Source& source, const std::string& to,
               const std::function<bool()>& is_wanted) {
-    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl{::curl_easy_init(),
+    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl{io::new_curl_handle(),
                                                                    ::curl_easy_cleanup};
     const OwnedFile file{std::fopen(to.c_str(), "wb"), std::fclose};
     if (!curl || !file) give_up("the download could not begin: the disk may be full");

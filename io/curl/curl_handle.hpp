@@ -1,0 +1,19 @@
+// Creates libcurl handles that trust this machine's CA certificates.
+#pragma once
+
+#include <curl/curl.h>
+
+#include "io/system_ca/system_ca.hpp"
+
+namespace drover::io {
+
+// Use this instead of curl_easy_init(), which knows only the paths of the machine that built
+// libcurl.
+[[nodiscard]] inline CURL* new_curl_handle() {
+    CURL* const handle = ::curl_easy_init();
+    ::curl_easy_setopt(handle, CURLOPT_CAINFO, system_ca_file());
+    ::curl_easy_setopt(handle, CURLOPT_CAPATH, system_ca_directory());
+    return handle;
+}
+
+}  // namespace drover::io

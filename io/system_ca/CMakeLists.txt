@@ -1,0 +1,1 @@
+drover_room(io_system_ca)
