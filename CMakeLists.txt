@@ -7,13 +7,14 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
+option(DROVER_TESTS "Build the tests, benchmarks and fuzzers" ON)
 option(DROVER_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 option(DROVER_UI "Build the web UI into the agent; this needs npm and its registry" ON)
 set(DROVER_UNITY_OPTIONS --rename --max-lines 7000)  # earlier releases are grouped without these
 include(tests/unity/unity.cmake)
 
 # The compiler is several percent faster with mimalloc and large pages.
-find_library(MIMALLOC_LIBRARY mimalloc)
+find_library(MIMALLOC_LIBRARY libmimalloc.so NO_CMAKE_FIND_ROOT_PATH)  # for the compiler, not for the target
 if(MIMALLOC_LIBRARY)
   set(allocator LD_PRELOAD=${MIMALLOC_LIBRARY} MIMALLOC_LARGE_OS_PAGES=1)
 endif()
@@ -31,7 +32,7 @@ else()
   add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)  # which CCACHE_BASEDIR does as well
 endif()
 find_program(MOLD_PROGRAM mold)
-if(MOLD_PROGRAM)
+if(MOLD_PROGRAM AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
 endif()
 
@@ -149,5 +150,7 @@ add_compile_options(${DROVER_QUICK_OPTIONS})
 add_subdirectory(drivers)
 add_subdirectory(agent)
 add_subdirectory(docs/writer)
-add_subdirectory(tests)
-add_subdirectory(fuzz)
+if(DROVER_TESTS)
+  add_subdirectory(tests)
+  add_subdirectory(fuzz)
+endif()

@@ -1,6 +1,8 @@
 # A façade: every target is one or two commands that can be typed by hand.
 PRESET ?= dev
 JOBS ?= $(shell nproc)
+HOST_ARCH = $(shell dpkg --print-architecture)
+ARCH = $(HOST_ARCH)
 BUILD = build/$(PRESET)
 SUDO = $(shell [ "$$(id -u)" = 0 ] || echo sudo)
 
@@ -12,6 +14,10 @@ PACKAGES = g++ cmake ninja-build pkg-config ccache mold \
 # Some builds of Node.js include npm, and conflict with Debian's package of it.
 NPM_PACKAGE = $(if $(shell command -v npm),,npm)
 TEST_PACKAGES = chromium python3-grpcio python3-msgpack procps
+COMPILER_amd64 = g++-x86-64-linux-gnu
+COMPILER_arm64 = g++-aarch64-linux-gnu
+CROSS_COMPILER = $(or $(COMPILER_$(ARCH)),$(error ARCH is "$(ARCH)"; write amd64 or arm64))
+PORTABLE_PACKAGES = rpm unicode-data $(if $(filter $(HOST_ARCH),$(ARCH)),,$(CROSS_COMPILER) qemu-user)
 CLANG_PACKAGES = clang-19 libclang-rt-19-dev
 LINT_PACKAGES = clang-format-19 clang-tidy-19 eslint mypy pyflakes3
 ENGINE_PACKAGES = docker.io podman runc crun conmon netavark aardvark-dns golang-github-containers-common \
@@ -58,24 +64,25 @@ test: build ## build everything and run every test
 	$(call install,$(TEST_PACKAGES))
 	ctest --preset $(PRESET) -j $$((5 * $(JOBS) / 2))
 
+.PHONY: portable
+portable: deps
+	$(call install,$(PORTABLE_PACKAGES))
+	agent/package/portable/build $(ARCH) $(JOBS)
+
 .PHONY: package
-package: deps ## make a Debian package of the release build, with the previous release's engine
-	cmake --preset release
-	cmake --build --preset release --target previous_engine
-	cmake --build --preset release -j $(JOBS) --target installed
-	rm -f build/drover_*.deb
-	cpack --config build/release/CPackConfig.cmake -B build/release/package
-	mv build/release/package/drover_*.deb build
-	@echo "Install it as root: apt install --reinstall ./$$(ls build/drover_*.deb)"
+package: portable ## make a Debian package, an RPM and a tarball that need only glibc 2.34 (ARCH=amd64 or arm64)
+	agent/package/pack $(ARCH)
+
+.PHONY: test-package
+test-package: package ## install those packages in bare roots of Debian 12 and 13, and use them there
+	$(call install,debootstrap)
+	$(SUDO) tests/package/bare_roots build
 
 PREFIX ?= /usr/local
 .PHONY: install
-install: deps ## build for release and install below PREFIX (/usr/local)
-	cmake --preset release
-	cmake --build --preset release --target previous_engine
-	cmake --build --preset release -j $(JOBS) --target installed
-	$(SUDO) cmake --install build/release --prefix $(PREFIX)
-	$(SUDO) mv build/release/install_manifest.txt $(PREFIX)/share/drover/installed
+install: portable ## build for release and install below PREFIX (/usr/local)
+	$(SUDO) cmake --install build/linux-$(ARCH) --prefix $(PREFIX)
+	$(SUDO) mv build/linux-$(ARCH)/install_manifest.txt $(PREFIX)/share/drover/installed
 
 .PHONY: lint
 lint: build ## format, lint and type-check the files that are new since 0.2.0

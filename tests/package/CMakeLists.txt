@@ -1,4 +1,7 @@
 drover_test(package_test drover_agent agent_cluster)
+add_library(newer_glibc OBJECT ${PROJECT_SOURCE_DIR}/agent/package/portable/newer_glibc.cpp)
+target_link_libraries(newer_glibc PRIVATE project_warnings)
+target_link_libraries(package_test PRIVATE newer_glibc)
 target_compile_definitions(package_test
                            PRIVATE DROVER_PACKAGED_CONFIGURATION="${PROJECT_SOURCE_DIR}/agent/package/drover.hcl")
 

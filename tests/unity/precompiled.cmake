@@ -2,8 +2,10 @@
 # request.proto is therefore not rebuilt when that file changes.
 include_guard(GLOBAL)
 find_program(DROVER_PYTHON python3 HINTS /usr/bin REQUIRED)
-find_package(GTest REQUIRED)
-find_package(rapidcheck CONFIG REQUIRED)
+if(DROVER_TESTS)
+  find_package(GTest REQUIRED)
+  find_package(rapidcheck CONFIG REQUIRED)
+endif()
 
 # drover_header(NAME [PROTO STEM] HEADERS ... [LINK ...] [OPTIONS ...]): one precompiled header, as the target pch_NAME.
 function(drover_header name)
@@ -47,9 +49,11 @@ drover_header(protobuf HEADERS <google/protobuf/descriptor.pb.h> <google/protobu
               <google/protobuf/reflection_ops.h>)
 drover_header(entry PROTO entry)
 drover_header(request PROTO request)
-drover_header(standard_test ${testing})
-drover_header(entry_test PROTO entry ${testing})
-drover_header(request_test PROTO request ${testing})
+if(DROVER_TESTS)
+  drover_header(standard_test ${testing})
+  drover_header(entry_test PROTO entry ${testing})
+  drover_header(request_test PROTO request ${testing})
+endif()
 
 function(drover_use_header target source name)
   set(header ${CMAKE_BINARY_DIR}/CMakeFiles/pch_${name}.dir/cmake_pch.hxx)
