@@ -117,6 +117,9 @@ void apply_report(Context& context, const schema::Allocation& report, Tasks task
     if (has_services) {
         change.set(Allocation::kServiceSequenceFieldNumber, services.sequence())
             .set(Allocation::kRestartWishFieldNumber, services.restart_wish());
+        // An agent that crashed before it had stored a slot's release repeats its old request.
+        if (keeps_order && services.restart_wish() != before->body.restart_granted())
+            change.set(Allocation::kRestartGrantedFieldNumber, std::uint64_t{0});
         const std::uint64_t completed = services.completed_job_restart();
         if (completed != 0 && completed == before->body.job_restart())
             change.set(Allocation::kJobRestartFieldNumber, std::uint64_t{0});
