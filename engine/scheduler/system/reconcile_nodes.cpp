@@ -35,6 +35,7 @@ private:
     void look_at_version(const state::AllocationPtr& row);
     void place_missing(const Uuid& node);
     [[nodiscard]] bool is_done(const state::AllocationRow& ended) const;
+    [[nodiscard]] bool leaves_failure(const state::AllocationRow& ended) const;
     void stop(const state::AllocationPtr& row, const char* why, const char* client_status = "");
     void ignore(const state::AllocationRow& row);
     [[nodiscard]] schema::DesiredUpdates& desired_of(const state::AllocationRow& row) {
@@ -163,6 +164,16 @@ bool NodeRun::is_done(const state::AllocationRow& ended) const {
            !needs_replacement(ended.job, inputs_.job, std::string{ended.body.task_group()});
 }
 
+// A failure frees room and so wakes blocked evaluations, which would replace it in a loop. Such an
+// evaluation replaces only what was on its own node before it began to wait.
+bool NodeRun::leaves_failure(const state::AllocationRow& ended) const {
+    if (!inputs_.blocked || ended.client_status != ClientStatus::failed ||
+        ended.body.job_version() != inputs_.job->version())
+        return false;
+    return ended.node_id != inputs_.blocked->node ||
+           ended.body.create_index() >= inputs_.blocked->create_index;
+}
+
 void NodeRun::place_missing(const Uuid& node) {
     for (const auto& [name, group] : required_) {
         if (held_.contains({node, name})) continue;
@@ -173,10 +184,7 @@ void NodeRun::place_missing(const Uuid& node) {
             ignore(*ended->second);
             continue;
         }
-        // The failure itself wakes a blocked evaluation, which would replace it in a loop.
-        if (known && ended->second->client_status == ClientStatus::failed &&
-            state::to_uuid(ended->second->body.eval_id()) == inputs_.blocked_evaluation)
-            continue;
+        if (known && leaves_failure(*ended->second)) continue;
         state::AllocationPtr previous = known ? ended->second : nullptr;
         // `nomad job restart -reschedule` waits until the stopped one names its successor.
         if (const auto left = leaving_.find({node, name}); left != leaving_.end())

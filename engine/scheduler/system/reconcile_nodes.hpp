@@ -20,7 +20,11 @@ struct NodeInputs {
     std::map<Uuid, state::NodePtr> hosts;  // of the allocations; null: gone
     TaintedNodes tainted;
     WallTime now;
-    std::optional<Uuid> blocked_evaluation{};  // the one that is planned again
+    struct Blocked {
+        Uuid node;
+        std::uint64_t create_index{};
+    };
+    std::optional<Blocked> blocked{};  // the blocked evaluation that is planned again
 };
 
 struct NodePlacement {

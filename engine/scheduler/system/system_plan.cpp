@@ -42,7 +42,7 @@ NodeInputs SystemRun::node_inputs() {
     inputs.tainted = tainted_nodes(view_, inputs.allocations);
     inputs.now = inputs_.wall;
     if (evaluation_.status() == "blocked")
-        inputs.blocked_evaluation = state::to_uuid(evaluation_.id());
+        inputs.blocked = {state::to_uuid(evaluation_.node_id()), evaluation_.create_index()};
     if (!is_running()) return inputs;
     for (const auto& group : job_->task_groups()) {
         shapes_.emplace(group.name(), shape_of(job_, group, inputs_));
