@@ -165,13 +165,13 @@ bool NodeRun::is_done(const state::AllocationRow& ended) const {
 }
 
 // A failure frees room and so wakes blocked evaluations, which would replace it in a loop. Such an
-// evaluation replaces only what was on its own node before it began to wait.
+// evaluation replaces only an allocation that is older than the wait for its node.
 bool NodeRun::leaves_failure(const state::AllocationRow& ended) const {
-    if (!inputs_.blocked || ended.client_status != ClientStatus::failed ||
+    if (inputs_.waits_since.empty() || ended.client_status != ClientStatus::failed ||
         ended.body.job_version() != inputs_.job->version())
         return false;
-    return ended.node_id != inputs_.blocked->node ||
-           ended.body.create_index() >= inputs_.blocked->create_index;
+    const auto wait = inputs_.waits_since.find(ended.node_id);
+    return wait == inputs_.waits_since.end() || ended.body.create_index() >= wait->second;
 }
 
 void NodeRun::place_missing(const Uuid& node) {

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,11 +19,9 @@ struct NodeInputs {
     std::map<Uuid, state::NodePtr> hosts;  // of the allocations; null: gone
     TaintedNodes tainted;
     WallTime now;
-    struct Blocked {
-        Uuid node;
-        std::uint64_t create_index{};
-    };
-    std::optional<Blocked> blocked{};  // the blocked evaluation that is planned again
+    // The index at which each node got its blocked evaluation. It is filled only when one of these
+    // is planned again, which stands for all of them.
+    std::map<Uuid, std::uint64_t> waits_since{};
 };
 
 struct NodePlacement {

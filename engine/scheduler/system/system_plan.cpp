@@ -41,8 +41,12 @@ NodeInputs SystemRun::node_inputs() {
     }
     inputs.tainted = tainted_nodes(view_, inputs.allocations);
     inputs.now = inputs_.wall;
-    if (evaluation_.status() == "blocked")
-        inputs.blocked = {state::to_uuid(evaluation_.node_id()), evaluation_.create_index()};
+    if (evaluation_.status() == "blocked") {
+        for (const auto& one : view_.waiting_evaluations_of(key_)) {
+            if (one->status() == "blocked")
+                inputs.waits_since[state::to_uuid(one->node_id())] = one->create_index();
+        }
+    }
     if (!is_running()) return inputs;
     for (const auto& group : job_->task_groups()) {
         shapes_.emplace(group.name(), shape_of(job_, group, inputs_));
