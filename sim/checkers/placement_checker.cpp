@@ -409,6 +409,13 @@ bool is_hindered_from_stopping(const World& world, const NodeProcess& node, cons
            std::ranges::any_of(node.allocations(), stops);
 }
 
+// A replacement waits for a time of day, so a leader whose clock jumps ahead places it early.
+bool has_wrong_server_clock(const World& world) {
+    return std::ranges::any_of(world.servers, [&](const ServerProcess& one) {
+        return !world.hardware[one.number()].clock.is_exact();
+    });
+}
+
 }  // namespace
 
 // Clients out of reach stop these by themselves: whatever runs in their place comes after that.
@@ -433,6 +440,7 @@ void PlacementChecker::check_alone(World& world, const schema::Allocation& alloc
             if (!stored || stored->create_index() > other->body.create_index())
                 continue;  // an operator has purged the node, which declares it dead
             if (is_hindered_from_stopping(world, node, task.key.allocation)) continue;
+            if (has_wrong_server_clock(world)) continue;
             world.fail("alone", "a task of " + allocation.name() +
                                     " was started while another one of " +
                                     "that name still runs on node " + node.id().text());
