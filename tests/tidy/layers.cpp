@@ -15,7 +15,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"agent/",
          "main > cli > daemon > api server client debug > streams > rpc dns metrics offline "
          "flight_recorder > "
-         "config go_template > log crypto job_functions ui/tools"},
+         "config go_template > log crypto job_functions ui/tools package/portable"},
         {"agent/api/", ". > routes > http > json"},
         {"agent/cli/", "commands > ."},
         {"agent/client/",
@@ -36,7 +36,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
         {"io/",
          "http transport store address_template recording > tls > net disk curl grpc > runtime "
-         "time_zones"},
+         "time_zones system_ca"},
         {"sim/",
          "cli > what_if upgrade_plan replay real > upgrade_proof shrink timeline crash_points "
          "coverage > run > regions > faults checkers "
