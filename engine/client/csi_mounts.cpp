@@ -52,12 +52,12 @@ void CsiMounts::observe(const AllocationRunner& runner) {
     if (runner.all_tasks_dead()) users_.erase(user);
 }
 
+// A recovered task does not prove that its volume is staged: it may have ended, and a full disk may
+// have lost the record of the unstaging. So the next allocation stages the volume again.
 void CsiMounts::note_running(const Uuid& allocation) {
     if (!users_.contains(allocation)) return;
     for (auto& [volume, mount] : mounts_) {
-        if (!mount.allocations.contains(allocation)) continue;
-        mount.is_staged = true;
-        mount.published.insert(allocation);
+        if (mount.allocations.contains(allocation)) mount.published.insert(allocation);
     }
 }
 

@@ -73,6 +73,12 @@ TEST(Scenarios, operators_at_work_among_failing_machines_end_well) {
     }
 }
 
+// An agent with a full disk unstages a volume and is killed. The next one recovers the ended task.
+TEST(Scenarios, a_volume_is_staged_again_after_a_lost_record) {
+    const RunReport report = run(named("swarm-of-csi"), 3740, nullptr);
+    EXPECT_TRUE(report.as_expected) << report.check << ": " << report.message;
+}
+
 TEST(Scenarios, a_run_is_a_function_of_its_seed) {
     const Scenario scenario = named("leader-crash-keeps-what-was-acknowledged");
     const RunReport first = run(scenario, 7, nullptr);
