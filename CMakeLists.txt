@@ -10,6 +10,9 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 option(DROVER_TESTS "Build the tests, benchmarks and fuzzers" ON)
 option(DROVER_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 option(DROVER_UI "Build the web UI into the agent; this needs npm and its registry" ON)
+string(TOLOWER ${CMAKE_SYSTEM_NAME} DROVER_SYSTEM)
+# Other systems build only their own sub-folders of these.
+set(DROVER_LINUX_ONLY "drivers/(docker|exec|external|java|nvidia|podman|qemu|shared/(alloc_exec|container|isolation))|agent/package|sim/real")
 set(DROVER_UNITY_OPTIONS --rename --max-lines 7000)  # earlier releases are grouped without these
 include(tests/unity/unity.cmake)
 
@@ -58,7 +61,9 @@ endif()
 
 # The engine is also a shared library (engine/host). One way of compiling serves both; calls inside a
 # library stay direct, since nobody may put another function in the place of one of ours.
-add_compile_options(-fPIC -fno-semantic-interposition)
+if(LINUX)
+  add_compile_options(-fPIC -fno-semantic-interposition)
+endif()
 
 # The dev preset optimises only the engine, the simulator and io, where tests spend their time. All other code
 # takes longer to optimise than it runs.
@@ -92,8 +97,18 @@ function(drover_protos name)
 endfunction()
 
 # Finds the files that match PATTERN in this folder and below. A sub-folder with a CMakeLists.txt keeps its own.
+# A folder named after a system is built only for that system.
 function(drover_sources result pattern)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${pattern})
+  file(GLOB_RECURSE found CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${pattern})
+  set(sources ${found})
+  list(FILTER sources EXCLUDE REGEX "/(linux|windows)/")
+  if(NOT LINUX)
+    list(FILTER sources EXCLUDE REGEX "^(${DROVER_LINUX_ONLY})/")
+  endif()
+  list(FILTER found INCLUDE REGEX "/${DROVER_SYSTEM}/")
+  list(APPEND sources ${found})
+  list(SORT sources)
+  list(TRANSFORM sources PREPEND ${PROJECT_SOURCE_DIR}/)
   file(GLOB_RECURSE lists ${CMAKE_CURRENT_SOURCE_DIR}/*/CMakeLists.txt)
   foreach(list IN LISTS lists)
     cmake_path(GET list PARENT_PATH folder)
@@ -122,7 +137,7 @@ endfunction()
 # For programs that allocate as a server does: small messages on one thread, freed on another. It
 # replaces malloc by being loaded, and sanitizers bring their own.
 function(drover_malloc program)
-  if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+  if(LINUX AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
     find_package(mimalloc REQUIRED)
     if(NOT TARGET malloc_settings)
       add_library(malloc_settings OBJECT ${PROJECT_SOURCE_DIR}/agent/main/malloc.cpp)
@@ -149,8 +164,12 @@ add_subdirectory(io)
 add_compile_options(${DROVER_QUICK_OPTIONS})
 add_subdirectory(drivers)
 add_subdirectory(agent)
-add_subdirectory(docs/writer)
+if(LINUX)
+  add_subdirectory(docs/writer)
+endif()
 if(DROVER_TESTS)
   add_subdirectory(tests)
   add_subdirectory(fuzz)
+elseif(WIN32)
+  add_subdirectory(tests/systems/windows)
 endif()

@@ -1,6 +1,11 @@
 add_subdirectory(shared)
-add_subdirectory(external)
+if(LINUX)
+  add_subdirectory(external)
+endif()
 drover_room(drivers drivers_process drivers_container)
+if(NOT LINUX)
+  return()
+endif()
 
 # A program of a few hundred bytes that Docker's driver carries with it.
 set(join_network ${CMAKE_CURRENT_BINARY_DIR}/join_network)

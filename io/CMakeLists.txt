@@ -4,6 +4,8 @@ find_package(Boost 1.81 REQUIRED)
 find_package(RocksDB REQUIRED)
 find_package(ZLIB REQUIRED)
 
+add_subdirectory(archive_names)
+add_subdirectory(os)
 add_subdirectory(runtime)
 add_subdirectory(system_ca)
 add_subdirectory(curl)

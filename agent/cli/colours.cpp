@@ -1,12 +1,11 @@
 // Implements colours.hpp.
 #include "agent/cli/colours.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <cstdlib>
 
 #include "engine/base/text.hpp"
+#include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -19,7 +18,7 @@ bool is_set(const char* variable) {
 bool uses_colours(const Flags& flags) {
     if (flags.on("no-color") || is_set("NOMAD_CLI_NO_COLOR")) return false;
     if (flags.on("force-color") || is_set("NOMAD_CLI_FORCE_COLOR")) return true;
-    return ::isatty(STDOUT_FILENO) != 0 && !is_set("NO_COLOR");
+    return os::is_terminal(STDOUT_FILENO) && !is_set("NO_COLOR");
 }
 
 }  // namespace

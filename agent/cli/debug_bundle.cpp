@@ -3,8 +3,6 @@
 
 #include <archive.h>
 #include <archive_entry.h>
-#include <fcntl.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -12,6 +10,8 @@
 #include <ctime>
 #include <fstream>
 #include <memory>
+
+#include "io/os/file.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -134,7 +134,7 @@ Result<void> DebugBundle::finish() {
 }
 
 Result<void> DebugBundle::pack(const std::string& file, const std::string& top) const {
-    const int descriptor = ::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    const int descriptor = os::open_file(file, O_WRONLY | O_CREAT | O_EXCL, 0600);
     if (descriptor < 0) return fail(Errc::internal, file + ": " + std::strerror(errno));
     archive* const out = archive_write_new();
     bool is_sound = archive_write_add_filter_gzip(out) == ARCHIVE_OK &&

@@ -1,14 +1,6 @@
 #include "agent/cli/remote_session.hpp"
 
-#include <poll.h>
-#include <sys/eventfd.h>
-#include <sys/signalfd.h>
-#include <unistd.h>
-
-#include <array>
-#include <cerrno>
 #include <condition_variable>
-#include <csignal>
 #include <mutex>
 #include <thread>
 
@@ -17,52 +9,20 @@
 #include "agent/cli/text.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/schema/json_text.hpp"
+#include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {
 namespace {
 
 using schema::JsonValue;
 
-constexpr std::size_t read_size = std::size_t{64} << 10;
 constexpr std::uint16_t normal_end = 1000;
-
-void write_all(int descriptor, std::string_view bytes) {
-    while (!bytes.empty()) {
-        const ssize_t count = ::write(descriptor, bytes.data(), bytes.size());
-        if (count < 0 && errno == EAGAIN) {
-            pollfd room{descriptor, POLLOUT, 0};
-            ::poll(&room, 1, -1);
-        }
-        if (count < 0 && errno != EINTR && errno != EAGAIN) return;
-        if (count > 0) bytes.remove_prefix(static_cast<std::size_t>(count));
-    }
-}
-
-// Returns a signalfd for SIGWINCH and, with a TTY, for the termination signals. Those signals are
-// blocked, so that they cannot kill the process before the terminal's settings are restored.
-int catch_signals(bool tty) {
-    sigset_t caught;
-    ::sigemptyset(&caught);
-    ::sigaddset(&caught, SIGWINCH);
-    if (tty) {
-        for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGQUIT}) ::sigaddset(&caught, number);
-    }
-    ::pthread_sigmask(SIG_BLOCK, &caught, nullptr);
-    return ::signalfd(-1, &caught, SFD_CLOEXEC | SFD_NONBLOCK);
-}
 
 class Session {
 public:
     explicit Session(const SessionOptions& options)
         : options_{options},
-          escapes_{options.tty && ::isatty(STDIN_FILENO) != 0 ? options.escape : std::nullopt},
-          stop_{::eventfd(0, EFD_CLOEXEC)} {}
-    ~Session() {
-        if (signals_ >= 0) ::close(signals_);
-        ::close(stop_);
-    }
-    Session(const Session&) = delete;
-    Session& operator=(const Session&) = delete;
+          escapes_{options.tty && os::is_terminal(STDIN_FILENO) ? options.escape : std::nullopt} {}
 
     int run(ApiClient& api, const std::string& path, const Parameters& parameters) {
         auto opened = api.web_socket(
@@ -72,13 +32,11 @@ public:
              [this](io::WebSocketEnd end) { tell([&] { end_ = std::move(end); }); }});
         if (!opened) return report_error("Failed to run the command: " + opened.error().message);
         socket_ = &(*opened)->socket();
-        signals_ = catch_signals(options_.tty);
-        std::optional<RawTerminal> raw;
-        if (options_.tty && ::isatty(STDIN_FILENO) != 0) raw.emplace();
-        std::thread input{[this] { send_input(); }};
+        os::InputWatch watch{options_.tty};
+        auto raw = options_.tty ? os::enter_raw_mode() : nullptr;
+        std::thread input{[&] { send_input(watch); }};
         listen();
-        const std::uint64_t one = 1;
-        (void)!::write(stop_, &one, sizeof one);
+        watch.stop();
         changed_.notify_all();
         input.join();
         opened->reset();
@@ -118,7 +76,7 @@ private:
         for (const auto& [name, descriptor] :
              {std::pair{"stdout", STDOUT_FILENO}, std::pair{"stderr", STDERR_FILENO}}) {
             const auto bytes = base64_decoded(text(at(frame, name), "data"), LineBreaks::refused);
-            if (bytes) write_all(descriptor, *bytes);
+            if (bytes) os::write_output(descriptor, *bytes);
         }
         if (truth(frame, "exited"))
             exit_code_ = static_cast<int>(integer(at(frame, "result"), "exit_code"));
@@ -135,42 +93,27 @@ private:
 
     // ---- input, on its own thread
 
-    void send_input() {
+    void send_input(os::InputWatch& watch) {
         if (options_.tty) send_size();
         bool reads = options_.interactive;
         if (!reads) send_end();
+        using Kind = os::InputWatch::Event::Kind;
         while (true) {
-            std::array<pollfd, 3> waited{{{reads ? STDIN_FILENO : -1, POLLIN, 0},
-                                          {signals_, POLLIN, 0},
-                                          {stop_, POLLIN, 0}}};
-            if (::poll(waited.data(), waited.size(), -1) < 0 && errno == EINTR) continue;
-            if (waited[2].revents != 0) return;
-            if (waited[1].revents != 0 && !heed_signal()) return;
-            if (waited[0].revents != 0) reads = send_some();
-        }
-    }
-
-    bool heed_signal() {
-        signalfd_siginfo signal{};
-        if (::read(signals_, &signal, sizeof signal) != sizeof signal) return true;
-        if (signal.ssi_signo == SIGWINCH) {
-            if (options_.tty) send_size();
-            return true;
-        }
-        tell([&] { left_with_ = 128 + static_cast<int>(signal.ssi_signo); });
-        return false;
-    }
-
-    // Forwards one read of standard input. Returns false at end of file or after the escape
-    // sequence.
-    bool send_some() {
-        const ssize_t count = ::read(STDIN_FILENO, buffer_.data(), buffer_.size());
-        if (count < 0 && (errno == EINTR || errno == EAGAIN)) return true;
-        if (count <= 0) {
+            const auto event = watch.next(reads);
+            if (event.kind == Kind::stopped) return;
+            if (event.kind == Kind::signalled)
+                return tell([&] { left_with_ = 128 + event.signal; });
+            if (event.kind == Kind::resized && options_.tty) send_size();
+            if (event.kind == Kind::input) reads = send_some(event.bytes);
+            if (event.kind != Kind::end_of_input) continue;
             send_end();
-            return false;
+            reads = false;
         }
-        const auto bytes = escapes_.pass({buffer_.data(), static_cast<std::size_t>(count)});
+    }
+
+    // Returns false after the escape sequence.
+    bool send_some(const std::string& typed) {
+        const auto bytes = escapes_.pass(typed);
         if (!bytes) {
             tell([this] { left_with_ = 1; });
             return false;
@@ -181,7 +124,7 @@ private:
 
     void send_end() { send(R"({"stdin":{"close":true}})"); }
     void send_size() {
-        const auto size = terminal_size();
+        const auto size = os::terminal_size();
         if (!size) return;
         send("{\"tty_size\":{\"height\":" + std::to_string(size->rows) +
              ",\"width\":" + std::to_string(size->columns) + "}}");
@@ -200,9 +143,6 @@ private:
 
     const SessionOptions options_;
     Escapes escapes_;
-    int signals_ = -1;
-    const int stop_;
-    std::array<char, read_size> buffer_{};
     const io::WebSocket* socket_ = nullptr;
     std::mutex mutex_;  // guards the members below
     std::condition_variable changed_;
@@ -229,7 +169,7 @@ const std::vector<FlagSpec>& session_flags() {
 std::optional<SessionOptions> session_options(const Flags& flags) {
     SessionOptions options;
     options.interactive = flags.on("i", true);
-    const bool at_terminal = ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0;
+    const bool at_terminal = os::is_terminal(STDIN_FILENO) && os::is_terminal(STDOUT_FILENO);
     options.tty = flags.on("t", options.interactive && at_terminal);
     const std::string* const escape = flags.value("e");
     if (escape == nullptr) {

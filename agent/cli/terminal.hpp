@@ -1,30 +1,11 @@
-// Controls the local terminal while keystrokes are forwarded to a remote command.
+// Watches the keystrokes that are forwarded to a remote command.
 #pragma once
-
-#include <termios.h>
 
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace drover::agent::cli {
-
-// Puts the terminal into raw mode, and restores its settings on destruction.
-class RawTerminal {
-public:
-    RawTerminal();
-    ~RawTerminal();
-    RawTerminal(const RawTerminal&) = delete;
-    RawTerminal& operator=(const RawTerminal&) = delete;
-
-private:
-    std::optional<termios> before_;
-};
-
-struct TerminalSize {
-    int rows{}, columns{};
-};
-[[nodiscard]] std::optional<TerminalSize> terminal_size();
 
 // Detects the escape sequence at the start of a line: "~." ends the session, and "~~" sends one
 // "~".

@@ -8,6 +8,7 @@
 
 #include "agent/cli/output.hpp"
 #include "engine/base/text.hpp"
+#include "io/os/calendar.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -72,10 +73,8 @@ std::string time_text(std::int64_t unix_ns) {
     std::tm parts{};
     localtime_r(&seconds, &parts);
     std::array<char, 40> text{};
-    const std::size_t size = std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%S%z", &parts);
-    std::string out{text.data(), size};
-    if (out.ends_with("+0000")) return out.substr(0, out.size() - 5) + "Z";
-    return out.insert(out.size() - 2, ":");
+    const std::size_t size = std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%S", &parts);
+    return std::string{text.data(), size} + os::zone_text(parts, seconds, ":");
 }
 
 std::string age_text(std::int64_t unix_ns, bool verbose) {

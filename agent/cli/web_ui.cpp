@@ -1,16 +1,14 @@
 // See web_ui.hpp.
 #include "agent/cli/web_ui.hpp"
 
-#include <fcntl.h>
-#include <spawn.h>
-#include <unistd.h>
-
 #include <array>
 #include <iostream>
 
+#include "agent/cli/browser.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
+#include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -77,24 +75,13 @@ std::string page_url(const ApiClient& api, const std::string& page) {
     return api.address() + (api.address().ends_with('/') ? "ui/" : "/ui/") + page;
 }
 
-// The command does not wait for the browser, and the browser does not inherit its output.
-void launch_browser(std::string url) {
-    const char* const chosen = std::getenv("BROWSER");
-    std::string program = chosen != nullptr && *chosen != '\0' ? chosen : "xdg-open";
-    const std::array<char*, 3> arguments{program.data(), url.data(), nullptr};
-    posix_spawn_file_actions_t files{};
-    ::posix_spawn_file_actions_init(&files);
-    for (const int file : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
-        ::posix_spawn_file_actions_addopen(&files, file, "/dev/null", O_RDWR, 0);
-    if (!url.starts_with("http") ||
-        ::posix_spawnp(nullptr, program.c_str(), &files, nullptr, arguments.data(), environ) != 0)
-        std::cerr << "No browser could be started with " << program
-                  << "; open the address yourself, or set BROWSER\n";
-    ::posix_spawn_file_actions_destroy(&files);
+void launch_browser(const std::string& url) {
+    if (const auto started = start_browser(url); !started)
+        std::cerr << started.error().message << "; open the address yourself, or set BROWSER\n";
 }
 
 bool wants_hints(const Invocation& invocation) {
-    if (::isatty(STDOUT_FILENO) == 0 || invocation.flags.on("json") ||
+    if (!os::is_terminal(STDOUT_FILENO) || invocation.flags.on("json") ||
         invocation.flags.value("t") != nullptr)
         return false;
     if (const char* const value = std::getenv("NOMAD_CLI_SHOW_HINTS")) {

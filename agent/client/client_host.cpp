@@ -1,7 +1,5 @@
 #include "agent/client/client_host.hpp"
 
-#include <unistd.h>
-
 #include <utility>
 
 #include "agent/client/abandoned_tasks.hpp"
@@ -27,6 +25,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/state/types.hpp"
 #include "io/disk/durable_file.hpp"
+#include "io/os/process.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/time_zones/time_zones.hpp"
 
@@ -110,7 +109,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     if (!node) return tl::unexpected{node.error()};
     node_ = std::move(*node);
     schema::set_attributes(*node_, volumes::fingerprint(volumes::Directories{config_}));
-    schema::set_attributes(*node_, {{schema::csi_attribute, "1"}});
+    if (volumes::runs_csi_plugins) schema::set_attributes(*node_, {{schema::csi_attribute, "1"}});
     unanswered_plugins_ = questions.unanswered_plugins();
     auto meta = load_node_meta(config_);
     if (!meta) return tl::unexpected{meta.error()};
@@ -129,7 +128,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     rules.alloc_dir = config_.alloc_dir();
     rules.client_dir = config_.client_dir();
     rules.csi_dir = volumes::csi_directory(config_.data_dir);
-    rules.mounts_secrets = ::geteuid() == 0;
+    rules.mounts_secrets = os::is_root();
     rules.fetch_dir = config_.data_dir + "/artifacts";
     rules.templates = config_.client.templates;
     rules.artifacts = config_.client.artifacts;

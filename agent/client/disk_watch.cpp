@@ -1,11 +1,10 @@
 #include "agent/client/disk_watch.hpp"
 
-#include <sys/statvfs.h>
-
 #include <algorithm>
 #include <filesystem>
 
 #include "engine/base/saturating.hpp"
+#include "io/os/file_status.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -48,10 +47,10 @@ void report_space(const DiskWatch::Space& space) {
     if (!space.report) return;
     client::DiskSpaceMeasured measured;
     for (const std::string& path : space.paths) {
-        struct statvfs info{};
-        if (::statvfs(path.c_str(), &info) != 0) continue;
-        measured.disks.push_back({path, info.f_bavail * info.f_frsize,
-                                  info.f_blocks * info.f_frsize, info.f_favail, info.f_files});
+        const auto disk = os::file_system_of(path);
+        if (!disk) continue;
+        measured.disks.push_back(
+            {path, disk->available_bytes, disk->bytes, disk->available_inodes, disk->inodes});
     }
     space.report(std::move(measured));
 }
@@ -86,11 +85,10 @@ void DiskWatch::look() {
 
 client::DisksMeasured DiskWatch::measure() {
     client::DisksMeasured measured;
-    struct statvfs info{};
-    if (::statvfs(directory_.c_str(), &info) == 0) {
-        const std::uint64_t used = info.f_blocks - info.f_bfree;
-        measured.used_percent = percent(used, used + info.f_bavail);
-        measured.inodes_percent = percent(info.f_files - info.f_ffree, info.f_files);
+    if (const auto disk = os::file_system_of(directory_)) {
+        const std::uint64_t used = disk->bytes - disk->free_bytes;
+        measured.used_percent = percent(used, used + disk->available_bytes);
+        measured.inodes_percent = percent(disk->inodes - disk->free_inodes, disk->inodes);
     }
     std::map<Uuid, std::uint64_t> held;
     std::error_code error;

@@ -1,8 +1,6 @@
 // See gauges.hpp.
 #include "agent/client/gauges.hpp"
 
-#include <unistd.h>
-
 #include <fstream>
 
 #include "agent/client/client_host.hpp"
@@ -18,20 +16,11 @@
 namespace drover::agent::metrics {
 namespace {
 
+using drivers::seconds_of_ticks;
+
 constexpr std::int64_t bytes_of_mb = 1 << 20;
 constexpr Duration eligibility_age_min = std::chrono::seconds{10};
 constexpr Duration eligibility_timeout = std::chrono::milliseconds{200};
-
-double seconds_of_ticks(std::uint64_t ticks) {
-    return static_cast<double>(ticks) / static_cast<double>(::sysconf(_SC_CLK_TCK));
-}
-
-std::uint64_t resident_bytes_of(pid_t pid) {
-    std::uint64_t size = 0;
-    std::uint64_t pages = 0;
-    std::ifstream{"/proc/" + std::to_string(pid) + "/statm"} >> size >> pages;
-    return pages * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
-}
 
 LabelsPtr with_label(const LabelsPtr& labels, const std::string& key, const std::string& value) {
     auto more = std::make_shared<Labels>(*labels);
@@ -90,10 +79,10 @@ struct NodeGauges::Pass {
     void add(const std::string& name, Number value, const LabelsPtr& labels) {
         to.gauges.push_back({"client." + name, static_cast<double>(value), labels});
     }
-    // /proc is read once for all tasks.
+    // The processes are listed once for all tasks.
     void read_processes() {
         if (!processes.empty()) return;
-        std::ifstream{"/proc/uptime"} >> uptime;
+        uptime = drivers::process_clock_seconds();
         for (const pid_t pid : drivers::every_process()) {
             const auto stat = drivers::process_stat(pid);
             if (!stat) continue;
@@ -187,8 +176,7 @@ void NodeGauges::gather_host(Pass& pass) {
         pass.add("host.disk.used_percent", disk.used_percent, labels);
         pass.add("host.disk.inodes_percent", disk.inodes_percent, labels);
     }
-    const std::string text = drivers::read_file("/proc/stat", 1 << 20).value_or("");
-    for (const drivers::CoreTicks& core : drivers::parse_core_ticks(text)) {
+    for (const drivers::CoreTicks& core : drivers::core_ticks()) {
         const auto [user, system] =
             percent(pass, core.name,
                     {seconds_of_ticks(core.user), seconds_of_ticks(core.system),
@@ -203,7 +191,7 @@ void NodeGauges::gather_host(Pass& pass) {
     }
 }
 
-void NodeGauges::gather_use(Pass& pass, int pid, const LabelsPtr& labels) {
+void NodeGauges::gather_use(Pass& pass, pid_t pid, const LabelsPtr& labels) {
     pass.read_processes();
     const auto main = pass.processes.find(pid);
     if (main == pass.processes.end()) return;
@@ -215,7 +203,7 @@ void NodeGauges::gather_use(Pass& pass, int pid, const LabelsPtr& labels) {
         waiting.pop_back();
         spent.user += seconds_of_ticks(pass.processes[one].user_ticks);
         spent.system += seconds_of_ticks(pass.processes[one].system_ticks);
-        resident += resident_bytes_of(one);
+        resident += drivers::resident_bytes_of(one);
         for (const pid_t child : std::exchange(pass.children[one], {})) waiting.push_back(child);
     }
     const auto [user, system] =

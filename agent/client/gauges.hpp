@@ -49,7 +49,7 @@ private:
                                            const client::records::StoredAllocation& stored,
                                            const std::string& task) const;
     void gather_allocation(Pass& pass, const client::records::StoredAllocation& stored);
-    void gather_use(Pass& pass, int pid, const LabelsPtr& labels);
+    void gather_use(Pass& pass, pid_t pid, const LabelsPtr& labels);
     void count_task(Pass& pass, const schema::TaskState& state, const LabelsPtr& labels);
     // Returns the user and system CPU percentages since an earlier collection. Without an earlier
     // sample, the percentages cover the whole lifetime.

@@ -11,6 +11,7 @@
 #include "agent/streams/file_stream.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "engine/schema/stream.pb.h"
+#include "io/os/directory.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/transport/frame_inbox.hpp"
 
@@ -80,8 +81,7 @@ private:
         }
         stream_->reset("the receiving node needs no more of it");
         if (!unpacked) return tl::unexpected{unpacked.error()};
-        if (std::rename(folder.c_str(), whole.c_str()) != 0)
-            return drivers::fail_errno("renaming", folder, errno);
+        if (!os::rename_file(folder, whole)) return drivers::fail_errno("renaming", folder, errno);
         return unpacked->empty() ? std::string{} : names_of(*unpacked);
     }
 

@@ -14,6 +14,7 @@
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/whole_file.hpp"
+#include "io/os/path.hpp"
 
 namespace drover::agent {
 namespace {
@@ -87,7 +88,7 @@ Result<void> check_server(const ServerBlock& server) {
         return refuse("raft_protocol " + std::to_string(server.raft_protocol) +
                       ": 2 and 3 are supported");
     }
-    if (!server.data_dir.empty() && server.data_dir.front() != '/')
+    if (!server.data_dir.empty() && !os::is_absolute(server.data_dir))
         return refuse("data_dir \"" + server.data_dir + "\": must be an absolute path");
     if (server.job_default_priority > server.job_max_priority) {
         return refuse("job_default_priority " + std::to_string(server.job_default_priority) +
@@ -154,7 +155,7 @@ Result<void> check(const Config& config) {
     }
     if (!config.dev_mode && config.data_dir.empty())
         return refuse("Must specify \"data_dir\" for the agent.");
-    if (!config.data_dir.empty() && config.data_dir.front() != '/') {
+    if (!config.data_dir.empty() && !os::is_absolute(config.data_dir)) {
         return refuse("data_dir \"" + config.data_dir + "\": must be an absolute path");
     }
     if (config.flight_recorder.enabled && config.flight_recorder.public_key_file.empty()) {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "drivers/shared/executor/task_process.hpp"
 #include "drivers/shared/os/host_environment.hpp"
+#include "drivers/shared/os/user.hpp"
 #include "drivers/shared/plugin/driver_kind.hpp"
 #include "engine/jobspec/hcl/hcl.hpp"
 

@@ -1,11 +1,11 @@
 #include "agent/config/networks.hpp"
 
-#include <net/if.h>
-
 #include "io/net/ip.hpp"
 
 namespace drover::network {
 namespace {
+
+constexpr std::size_t interface_name_bytes_max = 15;  // on Linux
 
 bool is_network(const std::string& text, bool v6) {
     const auto network = io::IpNetwork::parse(text);
@@ -45,7 +45,7 @@ Result<void> check_networks(const NetworkOptions& options) {
         return fail(Errc::invalid_argument, "client." + key + " \"" + value + "\": " + remedy);
     };
     const BridgeOptions& bridge = options.bridge;
-    if (bridge.name.empty() || bridge.name.size() >= IFNAMSIZ ||
+    if (bridge.name.empty() || bridge.name.size() > interface_name_bytes_max ||
         bridge.name.find_first_of("/ ") != std::string::npos) {
         return refuse("bridge_network_name", bridge.name,
                       "must be the name of an interface, of at most 15 characters");

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/config/byte_size.hpp"
+#include "io/os/path.hpp"
 
 namespace drover::agent {
 namespace {
@@ -102,7 +103,7 @@ void read_task_file_settings(ConfigBlock& block, ClientBlock& client,
         HostVolume& one = client.host_volumes[name];
         volume.read("path", one.path);
         volume.read("read_only", one.read_only);
-        if (!one.path.starts_with('/'))
+        if (!os::is_absolute(one.path))
             volume.refuse("path", "must be the absolute path of a folder or file");
         volume.finish();
     }

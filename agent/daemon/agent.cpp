@@ -1,7 +1,6 @@
 #include "agent/daemon/agent.hpp"
 
 #include <stdlib.h>
-#include <unistd.h>
 
 #include <filesystem>
 #include <utility>
@@ -18,6 +17,8 @@
 #include "engine/base/text.hpp"
 #include "engine/schema/server.pb.h"
 #include "io/disk/durable_file.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/process.hpp"
 #include "io/runtime/background.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/time_zones/time_zones.hpp"
@@ -34,12 +35,12 @@ constexpr Duration node_patience = std::chrono::seconds{2};
 // agent may have left in a configured one.
 Result<std::string> make_dev_directory(const fs::path& parent) {
     if (auto made = io::make_directories(parent); !made) return tl::unexpected{made.error()};
-    std::string pattern = (parent / ("drover-dev-" + std::string(6, 'X'))).string();
-    if (::mkdtemp(pattern.data()) == nullptr) {
-        return fail(Errc::internal,
-                    pattern + ": cannot be created; check that the folder is writable");
-    }
-    return pattern;
+    const auto number = io::entropy_seed();
+    if (!number) return tl::unexpected{number.error()};
+    const std::string path =
+        (parent / ("drover-dev-" + std::to_string(*number % 1'000'000'000))).generic_string();
+    if (os::make_directory(path, drivers::private_directory)) return path;
+    return fail(Errc::internal, path + ": cannot be created; check that the folder is writable");
 }
 
 std::string told(const Addressing& addresses) {
@@ -136,10 +137,8 @@ void Agent::Impl::halt(const std::string& reason) const {
 
 Result<void> Agent::Impl::prepare_directories() {
     if (config_.name.empty()) {
-        std::string host(256, '\0');
-        if (::gethostname(host.data(), host.size() - 1) != 0)
-            return fail(Errc::internal, "the host has no name; set `name`");
-        config_.name = repaired_utf8(host.c_str());
+        config_.name = repaired_utf8(os::system_names().host);
+        if (config_.name.empty()) return fail(Errc::internal, "the host has no name; set `name`");
     }
     if (config_.dev_mode) {
         auto directory = make_dev_directory(config_.data_dir.empty() ? fs::temp_directory_path()

@@ -1,8 +1,6 @@
 // Creates the data directory and restricts its permissions. See data_dir.hpp.
 #include "agent/daemon/data_dir.hpp"
 
-#include <sys/stat.h>
-
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -13,6 +11,7 @@
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/private_file.hpp"
+#include "io/os/file_status.hpp"
 
 namespace drover::agent {
 namespace {
@@ -33,10 +32,10 @@ bool holds_only_agent_files(const fs::path& data_dir) {
 }
 
 void restrict_directory(const fs::path& folder, bool passage) {
-    struct stat info{};
-    if (::stat(folder.c_str(), &info) != 0) return;
-    const mode_t mode = info.st_mode & (passage ? 0711U : 0700U);
-    if (mode == (info.st_mode & 07777U) || ::chmod(folder.c_str(), mode) == 0) return;
+    const auto status = os::status_of(folder.string());
+    if (!status) return;
+    const unsigned mode = status->mode & (passage ? 0711U : 0700U);
+    if (mode == status->mode || os::set_mode(folder.string(), mode)) return;
     log(LogLevel::warn, "agent",
         folder.string() + ": other users may list it; make it belong to the agent's user");
 }

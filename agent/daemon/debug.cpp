@@ -1,6 +1,5 @@
 // Implements the Inspector interface: statistics, metrics, and debug requests for this agent or
 // another one.
-#include <sys/utsname.h>
 
 #include <algorithm>
 #include <future>
@@ -14,8 +13,10 @@
 #include "agent/debug/paced_answer.hpp"
 #include "agent/streams/authorizer.hpp"
 #include "agent/streams/node_request.hpp"
+#include "drivers/shared/fingerprint/fingerprint.hpp"
 #include "engine/base/duration.hpp"
 #include "io/net/address.hpp"
+#include "io/os/process.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -36,13 +37,10 @@ std::string server_id_of(const schema::ServerInfo& server) {
 }
 
 JsonValue runtime_stats() {
-    utsname system{};
-    const std::string machine = ::uname(&system) == 0 ? system.machine : "";
+    const os::SystemNames system = os::system_names();
     const std::string cores = std::to_string(std::thread::hardware_concurrency());
-    return JsonValue::Object{{"kernel.name", "linux"},
-                             {"arch", machine == "x86_64"    ? "amd64"
-                                      : machine == "aarch64" ? "arm64"
-                                                             : machine},
+    return JsonValue::Object{{"kernel.name", system.kernel},
+                             {"arch", drivers::architecture_name(system.machine)},
                              {"version", "drover" + std::string{release}},
                              {"max_procs", cores},
                              {"cpu_count", cores},

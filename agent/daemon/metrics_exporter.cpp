@@ -1,12 +1,6 @@
 // Collects metrics for scrapes and pushes them to statsd sinks. See metrics_exporter.hpp.
 #include "agent/daemon/metrics_exporter.hpp"
 
-#include <netdb.h>
-#include <poll.h>
-#include <sys/socket.h>
-#include <sys/un.h>
-#include <unistd.h>
-
 #include <atomic>
 
 #include "agent/client/gauges.hpp"
@@ -17,6 +11,8 @@
 #include "agent/server/gauges.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "io/net/address.hpp"
+#include "io/os/process.hpp"
+#include "io/os/socket.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/runtime/worker_pool.hpp"
 
@@ -34,17 +30,14 @@ public:
         : key_{std::move(key)}, address_{std::move(address)}, lines_{std::move(lines)} {}
 
     void send(const Report& report) {
-        if (!socket_.valid() || io::now() - resolved_at_ > resolve_again_after) connect();
-        if (!socket_.valid()) return;
+        if (!socket_ || io::now() - resolved_at_ > resolve_again_after) connect();
+        if (!socket_) return;
         const Instant give_up_at = io::now() + sink_send_timeout;
         for (const std::string& datagram : lines_.datagrams(report)) {
             // Wait for buffer space, because a Unix socket queues only about ten datagrams and one
             // push sends more.
-            pollfd writable{socket_.get(), POLLOUT, 0};
-            const auto left = std::chrono::ceil<std::chrono::milliseconds>(give_up_at - io::now());
-            if (is_unix() && left.count() > 0) ::poll(&writable, 1, static_cast<int>(left.count()));
-            if (::send(socket_.get(), datagram.data(), datagram.size(), MSG_DONTWAIT) >= 0)
-                continue;
+            if (is_unix()) os::wait_until_writable(*socket_, give_up_at - io::now());
+            if (os::send_now(*socket_, datagram.data(), datagram.size()) >= 0) continue;
             const int error = errno;
             // Reconnect on the next push, because a Unix socket stays broken after its server
             // restarts.
@@ -56,37 +49,21 @@ public:
 private:
     [[nodiscard]] bool is_unix() const { return address_.starts_with(unix_sink_scheme); }
 
-    void connect_to(const sockaddr* address, socklen_t size) {
-        socket_.reset(::socket(address->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-        if (::connect(socket_.get(), address, size) == 0) return;
-        log_send_error(drivers::errno_text(errno));
-        socket_.reset();
+    [[nodiscard]] Result<int> open_socket() const {
+        if (is_unix()) return os::connect_unix_datagram(address_.substr(unix_sink_scheme.size()));
+        return io::split_address(address_).and_then(
+            [](const io::HostPort& where) { return os::connect_datagram(where.host, where.port); });
     }
 
-    void connect_to_path(const std::string& path) {
-        sockaddr_un address{};
-        address.sun_family = AF_UNIX;
-        if (path.size() >= sizeof address.sun_path) return log_send_error("the path is too long");
-        path.copy(address.sun_path, path.size());
-        connect_to(reinterpret_cast<const sockaddr*>(&address), sizeof address);
-    }
-
+    // If the name cannot be resolved now, its last address stays in use.
     void connect() {
         resolved_at_ = io::now();
-        if (is_unix()) return connect_to_path(address_.substr(unix_sink_scheme.size()));
-        const auto where = io::split_address(address_);
-        if (!where) return log_send_error(where.error().message);
-        addrinfo hints{};
-        hints.ai_socktype = SOCK_DGRAM;
-        addrinfo* found = nullptr;
-        const int error = ::getaddrinfo(where->host.c_str(), where->port.c_str(), &hints, &found);
-        if (error != 0) return log_send_error(::gai_strerror(error));
-        // Prefer IPv4: most statsd servers listen only on IPv4, and "localhost" resolves to ::1
-        // first.
-        const addrinfo* chosen = found;
-        while (chosen->ai_family != AF_INET && chosen->ai_next != nullptr) chosen = chosen->ai_next;
-        connect_to(chosen->ai_addr, chosen->ai_addrlen);
-        ::freeaddrinfo(found);
+        const auto opened = open_socket();
+        if (!opened) return log_send_error(opened.error().message);
+        socket_.reset(new int{*opened}, [](const int* socket) {
+            os::close_socket(*socket);
+            delete socket;
+        });
     }
 
     void log_send_error(const std::string& reason) {
@@ -98,15 +75,15 @@ private:
 
     std::string key_, address_, last_error_;
     StatsdLines lines_;
-    drivers::UniqueFd socket_;
+    std::shared_ptr<int> socket_;
     Instant resolved_at_;
 };
 
 std::string host_label(const Config& config, const Telemetry& telemetry) {
     if (telemetry.disable_hostname) return {};
     if (telemetry.use_node_name) return config.name;
-    std::array<char, 256> name{};
-    return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : config.name;
+    const std::string host = os::system_names().host;
+    return host.empty() ? config.name : host;
 }
 
 // Reports the seconds until the certificates expire, which is negative after expiry. Only the first

@@ -1,13 +1,15 @@
 // Collects the host's data and redacts secrets in the environment. See host_data.hpp.
 #include "agent/debug/host_data.hpp"
 
-#include <sys/utsname.h>
+#include <cctype>
 
 #include "agent/debug/own_process.hpp"
 #include "drivers/shared/fingerprint/usage.hpp"
 #include "drivers/shared/os/host_environment.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/net/interfaces.hpp"
+#include "io/os/path.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::agent {
 namespace {
@@ -15,10 +17,10 @@ namespace {
 using schema::JsonValue;
 
 std::string system_text() {
-    utsname system{};
-    if (::uname(&system) != 0) return {};
-    return std::string{system.machine} + " " + system.nodename + " " + system.release + " " +
-           system.sysname + " " + system.version;
+    os::SystemNames system = os::system_names();
+    system.kernel.front() = static_cast<char>(std::toupper(system.kernel.front()));
+    return system.machine + " " + system.host + " " + system.release + " " + system.kernel + " " +
+           system.version;
 }
 
 JsonValue host_addresses() {
@@ -63,8 +65,9 @@ JsonValue host_data(const std::string& agent_id) {
     const JsonValue data = JsonValue::Object{
         {"OS", system_text()},
         {"Network", host_addresses()},
-        {"ResolvConf", io::read_file("/etc/resolv.conf", 0, file_bytes_max).value_or("")},
-        {"Hosts", io::read_file("/etc/hosts", 0, file_bytes_max).value_or("")},
+        {"ResolvConf",
+         io::read_file(os::network_file("resolv.conf"), 0, file_bytes_max).value_or("")},
+        {"Hosts", io::read_file(os::network_file("hosts"), 0, file_bytes_max).value_or("")},
         {"Environment", shown_environment()},
         {"Disk", std::move(disks)}};
     JsonValue answer = data;

@@ -11,6 +11,8 @@
 #include <climits>
 #include <memory>
 
+#include "io/os/process.hpp"
+
 namespace drover::agent {
 namespace {
 
@@ -58,9 +60,10 @@ tl::expected<std::string, std::string> hash_password(const std::string& password
         return tl::unexpected{std::string{"holds a zero byte, where bcrypt would end"}};
     }
     std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> salt{};
-    // With a null pointer for the random bytes, libcrypt takes the salt from the system's entropy.
-    const bool salted = crypt_gensalt_rn("$2a$", static_cast<unsigned long>(cost), nullptr, 0,
-                                         salt.data(), static_cast<int>(salt.size())) != nullptr;
+    std::array<char, 16> entropy{};
+    const bool salted = os::random_bytes(entropy.data(), entropy.size()) &&
+                        crypt_gensalt_rn("$2a$", static_cast<unsigned long>(cost), entropy.data(),
+                                         entropy.size(), salt.data(), salt.size()) != nullptr;
     const auto room = std::make_unique<crypt_data>();
     const char* const text =
         salted ? crypt_rn(password.c_str(), salt.data(), room.get(), sizeof *room) : nullptr;

@@ -6,6 +6,7 @@
 #include <ctime>
 
 #include "engine/base/text.hpp"
+#include "io/os/calendar.hpp"
 
 namespace drover::agent {
 namespace {
@@ -24,10 +25,7 @@ std::string time_text(std::chrono::system_clock::time_point time, bool for_json)
                      std::strftime(buffer.data(), buffer.size(), "%Y-%m-%dT%H:%M:%S.", &parts));
     const auto micros = std::chrono::duration_cast<std::chrono::microseconds>(time - whole);
     text += std::to_string(1'000'000 + micros.count()).substr(1, for_json ? 6 : 3);
-    if (parts.tm_gmtoff == 0) return text + "Z";
-    std::string zone(buffer.data(), std::strftime(buffer.data(), buffer.size(), "%z", &parts));
-    if (for_json && zone.size() == 5) zone.insert(3, 1, ':');
-    return text + zone;
+    return text + os::zone_text(parts, seconds, for_json ? ":" : "");
 }
 
 std::string json_text(std::string_view text) {

@@ -2,8 +2,6 @@
 
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
-#include <syslog.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -15,12 +13,12 @@
 #include "agent/log/line.hpp"
 #include "agent/log/rotating_file.hpp"
 #include "agent/log/subscription.hpp"
+#include "io/os/system_log.hpp"
 
 namespace drover::agent {
 namespace {
 
-constexpr mode_t log_file_mode = 0640;
-constexpr const char* syslog_socket = "/dev/log";
+constexpr unsigned log_file_mode = 0640;
 
 std::atomic<bool> as_json{false}, with_location{false};
 std::atomic<LogLevel> own_level{LogLevel::info};
@@ -56,13 +54,10 @@ std::string upper_case(std::string_view name) {
 
 Result<int> parse_facility(const std::string& name) {
     constexpr std::array<std::pair<std::string_view, int>, 20> facilities{{
-        {"KERN", LOG_KERN},     {"USER", LOG_USER},         {"MAIL", LOG_MAIL},
-        {"DAEMON", LOG_DAEMON}, {"AUTH", LOG_AUTH},         {"SYSLOG", LOG_SYSLOG},
-        {"LPR", LOG_LPR},       {"NEWS", LOG_NEWS},         {"UUCP", LOG_UUCP},
-        {"CRON", LOG_CRON},     {"AUTHPRIV", LOG_AUTHPRIV}, {"FTP", LOG_FTP},
-        {"LOCAL0", LOG_LOCAL0}, {"LOCAL1", LOG_LOCAL1},     {"LOCAL2", LOG_LOCAL2},
-        {"LOCAL3", LOG_LOCAL3}, {"LOCAL4", LOG_LOCAL4},     {"LOCAL5", LOG_LOCAL5},
-        {"LOCAL6", LOG_LOCAL6}, {"LOCAL7", LOG_LOCAL7},
+        {"KERN", 0},      {"USER", 1},    {"MAIL", 2},    {"DAEMON", 3},  {"AUTH", 4},
+        {"SYSLOG", 5},    {"LPR", 6},     {"NEWS", 7},    {"UUCP", 8},    {"CRON", 9},
+        {"AUTHPRIV", 10}, {"FTP", 11},    {"LOCAL0", 16}, {"LOCAL1", 17}, {"LOCAL2", 18},
+        {"LOCAL3", 19},   {"LOCAL4", 20}, {"LOCAL5", 21}, {"LOCAL6", 22}, {"LOCAL7", 23},
     }};
     for (const auto& [known, number] : facilities) {
         if (known == upper_case(name)) return number;
@@ -72,8 +67,9 @@ Result<int> parse_facility(const std::string& name) {
 }
 
 // As Nomad maps them: syslog's own "info" stands for DEBUG.
-int priority_of(LogLevel level) {
-    constexpr std::array priorities{LOG_DEBUG, LOG_INFO, LOG_NOTICE, LOG_WARNING, LOG_ERR, LOG_ERR};
+os::LogSeverity priority_of(LogLevel level) {
+    using enum os::LogSeverity;
+    constexpr std::array priorities{debug, info, notice, warning, error, error};
     return priorities.at(static_cast<std::size_t>(level));
 }
 
@@ -85,7 +81,8 @@ Result<std::unique_ptr<RotatingFile>> open_log_file(const LogOutputs& wanted) {
     const auto found = std::filesystem::status(path, error);
     if (std::filesystem::is_other(found)) return nullptr;
     // An operator may have closed the file further.
-    const mode_t mode = error ? log_file_mode : static_cast<mode_t>(found.permissions()) & 0777U;
+    const unsigned mode =
+        error ? log_file_mode : static_cast<unsigned>(found.permissions()) & 0777U;
     const RotatingFile::Limits rotation{wanted.rotate_duration,
                                      static_cast<std::uint64_t>(wanted.rotate_bytes),
                                      static_cast<std::uint32_t>(wanted.rotate_max_files)};
@@ -99,7 +96,7 @@ void write_to_outputs(const LogLine& line) {
     const std::lock_guard lock{outputs_mutex};
     if (outputs.facility) {
         const std::string text = as_json ? json_of(line) : text_without_time(line);
-        ::syslog(*outputs.facility | priority_of(line.level), "%s", text.c_str());
+        os::write_system_log(*outputs.facility, priority_of(line.level), text);
     }
     if (!outputs.file) return;
     std::string text = (as_json ? json_of(line) : text_of(line)) + "\n";
@@ -113,7 +110,7 @@ void write_to_outputs(const LogLine& line) {
 // With its folder: "agent/daemon/agent.cpp:12".
 std::string place_text(const std::source_location& where) {
     const std::filesystem::path file{where.file_name()};
-    return (file.parent_path().filename() / file.filename()).string() + ":" +
+    return (file.parent_path().filename() / file.filename()).generic_string() + ":" +
            std::to_string(where.line());
 }
 
@@ -168,9 +165,10 @@ Result<void> configure_log(std::string_view level, bool json,
         next.file = std::move(*file);
     }
     const bool lacks_file = !wanted.file.empty() && !next.file;
+    std::string syslog_warning;
     if (wanted.syslog) {
         next.facility = *parse_facility(wanted.syslog_facility);
-        ::openlog("drover", LOG_PID, *next.facility);
+        syslog_warning = os::open_system_log(*next.facility);
     }
     {
         const std::lock_guard lock{outputs_mutex};
@@ -182,11 +180,7 @@ Result<void> configure_log(std::string_view level, bool json,
         log(LogLevel::warn, "agent",
             "log_file \"" + wanted.file + "\" has no effect: it is not a regular file");
     }
-    if (wanted.syslog && ::access(syslog_socket, W_OK) != 0) {
-        log(LogLevel::warn, "agent",
-            std::string{"enable_syslog: lines are lost until a syslog daemon listens at "} +
-                syslog_socket);
-    }
+    if (!syslog_warning.empty()) log(LogLevel::warn, "agent", "enable_syslog: " + syslog_warning);
     return {};
 }
 

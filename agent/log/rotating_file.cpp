@@ -2,18 +2,15 @@
 // rotating_file.hpp.
 #include "agent/log/rotating_file.hpp"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <cerrno>
-#include <cstdio>
 #include <system_error>
 #include <utility>
 #include <vector>
 
 #include "io/disk/durable_file.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -27,19 +24,9 @@ tl::unexpected<Error> log_file_error(const std::filesystem::path& path, const ch
                                     std::generic_category().message(number));
 }
 
-// Returns the file's creation time, so that rotation by age also works for an agent that restarts
-// daily. Returns the current time if the file system does not record creation times.
-WallTime creation_time_of(int descriptor) {
-    struct statx facts{};
-    if (::statx(descriptor, "", AT_EMPTY_PATH, STATX_BTIME, &facts) != 0 ||
-        (facts.stx_mask & STATX_BTIME) == 0 || facts.stx_btime.tv_sec == 0)
-        return io::wall_now();
-    return WallTime{facts.stx_btime.tv_sec * 1'000'000'000 + facts.stx_btime.tv_nsec};
-}
-
 }  // namespace
 
-RotatingFile::RotatingFile(std::filesystem::path path, mode_t mode, const Limits& limits)
+RotatingFile::RotatingFile(std::filesystem::path path, unsigned mode, const Limits& limits)
     : path_{std::move(path)},
       mode_{mode},
       age_max_{limits.age},
@@ -49,31 +36,30 @@ RotatingFile::RotatingFile(std::filesystem::path path, mode_t mode, const Limits
 RotatingFile::~RotatingFile() { close(); }
 
 Result<void> RotatingFile::open() {
-    struct stat named{};
-    struct stat held{};
-    if (descriptor_ >= 0 && ::stat(path_.c_str(), &named) == 0 &&
-        ::fstat(descriptor_, &held) == 0 && named.st_dev == held.st_dev &&
-        named.st_ino == held.st_ino) {
-        bytes_ = static_cast<std::uint64_t>(held.st_size);
+    const auto named = os::status_of(path_.string());
+    auto held = descriptor_ >= 0 ? os::status_of(descriptor_) : std::nullopt;
+    if (named && held && named->device == held->device && named->inode == held->inode) {
+        bytes_ = static_cast<std::uint64_t>(held->size);
         return {};
     }
     close();
     if (auto created = io::make_directories(path_.parent_path()); !created) return created;
-    // Without O_NONBLOCK, opening a named pipe would block this thread until the pipe has a reader.
-    descriptor_ =
-        ::open(path_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK, mode_);
+    // Without no_wait, opening a named pipe would block this thread until the pipe has a reader.
+    descriptor_ = os::open_file(path_.string(), O_WRONLY | O_CREAT | O_APPEND | os::no_wait, mode_);
     if (descriptor_ < 0) return log_file_error(path_, "opened", errno);
-    if (::fstat(descriptor_, &held) != 0 || !S_ISREG(held.st_mode)) {
+    held = os::status_of(descriptor_);
+    if (!held || !held->is_regular()) {
         close();
         return fail(Errc::invalid_argument, path_.string() + " is not a regular file");
     }
-    if ((held.st_mode & 0777U) != mode_ && ::fchmod(descriptor_, mode_) != 0) {
+    if ((held->mode & 0777U) != mode_ && !os::set_mode(descriptor_, mode_)) {
         const int number = errno;
         close();
         return log_file_error(path_, "given its mode", number);
     }
-    bytes_ = static_cast<std::uint64_t>(held.st_size);
-    created_ = creation_time_of(descriptor_);
+    bytes_ = static_cast<std::uint64_t>(held->size);
+    // With the creation time, rotation by age also works for an agent that restarts daily.
+    created_ = os::creation_time_of(descriptor_).value_or(io::wall_now());
     return {};
 }
 
@@ -105,12 +91,12 @@ std::size_t RotatingFile::fitting_bytes(const std::string& lines) const {
 // again.
 Result<void> RotatingFile::write(std::string_view lines) {
     for (std::size_t done = 0; done < lines.size();) {
-        const ssize_t count = ::write(descriptor_, lines.data() + done, lines.size() - done);
+        const ssize_t count = os::write_some(descriptor_, lines.data() + done, lines.size() - done);
         if (count > 0) {
             done += static_cast<std::size_t>(count);
         } else if (count == 0 || errno != EINTR) {
             const int number = count == 0 ? EIO : errno;
-            if (::ftruncate(descriptor_, static_cast<off_t>(bytes_)) != 0) close();
+            if (!os::resize_file(descriptor_, static_cast<std::int64_t>(bytes_))) close();
             return log_file_error(path_, "written", number);
         }
     }
@@ -119,7 +105,7 @@ Result<void> RotatingFile::write(std::string_view lines) {
 }
 
 Result<void> RotatingFile::sync() const {
-    if (descriptor_ < 0 || ::fdatasync(descriptor_) == 0) return {};
+    if (descriptor_ < 0 || os::sync_data(descriptor_)) return {};
     return log_file_error(path_, "synced", errno);
 }
 
@@ -128,7 +114,7 @@ Result<void> RotatingFile::rotate() {
     std::filesystem::path aside = path_;
     aside.replace_filename(path_.stem().string() + "-" + std::to_string(io::wall_now().value()) +
                            path_.extension().string());
-    if (std::rename(path_.c_str(), aside.c_str()) != 0)
+    if (!os::rename_file(path_.string(), aside.string()))
         return log_file_error(path_, "renamed", errno);
     remove_oldest();
     return open();

@@ -1,8 +1,6 @@
 // An append-only log file that is rotated by age or size. The agent's log and the audit log use it.
 #pragma once
 
-#include <sys/types.h>
-
 #include <cstdint>
 #include <filesystem>
 #include <string>
@@ -21,7 +19,7 @@ public:
         std::uint32_t files{};  // 0 keeps all rotated files
     };
 
-    RotatingFile(std::filesystem::path path, mode_t mode, const Limits& limits);
+    RotatingFile(std::filesystem::path path, unsigned mode, const Limits& limits);
     ~RotatingFile();
     RotatingFile(const RotatingFile&) = delete;
     RotatingFile& operator=(const RotatingFile&) = delete;
@@ -41,7 +39,7 @@ private:
     void close();
 
     const std::filesystem::path path_;
-    const mode_t mode_;
+    const unsigned mode_;
     const Duration age_max_;
     const std::uint64_t bytes_max_;
     const std::uint32_t files_max_;

@@ -1,3 +1,21 @@
+add_executable(drover main.cpp ${DROVER_SYSTEM}/hidden_commands.cpp)
+target_link_libraries(drover PRIVATE drover_agent drover_cli project_warnings)
+drover_malloc(drover)
+
+if(DROVER_UI)
+  target_sources(drover PRIVATE embedded_ui.cpp)
+  set_source_files_properties(embedded_ui.cpp PROPERTIES
+    OBJECT_DEPENDS ${DROVER_UI_BUNDLE}
+    COMPILE_DEFINITIONS DROVER_UI_BUNDLE="${DROVER_UI_BUNDLE}")
+  if(TARGET ui_bundle)
+    add_dependencies(drover ui_bundle)
+  endif()
+endif()
+
+if(NOT LINUX)
+  return()
+endif()
+
 # What tasks run under: a program of its own, which the agent carries with it.
 add_executable(drover_executor executor_program.cpp)
 target_include_directories(drover_executor PRIVATE ${PROJECT_SOURCE_DIR})
@@ -12,15 +30,4 @@ add_custom_command(
 set_source_files_properties(carried_program.cpp PROPERTIES
   OBJECT_DEPENDS ${carried}
   COMPILE_DEFINITIONS DROVER_CARRIED_PROGRAM="${carried}")
-
-add_executable(drover main.cpp carried_program.cpp)
-target_link_libraries(drover PRIVATE drover_agent drover_cli project_warnings)
-drover_malloc(drover)
-
-if(DROVER_UI)
-  target_sources(drover PRIVATE embedded_ui.cpp)
-  set_source_files_properties(embedded_ui.cpp PROPERTIES
-    OBJECT_DEPENDS ${DROVER_UI_BUNDLE}
-    COMPILE_DEFINITIONS DROVER_UI_BUNDLE="${DROVER_UI_BUNDLE}")
-  add_dependencies(drover ui_bundle)
-endif()
+target_sources(drover PRIVATE carried_program.cpp)

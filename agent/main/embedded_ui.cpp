@@ -7,4 +7,4 @@ __asm__(
     ".incbin \"" DROVER_UI_BUNDLE
     "\"\n"
     "drover_ui_bundle_end:\n"
-    ".previous\n");
+    ".text\n");

@@ -2,15 +2,13 @@
 #include <google/protobuf/stubs/logging.h>
 
 #include <cstdio>
-#include <cstdlib>
 #include <string>
 #include <vector>
 
 #include "agent/cli/command.hpp"
 #include "agent/client/artifacts/getter/fetch_request.hpp"
-#include "drivers/shared/alloc_exec/helper.hpp"
-#include "drivers/shared/executor/executor.hpp"
-#include "drivers/shared/logs/log_monitor.hpp"
+#include "agent/main/hidden_commands.hpp"
+#include "io/os/process.hpp"
 
 namespace {
 
@@ -24,20 +22,11 @@ void log_for_protobuf(google::protobuf::LogLevel, const char* file, int line,
 }  // namespace
 
 int main(int argc, char** argv) {
-    // Hidden: what a raw_exec task runs under. It never touches anything else of the agent.
-    if (argc > 1 && std::string{argv[1]} == "executor") {
-        return drover::drivers::executor_main(argc - 1, argv + 1);
-    }
+    drover::os::prepare_process();
+    if (const auto code = drover::agent::run_task_helper(argc, argv)) return *code;
     // Hidden too: downloads one artifact, and can do nothing else.
     if (argc > 1 && std::string{argv[1]} == "fetch-artifact")
         return drover::agent::fetch::fetch_main();
-    // Hidden: what lets a further command into a task.
-    if (argc > 1 && std::string{argv[1]} == "entrance") {
-        std::_Exit(
-            drover::drivers::exec_helper_main(argc - 1, argv + 1));  // see executor_program.cpp
-    }
-    if (argc > 1 && std::string{argv[1]} == "log-monitor")
-        std::_Exit(drover::drivers::log_monitor_main(argc - 1, argv + 1));
     google::protobuf::SetLogHandler(log_for_protobuf);
     return drover::agent::cli::run_command_line({argv + 1, argv + argc});
 }

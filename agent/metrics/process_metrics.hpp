@@ -9,4 +9,11 @@ namespace drover::agent::metrics {
 // provide.
 [[nodiscard]] std::string process_metrics_text();
 
+inline void add_process_metric(std::string& text, const std::string& name,
+                               const std::string& value) {
+    const std::string family = "process_" + name;
+    text += "# HELP " + family + " " + family + "\n# TYPE " + family +
+            (name.ends_with("_total") ? " counter\n" : " gauge\n") + family + " " + value + "\n";
+}
+
 }  // namespace drover::agent::metrics

@@ -1,9 +1,6 @@
 // See backup.hpp.
 #include "agent/offline/backup.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <cerrno>
 #include <cstring>
 #include <string>
@@ -11,6 +8,7 @@
 
 #include "io/disk/durable_file.hpp"
 #include "io/disk/private_file.hpp"
+#include "io/os/file.hpp"
 
 namespace drover::agent::offline {
 namespace {
@@ -25,8 +23,8 @@ tl::unexpected<Error> failed(const fs::path& path, const std::string& reason) {
 }
 
 Result<void> sync_file(const fs::path& path) {
-    const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-    const bool synced = file >= 0 && ::fsync(file) == 0;
+    const int file = os::open_file(path.string(), O_RDONLY);
+    const bool synced = file >= 0 && os::sync_file(file);
     const int reason = errno;
     if (file >= 0) ::close(file);
     if (!synced) return failed(path, std::strerror(reason));

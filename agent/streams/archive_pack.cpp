@@ -2,11 +2,6 @@
 
 #include <archive.h>
 #include <archive_entry.h>
-#include <dirent.h>
-#include <fcntl.h>
-#include <linux/openat2.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -17,11 +12,14 @@
 #include <vector>
 
 #include "drivers/shared/os/posix.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
 
 namespace drover::agent::moving {
 namespace {
 
 using drivers::UniqueFd;
+using os::Extent;
 
 // A chunk is much smaller than the flow-control window of a new stream.
 constexpr std::size_t chunk_bytes = std::size_t{64} << 10;
@@ -30,41 +28,41 @@ constexpr std::size_t extents_max = 4096;  // per file; later holes are sent as 
 
 // Opens `path` without following symlinks or crossing mount points.
 UniqueFd open_below(int root, const std::string& path, int flags) {
-    return drivers::open_within(root, path, flags | O_NOFOLLOW,
-                                RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS | RESOLVE_NO_XDEV);
+    return UniqueFd{os::open_beneath(root, path, flags | os::no_follow, os::Steps::no_links)};
 }
 
 std::vector<std::string> names_in(int folder) {
-    std::vector<std::string> names;
-    DIR* const listing = ::fdopendir(::fcntl(folder, F_DUPFD_CLOEXEC, 0));
-    if (listing == nullptr) return names;
-    while (const dirent* const entry = ::readdir(listing)) {
-        const std::string name = entry->d_name;
-        if (name != "." && name != "..") names.push_back(name);
-    }
-    ::closedir(listing);
+    auto names = os::names_in(folder).value_or(std::vector<std::string>{});
     std::ranges::sort(names, std::greater{});  // the caller takes names from the back
     return names;
 }
 
-struct Extent {
-    std::int64_t begin{}, end{};
-};
+void describe(archive_entry* entry, const os::FileStatus& status) {
+    constexpr std::int64_t second = 1'000'000'000;
+    ::archive_entry_set_filetype(entry, status.is_regular() ? AE_IFREG
+                                        : status.is_link()  ? AE_IFLNK
+                                                            : AE_IFDIR);
+    ::archive_entry_set_perm(entry, static_cast<mode_t>(status.mode));
+    ::archive_entry_set_uid(entry, status.user);
+    ::archive_entry_set_gid(entry, status.group);
+    ::archive_entry_set_size(entry, status.is_regular() ? status.size : 0);
+    ::archive_entry_set_mtime(entry, status.modified.value() / second,
+                              static_cast<long>(status.modified.value() % second));
+}
 
 // Returns the ranges of the file that hold data. If the file system cannot report holes, the whole
 // file is one range.
 std::vector<Extent> extents_of(int file, std::int64_t size) {
     std::vector<Extent> found;
     for (std::int64_t at = 0; at < size;) {
-        const std::int64_t begin = ::lseek(file, at, SEEK_DATA);
-        if (begin < 0 && errno == ENXIO) break;  // the rest of the file is a hole
-        const std::int64_t end = begin < 0 ? -1 : ::lseek(file, begin, SEEK_HOLE);
-        if (end < 0 || found.size() + 1 == extents_max) {
-            found.push_back({std::max(begin, at), size});
+        const auto data = os::next_data(file, at);
+        if (!data && errno == ENXIO) break;  // the rest of the file is a hole
+        if (!data || found.size() + 1 == extents_max) {
+            found.push_back({data ? data->begin : at, size});
             break;
         }
-        found.push_back({begin, std::min(end, size)});
-        at = end;
+        found.push_back({data->begin, std::min(data->end, size)});
+        at = data->end;
     }
     return found;
 }
@@ -79,7 +77,7 @@ struct ArchivePacker::Impl {
     [[nodiscard]] Result<void> begin();
     [[nodiscard]] Result<void> step();
     [[nodiscard]] Result<void> add(const std::string& path);
-    void begin_file(archive_entry* entry, UniqueFd opened, const struct stat& info);
+    void begin_file(archive_entry* entry, UniqueFd opened, const os::FileStatus& info);
     [[nodiscard]] Result<void> copy_some();
     [[nodiscard]] Result<void> write(const char* bytes, std::size_t size);
     [[nodiscard]] tl::unexpected<Error> broken() const;
@@ -87,7 +85,8 @@ struct ArchivePacker::Impl {
     UniqueFd root;
     std::string out;
     std::vector<std::string> waiting;  // paths to pack; the next is at the back
-    std::map<std::pair<dev_t, ino_t>, std::string> linked;  // first path of each hard-linked file
+    // The first path of each hard-linked file, by device and inode.
+    std::map<std::pair<std::uint64_t, std::uint64_t>, std::string> linked;
     struct {
         UniqueFd fd;
         std::string path;
@@ -119,7 +118,8 @@ Result<void> ArchivePacker::Impl::begin() {
     if (::archive_write_open(one, this, nullptr, store, nullptr) != ARCHIVE_OK) return broken();
     for (const std::string& name : names_in(root.get())) {
         const std::string path = name + (name == "alloc" ? "/data" : "/local");
-        if (open_below(root.get(), path, O_PATH | O_DIRECTORY).valid()) waiting.push_back(path);
+        if (open_below(root.get(), path, os::only_path | os::only_directory).valid())
+            waiting.push_back(path);
     }
     return {};
 }
@@ -138,55 +138,55 @@ Result<void> ArchivePacker::Impl::step() {
 
 // Skips sockets, pipes, devices, and files that were deleted in the meantime.
 Result<void> ArchivePacker::Impl::add(const std::string& path) {
-    UniqueFd named = open_below(root.get(), path, O_PATH);
-    struct stat info{};
-    if (!named.valid() || ::fstat(named.get(), &info) != 0) {
+    UniqueFd named = open_below(root.get(), path, os::only_path);
+    const auto status = named.valid() ? os::status_of(named.get()) : std::nullopt;
+    if (!status) {
         if (errno == ENOENT || errno == EXDEV) return {};
         return drivers::fail_errno("packing", path, errno);
     }
-    if (!S_ISREG(info.st_mode) && !S_ISDIR(info.st_mode) && !S_ISLNK(info.st_mode)) return {};
+    const os::FileStatus& info = *status;
+    if (info.is_link() && !os::makes_symlinks) return {};
+    if (!info.is_regular() && !info.is_directory() && !info.is_link()) return {};
     const Entry entry{::archive_entry_new(), ::archive_entry_free};
-    ::archive_entry_copy_stat(entry.get(), &info);
+    describe(entry.get(), info);
     ::archive_entry_set_pathname(entry.get(), path.c_str());
-    if (!S_ISREG(info.st_mode)) ::archive_entry_set_size(entry.get(), 0);
     UniqueFd opened;
-    if (S_ISLNK(info.st_mode)) {
-        std::array<char, 4097> target{};
-        if (::readlinkat(named.get(), "", target.data(), target.size() - 1) < 0)
-            return drivers::fail_errno("packing", path, errno);
-        ::archive_entry_set_symlink(entry.get(), target.data());
+    if (info.is_link()) {
+        const auto target = os::read_link_at(named.get(), "");
+        if (!target) return drivers::fail_errno("packing", path, errno);
+        ::archive_entry_set_symlink(entry.get(), target->c_str());
     } else {
-        opened = open_below(root.get(), path, O_RDONLY | O_NONBLOCK);
+        opened = open_below(root.get(), path, O_RDONLY | os::no_wait);
         if (!opened.valid()) return drivers::fail_errno("packing", path, errno);
     }
-    if (S_ISDIR(info.st_mode)) {
+    if (info.is_directory()) {
         for (const std::string& name : names_in(opened.get())) waiting.push_back(path + "/" + name);
     }
-    if (S_ISREG(info.st_mode)) begin_file(entry.get(), std::move(opened), info);
+    if (info.is_regular()) begin_file(entry.get(), std::move(opened), info);
     return ::archive_write_header(tar.get(), entry.get()) < ARCHIVE_WARN ? Result<void>{broken()}
                                                                          : Result<void>{};
 }
 
 void ArchivePacker::Impl::begin_file(archive_entry* entry, UniqueFd opened,
-                                     const struct stat& info) {
+                                     const os::FileStatus& info) {
     const std::string path = ::archive_entry_pathname(entry);
-    if (info.st_nlink > 1) {
-        const auto [first, fresh] = linked.try_emplace({info.st_dev, info.st_ino}, path);
+    if (info.links > 1) {
+        const auto [first, fresh] = linked.try_emplace({info.device, info.inode}, path);
         if (!fresh) {
             ::archive_entry_set_size(entry, 0);
             ::archive_entry_set_hardlink(entry, first->second.c_str());
             return;
         }
     }
-    if (info.st_size == 0) return;
+    if (info.size == 0) return;
     file.fd = std::move(opened);
     file.path = path;
     file.at = 0;
-    file.size = info.st_size;
-    file.extents = {Extent{0, info.st_size}};
+    file.size = info.size;
+    file.extents = {Extent{0, info.size}};
     file.extent = 0;
-    if (info.st_blocks * 512 >= info.st_size) return;
-    file.extents = extents_of(file.fd.get(), info.st_size);
+    if (info.allocated_bytes >= info.size) return;
+    file.extents = extents_of(file.fd.get(), info.size);
     for (const Extent& extent : file.extents)
         ::archive_entry_sparse_add_entry(entry, extent.begin, extent.end - extent.begin);
     if (file.extents.empty()) ::archive_entry_sparse_add_entry(entry, 0, 0);
@@ -215,7 +215,7 @@ Result<void> ArchivePacker::Impl::copy_some() {
     }
     std::array<char, std::size_t{64} << 10> bytes;  // NOLINT: filled below
     const auto wanted = std::min(bytes.size(), static_cast<std::size_t>(extent.end - file.at));
-    const auto read = ::pread(file.fd.get(), bytes.data(), wanted, file.at);
+    const auto read = os::read_at(file.fd.get(), bytes.data(), wanted, file.at);
     if (read < 0 && errno == EINTR) return {};
     if (read < 0) return drivers::fail_errno("packing", file.path, errno);
     // The file was truncated while it was being packed, so zeros fill the rest.
@@ -228,7 +228,7 @@ ArchivePacker::ArchivePacker(ArchivePacker&&) noexcept = default;
 ArchivePacker::~ArchivePacker() = default;
 
 Result<ArchivePacker> ArchivePacker::begin(const std::string& allocation_directory) {
-    UniqueFd root{::open(allocation_directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+    UniqueFd root{os::open_file(allocation_directory, O_RDONLY | os::only_directory)};
     if (!root.valid()) return drivers::fail_errno("packing", allocation_directory, errno);
     auto impl = std::make_unique<Impl>(std::move(root));
     if (auto begun = impl->begin(); !begun) return tl::unexpected{begun.error()};

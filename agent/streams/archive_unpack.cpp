@@ -2,20 +2,19 @@
 
 #include <archive.h>
 #include <archive_entry.h>
-#include <fcntl.h>
-#include <linux/openat2.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstdlib>
 #include <memory>
 #include <optional>
 #include <string_view>
 
 #include "drivers/shared/os/posix.hpp"
+#include "io/archive_names/archive_names.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/path.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::agent::moving {
 namespace {
@@ -27,7 +26,8 @@ bool is_inside(std::string_view path) {
     if (path.empty() || path.front() == '/' || path.size() > path_bytes_max) return false;
     for (std::size_t at = 0; at <= path.size();) {
         const std::size_t end = std::min(path.find('/', at), path.size());
-        if (path.substr(at, end - at) == "..") return false;
+        const std::string_view name = path.substr(at, end - at);
+        if (name == ".." || os::is_reserved_name(name)) return false;
         at = end + 1;
     }
     return true;
@@ -44,10 +44,10 @@ bool is_own_root(std::string_view target) {
 }
 
 bool leads_out(int root, const std::string& link) {
-    std::array<char, 4097> target{};
-    if (::readlinkat(root, link.c_str(), target.data(), target.size() - 1) < 0) return true;
-    if (is_own_root(target.data())) return false;
-    const auto opened = drivers::open_within(root, link, O_PATH, RESOLVE_BENEATH);
+    const auto target = os::read_link_at(root, link);
+    if (!target) return true;
+    if (is_own_root(*target)) return false;
+    const drivers::UniqueFd opened{os::open_beneath(root, link, os::only_path)};
     return !opened.valid() && errno != ENOENT && errno != ENOTDIR;
 }
 
@@ -75,7 +75,8 @@ private:
             return static_cast<ArchiveUnpacker*>(self)->more(from, bytes);
         };
         ::archive_read_support_format_tar(reader_.get());
-        const int owners = ::geteuid() == 0 ? ARCHIVE_EXTRACT_OWNER : 0;
+        io::read_names_as_utf8(reader_.get());
+        const int owners = os::is_root() ? ARCHIVE_EXTRACT_OWNER : 0;
         ::archive_write_disk_set_options(
             writer_.get(), owners | ARCHIVE_EXTRACT_TIME | ARCHIVE_EXTRACT_PERM |
                                ARCHIVE_EXTRACT_SPARSE | ARCHIVE_EXTRACT_SECURE_SYMLINKS |
@@ -105,18 +106,18 @@ private:
     }
 
     Result<void> take(archive_entry* entry) {
-        const char* const entry_path = ::archive_entry_pathname(entry);
+        const char* const entry_path = io::entry_path(entry);
         const std::string path = entry_path == nullptr ? "" : entry_path;
-        const char* const link = ::archive_entry_hardlink(entry);
+        const char* const link = io::entry_hard_link(entry);
         const auto type = ::archive_entry_filetype(entry);
         if (!is_inside(path) || (link != nullptr && !is_inside(link)))
             return fail(Errc::corrupt, "the data hold a path out of their folder: " + path);
         if (link == nullptr && type != AE_IFREG && type != AE_IFDIR && type != AE_IFLNK)
             return fail(Errc::corrupt, "the data hold a device: " + path);
-        ::archive_entry_set_pathname(entry, (folder_ + "/" + path).c_str());
-        if (link != nullptr)
-            ::archive_entry_set_hardlink(entry, (folder_ + "/" + std::string{link}).c_str());
+        io::set_entry_path(entry, folder_ + "/" + path);
+        if (link != nullptr) io::set_entry_hard_link(entry, folder_ + "/" + link);
         if (link == nullptr && type == AE_IFLNK) links_.push_back(path);
+        if (type == AE_IFLNK && !os::makes_symlinks) return {};
         if (type == AE_IFREG) ::archive_entry_set_perm(entry, ::archive_entry_perm(entry) & 01777U);
         if (::archive_write_header(writer_.get(), entry) < ARCHIVE_WARN) return why(writer_.get());
         if (link == nullptr && ::archive_entry_size(entry) > 0) {
@@ -142,7 +143,8 @@ private:
     // Removes symlinks that point outside the directory. A link can point through other links, so
     // all are resolved after unpacking and before any is removed.
     Result<std::vector<std::string>> drop_links_that_lead_out() {
-        const drivers::UniqueFd root{::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+        if (!os::makes_symlinks) return links_;
+        const drivers::UniqueFd root{os::open_file(folder_, O_RDONLY | os::only_directory)};
         if (!root.valid()) return drivers::fail_errno("opening", folder_, errno);
         std::vector<std::string> out;
         for (const std::string& link : links_) {
@@ -150,7 +152,7 @@ private:
             out.push_back(link);
         }
         for (const std::string& link : out) {
-            if (::unlinkat(root.get(), link.c_str(), 0) != 0)
+            if (!os::remove_at(root.get(), link))
                 return drivers::fail_errno("removing", folder_ + "/" + link, errno);
         }
         return out;
@@ -171,10 +173,10 @@ private:
 
 Result<std::vector<std::string>> unpack(const std::string& folder, const NextBytes& next) {
     // The operator's data_dir path may contain a symlink, which libarchive would refuse.
-    const std::unique_ptr<char, decltype(&std::free)> real{::realpath(folder.c_str(), nullptr),
-                                                           std::free};
-    if (!real) return drivers::fail_errno("opening", folder, errno);
-    return ArchiveUnpacker{real.get(), next}.run();
+    const drivers::UniqueFd opened{os::open_file(folder, os::only_path)};
+    const std::string real = opened.valid() ? os::path_of(opened.get()) : "";
+    if (real.empty()) return drivers::fail_errno("opening", folder, errno);
+    return ArchiveUnpacker{real, next}.run();
 }
 
 }  // namespace drover::agent::moving

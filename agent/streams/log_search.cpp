@@ -1,9 +1,7 @@
 // See log_search.hpp.
 #include "agent/streams/log_search.hpp"
 
-#include <fcntl.h>
 #include <re2/re2.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
@@ -146,8 +144,7 @@ Result<schema::LogMatches> scan_files(const std::string& log_dir,
     for (const drivers::LogFile& file : files | std::views::reverse) {
         if (file.number > before.file) continue;
         const std::string path = log_dir + '/' + file.name;
-        const drivers::UniqueFd in{
-            ::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)};
+        const drivers::UniqueFd in{os::open_file(path, O_RDONLY | os::no_follow | os::no_wait)};
         if (!in.valid() && errno == ENOENT) break;  // log rotation has removed it
         if (!in.valid()) return drivers::fail_errno("cannot open log file", file.name, errno);
         for (std::int64_t end =
@@ -157,7 +154,7 @@ Result<schema::LogMatches> scan_files(const std::string& log_dir,
                 return collector.finish(true);
             const std::int64_t start = std::max<std::int64_t>(end - search_block_bytes, 0);
             block.resize(static_cast<std::size_t>(end - start));
-            const ssize_t size = ::pread(in.get(), block.data(), block.size(), start);
+            const ssize_t size = os::read_at(in.get(), block.data(), block.size(), start);
             if (size < 0) return drivers::fail_errno("cannot read log file", file.name, errno);
             if (!deadline) deadline = io::now() + search_time_max;
             end = scan_block({block.data(), static_cast<std::size_t>(size)}, {file.number, start},

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <csignal>
 #include <sstream>
 
 #include "drivers/shared/logs/log_rotator.hpp"
@@ -84,7 +83,8 @@ Result<Script> read_script(const TaskSpec& spec) {
     const auto code = reader.number("exit_code").value_or(0);
     const auto signal = reader.number("exit_signal").value_or(0);
     if (code < 0 || code > 255) reader.refuse("exit_code", "must be from 0 to 255");
-    if (signal < 0 || signal > SIGRTMAX) reader.refuse("exit_signal", "must be a signal's number");
+    if (signal < 0 || signal > last_signal)
+        reader.refuse("exit_signal", "must be a signal's number");
     script.exit.exit_code = static_cast<int>(code);
     script.exit.signal = static_cast<int>(signal);
     script.exit.error = reader.text("exit_err_msg").value_or("");
@@ -305,13 +305,13 @@ Result<Recovered> MockDriver::recover(const TaskHandle& handle, ExitCallback on_
 
 Result<void> MockDriver::stop(const TaskHandle& handle, const std::string& signal,
                               Duration kill_timeout) {
-    const int number = stop_signal(signal, SIGINT);
+    const int number = stop_signal(signal, interrupt_signal);
     const std::lock_guard guard{mutex_};
     const auto task = find(handle);
     if (!task || task->exit) return {};
     const bool in_time = task->script.kill_after <= kill_timeout;
     TaskExit exit;
-    exit.signal = in_time ? number : SIGKILL;
+    exit.signal = in_time ? number : kill_signal;
     exit.exit_code = 128 + exit.signal;
     schedule_end(task, std::min(task->script.kill_after, kill_timeout), exit);
     return {};

@@ -1,8 +1,8 @@
 #include "drivers/raw_exec/raw_exec.hpp"
 
-#include <fnmatch.h>
-
 #include <algorithm>
+
+#include "io/os/path.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -10,9 +10,8 @@ namespace {
 constexpr const char* driver_name = "raw_exec";
 
 bool is_denied(const std::string& name, const std::vector<std::string>& globs) {
-    return std::any_of(globs.begin(), globs.end(), [&](const std::string& glob) {
-        return ::fnmatch(glob.c_str(), name.c_str(), 0) == 0;
-    });
+    return std::any_of(globs.begin(), globs.end(),
+                       [&](const std::string& glob) { return os::matches_glob(glob, name); });
 }
 
 // Returns the directories of operator-managed cgroups that the task joins: one path for cgroup v2,
@@ -83,7 +82,7 @@ Result<void> RawExec::describe(const TaskSpec& spec, TaskOrder& order) const {
     if (options_.no_cgroups) order.control_groups.clear();
     read_hard_limits(reader, order);
     if (order.command.empty()) reader.refuse("command", "is required: the program to run");
-    if (!order.directory.starts_with('/')) reader.refuse("work_dir", "must be an absolute path");
+    if (!os::is_absolute(order.directory)) reader.refuse("work_dir", "must be an absolute path");
     const auto score = order.oom_score_adjustment.value_or(0);
     if (score < 0 || score > 1000) reader.refuse("oom_score_adj", "must be from 0 to 1000");
     if (auto finished = reader.finish(); !finished) return finished;

@@ -1,11 +1,11 @@
 #include "io/address_template/attributes.hpp"
 
-#include <net/if.h>
-
 #include <algorithm>
 #include <functional>
 #include <map>
 #include <vector>
+
+#include "io/os/socket.hpp"
 
 namespace drover::io {
 namespace {
@@ -101,9 +101,11 @@ Ip usable(const IpNetwork& network, bool first) {
 std::string device_flags(unsigned flags) {
     std::string text;
     for (const auto& [flag, name] :
-         {std::pair{IFF_UP, "up"}, std::pair{IFF_BROADCAST, "broadcast"},
-          std::pair{IFF_LOOPBACK, "loopback"}, std::pair{IFF_POINTOPOINT, "pointtopoint"},
-          std::pair{IFF_MULTICAST, "multicast"}, std::pair{IFF_RUNNING, "running"}}) {
+         {std::pair{os::interface_up, "up"}, std::pair{os::interface_broadcast, "broadcast"},
+          std::pair{os::interface_loopback, "loopback"},
+          std::pair{os::interface_point_to_point, "pointtopoint"},
+          std::pair{os::interface_multicast, "multicast"},
+          std::pair{os::interface_running, "running"}}) {
         if ((flags & static_cast<unsigned>(flag)) != 0)
             text += (text.empty() ? "" : "|") + std::string{name};
     }
@@ -195,12 +197,13 @@ std::optional<bool> has_flag(const InterfaceAddress& address, const std::string&
         return ip.v6 && ip.bytes[0] == 0xff && (ip.bytes[1] & 0x0fU) == wanted;
     };
     const bool broadcast = !ip.v6 && number_of(ip) == 0xffffffff;
-    if (flag == "up") return device(IFF_UP);
-    if (flag == "down") return !device(IFF_UP);
-    if (flag == "broadcast") return device(IFF_BROADCAST);
-    if (flag == "loopback") return device(IFF_LOOPBACK);
-    if (flag == "point-to-point" || flag == "pointtopoint") return device(IFF_POINTOPOINT);
-    if (flag == "multicast") return device(IFF_MULTICAST);
+    if (flag == "up") return device(os::interface_up);
+    if (flag == "down") return !device(os::interface_up);
+    if (flag == "broadcast") return device(os::interface_broadcast);
+    if (flag == "loopback") return device(os::interface_loopback);
+    if (flag == "point-to-point" || flag == "pointtopoint")
+        return device(os::interface_point_to_point);
+    if (flag == "multicast") return device(os::interface_multicast);
     if (flag == "forwardable") return is_forwardable(ip);
     if (flag == "global unicast")
         return !(ip.is_unspecified() || ip.is_loopback() || ip.is_link_local() || multicast ||

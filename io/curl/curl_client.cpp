@@ -22,6 +22,7 @@ void set_tls_options(CURL* curl, CurlRequest::Tls& tls) {
     if (!tls.ca_file.empty() || !tls.ca_path.empty() || !tls.ca_pem.empty()) {
         ::curl_easy_setopt(curl, CURLOPT_CAINFO, text_or_null(tls.ca_file));
         ::curl_easy_setopt(curl, CURLOPT_CAPATH, text_or_null(tls.ca_path));
+        ::curl_easy_setopt(curl, CURLOPT_SSL_OPTIONS, 0L);  // nor the native store
     }
     if (!tls.ca_pem.empty()) {
         curl_blob blob{tls.ca_pem.data(), tls.ca_pem.size(), CURL_BLOB_COPY};

@@ -13,6 +13,8 @@ namespace drover::io {
     CURL* const handle = ::curl_easy_init();
     ::curl_easy_setopt(handle, CURLOPT_CAINFO, system_ca_file());
     ::curl_easy_setopt(handle, CURLOPT_CAPATH, system_ca_directory());
+    // Only Windows has a native store.
+    ::curl_easy_setopt(handle, CURLOPT_SSL_OPTIONS, long{CURLSSLOPT_NATIVE_CA});
     return handle;
 }
 

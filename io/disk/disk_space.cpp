@@ -1,15 +1,14 @@
 // See disk_space.hpp.
 #include "io/disk/disk_space.hpp"
 
-#include <sys/statvfs.h>
+#include "io/os/file_status.hpp"
 
 namespace drover::io {
 
 std::optional<DiskSpace> disk_space(const std::filesystem::path& there) {
-    struct statvfs status{};
-    if (::statvfs(there.c_str(), &status) != 0) return std::nullopt;
-    const std::uint64_t block = status.f_frsize;
-    return DiskSpace{block * status.f_bavail, block * status.f_blocks};
+    const auto status = os::file_system_of(there.string());
+    if (!status) return std::nullopt;
+    return DiskSpace{status->available_bytes, status->bytes};
 }
 
 std::string told_space(const std::filesystem::path& there) {

@@ -1,15 +1,13 @@
 // See mark_file.hpp.
 #include "io/disk/mark_file.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <cerrno>
 #include <system_error>
 #include <utility>
 
 #include "io/disk/durable_file.hpp"
 #include "io/disk/private_file.hpp"
+#include "io/os/file.hpp"
 
 namespace drover::io {
 namespace {
@@ -50,7 +48,7 @@ MarkFile& MarkFile::operator=(MarkFile&& other) noexcept {
 }
 
 Result<void> MarkFile::write(std::string_view bytes) const {
-    const ssize_t written = ::pwrite(file_, bytes.data(), bytes.size(), 0);
+    const ssize_t written = os::write_at(file_, bytes.data(), bytes.size(), 0);
     if (written == static_cast<ssize_t>(bytes.size())) return {};
     return mark_error(path_, "write", written < 0 ? errno : ENOSPC);
 }

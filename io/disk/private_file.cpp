@@ -1,29 +1,23 @@
 // See private_file.hpp.
 #include "io/disk/private_file.hpp"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <cerrno>
 #include <string>
 #include <system_error>
 
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
+
 namespace drover::io {
 namespace {
 
-constexpr mode_t file_mode = 0600;
-constexpr mode_t directory_mode = 0700;
-constexpr mode_t of_others = 0077;
+constexpr unsigned file_mode = 0600;
+constexpr unsigned directory_mode = 0700;
+constexpr unsigned of_others = 0077;
 
 // Removes the permissions of group and others. A path that no longer exists counts as success.
 Result<void> make_path_private(const std::filesystem::path& path, bool is_directory) {
-    struct stat info{};
-    const mode_t mode = is_directory ? directory_mode : file_mode;
-    const bool closed = ::lstat(path.c_str(), &info) == 0
-                            ? (info.st_mode & of_others) == 0 || ::chmod(path.c_str(), mode) == 0
-                            : errno == ENOENT;
-    if (closed || errno == ENOENT) return {};
+    if (os::make_private(path.string(), is_directory) || errno == ENOENT) return {};
     return fail(Errc::internal, path.string() + ": other users may read it, and that cannot be " +
                                     "changed: " + std::generic_category().message(errno) +
                                     "; make it belong to the user that the agent runs as");
@@ -32,20 +26,18 @@ Result<void> make_path_private(const std::filesystem::path& path, bool is_direct
 }  // namespace
 
 int open_private(const std::filesystem::path& file, int flags) {
-    const int opened = ::open(file.c_str(), flags | O_CREAT | O_CLOEXEC, file_mode);
-    struct stat info{};
-    if (opened >= 0 && ::fstat(opened, &info) == 0 && (info.st_mode & of_others) != 0) {
-        (void)!::fchmod(opened, file_mode);
-    }
+    const int opened = os::open_file(file.string(), flags | O_CREAT, file_mode);
+    const auto status = opened >= 0 ? os::status_of(opened) : std::nullopt;
+    if (status && (status->mode & of_others) != 0) os::set_mode(opened, file_mode);
     return opened;
 }
 
 int make_private_directory(const std::filesystem::path& directory) {
-    return ::mkdir(directory.c_str(), directory_mode);
+    return os::make_directory(directory.string(), directory_mode) ? 0 : -1;
 }
 
 void prepare_private(const std::filesystem::path& file) {
-    const int made = ::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, file_mode);
+    const int made = os::open_file(file.string(), O_WRONLY | O_CREAT | O_EXCL, file_mode);
     if (made >= 0) {
         ::close(made);
     } else if (errno == EEXIST) {
@@ -63,8 +55,7 @@ Result<void> make_tree_private(const std::filesystem::path& directory) {
         const fs::file_status status = entries->symlink_status(gone);
         if (gone || fs::is_symlink(status)) continue;
         // A file system that is mounted here is not ours, and its parent is closed already.
-        if (struct statx info{}; ::statx(AT_FDCWD, entries->path().c_str(), 0, 0, &info) == 0 &&
-                                 (info.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0) {
+        if (os::is_mount_point(entries->path().string())) {
             entries.disable_recursion_pending();
             continue;
         }

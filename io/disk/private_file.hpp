@@ -9,7 +9,7 @@
 
 namespace drover::io {
 
-// Calls ::open() with `flags`, O_CREAT and O_CLOEXEC. An existing file that other users can access
+// Calls os::open_file() with `flags` and O_CREAT. An existing file that other users can access
 // is changed to mode 0600.
 [[nodiscard]] int open_private(const std::filesystem::path& file, int flags);
 // Like ::mkdir(), returns 0, or -1 and sets errno.

@@ -2,8 +2,6 @@
 // other threads answer.
 #include "io/http/http_server.hpp"
 
-#include <sys/resource.h>
-
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/post.hpp>
@@ -13,6 +11,8 @@
 #include "io/http/http_session.hpp"
 #include "io/http/web_socket_state.hpp"
 #include "io/net/listen.hpp"
+#include "io/os/process.hpp"
+#include "io/os/socket.hpp"
 
 namespace drover::io {
 namespace {
@@ -55,9 +55,8 @@ struct Listening : Protocol::acceptor {
 
 // Connections must leave files to the rest of the process: a server that cannot open its log halts.
 std::size_t connections_affordable() {
-    rlimit files{};
-    if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return SIZE_MAX;
-    return files.rlim_cur - files.rlim_cur / 4;
+    const auto files = os::open_files_max();
+    return files ? *files - *files / 4 : SIZE_MAX;
 }
 
 }  // namespace
@@ -328,7 +327,7 @@ HttpServer::Listener HttpServer::add_listener(int socket, const std::string& nam
                      asio::ip::address_v4{static_cast<std::uint32_t>(socket)}};
     boost::system::error_code error;
     added->assign(Unix{}, socket, error);
-    if (error) ::close(socket);
+    if (error) os::close_socket(socket);
     asio::post(loop, [impl = impl_.get(), added] {
         impl->listeners->added.insert(added);
         impl->accept(added);

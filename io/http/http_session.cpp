@@ -68,8 +68,8 @@ const std::string& date_header() {
     std::tm utc{};
     ::gmtime_r(&now, &utc);
     std::array<char, 64> text{};
-    line.assign(text.data(),
-                std::strftime(text.data(), text.size(), "Date: %a, %d %b %Y %T GMT\r\n", &utc));
+    line.assign(text.data(), std::strftime(text.data(), text.size(),
+                                           "Date: %a, %d %b %Y %H:%M:%S GMT\r\n", &utc));
     printed_at = now;
     return line;
 }

@@ -11,6 +11,7 @@
 #include "io/http/endpoint.hpp"
 #include "io/http/https_dial.hpp"
 #include "io/http/web_socket_state.hpp"
+#include "io/os/signals.hpp"
 
 namespace drover::io {
 namespace {
@@ -134,9 +135,7 @@ Result<WebSocketClient::Answer> WebSocketClient::open(const HttpClientOptions& o
     impl->guard.emplace(impl->loop.get_executor());
     asio::post(impl->loop, [state = impl->state, line] { state->opened(line); });
     impl->thread = std::thread{[raw = impl.get()] {
-        sigset_t all;  // leave signal handling to the program's other threads
-        ::sigfillset(&all);
-        ::pthread_sigmask(SIG_BLOCK, &all, nullptr);
+        os::block_all_signals();  // leave signal handling to the program's other threads
         raw->loop.run();
     }};
     WebSocket handle{impl->state};

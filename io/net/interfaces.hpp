@@ -13,7 +13,7 @@ namespace drover::io {
 
 struct InterfaceAddress {
     std::string device;
-    unsigned flags{};  // the device's flags, such as IFF_UP
+    unsigned flags{};  // the device's flags, such as os::interface_up
     Ip ip;
     int prefix_length{};
     // Whether this is a temporary, deprecated or tentative IPv6 address.

@@ -1,8 +1,8 @@
 #include "io/net/ip.hpp"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
+
+#include "io/os/socket.hpp"
 
 namespace drover::io {
 namespace {
@@ -15,18 +15,13 @@ std::uint8_t mask_of_byte(int length, std::size_t at) {
 }  // namespace
 
 std::optional<Ip> Ip::parse(const std::string& text) {
-    Ip ip;
-    if (::inet_pton(AF_INET, text.c_str(), ip.bytes.data()) == 1) return ip;
-    ip.v6 = true;
-    if (::inet_pton(AF_INET6, text.c_str(), ip.bytes.data()) == 1) return ip;
+    for (const bool v6 : {false, true}) {
+        if (const auto bytes = os::parse_ip(text, v6)) return Ip{v6, *bytes};
+    }
     return std::nullopt;
 }
 
-std::string Ip::text() const {
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    ::inet_ntop(v6 ? AF_INET6 : AF_INET, bytes.data(), text.data(), text.size());
-    return text.data();
-}
+std::string Ip::text() const { return os::ip_text(bytes, v6); }
 
 bool Ip::is_loopback() const {
     if (!v6) return bytes[0] == 127;

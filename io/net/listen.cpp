@@ -1,17 +1,13 @@
 #include "io/net/listen.hpp"
 
-#include <ifaddrs.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
-
-#include <algorithm>
 #include <boost/asio/ip/v6_only.hpp>
 #include <charconv>
 #include <chrono>
-#include <memory>
 #include <thread>
 
 #include "io/net/address.hpp"
+#include "io/net/interfaces.hpp"
+#include "io/os/socket.hpp"
 
 namespace drover::io {
 namespace {
@@ -23,7 +19,7 @@ using boost::system::error_code;
 error_code open(Tcp::acceptor& acceptor, const Tcp::endpoint& endpoint) {
     error_code error;
     acceptor.open(endpoint.protocol(), error);
-    if (!error) acceptor.set_option(asio::socket_base::reuse_address{true}, error);
+    if (!error) os::allow_restart_on_port(static_cast<int>(acceptor.native_handle()));
     if (!error && endpoint.address() == asio::ip::address_v6::any()) {
         acceptor.set_option(asio::ip::v6_only{false}, error);
     }
@@ -51,7 +47,7 @@ error_code open_with_retry(Tcp::acceptor& acceptor, const Tcp::endpoint& endpoin
 
 bool lacks_ipv6(const error_code& error) {
     return error == asio::error::address_family_not_supported ||
-           error == error_code{EADDRNOTAVAIL, boost::system::system_category()};
+           error == boost::system::errc::address_not_available;
 }
 
 }  // namespace
@@ -92,21 +88,9 @@ std::string text_of(const Tcp::endpoint& endpoint) {
 
 std::set<asio::ip::address> addresses_of_this_machine() {
     std::set<asio::ip::address> all;
-    ifaddrs* first = nullptr;
-    if (::getifaddrs(&first) != 0) return all;
-    const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> owned{first, &::freeifaddrs};
-    for (const ifaddrs* one = first; one != nullptr; one = one->ifa_next) {
-        if (one->ifa_addr == nullptr) continue;
-        if (one->ifa_addr->sa_family == AF_INET) {
-            const auto* v4 = reinterpret_cast<const sockaddr_in*>(one->ifa_addr);
-            all.insert(asio::ip::address_v4{ntohl(v4->sin_addr.s_addr)});
-        } else if (one->ifa_addr->sa_family == AF_INET6) {
-            const auto* v6 = reinterpret_cast<const sockaddr_in6*>(one->ifa_addr);
-            asio::ip::address_v6::bytes_type bytes;
-            std::ranges::copy(v6->sin6_addr.s6_addr, bytes.begin());
-            all.insert(asio::ip::address_v6{bytes});
-        }
-    }
+    const Interfaces interfaces = read_interfaces().value_or(Interfaces{});
+    for (const InterfaceAddress& one : interfaces.addresses)
+        all.insert(asio::ip::make_address(one.ip.text()));
     return all;
 }
 

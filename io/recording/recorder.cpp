@@ -1,15 +1,14 @@
 // See recorder.hpp.
 #include "io/recording/recorder.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <charconv>
 #include <cstring>
 #include <mutex>
 
 #include "io/disk/durable_file.hpp"
 #include "io/disk/private_file.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/signals.hpp"
 
 namespace drover::io::recording {
 namespace {
@@ -21,7 +20,6 @@ constexpr Duration flush_interval = std::chrono::milliseconds{10};
 constexpr std::size_t buffer_bytes_max = std::size_t{256} << 10;
 constexpr std::size_t ending_bytes_max = 64;
 
-std::array<struct sigaction, NSIG> earlier_actions{};
 thread_local const Recorder* stepping_recorder = nullptr;
 
 std::string file_name(const std::string& role, std::uint64_t number) {
@@ -34,7 +32,7 @@ std::set<std::uint64_t> file_numbers(const fs::path& dir, const std::string& rol
     std::set<std::uint64_t> numbers;
     std::error_code error;
     for (fs::directory_iterator at{dir, error}; at != fs::end(at); at.increment(error)) {
-        const std::string name = at->path().filename();
+        const std::string name = at->path().filename().string();
         std::uint64_t number = 0;
         std::from_chars(name.data() + (name.find('-') + 1), name.data() + name.size(), number);
         if (name == file_name(role, number)) numbers.insert(number);
@@ -53,19 +51,9 @@ void recycle(std::string& bytes) {
 Recorder::FlushOnCrash::FlushOnCrash(Recorder& recorder) { stepping_recorder = &recorder; }
 Recorder::FlushOnCrash::~FlushOnCrash() { stepping_recorder = nullptr; }
 
-void Recorder::FlushOnCrash::install() {
-    struct sigaction action{};
-    action.sa_sigaction = on_signal;
-    action.sa_flags = SA_SIGINFO | SA_ONSTACK;
-    for (const int number : {SIGSEGV, SIGBUS, SIGABRT, SIGILL, SIGFPE})
-        ::sigaction(number, &action, &earlier_actions[static_cast<std::size_t>(number)]);
-}
-
-void Recorder::FlushOnCrash::on_signal(int number, siginfo_t* info, void* /*context*/) {
+void Recorder::FlushOnCrash::flush() {
     if (const auto* const recorder = std::exchange(stepping_recorder, nullptr))
         (void)recorder->write_buffer();
-    ::sigaction(number, &earlier_actions[static_cast<std::size_t>(number)], nullptr);
-    if (info->si_code <= 0) ::raise(number);  // a hardware fault recurs by itself
 }
 
 Recorder::Recorder(RecorderOptions options, RecordCipher cipher, std::string header)
@@ -80,7 +68,7 @@ Result<std::unique_ptr<Recorder>> Recorder::open(RecorderOptions options, const 
     auto cipher = RecordCipher::for_writing(options.public_pem, header);
     if (!cipher) return tl::unexpected{cipher.error()};
     static std::once_flag once;
-    std::call_once(once, FlushOnCrash::install);
+    std::call_once(once, os::on_crash, FlushOnCrash::flush);
     std::unique_ptr<Recorder> self{new Recorder{std::move(options), std::move(*cipher), header}};
     std::string record = encode_start(start);
     const std::uint64_t needed = header_bytes + record.size() + 2 * ending_bytes_max;
@@ -103,7 +91,7 @@ Result<void> Recorder::create_file(const std::string& role) {
     descriptor_ = open_private(file_, O_WRONLY | O_EXCL);
     if (descriptor_ < 0) return fail(Errc::internal, file_.string() + ": " + std::strerror(errno));
     for (; !numbers.empty() && numbers.size() >= options_.max_files; numbers.erase(numbers.begin()))
-        ::unlink((options_.dir / file_name(role, *numbers.begin())).c_str());
+        os::remove_file((options_.dir / file_name(role, *numbers.begin())).string());
     return {};
 }
 
@@ -128,7 +116,7 @@ void Recorder::append(Instant now) {
 
 bool Recorder::write_buffer() const {
     for (std::string_view rest = buffer_; !rest.empty();) {
-        const ssize_t count = ::write(descriptor_, rest.data(), rest.size());
+        const ssize_t count = os::write_some(descriptor_, rest.data(), rest.size());
         if (count < 0 && errno != EINTR) return false;
         if (count > 0) rest.remove_prefix(static_cast<std::size_t>(count));
     }

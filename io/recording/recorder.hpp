@@ -1,7 +1,6 @@
 // Writes the steps of one engine to a new file. The thread that runs a step also records it.
 #pragma once
 
-#include <csignal>
 #include <filesystem>
 #include <functional>
 
@@ -48,8 +47,7 @@ private:
     struct FlushOnCrash {
         explicit FlushOnCrash(Recorder& recorder);
         ~FlushOnCrash();
-        static void install();
-        static void on_signal(int number, siginfo_t* info, void* context);
+        static void flush();
     };
 
     Recorder(RecorderOptions options, RecordCipher cipher, std::string header);

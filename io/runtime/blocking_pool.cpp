@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <condition_variable>
-#include <csignal>
 #include <deque>
 #include <list>
 #include <mutex>
@@ -11,14 +10,13 @@
 #include <utility>
 #include <vector>
 
+#include "io/os/signals.hpp"
+
 namespace drover::io {
 
 std::thread background_thread(std::function<void()> body) {
     return std::thread{[body = std::move(body)] {
-        sigset_t signals;
-        ::sigemptyset(&signals);
-        for (const int one : {SIGINT, SIGTERM, SIGHUP, SIGUSR2}) ::sigaddset(&signals, one);
-        ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+        os::block_caught_signals();
         body();
     }};
 }

@@ -1,11 +1,11 @@
 // Where the real host reads time and randomness.
 #include "io/runtime/clock.hpp"
 
-#include <sys/random.h>
-
 #include <cerrno>
 #include <chrono>
 #include <system_error>
+
+#include "io/os/process.hpp"
 
 namespace drover::io {
 
@@ -21,12 +21,9 @@ WallTime wall_now() {
 
 Result<std::uint64_t> entropy_seed() {
     std::uint64_t seed = 0;
-    // Requests of up to 256 bytes are never cut short once the system's pool is ready.
-    while (::getrandom(&seed, sizeof seed, 0) != static_cast<ssize_t>(sizeof seed)) {
-        if (errno != EINTR) {
-            return fail(Errc::internal, "cannot get random bytes from the operating system: " +
-                                            std::generic_category().message(errno));
-        }
+    if (!os::random_bytes(&seed, sizeof seed)) {
+        return fail(Errc::internal, "cannot get random bytes from the operating system: " +
+                                        std::generic_category().message(errno));
     }
     return seed;
 }

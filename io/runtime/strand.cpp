@@ -1,12 +1,10 @@
 // See strand.hpp.
 #include "io/runtime/strand.hpp"
 
-#include <poll.h>
-
 #include <algorithm>
 #include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/generic/stream_protocol.hpp>
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <condition_variable>
@@ -17,21 +15,21 @@
 #include <utility>
 #include <vector>
 
+#include "io/os/socket.hpp"
 #include "io/runtime/blocking_pool.hpp"
 #include "io/runtime/shared_instance.hpp"
 
 namespace drover::io {
 namespace {
 
-using Descriptor = boost::asio::posix::stream_descriptor;
+// Asio only waits on it, so on Linux any descriptor can stand for a socket.
+using Descriptor = boost::asio::generic::stream_protocol::socket;
 
 // Asio may complete a wait because of an earlier descriptor with the same number, and a callback
 // may have consumed the event since.
 Strand::Events ready_now(int descriptor, Strand::Events wanted) {
-    pollfd one{descriptor, POLLIN | POLLOUT, 0};
-    if (::poll(&one, 1, 0) <= 0) return {};
-    const auto has = [&](int event) { return (one.revents & (event | POLLERR | POLLHUP)) != 0; };
-    return {wanted.can_read && has(POLLIN), wanted.can_write && has(POLLOUT)};
+    const os::Readiness ready = os::readiness_of(descriptor);
+    return {wanted.can_read && ready.can_read, wanted.can_write && ready.can_write};
 }
 
 }  // namespace
@@ -79,7 +77,10 @@ struct Strand::State : std::enable_shared_from_this<State> {
               on_ready{std::make_shared<OnReady>(std::move(then))} {}
         Watched(const Watched&) = delete;
         Watched& operator=(const Watched&) = delete;
-        ~Watched() { (void)descriptor.release(); }
+        ~Watched() {
+            boost::system::error_code ignored;
+            (void)descriptor.release(ignored);
+        }
 
         Descriptor descriptor;
         std::uint64_t serial;  // tells this watch from an earlier one of the same descriptor
@@ -163,7 +164,8 @@ std::shared_ptr<Strand::OnReady> Strand::State::remove_watch(int descriptor) {
 }
 
 void Strand::State::wait(Watched& watched, Descriptor::wait_type type) {
-    const auto then = [self = shared_from_this(), descriptor = watched.descriptor.native_handle(),
+    const auto then = [self = shared_from_this(),
+                       descriptor = static_cast<int>(watched.descriptor.native_handle()),
                        serial = watched.serial, type](const boost::system::error_code& error) {
         if (!error) self->post([=, state = self.get()] { state->serve(descriptor, serial, type); });
     };
@@ -230,12 +232,15 @@ bool Strand::watch(int descriptor, Events events, OnReady on_ready) {
             .try_emplace(descriptor, loop_->context, ++state_->serials, events, std::move(on_ready))
             .first->second;
     boost::system::error_code error;
-    if (watched.descriptor.assign(descriptor, error)) {
+    const auto socket = static_cast<Descriptor::native_handle_type>(descriptor);
+    if (watched.descriptor.assign({AF_UNSPEC, 0}, socket, error)) {
         refused = state_->remove_watch(descriptor);
         return false;
     }
     if (events.can_read) state_->wait(watched, Descriptor::wait_read);
     if (events.can_write) state_->wait(watched, Descriptor::wait_write);
+    if (events.can_write && os::fails_connect_as_exception)
+        state_->wait(watched, Descriptor::wait_error);
     return true;
 }
 

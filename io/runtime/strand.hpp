@@ -43,7 +43,8 @@ public:
     // wait for a callback that has begun.
     void cancel(Timer timer);
     // Calls `on_ready` for as long as the descriptor is ready, and makes it non-blocking. This
-    // replaces an earlier watch of the descriptor. Returns false if it cannot be watched.
+    // replaces an earlier watch of the descriptor. Returns false if it cannot be watched. On
+    // Windows, the descriptor must be a socket.
     bool watch(int descriptor, Events events, OnReady on_ready);
     // Call this before the descriptor is closed.
     void forget(int descriptor);

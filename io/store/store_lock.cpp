@@ -2,12 +2,11 @@
 // in this process too, and no other close() drops it.
 #include "io/store/store_lock.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <cerrno>
 #include <cstring>
 #include <utility>
+
+#include "io/os/file.hpp"
 
 namespace drover::io {
 
@@ -23,18 +22,15 @@ StoreLock& StoreLock::operator=(StoreLock&& other) noexcept {
 }
 
 Result<StoreLock> StoreLock::share(const std::filesystem::path& file) {
-    const int opened = ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
-    if (opened < 0 && errno == ENOENT) return StoreLock{};
-    if (opened < 0) {
+    StoreLock lock{os::open_file(file.string(), O_RDONLY)};
+    if (lock.file_ < 0 && errno == ENOENT) return StoreLock{};
+    // On Windows, the writer locks the file by not sharing it.
+    if (lock.file_ < 0 && errno != EAGAIN) {
         return fail(Errc::internal, file.string() + ": cannot be opened: " + std::strerror(errno) +
                                         "; run this as the user that the server runs as");
     }
-    StoreLock lock{opened};
-    struct flock range{};
-    range.l_type = F_RDLCK;
-    range.l_whence = SEEK_SET;
-    if (::fcntl(opened, F_OFD_SETLK, &range) == 0) return lock;
-    if (errno != EAGAIN && errno != EACCES) {
+    if (lock.file_ >= 0 && os::try_lock(lock.file_, os::Lock::shared)) return lock;
+    if (errno != EAGAIN) {
         return fail(Errc::internal, file.string() + ": cannot be locked: " + std::strerror(errno) +
                                         "; use a local file system that has locks");
     }

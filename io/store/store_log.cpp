@@ -1,9 +1,6 @@
 // See store_log.hpp.
 #include "io/store/store_log.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <cstdio>
@@ -12,6 +9,7 @@
 #include <system_error>
 
 #include "io/disk/private_file.hpp"
+#include "io/os/file.hpp"
 
 namespace drover::io {
 namespace {
@@ -25,7 +23,7 @@ std::string time_now() {
     std::tm parts{};
     std::array<char, 32> text{};
     ::gmtime_r(&now, &parts);
-    return {text.data(), std::strftime(text.data(), text.size(), "%FT%TZ ", &parts)};
+    return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ ", &parts)};
 }
 
 }  // namespace
@@ -53,7 +51,7 @@ void StoreLog::Logv(const char* format, va_list arguments) {
         damaged_ = std::string{told.substr(begin, at - begin)} + ".log";
     }
     // It is for people, and can be missed: on a full disk there are worse things to report.
-    if (file_ >= 0) (void)!::write(file_, line.data(), line.size());
+    if (file_ >= 0) (void)os::write_some(file_, line.data(), line.size());
 }
 
 std::string StoreLog::damaged_file() const {

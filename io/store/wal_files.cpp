@@ -1,9 +1,7 @@
 // See wal_files.hpp. How a log is read that ends in zeros is in wal_end.hpp.
 #include "io/store/wal_files.hpp"
 
-#include <fcntl.h>
 #include <rocksdb/file_system.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
@@ -15,6 +13,7 @@
 
 #include "io/disk/durable_file.hpp"
 #include "io/disk/private_file.hpp"
+#include "io/os/file.hpp"
 #include "io/store/durable_marks.hpp"
 #include "io/store/wal_end.hpp"
 
@@ -80,7 +79,7 @@ class PrewrittenLog final : public rocksdb::FSWritableFile {
 public:
     // Nothing where the file system has no direct writes or no room.
     static std::unique_ptr<PrewrittenLog> create(const std::string& file) {
-        const int opened = open_private(file, O_WRONLY | O_TRUNC | O_DIRECT | O_DSYNC);
+        const int opened = open_private(file, O_WRONLY | O_TRUNC | os::unbuffered);
         if (opened < 0) return nullptr;
         std::unique_ptr<PrewrittenLog> log{new PrewrittenLog{file, opened}};
         log->lay_zeros();
@@ -121,7 +120,7 @@ public:
     IOStatus Close(const IOOptions& /*options*/, IODebugContext* /*debug*/) override {
         const int open = std::exchange(descriptor_, -1);
         if (open < 0) return IOStatus::OK();
-        (void)!::ftruncate(open, static_cast<off_t>(size_));
+        os::resize_file(open, static_cast<std::int64_t>(size_));
         return ::close(open) == 0 ? IOStatus::OK() : disk_error(file_, errno);
     }
 
@@ -131,7 +130,8 @@ private:
 
     void lay_zeros() {
         const std::size_t from = std::max(zeros_end_, round_up(size_));
-        const ssize_t laid = ::pwrite(descriptor_, zeros(), zeros_size, static_cast<off_t>(from));
+        const ssize_t laid =
+            os::write_at(descriptor_, zeros(), zeros_size, static_cast<std::int64_t>(from));
         if (laid > 0) zeros_end_ = from + static_cast<std::size_t>(laid) / block_size * block_size;
     }
 
@@ -141,8 +141,9 @@ private:
         const std::size_t padded = round_up(in_buffer_);
         std::fill_n(buffer_.get() + in_buffer_, padded - in_buffer_, '\0');
         for (std::size_t written = 0; written < padded;) {
-            const ssize_t count = ::pwrite(descriptor_, buffer_.get() + written, padded - written,
-                                           static_cast<off_t>(buffer_at_ + written));
+            const ssize_t count =
+                os::write_at(descriptor_, buffer_.get() + written, padded - written,
+                             static_cast<std::int64_t>(buffer_at_ + written));
             if (count < 0 && errno != EINTR) return errno;
             if (count > 0) written += static_cast<std::size_t>(count);
         }
@@ -243,9 +244,9 @@ std::string successor(const std::filesystem::path& file) {
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator{file.parent_path(), error}) {
         const auto other = DurableMarks::number_of(entry.path());
-        if (!is_log(entry.path()) || !number || !other || *other <= *number) continue;
+        if (!is_log(entry.path().string()) || !number || !other || *other <= *number) continue;
         if (first_bytes(entry.path()).find_first_not_of('\0') != std::string::npos)
-            return entry.path().filename();
+            return entry.path().filename().string();
     }
     return {};
 }

@@ -1,13 +1,12 @@
 #include "io/time_zones/time_zones.hpp"
 
-#include <sys/stat.h>
-
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <utility>
 
+#include "io/os/file_status.hpp"
 #include "io/time_zones/zone_file.hpp"
 
 namespace drover::io {
@@ -31,27 +30,27 @@ TimeZones read_time_zones(const std::string& folder) {
     const char* const told = std::getenv("TZDIR");
     const fs::path root = told != nullptr ? told : folder;
     TimeZones zones;
-    std::map<std::pair<dev_t, ino_t>, std::string> names;  // by file
+    std::map<std::pair<std::uint64_t, std::uint64_t>, std::string> names;  // by file
     std::error_code error;
     fs::recursive_directory_iterator at{root, error};
     for (; !error && at != fs::recursive_directory_iterator{}; at.increment(error)) {
-        const std::string name = at->path().lexically_relative(root).string();
-        struct stat file{};
-        if (::stat(at->path().c_str(), &file) != 0) continue;
-        if (S_ISDIR(file.st_mode)) {
+        const std::string name = at->path().lexically_relative(root).generic_string();
+        const auto file = os::status_of(at->path().string());
+        if (!file) continue;
+        if (file->is_directory()) {
             // The same zones again, without and with leap seconds.
             if (name == "posix" || name == "right") at.disable_recursion_pending();
             continue;
         }
         // Every fourth name is only a link to another zone's file.
-        const auto [known, is_new] = names.emplace(std::pair{file.st_dev, file.st_ino}, name);
+        const auto [known, is_new] = names.emplace(std::pair{file->device, file->inode}, name);
         if (!is_new) {
             if (const auto zone = zones.find(known->second); zone != zones.end())
                 zones.emplace(name, zone->second);
             continue;
         }
         if (auto zone =
-                parse_zone_file(read_file(at->path(), static_cast<std::size_t>(file.st_size))))
+                parse_zone_file(read_file(at->path(), static_cast<std::size_t>(file->size))))
             zones.emplace(name, *zone);
     }
     return zones;

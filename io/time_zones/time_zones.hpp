@@ -5,12 +5,13 @@
 #include <string>
 
 #include "engine/base/time_zone.hpp"
+#include "io/os/path.hpp"
 
 namespace drover::io {
 
 // Every zone in the folder (or in $TZDIR, where that is set), from 1970 until 2100. Empty where
 // there is no database: then jobs may name UTC only.
-[[nodiscard]] TimeZones read_time_zones(const std::string& folder = "/usr/share/zoneinfo");
+[[nodiscard]] TimeZones read_time_zones(const std::string& folder = os::time_zone_folder());
 // The same, read once in a process.
 [[nodiscard]] std::shared_ptr<const TimeZones> time_zones();
 

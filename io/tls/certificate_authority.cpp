@@ -1,6 +1,5 @@
 #include "io/tls/certificate_authority.hpp"
 
-#include <arpa/inet.h>
 #include <openssl/pem.h>
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
@@ -8,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "io/net/ip.hpp"
 #include "io/tls/openssl.hpp"
 
 namespace drover::io {
@@ -104,11 +104,9 @@ Result<void> add_alt_names(X509* certificate, const CertificateSpec& spec) {
         add(GEN_DNS, ::ASN1_IA5STRING_new(), one.data(), one.size());
     }
     for (const auto& one : spec.addresses) {
-        std::array<unsigned char, 16> bytes{};
-        const bool is_v4 = ::inet_pton(AF_INET, one.c_str(), bytes.data()) == 1;
-        if (!is_v4 && ::inet_pton(AF_INET6, one.c_str(), bytes.data()) != 1)
-            return fail(Errc::invalid_argument, "\"" + one + "\" is not a valid IP address");
-        add(GEN_IPADD, ::ASN1_OCTET_STRING_new(), bytes.data(), is_v4 ? 4 : 16);
+        const auto ip = Ip::parse(one);
+        if (!ip) return fail(Errc::invalid_argument, "\"" + one + "\" is not a valid IP address");
+        add(GEN_IPADD, ::ASN1_OCTET_STRING_new(), ip->bytes.data(), ip->v6 ? 16 : 4);
     }
     if (::X509_add1_ext_i2d(certificate, NID_subject_alt_name, names.get(), 0, 0) != 1)
         return failed("adding subject alternative names to a certificate");

@@ -142,7 +142,13 @@ Result<void> trust(const Context& context, const CredentialFiles& files,
     if (files.ca_file.empty() && files.ca_path.empty()) {
         if (const char* const file = system_ca_file())
             ::SSL_CTX_load_verify_file(context.get(), file);
-        ::SSL_CTX_load_verify_dir(context.get(), system_ca_directory());
+        if (const char* const directory = system_ca_directory())
+            ::SSL_CTX_load_verify_dir(context.get(), directory);
+        for (const std::string& der : system_ca_store()) {
+            const auto* bytes = reinterpret_cast<const unsigned char*>(der.data());
+            const openssl::X509Ptr root{::d2i_X509(nullptr, &bytes, static_cast<long>(der.size()))};
+            if (root) ::X509_STORE_add_cert(::SSL_CTX_get_cert_store(context.get()), root.get());
+        }
         ::ERR_clear_error();  // a machine may trust no CA at all
     }
     return {};

@@ -1,6 +1,5 @@
 #include "io/tls/openssl.hpp"
 
-#include <arpa/inet.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
@@ -8,6 +7,9 @@
 #include <algorithm>
 #include <array>
 #include <ctime>
+
+#include "io/os/calendar.hpp"
+#include "io/os/socket.hpp"
 
 namespace drover::io::openssl {
 namespace {
@@ -29,7 +31,8 @@ WallTime wall_time(const ASN1_TIME* time) {
     if (::ASN1_TIME_to_tm(time, &parts) != 1) return {};
     // A certificate that never expires gives the year 9999, which overflows 64-bit nanoseconds.
     constexpr std::time_t seconds_max = 9'000'000'000;
-    const std::chrono::seconds since{std::clamp<std::time_t>(::timegm(&parts), 0, seconds_max)};
+    const std::chrono::seconds since{
+        std::clamp<std::time_t>(os::seconds_of(parts), 0, seconds_max)};
     return WallTime{std::chrono::nanoseconds{since}.count()};
 }
 
@@ -56,10 +59,10 @@ void read_names(const X509* from, Certificate& into) {
             into.dns_names.emplace_back(reinterpret_cast<const char*>(bytes), size);
             continue;
         }
-        std::array<char, INET6_ADDRSTRLEN> text{};
         if (size != 4 && size != 16) continue;
-        ::inet_ntop(size == 4 ? AF_INET : AF_INET6, bytes, text.data(), text.size());
-        into.addresses.emplace_back(text.data());
+        os::IpBytes address{};
+        std::copy_n(bytes, size, address.begin());
+        into.addresses.push_back(os::ip_text(address, size == 16));
     }
     ::GENERAL_NAMES_free(names);
 }

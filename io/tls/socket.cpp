@@ -3,12 +3,12 @@
 #include <openssl/err.h>
 #include <openssl/sslerr.h>
 #include <openssl/x509v3.h>
-#include <sys/socket.h>
 
 #include <array>
 #include <boost/asio/ip/address.hpp>
 #include <cerrno>
 
+#include "io/os/socket.hpp"
 #include "io/tls/openssl.hpp"
 
 namespace drover::io {
@@ -16,7 +16,8 @@ namespace {
 
 using boost::system::error_code;
 constexpr std::uint8_t tls_handshake_record = 22;
-constexpr int call_flags = MSG_DONTWAIT | MSG_NOSIGNAL;
+
+int number_of(TlsSocket::Plain& socket) { return static_cast<int>(socket.native_handle()); }
 
 // ---- A custom BIO, because OpenSSL's socket BIO raises SIGPIPE if the peer has disconnected.
 
@@ -32,12 +33,12 @@ int after_call(BIO* bio, ssize_t result, int retry) {
 }
 int receive(BIO* bio, char* room, int size) {
     const ssize_t got =
-        ::recv(socket_of(bio).native_handle(), room, static_cast<std::size_t>(size), call_flags);
+        os::receive_now(number_of(socket_of(bio)), room, static_cast<std::size_t>(size));
     return after_call(bio, got, BIO_FLAGS_READ);
 }
 int transmit(BIO* bio, const char* bytes, int size) {
     const ssize_t sent =
-        ::send(socket_of(bio).native_handle(), bytes, static_cast<std::size_t>(size), call_flags);
+        os::send_now(number_of(socket_of(bio)), bytes, static_cast<std::size_t>(size));
     return after_call(bio, sent, BIO_FLAGS_WRITE);
 }
 long control(BIO* /*bio*/, int command, long /*number*/, void* /*pointer*/) {
@@ -136,7 +137,7 @@ TlsSocket::Progress TlsSocket::State::do_handshake() {
 TlsSocket::Progress TlsSocket::State::drain() {
     std::array<char, 4096> forgotten;
     ssize_t got = 0;
-    do got = ::recv(socket.native_handle(), forgotten.data(), forgotten.size(), MSG_DONTWAIT);
+    do got = os::receive_now(number_of(socket), forgotten.data(), forgotten.size());
     while (got > 0 || (got < 0 && errno == EINTR));
     const bool may_come = got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK);
     return may_come ? Progress{.needs = Progress::Needs::readable} : *refusal;
@@ -174,7 +175,7 @@ TlsSocket::Progress TlsSocket::State::write(const void* bytes, std::size_t size)
 }
 
 TlsSocket::Progress TlsSocket::State::classify_failure(int result) {
-    const int system_error = errno;
+    const int system_error = errno == 0 ? 0 : os::last_socket_error();
     switch (::SSL_get_error(ssl, result)) {
         case SSL_ERROR_WANT_READ:
             return {.needs = Progress::Needs::readable};
@@ -280,7 +281,7 @@ void TlsSocket::encrypt(const Credentials& credentials, TlsSide side,
 
 bool TlsSocket::starts_with_tls() {
     std::uint8_t first = 0;
-    const ssize_t got = ::recv(state_->socket.native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);
+    const ssize_t got = os::peek_now(number_of(state_->socket), &first, 1);
     return got == 1 && first == tls_handshake_record;
 }
 
@@ -303,9 +304,9 @@ std::size_t TlsSocket::read_now(void* room, std::size_t size, error_code& error)
         if (progress.needs != Progress::Needs::nothing) error = boost::asio::error::would_block;
         return progress.size;
     }
-    const ssize_t got = ::recv(state_->socket.native_handle(), room, size, MSG_DONTWAIT);
+    const ssize_t got = os::receive_now(number_of(state_->socket), room, size);
     if (got > 0) return static_cast<std::size_t>(got);
-    error = error_code{errno, boost::system::system_category()};
+    error = error_code{os::last_socket_error(), boost::system::system_category()};
     if (got == 0) error = boost::asio::error::eof;
     if (error == boost::asio::error::interrupted) error = boost::asio::error::would_block;
     return 0;
@@ -318,7 +319,7 @@ bool TlsSocket::is_quiet() {
         const int result = ::SSL_peek(state_->ssl, &byte, 1);
         return result <= 0 && state_->classify_failure(result).needs != Progress::Needs::nothing;
     }
-    const ssize_t got = ::recv(state_->socket.native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
+    const ssize_t got = os::peek_now(number_of(state_->socket), &byte, 1);
     return got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK);
 }
 

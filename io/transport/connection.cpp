@@ -1,13 +1,11 @@
 // One TCP connection: introductions, frames in both directions, and what its end means for
 // everything that was under way on it.
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/write.hpp>
 
 #include "io/net/listen.hpp"
+#include "io/os/socket.hpp"
 #include "io/transport/transport_core.hpp"
 
 namespace drover::io {
@@ -320,24 +318,13 @@ void Connection::flush() {
 // dialled also asks a silent end whether it is still there; that wakes no process, so ten thousand
 // may do it.
 void Connection::watch_wire() {
-    const int socket = socket_.next_layer().native_handle();
-    tcp_info info{};
-    socklen_t size = sizeof info;
-    (void)::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size);
-    round_trip_ = std::chrono::microseconds{info.tcpi_rtt};
-    const Duration patience = core_.options.vanished_timeout + 10 * round_trip_;
-    const auto set = [&](int level, int name, auto value) {
-        const int number = static_cast<int>(value);
-        (void)::setsockopt(socket, level, name, &number, sizeof number);
-    };
-    set(IPPROTO_TCP, TCP_USER_TIMEOUT,
-        std::chrono::duration_cast<std::chrono::milliseconds>(patience).count());
+    const auto socket = static_cast<int>(socket_.next_layer().native_handle());
+    round_trip_ = os::round_trip_of(socket);
+    os::limit_retransmission(socket, core_.options.vanished_timeout + 10 * round_trip_);
     if (!dialled_) return;
     using std::chrono::seconds;
     const auto timeout = std::chrono::duration_cast<seconds>(core_.options.vanished_timeout);
-    set(IPPROTO_TCP, TCP_KEEPIDLE, std::max(seconds{1}, timeout - seconds{2}).count());
-    set(IPPROTO_TCP, TCP_KEEPINTVL, 1);
-    set(SOL_SOCKET, SO_KEEPALIVE, 1);
+    os::keep_alive(socket, std::max(seconds{1}, timeout - seconds{2}));
 }
 
 bool Connection::stands_on(const std::set<asio::ip::address>& addresses) const {

@@ -1,6 +1,4 @@
 // The `sim` command: reads scenarios, runs them, reports. Exit codes are part of its interface.
-#include <sys/resource.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -14,6 +12,8 @@
 #include <sstream>
 #include <thread>
 
+#include "io/os/process.hpp"
+#include "io/os/terminal.hpp"
 #include "sim/cli/command_line.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/proof_command.hpp"
@@ -35,9 +35,7 @@ namespace {
 
 // build/dev/bin/sim finds build/dev/engines, /usr/bin/sim /usr/lib/drover/engines.
 std::vector<std::filesystem::path> usual_engines() {
-    std::error_code ignored;
-    const auto program = std::filesystem::read_symlink("/proc/self/exe", ignored);
-    const auto above = program.parent_path().parent_path();
+    const auto above = std::filesystem::path{os::own_program()}.parent_path().parent_path();
     return {above / "engines", above / "lib/drover/engines"};
 }
 
@@ -66,11 +64,7 @@ void add(Totals& totals, const SweepReport& report, Duration wall) {
 }
 
 // The most that this process ever held. Known to the command only: a run must not look at it.
-long peak_memory_mib() {
-    rusage usage{};
-    getrusage(RUSAGE_SELF, &usage);
-    return usage.ru_maxrss / 1024;
-}
+std::uint64_t peak_memory_mib() { return os::peak_memory_bytes() >> 20; }
 
 void print_line(const std::string& name, const Totals& totals) {
     std::cout << (totals.as_expected
@@ -104,7 +98,7 @@ void print_marks(const Marks& marks) {
 
 // Within a run: for whoever watches, or asks for it.
 RunProgress run_progress_reporter(const std::string& name, const Arguments& arguments) {
-    if (!arguments.progress && isatty(STDERR_FILENO) == 0) return {};
+    if (!arguments.progress && !os::is_terminal(STDERR_FILENO)) return {};
     return [name, pace = std::make_shared<Pace>()](Duration simulated, std::uint64_t events) {
         if (!pace->is_due()) return;
         std::cerr << name << ": " << seconds(simulated) << " simulated, " << events << " events\n";
@@ -211,6 +205,7 @@ extern "C" void report_crash(int) {
 }
 
 int main_(int argc, char** argv) {
+    os::prepare_process();
     CLI::App app;
     Arguments arguments;
     describe(app, arguments);

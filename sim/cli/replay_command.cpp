@@ -1,8 +1,8 @@
 // Implements `sim replay`.
-#include <unistd.h>
 
 #include <atomic>
 #include <csignal>
+#include <cstdio>
 #include <iostream>
 
 #include "engine/base/text.hpp"
@@ -25,7 +25,7 @@ constexpr std::array ending_texts{"the recording continues", "the agent was stop
 std::atomic<unsigned long long> replayed_step{0};
 
 extern "C" void report_replay_crash(int /*signal*/) {
-    dprintf(STDERR_FILENO, "sim: the engine crashed in step %llu\n", replayed_step.load());
+    std::fprintf(stderr, "sim: the engine crashed in step %llu\n", replayed_step.load());
     std::_Exit(exit_code(Class::crash));
 }
 

@@ -36,7 +36,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
         {"io/",
          "http transport store address_template recording > tls > net disk curl grpc > runtime "
-         "time_zones system_ca"},
+         "time_zones system_ca archive_names > os"},
         {"sim/",
          "cli > what_if upgrade_plan replay real > upgrade_proof shrink timeline crash_points "
          "coverage > run > regions > faults checkers "
@@ -50,6 +50,15 @@ struct Position {
     std::string folder;  // ends in a slash
     int depth = 0;
 };
+
+// A source for one system belongs to the folder above that system's.
+std::string without_system(std::string path) {
+    for (const std::string_view system : {"/linux/", "/windows/"}) {
+        if (const auto at = path.find(system); at != std::string::npos)
+            path.erase(at, system.size() - 1);
+    }
+    return path;
+}
 
 std::string folder_of(const std::string& path) { return path.substr(0, path.rfind('/') + 1); }
 
@@ -74,7 +83,8 @@ std::optional<Position> position_of(const std::string& path, const std::string& 
 std::string_view why_misplaced(const std::string& path) {
     const std::string folder = folder_of(path);
     if (layers_by_parent().contains(folder)) {
-        const bool allowed = folder == "drivers/" ? path.starts_with("drivers/registry.")
+        const bool allowed = folder == "drivers/" ? path.starts_with("drivers/registry.") ||
+                                                        path == "drivers/built_in.cpp"
                                                   : position_of(path, folder).has_value();
         return allowed ? "" : "is a loose source file; move it into a sub-folder";
     }
@@ -90,7 +100,8 @@ std::string_view why_misplaced(const std::string& path) {
 
 std::vector<std::string> layer_violations(const Includes& sources) {
     std::vector<std::string> violations;
-    for (const auto& [path, headers] : sources) {
+    for (const auto& [file, headers] : sources) {
+        const std::string path = without_system(file);
         if (!layers_by_parent().contains(path.substr(0, path.find('/') + 1))) continue;
         if (const std::string_view why = why_misplaced(path); !why.empty())
             violations.push_back(path + " " + std::string{why});
@@ -98,7 +109,7 @@ std::vector<std::string> layer_violations(const Includes& sources) {
             const auto from = position_of(path, parent);
             if (!from) continue;
             for (const std::string& header : headers) {
-                const auto to = position_of(header, parent);
+                const auto to = position_of(without_system(header), parent);
                 if (!to || to->folder == from->folder || to->depth > from->depth) continue;
                 std::ostringstream line;
                 line << path << " includes " << header << ", but " << to->folder << " is not below "

@@ -243,7 +243,7 @@ TEST(Lint, the_arrows_of_the_house_hold) {
             if (std::find(folders().begin(), folders().end(), folder) == folders().end()) continue;
             const bool is_runtime = header.starts_with("io/runtime/") ||
                                     header.starts_with("io/curl/") ||
-                                    header.starts_with("io/grpc/");
+                                    header.starts_with("io/grpc/") || header.starts_with("io/os/");
             if (from->first == "drivers" && is_runtime) continue;
             const bool leaves_simulation = file.path.starts_with("sim/cli/") ||
                                            file.path.starts_with("sim/real/") ||
@@ -263,6 +263,18 @@ TEST(Lint, every_source_is_in_a_layer_and_includes_only_lower_ones) {
         }
     }
     for (const auto& violation : tidy::layer_violations(includes)) ADD_FAILURE() << violation;
+}
+
+// Code for one system lies in that system's folder.
+TEST(Lint, no_source_asks_which_system_it_is_compiled_for) {
+    for (const auto& file : code()) {
+        for (std::size_t i = 0; i < file.lines.size(); ++i) {
+            const std::string& line = file.lines[i];
+            if (!line.starts_with("#if") && !line.starts_with("#elif")) continue;
+            for (const char* macro : {"_WIN", "__MINGW", "__linux", "__APPLE", "__unix"})
+                EXPECT_EQ(line.find(macro), std::string::npos) << place(file, i);
+        }
+    }
 }
 
 // Not every preset compiles every file; what is included is there all the same.
@@ -285,7 +297,9 @@ TEST(Lint, every_folder_with_sources_explains_itself) {
                                             "Read in this order", "How it is tested", "Decisions"};
     std::set<std::string> wanted;
     for (const auto& file : code()) {
-        const fs::path folder = fs::path{file.path}.parent_path();
+        fs::path folder = fs::path{file.path}.parent_path();
+        if (folder.filename() == "linux" || folder.filename() == "windows")
+            folder = folder.parent_path();
         if (!file.path.starts_with("tests/")) wanted.insert(folder.string());
     }
     wanted.insert({"tests", "fuzz", "scenarios", "engine"});

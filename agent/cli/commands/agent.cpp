@@ -1,12 +1,8 @@
 // `drover agent`: loads the configuration from files and flags, and runs the agent until a signal.
-#include <pthread.h>
-#include <signal.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
 #include <cstdlib>
-#include <cstring>
 #include <iostream>
 #include <sstream>
 #include <thread>
@@ -19,12 +15,15 @@
 #include "agent/config/config.hpp"
 #include "agent/config/release.hpp"
 #include "agent/daemon/agent.hpp"
-#include "agent/daemon/sd_notify.hpp"
+#include "agent/daemon/service_manager.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/os/open_files.hpp"
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/jobspec/hcl/value.hpp"
+#include "io/os/path.hpp"
+#include "io/os/process.hpp"
+#include "io/os/signals.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -139,6 +138,9 @@ Result<Config> load(const Flags& flags) {
     if (auto applied = apply_key_flags(config, flags); !applied)
         return tl::unexpected{applied.error()};
     if (auto applied = apply_flags(config, flags); !applied) return tl::unexpected{applied.error()};
+    for (std::string* const path : {&config.data_dir, &config.server.data_dir,
+                                    &config.client.alloc_dir, &config.client.state_dir})
+        *path = os::with_slashes(*path);
     if (auto checked = check(config); !checked) return tl::unexpected{checked.error()};
     return config;
 }
@@ -175,80 +177,75 @@ void print_banner(const Agent& agent) {
         std::cout << "==> The API speaks HTTPS. In another terminal:\n\n"
                   << "    export NOMAD_ADDR=https://" << agent.http_address() << "\n\n";
     } else if (config.dev_mode && node) {
-        std::cout << dev_welcome(agent.http_address(), missing_here(*node, geteuid() == 0));
+        std::cout << dev_welcome(agent.http_address(), missing_here(*node, os::is_root()));
     }
     std::cout << "==> Drover agent started! Log data will stream in below:\n" << std::endl;
 }
 
-// Blocks the signals that the agent handles, in this thread and in all threads started later.
-sigset_t block_signals() {
-    sigset_t signals;
-    sigemptyset(&signals);
-    for (const int one : {SIGINT, SIGTERM, SIGHUP, SIGUSR2}) sigaddset(&signals, one);
-    pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-    signal(SIGPIPE, SIG_IGN);
-    drivers::raise_open_files();
-    return signals;
-}
-
 // Leaves the cluster gracefully. A second SIGINT or SIGTERM exits immediately.
-void leave(Agent& agent, const sigset_t& signals, pthread_t waiting) {
+void leave(Agent& agent) {
     std::cout << "==> Gracefully shutting down agent..." << std::endl;
     std::atomic<bool> left{false};
     std::thread leaving{[&] {
         agent.leave(leave_timeout);
         left = true;
-        pthread_kill(waiting, SIGUSR2);
+        os::post_signal(os::Signal::wake);
     }};
     while (!left) {
-        int received = 0;
-        sigwait(&signals, &received);
-        if (received != SIGINT && received != SIGTERM) continue;
-        std::cout << "==> Caught signal: " << strsignal(received) << "; not waiting any longer"
+        const os::Signal received = os::wait_for_signal();
+        if (received != os::Signal::interrupt && received != os::Signal::terminate) continue;
+        std::cout << "==> Caught signal: " << os::name_of(received) << "; not waiting any longer"
                   << std::endl;
         std::_Exit(1);
     }
     leaving.join();
 }
 
-int agent_command(const Invocation& invocation) {
-    const ServiceManager manager;
+int run_agent(const Invocation& invocation, const ServiceManager& manager) {
     auto config = load(invocation.flags);
     if (!config) return report_error("==> " + config.error().message);
     if (const auto logs = configure_log(*config); !logs)
         return report_error("==> " + logs.error().message);
     for (const auto& warning : config->warnings) log(LogLevel::warn, "agent", warning);
 
-    const sigset_t signals = block_signals();
-    const pthread_t waiting = pthread_self();
+    os::catch_signals();
+    os::ignore_broken_pipes();
+    drivers::raise_open_files();
     std::atomic<bool> halted{false};
     const auto halt = [&](const std::string&) {
-        if (!halted.exchange(true)) pthread_kill(waiting, SIGUSR2);
+        if (!halted.exchange(true)) os::post_signal(os::Signal::wake);
     };
     auto agent = Agent::start(std::move(*config), halt, [&] { return load(invocation.flags); });
     if (!agent) return report_error("==> Error starting agent: " + agent.error().message);
     print_banner(**agent);
     manager.ready("HTTP at " + (*agent)->http_address());
     while (true) {
-        int received = 0;
-        sigwait(&signals, &received);
-        if (received == SIGHUP) {
+        const os::Signal received = os::wait_for_signal();
+        if (received == os::Signal::reload) {
             manager.reloading();
             (*agent)->reload();
             manager.ready("HTTP at " + (*agent)->http_address());
             continue;
         }
         manager.stopping();
-        if (received != SIGUSR2) std::cout << "==> Caught signal: " << strsignal(received) << "\n";
+        if (received != os::Signal::wake)
+            std::cout << "==> Caught signal: " << os::name_of(received) << "\n";
         const Config& given = (*agent)->config();
-        if ((received == SIGINT && given.leave_on_interrupt) ||
-            (received == SIGTERM && given.leave_on_terminate)) {
-            leave(**agent, signals, waiting);
+        if ((received == os::Signal::interrupt && given.leave_on_interrupt) ||
+            (received == os::Signal::terminate && given.leave_on_terminate)) {
+            leave(**agent);
         }
         break;
     }
     agent->reset();
     return halted ? 1 : 0;
+}
+
+int agent_command(const Invocation& invocation) {
+    const ServiceManager manager;
+    const int code = run_agent(invocation, manager);
+    manager.stopped(code);
+    return code;
 }
 
 }  // namespace

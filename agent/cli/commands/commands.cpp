@@ -62,7 +62,8 @@ std::vector<Command> in_table_order() {
                                 operator_root_keyring_commands,
                                 operator_gossip_keyring_commands,
                                 node_identity_commands,
-                                tls_commands}) {
+                                tls_commands,
+                                windows_commands}) {
         for (auto& command : of_noun()) all.push_back(std::move(command));
     }
     return all;
@@ -114,6 +115,7 @@ const std::vector<Noun>& nouns() {
         {"plugin", "Inspect CSI plugins", {}, true},
         {"ui", "Open the web UI"},
         {"system", "Run garbage collection and other maintenance", {}, true},
+        {"windows", "Run the agent as a Windows service", {}, true},
         {"version", "Print Drover's version", {}, true}};
     return all;
 }

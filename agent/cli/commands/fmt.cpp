@@ -1,6 +1,4 @@
 // `fmt`: rewrites job files and configuration files in the canonical HCL format.
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -14,6 +12,11 @@
 #include "agent/cli/hcl_layout.hpp"
 #include "agent/cli/job_file.hpp"
 #include "agent/cli/output.hpp"
+#include "drivers/shared/os/posix.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
+#include "io/os/process.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -32,23 +35,22 @@ Result<void> replace_content(const std::string& path, const std::string& content
     };
     std::error_code error;
     const std::string real = fs::canonical(path, error).string();
-    struct stat before{};
-    if (::stat(real.c_str(), &before) != 0 || ::access(real.c_str(), W_OK) != 0) return failed();
-    std::string part = real + "." + std::string(6, 'X');
-    const int file = ::mkstemp(part.data());
-    if (file < 0) return failed();
-    std::ofstream out{part, std::ios::binary};
-    out << content << std::flush;
+    const auto before = os::status_of(real);
+    if (!before || ::access(real.c_str(), W_OK) != 0) return failed();
+    const std::string part =
+        real + "." + std::to_string(io::entropy_seed().value_or(0) % 1'000'000);
+    const drivers::UniqueFd file{
+        os::open_file(part, O_WRONLY | O_CREAT | O_EXCL, before->mode & 0777U)};
+    if (!file.valid()) return failed();
     // Only root may change a file's owner. Other users can preserve only the group.
-    const uid_t owner = ::geteuid() == 0 ? before.st_uid : ::geteuid();
-    [[maybe_unused]] const int is_given = ::fchown(file, owner, before.st_gid);
+    os::set_owner(file.get(), os::is_root() ? before->user : os::same_owner, before->group);
     Result<void> done;
-    if (!out || ::fchmod(file, before.st_mode & 07777) != 0 || ::fsync(file) != 0 ||
-        ::rename(part.c_str(), real.c_str()) != 0) {
+    if (!drivers::write_fully(file.get(), content, part) ||
+        !os::set_mode(file.get(), before->mode) || !os::sync_file(file.get()) ||
+        !os::rename_file(part, real)) {
         done = failed();
-        ::unlink(part.c_str());
+        os::remove_file(part);
     }
-    ::close(file);
     return done;
 }
 

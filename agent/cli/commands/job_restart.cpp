@@ -1,5 +1,4 @@
 // `job restart`: restarts or replaces the allocations of a job in batches.
-#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
@@ -17,6 +16,7 @@
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/base/duration.hpp"
+#include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -58,7 +58,7 @@ Result<RestartOptions> read_restart_options(const Flags& flags) {
         if (flags.on(other) && flags.value("task") != nullptr)
             return wrong("-" + std::string{other} + " and -task exclude each other");
     }
-    if (flags.on("yes") || ::isatty(STDIN_FILENO) != 0) return options;
+    if (flags.on("yes") || os::is_terminal(STDIN_FILENO)) return options;
     if (options.asks_between)
         return wrong("Invalid -batch-wait value \"ask\": there is no terminal; write a duration");
     if (!options.fails_on_error) {
@@ -397,7 +397,7 @@ private:
     const std::string path_;
     const Parameters in_namespace_;
     const bool is_system_, is_batch_;
-    const bool is_on_terminal_ = ::isatty(STDOUT_FILENO) != 0;
+    const bool is_on_terminal_ = os::is_terminal(STDOUT_FILENO);
     RestartOptions options_;
     const TasksByGroup groups_;
     std::size_t done_ = 0, total_ = 0;

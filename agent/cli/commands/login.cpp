@@ -1,7 +1,5 @@
 // `login`: exchanges a JWT, or an OIDC login in the browser, for an ACL token.
-#include <fcntl.h>
 #include <strings.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -11,16 +9,17 @@
 #include <mutex>
 #include <thread>
 
+#include "agent/cli/browser.hpp"
 #include "agent/cli/commands/acl_token.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/job_file.hpp"
 #include "agent/cli/text.hpp"
 #include "agent/crypto/digests.hpp"
 #include "agent/crypto/jwt.hpp"
-#include "drivers/shared/os/spawn.hpp"
 #include "engine/base/quoted.hpp"
 #include "io/http/http_server.hpp"
 #include "io/net/address.hpp"
+#include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -114,17 +113,8 @@ private:
 
 // Opens the URL in a browser. Failures are ignored, because the URL is also printed. Does nothing
 // without BROWSER or a display, since xdg-open would start a text browser on this terminal.
-void open_in_browser(std::string url) {
-    const char* const chosen = std::getenv("BROWSER");
-    if (chosen == nullptr && std::getenv("DISPLAY") == nullptr &&
-        std::getenv("WAYLAND_DISPLAY") == nullptr) {
-        return;
-    }
-    const auto child = drivers::spawn_program(
-        {.command = {chosen != nullptr ? chosen : "xdg-open", std::move(url)},
-         .environment = std::nullopt,
-         .closes_other_descriptors = true});
-    if (child) std::thread{drivers::wait_for_child, *child}.detach();
+void open_in_browser(const std::string& url) {
+    if (std::getenv("BROWSER") != nullptr || os::has_desktop()) (void)start_browser(url);
 }
 
 // Returns the URL's `state` parameter. The URL must be printable HTTP or HTTPS, because it is

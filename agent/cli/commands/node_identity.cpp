@@ -1,5 +1,4 @@
 // `node intro` and `node identity`: introduction tokens and the signed identities of nodes.
-#include <unistd.h>
 
 #include <algorithm>
 #include <iostream>
@@ -7,6 +6,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
+#include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -25,7 +25,7 @@ int node_intro_create(const Invocation& invocation) {
         return report_error("Error generating introduction token: " + reply.error().message);
     if (const auto code = print_as_asked(invocation, reply->json)) return *code;
     // Without a terminal, print only the token, so that it can be redirected to intro_token.jwt.
-    if (::isatty(STDOUT_FILENO) != 0)
+    if (os::is_terminal(STDOUT_FILENO))
         std::cout << "Successfully generated client introduction token:\n\n";
     std::cout << text(reply->json, "JWT") << "\n";
     return 0;

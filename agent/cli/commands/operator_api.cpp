@@ -1,6 +1,4 @@
 // `operator api` and `operator metrics`: raw HTTP requests with the CLI's address, token and TLS.
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -11,6 +9,7 @@
 #include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/base/percent_encoding.hpp"
+#include "io/os/file_status.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -28,10 +27,9 @@ bool is_http_word(const std::string& word) {
 
 Result<std::string> piped_body() {
     constexpr std::size_t bytes_max = std::size_t{256} << 20;
-    struct stat input{};
+    const auto input = os::status_of(STDIN_FILENO);
     std::string body;
-    if (::fstat(STDIN_FILENO, &input) != 0 || !(S_ISFIFO(input.st_mode) || S_ISREG(input.st_mode)))
-        return body;
+    if (!input || !(input->kind == os::FileStatus::Kind::pipe || input->is_regular())) return body;
     std::string piece(std::size_t{64} << 10, '\0');
     while (std::cin.read(piece.data(), std::ssize(piece)).gcount() > 0) {
         body.append(piece, 0, static_cast<std::size_t>(std::cin.gcount()));

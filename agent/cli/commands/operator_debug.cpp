@@ -1,5 +1,4 @@
 // `operator debug`: collects a cluster's state, logs and metrics over a period into one archive.
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <atomic>
@@ -18,6 +17,7 @@
 #include "agent/cli/text.hpp"
 #include "agent/config/release.hpp"
 #include "engine/base/duration.hpp"
+#include "io/os/directory.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -321,10 +321,10 @@ int operator_debug(const Invocation& invocation) {
     if (!plan) return report_error("Error preparing the capture: " + plan.error().message);
     const std::string name = bundle_name();
     const std::string* const output = invocation.flags.value("output");
-    std::error_code ignored;  // mkdir() below reports any failure
+    std::error_code ignored;  // the call below reports any failure
     if (output != nullptr) std::filesystem::create_directories(*output, ignored);
     const std::string folder = output != nullptr ? *output + "/" + name : name + ".part";
-    if (::mkdir(folder.c_str(), 0700) != 0)
+    if (!os::make_directory(folder, 0700))
         return report_error("Error creating " + folder + ": " + std::strerror(errno), not_written);
     std::vector<std::string> secrets;
     for (const auto& [header, value] : invocation.api->options().headers) secrets.push_back(value);

@@ -1,16 +1,15 @@
 // `operator what-if` and `operator upgrade plan` hand a snapshot to the `sim` program beside this
 // one. Snapshots and jobs hold secrets, so they are passed in memory.
-#include <sys/mman.h>
-#include <unistd.h>
 
-#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
 
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/job_file.hpp"
+#include "agent/cli/other_program.hpp"
 #include "engine/schema/json.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -36,9 +35,9 @@ constexpr FlagSpec change_flags[]{
     {"timeline", true, "write the worst case to this file as an HTML page"},
 };
 
-// Returns the path of a file in memory, which stays valid across exec.
+// Returns the path of a file that `sim` can read.
 Result<std::string> memory_file(const std::function<Result<void>(std::ostream&)>& fill) {
-    const std::string path = "/proc/self/fd/" + std::to_string(::memfd_create("drover", 0));
+    const std::string path = make_secret_file();
     std::ofstream out{path, std::ios::binary};
     if (const auto filled = fill(out); !filled) return tl::unexpected{filled.error()};
     if (out.flush()) return path;
@@ -74,14 +73,13 @@ int run_simulator(const Invocation& invocation, std::vector<std::string> argumen
         return report_error("Error taking a snapshot: " + snapshot.error().message,
                             simulation_error);
     arguments.push_back(*snapshot);
-    std::error_code ignored;
-    std::string program =
-        std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path() / "sim";
-    std::vector<char*> words{program.data()};
-    for (std::string& argument : arguments) words.push_back(argument.data());
-    words.push_back(nullptr);
-    ::execv(program.c_str(), words.data());
-    return report_error("Error running " + program + ": " + std::strerror(errno) +
+    const std::string program =
+        (std::filesystem::path{os::own_program()}.parent_path() / "sim").string() +
+        os::program_suffix;
+    arguments.insert(arguments.begin(), program);
+    const auto code = run_instead(std::move(arguments));
+    if (code) return *code;
+    return report_error("Error running " + program + ": " + code.error().message +
                             "; install the package's `sim` beside `drover`",
                         simulation_error);
 }

@@ -68,6 +68,7 @@ int delete_csi_volume(const Invocation& invocation);
 [[nodiscard]] std::vector<Command> operator_gossip_keyring_commands();
 [[nodiscard]] std::vector<Command> node_identity_commands();
 [[nodiscard]] std::vector<Command> tls_commands();
+[[nodiscard]] std::vector<Command> windows_commands();
 
 inline constexpr FlagSpec json_flag{"json", false, "print the result as JSON"};
 inline constexpr FlagSpec template_flag{"t", true, "format the result with this Go template"};

@@ -1,6 +1,4 @@
 // `var`: reads, writes, lists and deletes variables.
-#include <fcntl.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <iostream>
@@ -13,6 +11,8 @@
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
+#include "io/os/file.hpp"
+#include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -80,7 +80,7 @@ int var_get(const Invocation& invocation) {
     const JsonValue& item = at(at(reply->json, "Items"), *key);
     if (item.text() == nullptr)
         return report_error("Variable does not contain \"" + *key + "\" item");
-    raw_output() << *item.text() << (::isatty(STDOUT_FILENO) != 0 ? "\n" : "");
+    raw_output() << *item.text() << (os::is_terminal(STDOUT_FILENO) ? "\n" : "");
     return 0;
 }
 
@@ -243,11 +243,11 @@ int var_init(const Invocation& invocation) {
                                     ? variable_json_example
                                     : std::string{variable_hcl_notes} + variable_hcl_example;
     // Only the owner may read the file, because the user will put secrets into it.
-    const int file = ::open(name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    const int file = os::open_file(name, O_WRONLY | O_CREAT | O_EXCL, 0600);
     if (file < 0 && errno == EEXIST)
         return report_error("'" + name + "' already exists; remove it or give another name");
-    const bool is_written =
-        ::write(file, example.data(), example.size()) == static_cast<ssize_t>(example.size());
+    const bool is_written = os::write_some(file, example.data(), example.size()) ==
+                            static_cast<ssize_t>(example.size());
     if (file < 0 || ::close(file) != 0 || !is_written)
         return report_error("Failed to write '" + name + "'; check that the directory is writable");
     if (!invocation.flags.on("quiet"))

@@ -1,8 +1,4 @@
 // `var lock`: runs a program while holding the lock of a variable.
-#include <signal.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <atomic>
 #include <charconv>
@@ -13,8 +9,10 @@
 
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/commands/var_text.hpp"
+#include "agent/cli/other_program.hpp"
 #include "agent/cli/text.hpp"
 #include "agent/crypto/cipher.hpp"
+#include "drivers/shared/os/signals.hpp"
 #include "engine/base/duration.hpp"
 #include "io/runtime/clock.hpp"
 
@@ -116,37 +114,13 @@ Result<std::optional<Instant>> acquire_lock(const Invocation& invocation,
     return fail(Errc::internal, "interrupted by a signal");
 }
 
-// Starts the program and returns the PID argument for kill(), or 0 on failure. Without a terminal
-// the program gets its own process group, so that signals also reach its children.
-pid_t start_locked_program(const Invocation& invocation) {
-    std::vector<std::string> words{invocation.arguments().begin() + 1,
-                                   invocation.arguments().end()};
-    if (invocation.flags.on("shell", true)) {
-        std::string line;
-        for (const std::string& word : words) line += (line.empty() ? "" : " ") + word;
-        words = {"/bin/sh", "-c", line};
-    }
-    std::vector<char*> arguments;
-    for (std::string& word : words) arguments.push_back(word.data());
-    arguments.push_back(nullptr);
-    const std::string complaint = "Error running \"" + words[0] + "\": it cannot be executed\n";
-    const bool has_group = ::isatty(STDIN_FILENO) == 0;
-    const pid_t child = ::fork();
-    if (child < 0) return 0;
-    if (has_group) ::setpgid(child, child);  // in parent and child: either may run first
-    if (child > 0) return has_group ? -child : child;
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // without the parent, the lock is not renewed
-    ::signal(SIGPIPE, SIG_DFL);
-    ::execvp(arguments[0], arguments.data());
-    (void)!::write(STDERR_FILENO, complaint.data(), complaint.size());
-    ::_exit(127);
-}
-
 // The servers keep a lock for twice its TTL, and the program is terminated half a TTL earlier.
 // Renewals run on their own thread, so that a hanging renewal cannot delay the termination.
 int run_under_lock(const Invocation& invocation, const LockOptions& options, Instant acquired) {
-    const pid_t program = start_locked_program(invocation);
-    if (program == 0) return report_error("Error running the program: fork() failed");
+    const auto program =
+        ForegroundProgram::start({invocation.arguments().begin() + 1, invocation.arguments().end()},
+                                 invocation.flags.on("shell", true));
+    if (!program) return report_error("Error running the program: " + program.error().message);
     const Duration safe_time = options.ttl + options.ttl / 2;
     std::atomic<Instant> safe_until{acquired + safe_time};
     const std::jthread renewals{[&](const std::stop_token& stop) {
@@ -163,26 +137,25 @@ int run_under_lock(const Invocation& invocation, const LockOptions& options, Ins
         }
     }};
     std::optional<Instant> lost;
-    int status = 0;
-    while (::waitpid(std::abs(program), &status, WNOHANG) == 0) {
-        if (const int signal = signal_during_lock.exchange(0)) ::kill(program, signal);
+    std::optional<int> code;
+    while (!(code = program->exit_code())) {
+        if (const int signal = signal_during_lock.exchange(0)) program->signal(signal);
         if (!lost && io::now() >= safe_until.load()) {
             lost = io::now();
-            ::kill(program, SIGTERM);
+            program->signal(drivers::terminate_signal);
         }
-        if (lost && io::now() >= *lost + lock_kill_timeout) ::kill(program, SIGKILL);
+        if (lost && io::now() >= *lost + lock_kill_timeout) program->signal(drivers::kill_signal);
         std::this_thread::sleep_for(lock_look_interval);
     }
-    if (!lost) return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-    if (program < 0) ::kill(program, SIGKILL);
+    if (!lost) return *code;
+    program->kill_children();
     return report_error("The lock could not be renewed, so the program was ended");
 }
 
 int var_lock(const Invocation& invocation) {
     const auto options = read_lock_options(invocation);
     if (!options) return report_error("Error reading the lock: " + options.error().message);
-    for (const int signal : {SIGINT, SIGTERM, SIGHUP})
-        ::signal(signal, [](int number) { signal_during_lock = number; });
+    on_end_signals([](int number) { signal_during_lock = number; });
     const auto acquired = acquire_lock(invocation, *options);
     if (!acquired) return report_error("Error acquiring the lock: " + acquired.error().message);
     if (!*acquired) return report_error("Somebody else holds the lock; nothing was run", 0);

@@ -2,7 +2,6 @@
 #include "agent/cli/commands/var_text.hpp"
 
 #include <strings.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cctype>
@@ -17,6 +16,7 @@
 #include "agent/cli/text.hpp"
 #include "agent/config/config_block.hpp"
 #include "engine/base/quoted.hpp"
+#include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -186,7 +186,7 @@ Result<std::string> variable_format(const Flags& flags, const std::vector<std::s
     const bool has_template = flags.value("template") != nullptr;
     const std::string* const told = flags.value("out");
     if (told == nullptr && has_template) return "go-template";
-    if (told == nullptr) return ::isatty(STDOUT_FILENO) != 0 ? on_terminal : "json";
+    if (told == nullptr) return os::is_terminal(STDOUT_FILENO) ? on_terminal : "json";
     if (std::ranges::count(formats, *told) == 0) {
         std::string all;
         for (const std::string& one : formats) all += (all.empty() ? "" : ", ") + one;

@@ -1,17 +1,15 @@
 // See artifacts.hpp.
 #include "agent/client/artifacts/artifacts.hpp"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-
 #include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <utility>
 
 #include "agent/client/task_dir/put_tree.hpp"
-#include "drivers/shared/executor/task_process.hpp"
+#include "drivers/shared/os/user.hpp"
 #include "engine/jobspec/hcl/digest.hpp"
+#include "io/os/file_status.hpp"
 
 namespace drover::agent {
 namespace {
@@ -85,8 +83,7 @@ Result<void> put(const schema::TaskArtifact& artifact, const SafePath& target,
 // task directory, such an archive could forge a driver's records.
 std::optional<std::string> forged_folder(const Fetched& fetched) {
     for (const char* name : drivers::driver_folders) {
-        struct stat info{};
-        if (::lstat((fetched->content() + "/" + name).c_str(), &info) == 0) return name;
+        if (os::status_of(fetched->content() + "/" + name, os::no_follow)) return name;
     }
     return std::nullopt;
 }

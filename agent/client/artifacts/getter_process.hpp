@@ -2,9 +2,8 @@
 // its strand, or after the strand has stopped.
 #pragma once
 
-#include <sys/types.h>
 #include <functional>
-
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -36,7 +35,8 @@ private:
     io::Strand& strand_;
     std::function<void(fetch::Outcome)> on_done_;
     io::Strand::Timer timer_{};
-    pid_t process_{-1};
+    struct Process;  // kills the process and its children when it is destroyed
+    std::unique_ptr<Process> process_;
     drivers::UniqueFd answers_;
     std::string answer_;
 };

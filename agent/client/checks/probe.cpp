@@ -1,15 +1,12 @@
 // See probe.hpp.
 #include "agent/client/checks/probe.hpp"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
-
 #include <cctype>
 #include <cerrno>
 
 #include "engine/base/text.hpp"
 #include "io/net/address.hpp"
+#include "io/os/file.hpp"
 
 namespace drover::agent {
 
@@ -26,16 +23,11 @@ std::string as_probe_output(std::string text) { return clean_text(text, probe_ou
 
 client::ProbeResult failed_connection(const client::CheckTarget& target, int error) {
     using Outcome = client::ProbeResult::Outcome;
-    std::string reason = drivers::errno_text(error);
+    std::string reason = os::error_text(error);
     if (!reason.empty()) reason[0] = static_cast<char>(std::tolower(reason[0]));
     return {error == ECONNREFUSED || error == ECONNRESET ? Outcome::refused : Outcome::critical, 0,
             "dial tcp " + endpoint_of(target) +
                 (error == ETIMEDOUT ? ": i/o timeout" : ": connect: " + reason)};
-}
-
-void skip_time_wait(int socket) {
-    const int never = -1;
-    ::setsockopt(socket, IPPROTO_TCP, TCP_LINGER2, &never, sizeof never);
 }
 
 }  // namespace drover::agent

@@ -39,10 +39,9 @@ struct ProbeRequest {
 [[nodiscard]] std::string as_probe_output(std::string text);
 // The output matches Nomad's, for example "dial tcp 10.0.0.1:80: connect: connection refused".
 [[nodiscard]] client::ProbeResult failed_connection(const client::CheckTarget& target, int error);
-// After close(), the socket sends its FIN and is released as soon as the FIN is acknowledged.
-void skip_time_wait(int socket);
 
+// Takes the request over. Returns null on a system where libcurl probes instead.
 [[nodiscard]] std::unique_ptr<Probe> start_tcp_probe(io::Strand& loop, const io::Ip& address,
-                                                     ProbeRequest request);
+                                                     ProbeRequest& request);
 
 }  // namespace drover::agent

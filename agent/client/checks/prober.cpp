@@ -1,8 +1,6 @@
 // See prober.hpp.
 #include "agent/client/checks/prober.hpp"
 
-#include <sys/resource.h>
-
 #include <algorithm>
 #include <optional>
 #include <unordered_map>
@@ -10,6 +8,7 @@
 #include "agent/client/checks/script_probes.hpp"
 #include "agent/client/checks/web_probes.hpp"
 #include "engine/client/probe_queue.hpp"
+#include "io/os/process.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -27,9 +26,7 @@ constexpr Duration time_wait_span = std::chrono::minutes{1};
 constexpr int connections_of_crowded_target = 2000;
 
 std::size_t share_of_open_files(std::size_t divisor, std::size_t most) {
-    rlimit files{};
-    if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return 1;
-    return std::clamp<std::size_t>(files.rlim_cur / divisor, 1, most);
+    return std::clamp<std::size_t>(os::open_files_max().value_or(0) / divisor, 1, most);
 }
 
 ProbeQueue::Limits limits_of_connections() {
@@ -131,8 +128,9 @@ std::unique_ptr<Probe> Prober::Parts::start(ProbeRequest request) {
         if (!script_probes) script_probes.emplace(loop, exec);
         return script_probes->start(std::move(request));
     }
-    if (const auto ip = type == "tcp" ? io::Ip::parse(request.target->address) : std::nullopt)
-        return start_tcp_probe(loop, *ip, std::move(request));
+    if (const auto ip = type == "tcp" ? io::Ip::parse(request.target->address) : std::nullopt) {
+        if (auto probe = start_tcp_probe(loop, *ip, request)) return probe;
+    }
     if (!web_probes) web_probes.emplace(loop);
     return web_probes->start(std::move(request));
 }

@@ -13,6 +13,7 @@
 #include "engine/base/quoted.hpp"
 #include "io/http/http.hpp"
 #include "io/net/address.hpp"
+#include "io/os/socket.hpp"
 
 namespace drover::agent {
 namespace {
@@ -69,7 +70,7 @@ std::size_t take_probe_body(char* bytes, std::size_t, std::size_t count, void* o
 }
 
 int prepare_crowded_socket(void*, curl_socket_t socket, curlsocktype) {
-    skip_time_wait(socket);
+    os::skip_time_wait(static_cast<int>(socket));
     return CURL_SOCKOPT_OK;
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <optional>
 
@@ -19,6 +18,7 @@
 #include "io/disk/durable_file.hpp"
 #include "io/disk/id_file.hpp"
 #include "io/net/interfaces.hpp"
+#include "io/os/process.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -137,12 +137,9 @@ void fill_volumes(schema::Node& node, const Config& config) {
     }
 }
 
-// The board's id, which only root may read, or else that of the installation.
 std::optional<Uuid> host_uuid() {
     constexpr std::size_t digits = 32;
-    for (const char* file : {"/sys/class/dmi/id/product_uuid", "/etc/machine-id"}) {
-        std::string text;
-        std::ifstream{file} >> text;
+    for (std::string text : os::machine_ids()) {
         if (text.size() == digits) {
             for (const std::size_t at : {8U, 13U, 18U, 23U}) text.insert(at, 1, '-');
         }

@@ -1,14 +1,13 @@
 // See stored_jwt.hpp.
 #include "agent/client/identity/stored_jwt.hpp"
 
-#include <sys/stat.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "engine/base/base64.hpp"
 #include "engine/schema/body.hpp"
 #include "io/disk/durable_file.hpp"
+#include "io/os/file_status.hpp"
 
 namespace drover::agent {
 
@@ -32,12 +31,11 @@ Result<StoredJwt> StoredJwt::of(std::string token, WallTime received) {
 
 Result<StoredJwt> StoredJwt::load(const std::filesystem::path& file) {
     constexpr std::size_t token_bytes_max = std::size_t{1} << 20U;
-    struct stat facts{};
-    if (::stat(file.c_str(), &facts) != 0) return fail(Errc::not_found, "there is no identity yet");
+    const auto status = os::status_of(file.string());
+    if (!status) return fail(Errc::not_found, "there is no identity yet");
     auto text = io::read_file(file, 0, token_bytes_max);
     if (!text) return tl::unexpected{text.error()};
-    return of(std::move(*text),
-              WallTime{facts.st_mtim.tv_sec * 1'000'000'000 + facts.st_mtim.tv_nsec});
+    return of(std::move(*text), status->modified);
 }
 
 Result<void> StoredJwt::save(const std::filesystem::path& file) const {

@@ -3,101 +3,57 @@
 // memory-intensive operation in progress.
 #include "agent/client/task_dir/crash_log.hpp"
 
-#include <fcntl.h>
-#include <signal.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <bit>
 #include <cerrno>
 #include <cstring>
-#include <fstream>
-#include <memory>
 #include <mutex>
 #include <set>
 #include <sstream>
 
 #include "agent/log/log.hpp"
 #include "io/disk/durable_file.hpp"
+#include "io/os/file.hpp"
+#include "io/os/signals.hpp"
 
 namespace drover::agent {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::array fatal_signals{SIGSEGV, SIGBUS, SIGABRT, SIGILL, SIGFPE, SIGTRAP};
 constexpr std::size_t id_bytes = 16;
 constexpr std::size_t crashes_kept = 1024;
 constexpr std::size_t busy_header_bytes = 64;
 constexpr std::size_t busy_slots = 64;
 constexpr std::size_t file_bytes_max = std::size_t{1} << 20;
-constexpr std::size_t signal_stack_bytes = std::size_t{64} << 10;
 
 // These are globals because a signal handler cannot take arguments.
 std::atomic<int> crashes_file{-1};
 std::atomic<int> busy_file{-1};
 std::atomic<pid_t> agent_process{0};
 std::atomic<std::uint64_t> slots_in_use{0};
-std::array<struct sigaction, NSIG> earlier_actions{};
 thread_local const Uuid* current_allocation = nullptr;
 
-void on_fatal_signal(int number, siginfo_t* info, void*) {
+void record_crash() {
     const Uuid* const allocation = current_allocation;
     // The pid is checked because a forked child shares these files until it calls exec.
     if (allocation != nullptr && ::getpid() == agent_process &&
-        ::write(crashes_file, allocation->bytes.data(), id_bytes) > 0) {
+        os::write_some(crashes_file, allocation->bytes.data(), id_bytes) > 0) {
         // Clearing the "busy" file keeps the next start from counting this crash twice.
-        [[maybe_unused]] const int ignored = ::ftruncate(busy_file, 0);
+        os::resize_file(busy_file, 0);
     }
-    ::sigaction(number, &earlier_actions[static_cast<std::size_t>(number)], nullptr);
-    // A hardware fault recurs when the handler returns. Any other signal must be raised again.
-    if (info->si_code <= 0 || number == SIGTRAP) ::raise(number);
 }
 
-void install_handlers() {
-    struct sigaction action{};
-    action.sa_sigaction = on_fatal_signal;
-    action.sa_flags = SA_SIGINFO | SA_ONSTACK;
-    for (const int number : fatal_signals)
-        ::sigaction(number, &action, &earlier_actions[static_cast<std::size_t>(number)]);
-}
-
-// The signal handler needs an alternate stack to run after a stack overflow.
-class SignalStack {
-public:
-    SignalStack() {
-        stack_t stack{};
-        if (::sigaltstack(nullptr, &stack) != 0 || (stack.ss_flags & SS_DISABLE) == 0) return;
-        memory_ = std::make_unique_for_overwrite<char[]>(signal_stack_bytes);
-        stack.ss_sp = memory_.get();
-        stack.ss_size = signal_stack_bytes;
-        stack.ss_flags = 0;
-        ::sigaltstack(&stack, nullptr);
-    }
-    ~SignalStack() {
-        stack_t none{};
-        none.ss_flags = SS_DISABLE;
-        if (memory_) ::sigaltstack(&none, nullptr);
-    }
-    SignalStack(const SignalStack&) = delete;
-    SignalStack& operator=(const SignalStack&) = delete;
-
-private:
-    std::unique_ptr<char[]> memory_;
-};
-
-// If the log is opened again in the same process, as tests do, the descriptor keeps its number.
+// Tests open the log more than once in a process.
 void open_as(std::atomic<int>& kept, const fs::path& file, int flags) {
-    const int opened = ::open(file.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | flags, 0600);
+    const int opened = os::open_file(file.string(), O_WRONLY | O_CREAT | flags);
     if (opened < 0) {
         log(LogLevel::warn, "client",
             file.string() +
                 " cannot be written, so crashes are not recorded: " + std::strerror(errno));
-    } else if (int none = -1; !kept.compare_exchange_strong(none, opened)) {
-        ::dup3(opened, kept, O_CLOEXEC);
-        ::close(opened);
+    } else if (const int earlier = kept.exchange(opened); earlier >= 0) {
+        ::close(earlier);
     }
 }
 
@@ -123,8 +79,7 @@ std::set<Uuid> killed_for_memory(const std::string& busy, const OomCount& now) {
 
 void write_busy(std::size_t offset, std::string_view bytes) {
     // If the disk is full, an OOM kill is not attributed to any allocation.
-    [[maybe_unused]] const auto ignored =
-        ::pwrite(busy_file, bytes.data(), bytes.size(), static_cast<off_t>(offset));
+    (void)os::write_at(busy_file, bytes.data(), bytes.size(), static_cast<std::int64_t>(offset));
 }
 
 void write_slot(int slot, const Uuid& id) {
@@ -142,17 +97,6 @@ int take_slot() {
 }
 
 }  // namespace
-
-OomCount read_oom_count() {
-    OomCount count{"unknown", 0};
-    std::ifstream{"/proc/sys/kernel/random/boot_id"} >> count.boot_id;
-    std::ifstream counters{"/proc/vmstat"};
-    std::uint64_t value = 0;
-    for (std::string name; counters >> name >> value;) {
-        if (name == "oom_kill") count.kills = value;
-    }
-    return count;
-}
 
 std::vector<Uuid> open_crash_log(const fs::path& folder, const OomCount& now) {
     const fs::path file = folder / "crashes";
@@ -174,12 +118,12 @@ std::vector<Uuid> open_crash_log(const fs::path& folder, const OomCount& now) {
     write_busy(0, header);
     agent_process = ::getpid();
     static std::once_flag installed;
-    std::call_once(installed, install_handlers);
+    std::call_once(installed, os::on_crash, record_crash);
     return crashes;
 }
 
 void attribute_crashes_to(const Uuid* allocation) {
-    thread_local const SignalStack stack;
+    os::reserve_crash_stack();
     current_allocation = allocation;
 }
 

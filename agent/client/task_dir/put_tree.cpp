@@ -1,15 +1,11 @@
 // See put_tree.hpp.
 #include "agent/client/task_dir/put_tree.hpp"
 
-#include <dirent.h>
-#include <fcntl.h>
-#include <sys/sendfile.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
-#include <array>
 #include <cerrno>
 #include <vector>
+
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
 
 namespace drover::agent {
 namespace {
@@ -17,7 +13,7 @@ namespace {
 using drivers::fail_errno;
 using drivers::UniqueFd;
 
-constexpr int folder_flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+constexpr int folder_flags = O_RDONLY | os::only_directory | os::no_follow;
 
 class TreeWriter {
 public:
@@ -32,73 +28,62 @@ public:
 
     Result<void> one(const UniqueFd& from, const std::string& name, const UniqueFd& to,
                      const std::string& as) {
-        struct stat info{};
-        if (::fstatat(from.get(), name.c_str(), &info, AT_SYMLINK_NOFOLLOW) != 0)
-            return fail_errno("read", name, errno);
-        if (S_ISDIR(info.st_mode)) return folder(from, name, to, as);
-        if (::unlinkat(to.get(), as.c_str(), 0) != 0 && errno != ENOENT)
+        const auto status = os::status_at(from.get(), name, os::no_follow);
+        if (!status) return fail_errno("read", name, errno);
+        if (status->is_directory()) return folder(from, name, to, as);
+        if (!os::remove_at(to.get(), as) && errno != ENOENT)
             return fail_errno("replace", as, errno);
         if (moves_) {
-            (void)!::fchownat(from.get(), name.c_str(), owner_.user, owner_.group,
-                              AT_SYMLINK_NOFOLLOW);
-            if (::renameat(from.get(), name.c_str(), to.get(), as.c_str()) == 0) return {};
+            os::set_owner_at(from.get(), name, owner_.user, owner_.group);
+            if (os::rename_at(from.get(), name, to.get(), as)) return {};
             if (errno != EXDEV) return fail_errno("move", as, errno);
         }
-        return S_ISLNK(info.st_mode) ? link(from, name, to, as) : file(from, name, to, as, info);
+        return status->is_link() ? link(from, name, to, as)
+                                 : file(from, name, to, as, status->mode);
     }
 
     static std::vector<std::string> names_in(const UniqueFd& folder) {
-        std::vector<std::string> names;
-        DIR* const listing = ::fdopendir(::openat(folder.get(), ".", folder_flags));
-        if (listing == nullptr) return names;
-        while (const dirent* const entry = ::readdir(listing)) {
-            if (drivers::is_plain_name(entry->d_name)) names.emplace_back(entry->d_name);
-        }
-        ::closedir(listing);
+        auto names = os::names_in(folder.get()).value_or(std::vector<std::string>{});
+        std::erase_if(names, [](const std::string& name) { return !drivers::is_plain_name(name); });
         return names;
     }
 
 private:
     Result<void> folder(const UniqueFd& from, const std::string& name, const UniqueFd& to,
                         const std::string& as) {
-        const bool made = ::mkdirat(to.get(), as.c_str(), drivers::private_directory) == 0;
+        const bool made = os::make_directory_at(to.get(), as, drivers::private_directory);
         if (!made && errno != EEXIST) return fail_errno("create", as, errno);
-        const UniqueFd source{::openat(from.get(), name.c_str(), folder_flags)};
-        const UniqueFd target{::openat(to.get(), as.c_str(), folder_flags)};
+        const UniqueFd source{os::open_at(from.get(), name, folder_flags)};
+        const UniqueFd target{os::open_at(to.get(), as, folder_flags)};
         if (!source.valid() || !target.valid()) return fail_errno("open", as, errno);
         if (made) {
-            (void)!::fchown(target.get(), owner_.user, owner_.group);
-            (void)!::fchmod(target.get(), drivers::readable_directory);
+            os::set_owner(target.get(), owner_.user, owner_.group);
+            os::set_mode(target.get(), drivers::readable_directory);
         }
         return all(source, target);
     }
 
     Result<void> link(const UniqueFd& from, const std::string& name, const UniqueFd& to,
                       const std::string& as) const {
-        std::array<char, 4096> target{};
-        const ssize_t size =
-            ::readlinkat(from.get(), name.c_str(), target.data(), target.size() - 1);
-        if (size < 0 || ::symlinkat(target.data(), to.get(), as.c_str()) != 0)
+        const auto target = os::read_link_at(from.get(), name);
+        if (!target || !os::make_link_at(to.get(), as, *target))
             return fail_errno("create", as, errno);
-        (void)!::fchownat(to.get(), as.c_str(), owner_.user, owner_.group, AT_SYMLINK_NOFOLLOW);
+        os::set_owner_at(to.get(), as, owner_.user, owner_.group);
         return {};
     }
 
     Result<void> file(const UniqueFd& from, const std::string& name, const UniqueFd& to,
-                      const std::string& as, const struct stat& info) const {
-        const UniqueFd source{
-            ::openat(from.get(), name.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC)};
+                      const std::string& as, unsigned mode) const {
+        const UniqueFd source{os::open_at(from.get(), name, O_RDONLY | os::no_follow)};
         const UniqueFd target = drivers::open_private(to.get(), as, O_WRONLY | O_EXCL);
         if (!source.valid() || !target.valid()) return fail_errno("create", as, errno);
         for (;;) {
-            constexpr std::size_t part = 16UL << 20U;
-            const ssize_t sent = ::sendfile(target.get(), source.get(), nullptr, part);
+            const ssize_t sent = os::copy_some(source.get(), target.get());
             if (sent == 0) break;
             if (sent < 0 && errno != EINTR) return fail_errno("write", as, errno);
         }
-        (void)!::fchown(target.get(), owner_.user, owner_.group);
-        if (::fchmod(target.get(), info.st_mode & 0777U) != 0)
-            return fail_errno("write", as, errno);
+        os::set_owner(target.get(), owner_.user, owner_.group);
+        if (!os::set_mode(target.get(), mode & 0777U)) return fail_errno("write", as, errno);
         return {};
     }
 
@@ -107,24 +92,22 @@ private:
 };
 
 Owner owner_of(const UniqueFd& folder) {
-    struct stat info{};
-    (void)::fstat(folder.get(), &info);
-    return {info.st_uid, info.st_gid};
+    const os::FileStatus status = os::status_of(folder.get()).value_or(os::FileStatus{});
+    return {status.user, status.group};
 }
 
 }  // namespace
 
 Result<void> put_tree(const std::string& from, const SafePath& to, bool moves,
                       std::optional<Owner> owner) {
-    const UniqueFd source{::open(from.c_str(), folder_flags)};
+    const UniqueFd source{os::open_file(from, folder_flags)};
     if (!source.valid()) return fail_errno("open", from, errno);
     const auto target = open_safe_directory(to);
     if (!target) return tl::unexpected{target.error()};
     // The allocation's standard directories have a different mode, so they keep their owners.
-    struct stat info{};
-    if (owner && ::fstat(target->get(), &info) == 0 &&
-        (info.st_mode & 07777U) == drivers::readable_directory) {
-        (void)!::fchown(target->get(), owner->user, owner->group);
+    const auto status = os::status_of(target->get());
+    if (owner && status && status->mode == drivers::readable_directory) {
+        os::set_owner(target->get(), owner->user, owner->group);
     }
     auto put = TreeWriter{owner.value_or(owner_of(*target)), moves}.all(source, *target);
     if (!put) return fail(put.error().code, to.whole() + ": " + put.error().message);
@@ -133,7 +116,7 @@ Result<void> put_tree(const std::string& from, const SafePath& to, bool moves,
 
 Result<void> put_only_file(const std::string& from, const SafePath& to, bool moves,
                            std::optional<Owner> owner) {
-    const UniqueFd source{::open(from.c_str(), folder_flags)};
+    const UniqueFd source{os::open_file(from, folder_flags)};
     if (!source.valid()) return fail_errno("open", from, errno);
     const auto names = TreeWriter::names_in(source);
     const std::size_t slash = to.path.rfind('/');

@@ -1,8 +1,6 @@
 // Moves or copies downloaded files into a task's directory.
 #pragma once
 
-#include <sys/types.h>
-
 #include <optional>
 #include <string>
 
@@ -11,8 +9,8 @@
 namespace drover::agent {
 
 struct Owner {
-    uid_t user{};
-    gid_t group{};
+    unsigned user{};
+    unsigned group{};
 };
 
 // Merges the contents of the directory `from` into `to`, replacing files of the same name. The

@@ -1,18 +1,16 @@
 // See safe_path.hpp.
 #include "agent/client/task_dir/safe_path.hpp"
 
-#include <fcntl.h>
-#include <linux/openat2.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <cerrno>
 #include <vector>
 
 #include "drivers/shared/os/posix.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
+#include "io/os/path.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::agent {
 namespace {
@@ -20,7 +18,7 @@ namespace {
 using drivers::fail_errno;
 using drivers::UniqueFd;
 
-constexpr int folder_flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+constexpr int folder_flags = O_RDONLY | os::only_directory | os::no_follow;
 constexpr std::size_t file_bytes_max = 64UL << 20U;
 
 bool lies_in(std::string_view path, std::string_view folder) {
@@ -29,20 +27,20 @@ bool lies_in(std::string_view path, std::string_view folder) {
 
 // Gives a new file to the owner of its directory. That owner is the task's user, who must read it.
 void give_to_owner_of(const UniqueFd& directory, const UniqueFd& made) {
-    struct stat info{};
-    if (::fstat(directory.get(), &info) != 0 || info.st_uid == ::geteuid()) return;
-    (void)!::fchown(made.get(), info.st_uid, info.st_gid);
+    const auto status = os::status_of(directory.get());
+    if (status && status->user != os::own_user())
+        os::set_owner(made.get(), status->user, status->group);
 }
 
 Result<UniqueFd> step_into(const UniqueFd& parent, const std::string& name,
                            const std::string& whole) {
-    const bool made = ::mkdirat(parent.get(), name.c_str(), drivers::private_directory) == 0;
+    const bool made = os::make_directory_at(parent.get(), name, drivers::private_directory);
     if (!made && errno != EEXIST) return fail_errno("create", whole, errno);
-    UniqueFd folder{::openat(parent.get(), name.c_str(), folder_flags)};
+    UniqueFd folder{os::open_at(parent.get(), name, folder_flags)};
     if (!folder.valid()) return fail_errno("open", whole, errno);
     if (made) {
         give_to_owner_of(parent, folder);
-        (void)!::fchmod(folder.get(), drivers::readable_directory);
+        os::set_mode(folder.get(), drivers::readable_directory);
     }
     return folder;
 }
@@ -59,24 +57,20 @@ Result<void> write_new(const UniqueFd& folder, const std::string& name, std::str
     if (auto written = drivers::write_fully(file.get(), bytes, whole); !written) return written;
     give_to_owner_of(folder, file);
     const bool owned = attributes.user || attributes.group;
-    constexpr auto same = static_cast<unsigned>(-1);
-    if (owned &&
-        ::fchown(file.get(), attributes.user.value_or(same), attributes.group.value_or(same)) != 0)
+    if (owned && !os::set_owner(file.get(), attributes.user.value_or(os::same_owner),
+                                attributes.group.value_or(os::same_owner)))
         return fail_errno("give to uid and gid", whole, errno);
-    if (::fchmod(file.get(), attributes.mode) != 0) return fail_errno("set perms of", whole, errno);
-    if (attributes.changed_at) {
-        constexpr std::int64_t second = 1'000'000'000;
-        const std::int64_t at = attributes.changed_at->value();
-        const std::array<timespec, 2> times{{{0, UTIME_OMIT}, {at / second, at % second}}};
-        (void)::futimens(file.get(), times.data());
-    }
+    if (!os::set_mode(file.get(), attributes.mode)) return fail_errno("set perms of", whole, errno);
+    if (attributes.changed_at) os::set_modified(file.get(), *attributes.changed_at);
     return {};
 }
 
 }  // namespace
 
 Result<SafePath> resolve_safe_path(const drivers::AllocDir& directory, const std::string& task,
-                                   std::string_view path, bool is_root) {
+                                   std::string_view given, bool is_root) {
+    const std::string with_slashes = os::with_slashes(std::string{given});
+    std::string_view path = with_slashes;
     const std::string own = directory.task(task);
     std::string from = task;
     if (lies_in(path, directory.path())) {
@@ -95,7 +89,8 @@ Result<SafePath> resolve_safe_path(const drivers::AllocDir& directory, const std
         const std::string part{rest.substr(0, end)};
         rest.remove_prefix(std::min(end + 1, rest.size()));
         if (part.empty() || part == ".") continue;
-        if (part.find('\0') != std::string::npos) return refuse("cannot be the name of a file");
+        if (part.find('\0') != std::string::npos || os::is_reserved_name(part))
+            return refuse("cannot be the name of a file");
         if (part != "..") {
             parts.push_back(part);
         } else if (parts.empty()) {
@@ -118,7 +113,7 @@ Result<SafePath> resolve_safe_path(const drivers::AllocDir& directory, const std
 }
 
 Result<UniqueFd> open_safe_directory(const SafePath& folder) {
-    UniqueFd at{::open(folder.root.c_str(), folder_flags)};
+    UniqueFd at{os::open_file(folder.root, folder_flags)};
     if (!at.valid()) return fail_errno("open", folder.root, errno);
     for (std::string_view rest = folder.path; !rest.empty();) {
         const std::size_t end = std::min(rest.find('/'), rest.size());
@@ -141,24 +136,24 @@ Result<void> write_safe_path(const SafePath& target, std::string_view bytes,
     const std::string made =
         ".drover-" + std::to_string(::getpid()) + "-" + std::to_string(++count);
     auto written = write_new(*folder, made, bytes, attributes, whole);
-    if (written && ::renameat(folder->get(), made.c_str(), folder->get(), name.c_str()) != 0)
+    if (written && !os::rename_at(folder->get(), made, folder->get(), name))
         written = fail_errno("replace", whole, errno);
-    if (!written) (void)::unlinkat(folder->get(), made.c_str(), 0);
+    if (!written) os::remove_at(folder->get(), made);
     return written;
 }
 
 Result<UniqueFd> open_file(const SafePath& target) {
     const std::string whole = target.whole();
-    const UniqueFd root{::open(target.root.c_str(), folder_flags)};
+    const UniqueFd root{os::open_file(target.root, folder_flags)};
     if (!root.valid()) return fail_errno("open", target.root, errno);
     const std::string path = target.path.empty() ? "." : target.path;
-    UniqueFd file = drivers::open_within(root.get(), path, O_RDONLY | O_NONBLOCK, RESOLVE_BENEATH);
+    UniqueFd file{os::open_beneath(root.get(), path, O_RDONLY | os::no_wait)};
     if (!file.valid() && errno == EXDEV)
         return fail(Errc::invalid_argument, whole + ": is a link out of " + target.root);
     if (!file.valid()) return fail_errno("open", whole, errno);
-    struct stat info{};
-    if (::fstat(file.get(), &info) != 0) return fail_errno("read", whole, errno);
-    if (!S_ISREG(info.st_mode)) return fail(Errc::invalid_argument, whole + ": is no plain file");
+    const auto status = os::status_of(file.get());
+    if (!status) return fail_errno("read", whole, errno);
+    if (!status->is_regular()) return fail(Errc::invalid_argument, whole + ": is no plain file");
     return file;
 }
 
@@ -168,7 +163,7 @@ Result<std::string> read_safe_path(const SafePath& target) {
     if (!file) return tl::unexpected{file.error()};
     std::string out;
     for (std::vector<char> part(1U << 16U);;) {
-        const ssize_t got = ::read(file->get(), part.data(), part.size());
+        const ssize_t got = os::read_some(file->get(), part.data(), part.size());
         if (got < 0 && errno == EINTR) continue;
         if (got < 0) return fail_errno("read", whole, errno);
         if (got == 0) return out;

@@ -1,14 +1,13 @@
 // See saved_values.hpp.
 #include "agent/client/templates/saved_values.hpp"
 
-#include <linux/magic.h>
-#include <sys/vfs.h>
-#include <unistd.h>
-
 #include "agent/client/task_dir/safe_path.hpp"
 #include "agent/crypto/cipher.hpp"
 #include "drivers/shared/os/record.hpp"
 #include "engine/jobspec/hcl/digest.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::agent {
 namespace {
@@ -64,9 +63,7 @@ SavedValues load_kept(const SavedValuesFile& file, const char* name) {
 Result<void> save_kept(const SavedValuesFile& file, const char* name, const SavedValues& values) {
     const auto folder = open_safe_directory({file.directory.task(file.task), "secrets"});
     if (!folder) return tl::unexpected{folder.error()};
-    struct statfs system{};
-    const bool is_in_memory =
-        ::fstatfs(folder->get(), &system) == 0 && system.f_type == TMPFS_MAGIC;
+    const bool is_in_memory = os::is_in_memory(folder->get());
     drivers::Record record;
     if (values.secrets && is_in_memory) add_kept_pairs(record, "secret", *values.secrets);
     add_kept_pairs(record, "text", values.env_texts);
@@ -79,9 +76,9 @@ Result<void> save_kept(const SavedValuesFile& file, const char* name, const Save
         saved =
             write_safe_path(kept_place(file, name),
                             secrets::encrypt_bytes(kept_key(file), plain, kept_context(file, name)),
-                            {.user = ::geteuid(), .group = ::getegid()});
+                            {.user = os::own_user(), .group = os::own_group()});
     }
-    if (is_empty || !saved) (void)::unlinkat(folder->get(), name, 0);
+    if (is_empty || !saved) os::remove_at(folder->get(), name);
     return saved;
 }
 

@@ -1,13 +1,13 @@
 // See template_file.hpp.
 #include "agent/client/templates/template_file.hpp"
 
-#include <sys/stat.h>
-
 #include <charconv>
 
 #include "agent/go_template/task_functions.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "io/address_template/template.hpp"
+#include "io/os/file_status.hpp"
+#include "io/os/path.hpp"
 
 namespace drover::agent {
 namespace {
@@ -16,7 +16,7 @@ constexpr std::size_t file_bytes_max = 64UL << 20U;
 
 Result<std::string> read_named(const std::string& path, const TemplateView& view,
                                RenderedTemplate& rendered) {
-    const bool anywhere = view.rules.reads_anywhere && path.starts_with('/');
+    const bool anywhere = view.rules.reads_anywhere && os::is_absolute(path);
     const auto target = resolve_safe_path(view.directory, view.task, path, view.is_root);
     if (target) {
         rendered.files[target->whole()] = file_stamp(target->whole());
@@ -59,11 +59,10 @@ bool is_token_variable(const std::string& name) {
 }  // namespace
 
 std::string file_stamp(const std::string& path) {
-    struct stat info{};
-    if (::stat(path.c_str(), &info) != 0) return "missing";
-    return std::to_string(info.st_dev) + " " + std::to_string(info.st_ino) + " " +
-           std::to_string(info.st_size) + " " + std::to_string(info.st_mtim.tv_sec) + "." +
-           std::to_string(info.st_mtim.tv_nsec);
+    const auto status = os::status_of(path);
+    if (!status) return "missing";
+    return std::to_string(status->device) + " " + std::to_string(status->inode) + " " +
+           std::to_string(status->size) + " " + std::to_string(status->modified.value());
 }
 
 Result<RenderedTemplate> render_template(const schema::Template& block, const TemplateView& view,
@@ -122,12 +121,9 @@ Result<RenderedTemplate> read_rendered_file(const schema::Template& block,
     if (!target) return tl::unexpected{target.error()};
     auto text = read_safe_path(*target);
     if (!text) return tl::unexpected{text.error()};
-    struct stat info{};
-    if (::lstat(target->whole().c_str(), &info) != 0)
-        return fail(Errc::not_found, target->whole() + ": has gone");
-    constexpr std::int64_t second = 1'000'000'000;
-    return RenderedTemplate{
-        std::move(*text), {}, WallTime{info.st_mtim.tv_sec * second + info.st_mtim.tv_nsec}};
+    const auto status = os::status_of(target->whole(), os::no_follow);
+    if (!status) return fail(Errc::not_found, target->whole() + ": has gone");
+    return RenderedTemplate{std::move(*text), {}, status->modified};
 }
 
 Result<void> write_rendered_file(const schema::Template& block, const TemplateView& view,

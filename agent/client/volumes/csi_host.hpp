@@ -12,6 +12,8 @@
 
 namespace drover::agent::volumes {
 
+extern const bool runs_csi_plugins;
+
 class CsiCalls {
 public:
     // It may block on a disk. `on_end` is called once, from any thread, unless stop() comes first.

@@ -3,34 +3,18 @@
 // opened file, not the requested path.
 #include "drivers/shared/alloc_dir/alloc_files.hpp"
 
-#include <dirent.h>
-#include <fcntl.h>
-#include <linux/openat2.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <array>
 #include <cerrno>
-#include <climits>
-#include <limits>
 
 #include "drivers/shared/alloc_dir/content_type.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
 
 namespace drover::drivers {
 namespace {
 
 constexpr std::size_t entries_max = 100'000;
 constexpr std::size_t beginning_bytes = 512;
-
-std::string own_link(const UniqueFd& file) { return "/proc/self/fd/" + std::to_string(file.get()); }
-
-// Returns the real path of an open file, or an empty string if /proc does not report it.
-std::string real_path_of(const UniqueFd& file) {
-    std::array<char, PATH_MAX> name{};
-    const ssize_t size = ::readlink(own_link(file).c_str(), name.data(), name.size());
-    return size > 0 ? std::string{name.data(), static_cast<std::size_t>(size)} : std::string{};
-}
 
 // Matches <task>/secrets, <task>/private and everything under them.
 bool is_secret(std::string_view place) {
@@ -51,6 +35,9 @@ tl::unexpected<Error> cannot_find(const std::string& path, int error) {
     switch (error) {
         case EXDEV:
             return leads_outside(path);
+        case EINVAL:
+            return fail(Errc::invalid_argument,
+                        path + " cannot be the name of a file on this node");
         case ENOSYS:
         case EPERM:
             return fail(Errc::unsupported,
@@ -61,17 +48,19 @@ tl::unexpected<Error> cannot_find(const std::string& path, int error) {
     }
 }
 
-std::string mode_text(mode_t mode) {
+std::string mode_text(const os::FileStatus& status) {
+    using Kind = os::FileStatus::Kind;
+    const unsigned mode = status.mode;
     std::string text;
-    if (S_ISDIR(mode)) text += 'd';
-    if (S_ISLNK(mode)) text += 'L';
-    if (S_ISBLK(mode)) text += 'D';
-    if (S_ISFIFO(mode)) text += 'p';
-    if (S_ISSOCK(mode)) text += 'S';
-    if ((mode & S_ISUID) != 0) text += 'u';
-    if ((mode & S_ISGID) != 0) text += 'g';
-    if (S_ISCHR(mode)) text += "Dc";
-    if ((mode & S_ISVTX) != 0) text += 't';
+    if (status.kind == Kind::directory) text += 'd';
+    if (status.kind == Kind::link) text += 'L';
+    if (status.kind == Kind::block) text += 'D';
+    if (status.kind == Kind::pipe) text += 'p';
+    if (status.kind == Kind::socket) text += 'S';
+    if ((mode & 04000U) != 0) text += 'u';
+    if ((mode & 02000U) != 0) text += 'g';
+    if (status.kind == Kind::character) text += "Dc";
+    if ((mode & 01000U) != 0) text += 't';
     if (text.empty()) text = "-";
     constexpr std::string_view letters = "rwxrwxrwx";
     for (unsigned i = 0; i < letters.size(); ++i)
@@ -79,35 +68,23 @@ std::string mode_text(mode_t mode) {
     return text;
 }
 
-// Clamps timestamps that do not fit into 64-bit nanoseconds.
-std::int64_t nanoseconds_of(const timespec& time) {
-    constexpr std::int64_t second = 1'000'000'000;
-    constexpr std::int64_t seconds_max = std::numeric_limits<std::int64_t>::max() / second - 1;
-    return std::clamp<std::int64_t>(time.tv_sec, -seconds_max, seconds_max) * second + time.tv_nsec;
-}
-
-// Reopens the file behind an O_PATH descriptor, even if another file has taken its name since.
-UniqueFd open_plain(const UniqueFd& place) {
-    return UniqueFd{::open(own_link(place).c_str(), O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC)};
-}
-
 std::string beginning_of(const UniqueFd& place) {
-    const UniqueFd file = open_plain(place);
+    const UniqueFd file{os::reopen_for_reading(place.get())};
     std::string bytes(beginning_bytes, '\0');
-    const ssize_t size = file.valid() ? ::pread(file.get(), bytes.data(), bytes.size(), 0) : 0;
+    const ssize_t size = file.valid() ? os::read_at(file.get(), bytes.data(), bytes.size(), 0) : 0;
     bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
     return bytes;
 }
 
 Result<FileInfo> describe(const UniqueFd& place, std::string name) {
-    struct stat found{};
-    if (::fstat(place.get(), &found) != 0) return fail_errno("cannot examine", name, errno);
+    const auto found = os::status_of(place.get());
+    if (!found) return fail_errno("cannot examine", name, errno);
     FileInfo info;
-    info.is_directory = S_ISDIR(found.st_mode);
-    info.size_bytes = found.st_size;
-    info.mode = mode_text(found.st_mode);
-    info.modified_ns = nanoseconds_of(found.st_mtim);
-    if (S_ISREG(found.st_mode)) info.content_type = content_type_of(name, beginning_of(place));
+    info.is_directory = found->is_directory();
+    info.size_bytes = found->size;
+    info.mode = mode_text(*found);
+    info.modified_ns = found->modified.value();
+    if (found->is_regular()) info.content_type = content_type_of(name, beginning_of(place));
     info.name = std::move(name);
     return info;
 }
@@ -117,18 +94,19 @@ Result<FileInfo> describe(const UniqueFd& place, std::string name) {
 Result<AllocFile> AllocFile::find(const std::string& alloc_dir, const std::string& path) {
     if (path.find('\0') != std::string::npos)
         return fail(Errc::invalid_argument, "the path must not contain a NUL character");
-    const UniqueFd root{::open(alloc_dir.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
+    const UniqueFd root{
+        os::open_file(alloc_dir, os::only_path | os::only_directory | os::no_follow)};
     if (!root.valid()) return fail_errno("cannot open", alloc_dir, errno);
     const std::size_t start = path.find_first_not_of('/');
     const std::string within = start == std::string::npos ? "." : path.substr(start);
-    UniqueFd found = open_within(root.get(), within, O_PATH, RESOLVE_BENEATH | RESOLVE_NO_XDEV);
+    UniqueFd found{os::open_beneath(root.get(), within, os::only_path, os::Steps::no_mounts)};
     // A secrets directory may be a separate mount. Resolve across mounts, so that the error can say
     // that the file is secret.
     const bool is_elsewhere = !found.valid() && errno == EXDEV;
-    if (is_elsewhere) found = open_within(root.get(), within, O_PATH, RESOLVE_BENEATH);
+    if (is_elsewhere) found.reset(os::open_beneath(root.get(), within, os::only_path));
     if (!found.valid()) return cannot_find(path, is_elsewhere ? EXDEV : errno);
-    const std::string top = real_path_of(root);
-    const std::string place = real_path_of(found);
+    const std::string top = os::path_of(root.get());
+    const std::string place = os::path_of(found.get());
     if (top.empty() || (place != top && !place.starts_with(top + "/"))) return leads_outside(path);
     if (place != top && is_secret(std::string_view{place}.substr(top.size() + 1)))
         return fail(Errc::permission_denied, "Reading secret file prohibited: " + path);
@@ -137,47 +115,39 @@ Result<AllocFile> AllocFile::find(const std::string& alloc_dir, const std::strin
 }
 
 Result<FileInfo> AllocFile::info() const {
-    const std::string place = real_path_of(path_fd_);
+    const std::string place = os::path_of(path_fd_.get());
     return describe(path_fd_, place.substr(place.rfind('/') + 1));
 }
 
 Result<FileListing> AllocFile::list() const {
-    UniqueFd directory{::openat(path_fd_.get(), ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-    if (!directory.valid() && errno == ENOTDIR)
+    auto listed = os::names_in(path_fd_.get(), entries_max + 1);
+    if (!listed && errno == ENOTDIR)
         return fail(Errc::invalid_argument, path_ + " is not a directory");
-    if (!directory.valid()) return fail_errno("cannot open", path_, errno);
-    DIR* const entries = ::fdopendir(directory.get());
-    if (entries == nullptr) return fail_errno("cannot list", path_, errno);
-    directory.release();  // closedir() closes the descriptor
-    std::vector<std::string> names;
-    while (const dirent* entry = ::readdir(entries)) {
-        if (is_plain_name(entry->d_name)) names.emplace_back(entry->d_name);
-        if (names.size() > entries_max) break;
-    }
-    ::closedir(entries);
+    if (!listed) return fail_errno("cannot open", path_, errno);
+    std::vector<std::string> names = std::move(*listed);
     if (names.size() > entries_max) {
         return fail(Errc::unsupported, path_ + " holds more than " + std::to_string(entries_max) +
                                            " files, too many to list; ask for one by its name");
     }
+    std::erase_if(names, [](const std::string& name) { return !is_plain_name(name); });
     std::sort(names.begin(), names.end());
-    return FileListing{UniqueFd{::openat(path_fd_.get(), ".", O_PATH | O_CLOEXEC)},
-                       std::move(names)};
+    return FileListing{UniqueFd{os::open_at(path_fd_.get(), ".", os::only_path)}, std::move(names)};
 }
 
 Result<FileReader> AllocFile::read(const Range& range) const {
     if (range.offset < 0 || range.limit.value_or(0) < 0)
         return fail(Errc::invalid_argument, "offset and limit must not be negative");
-    struct stat found{};
-    if (::fstat(path_fd_.get(), &found) != 0) return fail_errno("cannot examine", path_, errno);
-    if (S_ISDIR(found.st_mode))
+    const auto found = os::status_of(path_fd_.get());
+    if (!found) return fail_errno("cannot examine", path_, errno);
+    if (found->is_directory())
         return fail(Errc::invalid_argument, path_ + " is a directory; list it instead");
-    if (!S_ISREG(found.st_mode)) {
-        return fail(Errc::invalid_argument, path_ + " is not a regular file (" +
-                                                mode_text(found.st_mode) + ") and is not opened");
+    if (!found->is_regular()) {
+        return fail(Errc::invalid_argument,
+                    path_ + " is not a regular file (" + mode_text(*found) + ") and is not opened");
     }
-    UniqueFd file = open_plain(path_fd_);
+    UniqueFd file{os::reopen_for_reading(path_fd_.get())};
     if (!file.valid()) return fail_errno("cannot open", path_, errno);
-    const std::int64_t size = found.st_size;
+    const std::int64_t size = found->size;
     const std::int64_t skipped = std::min(range.offset, size);
     const std::int64_t start = range.from_end ? size - skipped : skipped;
     if (range.follow) return FileReader{std::move(file), start, std::nullopt};
@@ -188,8 +158,7 @@ Result<FileReader> AllocFile::read(const Range& range) const {
 std::optional<FileInfo> FileListing::next() {
     while (at_ < names_.size()) {
         std::string& name = names_[at_++];
-        const UniqueFd one{
-            ::openat(directory_.get(), name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC)};
+        const UniqueFd one{os::open_at(directory_.get(), name, os::only_path | os::no_follow)};
         if (!one.valid()) continue;  // deleted since it was listed
         if (auto info = describe(one, std::move(name))) return std::move(*info);
     }
@@ -198,9 +167,9 @@ std::optional<FileInfo> FileListing::next() {
 
 Result<std::optional<FilePart>> FileReader::next(std::size_t size_bytes_max) {
     FilePart part;
-    struct stat now{};
-    if (::fstat(file_.get(), &now) != 0) return fail_errno("cannot examine", "the file", errno);
-    if (!end_ && now.st_size < offset_) {
+    const auto now = os::status_of(file_.get());
+    if (!now) return fail_errno("cannot examine", "the file", errno);
+    if (!end_ && now->size < offset_) {
         offset_ = 0;
         part.event = "file truncated";
     }
@@ -210,13 +179,13 @@ Result<std::optional<FilePart>> FileReader::next(std::size_t size_bytes_max) {
     part.bytes.resize(static_cast<std::size_t>(wanted));
     ssize_t count = 0;
     do {
-        count = ::pread(file_.get(), part.bytes.data(), part.bytes.size(), offset_);
+        count = os::read_at(file_.get(), part.bytes.data(), part.bytes.size(), offset_);
     } while (count < 0 && errno == EINTR);
     if (count < 0) return fail_errno("cannot read", "the file", errno);
     part.bytes.resize(static_cast<std::size_t>(count));
     offset_ += count;
     if (count > 0 || !part.event.empty()) return part;
-    if (end_ || now.st_nlink > 0 || deleted_) return std::nullopt;
+    if (end_ || now->links > 0 || deleted_) return std::nullopt;
     deleted_ = true;
     part.event = "file deleted";
     return part;

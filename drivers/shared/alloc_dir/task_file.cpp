@@ -1,31 +1,30 @@
 // See task_file.hpp.
 #include "drivers/shared/alloc_dir/task_file.hpp"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <cerrno>
 
 #include "drivers/shared/os/posix.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::drivers {
 namespace {
 
-constexpr int folder_flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+constexpr int folder_flags = O_RDONLY | os::only_directory | os::no_follow;
 
 // The directory belongs to the user that the task runs as, who is the one to read it.
 void give_to_owner_of(const UniqueFd& directory, const UniqueFd& made) {
-    struct stat info {};
-    if (::fstat(directory.get(), &info) != 0 || info.st_uid == ::geteuid()) return;
-    (void)!::fchown(made.get(), info.st_uid, info.st_gid);
+    const auto status = os::status_of(directory.get());
+    if (status && status->user != os::own_user())
+        os::set_owner(made.get(), status->user, status->group);
 }
 
 Result<UniqueFd> open_folder(const UniqueFd& parent, const std::string& name,
                              const std::string& whole) {
-    const bool made = ::mkdirat(parent.get(), name.c_str(), private_directory) == 0;
+    const bool made = os::make_directory_at(parent.get(), name, private_directory);
     if (!made && errno != EEXIST) return fail_errno("create", whole, errno);
-    UniqueFd folder{::openat(parent.get(), name.c_str(), folder_flags)};
+    UniqueFd folder{os::open_at(parent.get(), name, folder_flags)};
     if (!folder.valid()) return fail_errno("open", whole, errno);
     if (made) give_to_owner_of(parent, folder);
     return folder;
@@ -33,7 +32,7 @@ Result<UniqueFd> open_folder(const UniqueFd& parent, const std::string& name,
 
 Result<void> write_in(const UniqueFd& folder, const std::string& name, std::string_view bytes,
                       const std::string& whole) {
-    if (::unlinkat(folder.get(), name.c_str(), 0) != 0 && errno != ENOENT) {
+    if (!os::remove_at(folder.get(), name) && errno != ENOENT) {
         return fail_errno("replace", whole, errno);
     }
     const UniqueFd file = open_private(folder.get(), name, O_WRONLY | O_EXCL);
@@ -47,7 +46,7 @@ Result<void> write_in(const UniqueFd& folder, const std::string& name, std::stri
 Result<void> write_task_file(const std::string& directory, std::string_view path,
                              std::string_view bytes) {
     const std::string whole = directory + "/" + std::string{path};
-    UniqueFd folder{::open(directory.c_str(), folder_flags)};
+    UniqueFd folder{os::open_file(directory, folder_flags)};
     if (!folder.valid()) return fail_errno("open", directory, errno);
     while (true) {
         const std::size_t slash = path.find('/');

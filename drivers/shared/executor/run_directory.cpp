@@ -1,15 +1,9 @@
 #include "drivers/shared/executor/run_directory.hpp"
 
-#include <fcntl.h>
-#include <sys/socket.h>
-#include <sys/stat.h>
-#include <sys/un.h>
-#include <unistd.h>
-
 #include <cerrno>
-#include <cstring>
 
 #include "drivers/shared/os/record.hpp"
+#include "io/os/directory.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -19,8 +13,7 @@ constexpr const char* executor_file = "executor";
 constexpr const char* task_file = "task";
 constexpr const char* exit_file = "exit";
 constexpr const char* reserved_file = "exit.reserved";
-constexpr off_t reserved_size = 4096;
-constexpr const char* socket_file = "control";
+constexpr std::int64_t reserved_size = 4096;
 
 void add_process(Record& record, const ProcessId& process) {
     record.add("pid", std::int64_t{process.pid});
@@ -41,44 +34,16 @@ std::optional<Record> load(const std::string& path) {
     return record ? std::optional{*record} : std::nullopt;
 }
 
-struct ::flock whole_file_lock() {
-    struct ::flock lock{};
-    lock.l_type = F_WRLCK;
-    lock.l_whence = SEEK_SET;
-    return lock;
-}
-
-// A socket's name holds about a hundred bytes, less than many directories need. The directory is
-// opened first, and the name goes through its descriptor.
-struct SocketName {
-    UniqueFd directory;
-    sockaddr_un address{};
-};
-
-Result<SocketName> socket_name(const std::string& directory) {
-    SocketName name;
-    name.directory.reset(::open(directory.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-    if (!name.directory.valid()) return fail_errno("cannot open", directory, errno);
-    name.address.sun_family = AF_UNIX;
-    const std::string path =
-        "/proc/self/fd/" + std::to_string(name.directory.get()) + "/" + socket_file;
-    std::memcpy(name.address.sun_path, path.c_str(), path.size() + 1);
-    return name;
-}
-
 }  // namespace
 
 bool RunDirectory::exists() const { return ::access(path_.c_str(), F_OK) == 0; }
 
 Result<UniqueFd> RunDirectory::lock() {
     const std::string path = file(executor_file);
-    UniqueFd held = open_private(AT_FDCWD, path, O_RDWR);
+    UniqueFd held = open_private(os::working_directory, path, O_RDWR);
     if (!held.valid()) return fail_errno("cannot open", path, errno);
-    auto lock = whole_file_lock();
-    // An open-file-description lock, because another description can ask about it without ever
-    // holding it: a driver that looks must not keep an executor from starting.
-    if (::fcntl(held.get(), F_OFD_SETLK, &lock) == 0) return held;
-    if (errno != EAGAIN && errno != EACCES) return fail_errno("cannot lock", path, errno);
+    if (os::try_lock(held.get(), os::Lock::exclusive)) return held;
+    if (errno != EAGAIN) return fail_errno("cannot lock", path, errno);
     return fail(Errc::conflict, path + " is locked: this attempt is being run already");
 }
 
@@ -88,7 +53,7 @@ Result<void> RunDirectory::store_executor(int lock_fd) const {
     Record record;
     add_process(record, *self);
     // In place: the lock is on this file, and replacing the file would leave the lock behind.
-    if (::ftruncate(lock_fd, 0) != 0) return fail_errno("cannot write", path_, errno);
+    if (!os::resize_file(lock_fd, 0)) return fail_errno("cannot write", path_, errno);
     return write_fully(lock_fd, record.encode(), file(executor_file));
 }
 
@@ -104,10 +69,10 @@ Result<void> RunDirectory::store_task(const TaskRecord& task) const {
 
 Result<void> RunDirectory::reserve_exit() const {
     const std::string path = file(reserved_file);
-    const UniqueFd room = open_private(AT_FDCWD, path, O_WRONLY);
+    const UniqueFd room = open_private(os::working_directory, path, O_WRONLY);
     if (!room.valid()) return fail_errno("cannot create", path, errno);
-    const int error = ::posix_fallocate(room.get(), 0, reserved_size);
-    if (error != 0) return fail_errno("cannot reserve room for", path, error);
+    if (!os::reserve_space(room.get(), reserved_size))
+        return fail_errno("cannot reserve room for", path, errno);
     return {};
 }
 
@@ -120,40 +85,23 @@ Result<void> RunDirectory::store_exit(const TaskExit& exit) const {
     record.add("finished_at", exit.finished_at.value());
     const std::string bytes = record.encode();
     const std::string path = file(reserved_file);
-    const UniqueFd room{::open(path.c_str(), O_WRONLY | O_NOFOLLOW | O_CLOEXEC)};
+    const UniqueFd room{os::open_file(path, O_WRONLY | os::no_follow)};
     if (!room.valid()) return replace_file(path_, exit_file, bytes, Durability::power_loss);
     if (auto written = write_fully(room.get(), bytes, path); !written) return written;
-    if (::ftruncate(room.get(), static_cast<off_t>(bytes.size())) != 0 ||
-        ::fsync(room.get()) != 0 || ::rename(path.c_str(), file(exit_file).c_str()) != 0) {
+    if (!os::resize_file(room.get(), static_cast<std::int64_t>(bytes.size())) ||
+        !os::sync_file(room.get()) || !os::rename_file(path, file(exit_file))) {
         return fail_errno("cannot store", path, errno);
     }
-    const UniqueFd directory{::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-    if (!directory.valid() || ::fsync(directory.get()) != 0) {
+    const UniqueFd directory{os::open_file(path_, O_RDONLY | os::only_directory)};
+    if (!directory.valid() || !os::sync_file(directory.get())) {
         return fail_errno("cannot sync", path_, errno);
     }
     return {};
 }
 
-Result<UniqueFd> RunDirectory::listen() const {
-    auto name = socket_name(path_);
-    if (!name) return tl::unexpected{name.error()};
-    UniqueFd listener{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
-    if (!listener.valid()) return fail_errno("cannot create a socket for", path_, errno);
-    ::unlinkat(name->directory.get(), socket_file, 0);
-    const auto* address = reinterpret_cast<const sockaddr*>(&name->address);
-    if (::bind(listener.get(), address, sizeof(sockaddr_un)) != 0 ||
-        ::fchmodat(name->directory.get(), socket_file, private_file, 0) != 0 ||
-        ::listen(listener.get(), 16) != 0) {
-        return fail_errno("cannot listen in", path_, errno);
-    }
-    return listener;
-}
-
 bool RunDirectory::executor_lives() const {
-    const UniqueFd looked_at{::open(file(executor_file).c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC)};
-    if (!looked_at.valid()) return false;
-    auto lock = whole_file_lock();
-    return ::fcntl(looked_at.get(), F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+    const UniqueFd looked_at{os::open_file(file(executor_file), O_RDWR | os::no_follow)};
+    return looked_at.valid() && os::is_locked(looked_at.get());
 }
 
 std::optional<ProcessId> RunDirectory::executor() const {
@@ -174,18 +122,6 @@ std::optional<TaskExit> RunDirectory::exit() const {
     return TaskExit{static_cast<int>(record->number("exit_code")),
                     static_cast<int>(record->number("signal")), record->number("oom_killed") != 0,
                     std::string{record->text("error")}, WallTime{record->number("finished_at")}};
-}
-
-Result<UniqueFd> RunDirectory::connect() const {
-    auto name = socket_name(path_);
-    if (!name) return tl::unexpected{name.error()};
-    UniqueFd connection{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)};
-    if (!connection.valid()) return fail_errno("cannot create a socket for", path_, errno);
-    const auto* address = reinterpret_cast<const sockaddr*>(&name->address);
-    if (::connect(connection.get(), address, sizeof(sockaddr_un)) != 0) {
-        return fail_errno("cannot reach the executor in", path_, errno);
-    }
-    return connection;
 }
 
 }  // namespace drover::drivers

@@ -6,7 +6,8 @@
 //     task           who the task's main process is
 //     exit           how it ended; written once, synced, after the last byte of its logs
 //     exit.reserved  the room for it until then: a task may fill the disk
-//     control        the executor's socket
+//     control        the executor's socket, on Linux
+//     order          the encrypted TaskOrder, on Windows, for `alloc exec`
 //     executor.log   what went wrong inside the executor
 //
 // The lock, not a pid, tells whether an executor lives: the kernel drops it with its owner.

@@ -30,6 +30,8 @@ struct FingerprintOptions {
     std::int64_t disk_free_mib = 0;
 };
 
+constexpr std::int64_t fallback_speed_mbits = 1000;
+
 struct NetworkInterface {
     std::string device;
     std::string mac;
@@ -67,7 +69,6 @@ struct CpuInfo {
     double mhz = 0;
 };
 CpuInfo parse_cpuinfo(std::string_view text);
-std::int64_t parse_meminfo_total_bytes(std::string_view text);
 // KEY=value lines, with or without quotes.
 std::map<std::string, std::string> parse_os_release(std::string_view text);
 // The device of the default route with the lowest metric; empty when there is none.

@@ -1,14 +1,12 @@
 #include "drivers/shared/fingerprint/fingerprint_cpu.hpp"
 
-#include <sched.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <atomic>
 #include <cmath>
 #include <iterator>
+#include <thread>
 
-#include "drivers/shared/os/kernel_file.hpp"
+#include "drivers/shared/fingerprint/machine.hpp"
 #include "engine/base/ranges.hpp"
 
 namespace drover::drivers {
@@ -40,16 +38,15 @@ Cores ids_of(const std::vector<Core>& cores) {
 // What the kernel does not tell of a core, its frequency above all, is taken from what it tells of
 // the processor.
 Topology whole_topology(NodeFacts& facts) {
-    Topology topology = read_topology("/sys");
+    Topology topology = machine_topology();
     if (topology.cores.empty()) {
-        const auto count =
-            static_cast<std::uint32_t>(std::max(::sysconf(_SC_NPROCESSORS_ONLN), 1L));
+        const std::uint32_t count = std::max(std::thread::hardware_concurrency(), 1U);
         for (std::uint32_t id = 0; id < count; ++id) {
             topology.cores.emplace_back();
             topology.cores.back().id = id;
         }
     }
-    const auto info = parse_cpuinfo(read_file("/proc/cpuinfo", 16U << 20U).value_or(""));
+    const auto info = processor_info();
     if (!info.model.empty()) facts.attributes["cpu.modelname"] = info.model;
     const std::int64_t mhz = info.mhz >= 1 && info.mhz < 1e6 ? std::llround(info.mhz) : 0;
     bool guessed = false;
@@ -77,18 +74,6 @@ Cores named(const char* option, const std::string& ranges, const Cores& all, Nod
     return both(wanted, all);
 }
 
-// Nobody gives what it does not have: an agent that is kept to some cores offers no others.
-Cores open_to_this_process(const Cores& all) {
-    std::vector<cpu_set_t> mask(64);
-    const std::size_t size = mask.size() * sizeof(cpu_set_t);
-    if (::sched_getaffinity(0, size, mask.data()) != 0) return all;
-    Cores open;
-    for (const std::uint32_t core : all) {
-        if (CPU_ISSET_S(core, size, mask.data())) open.push_back(core);
-    }
-    return open;
-}
-
 void divide_cores(const FingerprintOptions& options, NodeFacts& facts) {
     const Cores all = ids_of(facts.topology.cores);
     facts.reserved_cores = named("client.reserved.cores", options.reserved_cores, all, facts);
@@ -97,7 +82,7 @@ void divide_cores(const FingerprintOptions& options, NodeFacts& facts) {
             ? all
             : named("client.reservable_cores", options.reservable_cores, all, facts);
     facts.reservable_cores =
-        open_to_this_process(without(facts.reservable_cores, facts.reserved_cores));
+        assignable_cores(without(facts.reservable_cores, facts.reserved_cores));
     // A core that is kept for the system is kept with all that it can do.
     std::int64_t mhz = 0;
     for (const Core& core : facts.topology.cores) {

@@ -56,17 +56,6 @@ CpuInfo parse_cpuinfo(std::string_view text) {
     return info;
 }
 
-std::int64_t parse_meminfo_total_bytes(std::string_view text) {
-    std::int64_t total = 0;
-    each_line(text, [&](std::string_view line) {
-        const auto fields = fields_of(line);
-        if (fields.size() >= 2 && fields[0] == "MemTotal:") {
-            total = number_of<std::int64_t>(fields[1]) * 1024;
-        }
-    });
-    return total;
-}
-
 std::map<std::string, std::string> parse_os_release(std::string_view text) {
     std::map<std::string, std::string> values;
     each_line(text, [&](std::string_view line) {

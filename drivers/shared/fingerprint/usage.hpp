@@ -74,6 +74,8 @@ struct CoreTicks {
     std::string name;
     std::uint64_t user = 0, system = 0, idle = 0;
 };
+// Their unit is that of seconds_of_ticks().
+[[nodiscard]] std::vector<CoreTicks> core_ticks();
 // Every "cpuN" line of /proc/stat, not their sum.
 std::vector<CoreTicks> parse_core_ticks(std::string_view text);
 

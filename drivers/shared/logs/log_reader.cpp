@@ -1,12 +1,9 @@
 #include "drivers/shared/logs/log_reader.hpp"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <cerrno>
 
 #include "drivers/shared/logs/log_rotator.hpp"
+#include "io/os/file_status.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -28,10 +25,9 @@ Result<std::vector<LogFile>> list_log_files(const std::string& log_dir, const st
     std::vector<LogFile> files;
     for (const std::uint64_t number : *numbers) {
         const std::string name = prefix + "." + std::to_string(number);
-        struct stat info{};
+        const auto status = os::status_of(log_dir + "/" + name, os::no_follow);
         // What the task planted here instead of a file is no log; what vanished was rotated away.
-        if (::lstat((log_dir + "/" + name).c_str(), &info) != 0) continue;
-        if (S_ISREG(info.st_mode)) files.push_back({name, number, info.st_size});
+        if (status && status->is_regular()) files.push_back({name, number, status->size});
     }
     return files;
 }
@@ -71,12 +67,11 @@ Result<LogReader> LogReader::open(const std::string& log_dir, const std::string&
 
 Result<void> LogReader::open_file(std::uint64_t number, std::int64_t offset) {
     const std::string path = log_dir_ + "/" + prefix_ + "." + std::to_string(number);
-    constexpr int flags = O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC;
-    UniqueFd file{::open(path.c_str(), flags)};
+    UniqueFd file{os::open_file(path, O_RDONLY | os::no_follow | os::no_wait)};
     if (!file.valid()) return fail_errno("cannot open log file", path, errno);
-    struct stat info{};
-    if (::fstat(file.get(), &info) != 0) return fail_errno("cannot examine", path, errno);
-    if (!S_ISREG(info.st_mode)) return fail(Errc::conflict, path + " is no plain file");
+    const auto status = os::status_of(file.get());
+    if (!status) return fail_errno("cannot examine", path, errno);
+    if (!status->is_regular()) return fail(Errc::conflict, path + " is no plain file");
     file_ = std::move(file);
     number_ = number;
     offset_ = offset;
@@ -86,9 +81,9 @@ Result<void> LogReader::open_file(std::uint64_t number, std::int64_t offset) {
 Result<std::optional<LogChunk>> LogReader::read(std::size_t size_bytes_max) {
     LogChunk chunk;
     chunk.file = prefix_ + "." + std::to_string(number_);
-    struct stat info{};
-    if (::fstat(file_.get(), &info) != 0) return fail_errno("cannot examine", chunk.file, errno);
-    if (info.st_size < offset_) {
+    const auto status = os::status_of(file_.get());
+    if (!status) return fail_errno("cannot examine", chunk.file, errno);
+    if (status->size < offset_) {
         offset_ = 0;
         chunk.truncated = true;
     }
@@ -96,7 +91,7 @@ Result<std::optional<LogChunk>> LogReader::read(std::size_t size_bytes_max) {
     chunk.bytes.resize(size_bytes_max);
     ssize_t count = 0;
     do {
-        count = ::pread(file_.get(), chunk.bytes.data(), size_bytes_max, offset_);
+        count = os::read_at(file_.get(), chunk.bytes.data(), size_bytes_max, offset_);
     } while (count < 0 && errno == EINTR);
     if (count < 0) return fail_errno("cannot read", chunk.file, errno);
     chunk.bytes.resize(static_cast<std::size_t>(count));

@@ -1,22 +1,19 @@
 #include "drivers/shared/logs/log_rotator.hpp"
 
-#include <dirent.h>
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <cerrno>
 #include <charconv>
+
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
 
 namespace drover::drivers {
 
 Result<std::vector<std::uint64_t>> log_file_numbers(const std::string& directory,
                                                     const std::string& prefix) {
-    DIR* listing = ::opendir(directory.c_str());
-    if (listing == nullptr) return fail_errno("cannot list", directory, errno);
+    const auto names = os::names_in(directory);
+    if (!names) return fail_errno("cannot list", directory, errno);
     std::vector<std::uint64_t> numbers;
-    while (const dirent* entry = ::readdir(listing)) {
-        std::string_view name = entry->d_name;
+    for (std::string_view name : *names) {
         if (!name.starts_with(prefix + ".")) continue;
         name.remove_prefix(prefix.size() + 1);
         std::uint64_t number = 0;
@@ -27,7 +24,6 @@ Result<std::vector<std::uint64_t>> log_file_numbers(const std::string& directory
             numbers.push_back(number);
         }
     }
-    ::closedir(listing);
     std::sort(numbers.begin(), numbers.end());
     return numbers;
 }
@@ -52,16 +48,16 @@ Result<void> LogRotator::open() {
 Result<void> LogRotator::open_file(std::uint64_t number) {
     const std::string path = directory_ + "/" + prefix_ + "." + std::to_string(number);
     // Neither a link nor a pipe that the task may have planted is opened for writing.
-    UniqueFd file = open_private(AT_FDCWD, path, O_WRONLY | O_APPEND | O_NONBLOCK);
+    UniqueFd file = open_private(os::working_directory, path, O_WRONLY | O_APPEND | os::no_wait);
     if (!file.valid()) return fail_errno("cannot open log file", path, errno);
-    struct stat info{};
-    if (::fstat(file.get(), &info) != 0) return fail_errno("cannot examine", path, errno);
-    if (!S_ISREG(info.st_mode) || info.st_nlink > 1) {
+    const auto status = os::status_of(file.get());
+    if (!status) return fail_errno("cannot examine", path, errno);
+    if (!status->is_regular() || status->links > 1) {
         return fail(Errc::conflict, path + " is no plain file of its own; remove it");
     }
     file_ = std::move(file);
     number_ = number;
-    written_bytes_ = info.st_size;
+    written_bytes_ = status->size;
     return {};
 }
 
@@ -70,7 +66,7 @@ void LogRotator::remove_old_files() {
     if (!numbers) return;
     const auto kept = static_cast<std::size_t>(limits_.files_max);
     for (std::size_t i = 0; i + kept < numbers->size(); ++i) {
-        ::unlink((directory_ + "/" + prefix_ + "." + std::to_string((*numbers)[i])).c_str());
+        os::remove_file(directory_ + "/" + prefix_ + "." + std::to_string((*numbers)[i]));
     }
 }
 

@@ -1,7 +1,9 @@
 #include "drivers/shared/os/host_environment.hpp"
 
-#include <fnmatch.h>
-#include <unistd.h>
+#include <algorithm>
+
+#include "io/os/path.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::drivers {
 
@@ -27,7 +29,7 @@ const std::vector<std::string>& default_environment_denylist() {
 Environment filter_environment(Environment environment, const std::vector<std::string>& denylist) {
     std::erase_if(environment, [&](const auto& variable) {
         return std::any_of(denylist.begin(), denylist.end(), [&](const std::string& glob) {
-            return ::fnmatch(glob.c_str(), variable.first.c_str(), 0) == 0;
+            return os::matches_glob(glob, variable.first);
         });
     });
     std::sort(environment.begin(), environment.end());
@@ -36,8 +38,7 @@ Environment filter_environment(Environment environment, const std::vector<std::s
 
 Environment host_environment(const std::vector<std::string>& denylist) {
     Environment environment;
-    for (char** entry = ::environ; entry != nullptr && *entry != nullptr; ++entry) {
-        const std::string variable = *entry;
+    for (const std::string& variable : os::own_environment()) {
         const std::size_t equals = variable.find('=');
         if (equals == std::string::npos || equals == 0) continue;
         environment.emplace_back(variable.substr(0, equals), variable.substr(equals + 1));

@@ -1,14 +1,11 @@
 #include "drivers/shared/os/posix.hpp"
 
-#include <fcntl.h>
-#include <linux/openat2.h>
-#include <sys/stat.h>
-#include <sys/syscall.h>
-#include <unistd.h>
-
 #include <cerrno>
-#include <ctime>
-#include <system_error>
+#include <chrono>
+
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
+#include "io/os/path.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -38,7 +35,7 @@ void UniqueFd::reset(int fd) {
     fd_ = fd;
 }
 
-std::string errno_text(int error) { return std::generic_category().message(error); }
+std::string errno_text(int error) { return os::error_text(error); }
 
 tl::unexpected<Error> fail_errno(std::string_view what, std::string_view path, int error) {
     std::string message{what};
@@ -50,12 +47,12 @@ tl::unexpected<Error> fail_errno(std::string_view what, std::string_view path, i
 }
 
 Result<std::string> read_file(const std::string& path, std::size_t size_max) {
-    const UniqueFd file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+    const UniqueFd file{os::open_file(path, O_RDONLY)};
     if (!file.valid()) return fail_errno("cannot open", path, errno);
     std::string content;
     std::array<char, 16384> buffer;
     while (true) {
-        const ssize_t count = ::read(file.get(), buffer.data(), buffer.size());
+        const ssize_t count = os::read_some(file.get(), buffer.data(), buffer.size());
         if (count < 0 && errno == EINTR) continue;
         if (count < 0) return fail_errno("cannot read", path, errno);
         if (count == 0) return content;
@@ -69,7 +66,7 @@ Result<std::string> read_file(const std::string& path, std::size_t size_max) {
 
 Result<void> write_fully(int fd, std::string_view bytes, std::string_view path) {
     while (!bytes.empty()) {
-        const ssize_t count = ::write(fd, bytes.data(), bytes.size());
+        const ssize_t count = os::write_some(fd, bytes.data(), bytes.size());
         if (count < 0 && errno == EINTR) continue;
         if (count < 0) return fail_errno("cannot write", path, errno);
         bytes.remove_prefix(static_cast<std::size_t>(count));
@@ -78,28 +75,13 @@ Result<void> write_fully(int fd, std::string_view bytes, std::string_view path) 
 }
 
 UniqueFd open_private(int directory, const std::string& name, int flags) {
-    UniqueFd file{
-        ::openat(directory, name.c_str(), flags | O_CREAT | O_NOFOLLOW | O_CLOEXEC, private_file)};
-    struct stat info {};
+    UniqueFd file{os::open_at(directory, name, flags | O_CREAT | os::no_follow, private_file)};
+    const auto status = file.valid() ? os::status_of(file.get()) : std::nullopt;
     // Another name of it may lie anywhere: a task can plant one.
-    if (file.valid() && ::fstat(file.get(), &info) == 0 && S_ISREG(info.st_mode) &&
-        info.st_nlink == 1 && (info.st_mode & 0077U) != 0) {
-        (void)!::fchmod(file.get(), private_file);
+    if (status && status->is_regular() && status->links == 1 && (status->mode & 0077U) != 0) {
+        os::set_mode(file.get(), private_file);
     }
     return file;
-}
-
-UniqueFd open_within(int directory, const std::string& path, int flags, std::uint64_t resolve) {
-    open_how how{};
-    how.flags = static_cast<std::uint64_t>(flags | O_CLOEXEC);
-    how.resolve = resolve | RESOLVE_NO_MAGICLINKS;
-    constexpr int tries_max = 100;
-    long opened = -1;
-    for (int tries = 0; tries < tries_max; ++tries) {
-        opened = ::syscall(SYS_openat2, directory, path.c_str(), &how, sizeof how);
-        if (opened >= 0 || (errno != EAGAIN && errno != EINTR)) break;
-    }
-    return UniqueFd{static_cast<int>(opened)};
 }
 
 namespace {
@@ -109,14 +91,14 @@ Result<UniqueFd> make_and_open(const std::string& path) {
     for (std::size_t slash = path.find('/', 1); slash != std::string::npos;
          slash = path.find('/', slash + 1)) {
         const std::string parent = path.substr(0, slash);
-        if (::mkdir(parent.c_str(), private_directory) != 0 && errno != EEXIST) {
+        if (!os::make_directory(parent, private_directory) && errno != EEXIST) {
             return fail_errno("cannot create directory", parent, errno);
         }
     }
-    if (::mkdir(path.c_str(), private_directory) != 0 && errno != EEXIST) {
+    if (!os::make_directory(path, private_directory) && errno != EEXIST) {
         return fail_errno("cannot create directory", path, errno);
     }
-    UniqueFd made{::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
+    UniqueFd made{os::open_file(path, O_RDONLY | os::only_directory | os::no_follow)};
     if (!made.valid()) return fail_errno("cannot open directory", path, errno);
     return made;
 }
@@ -132,10 +114,10 @@ Result<void> make_directories(const std::string& path) {
 Result<void> make_directories(const std::string& path, unsigned mode) {
     const auto made = make_and_open(path);
     if (!made) return tl::unexpected{made.error()};
-    struct stat info{};
-    if (::fstat(made->get(), &info) != 0) return fail_errno("cannot examine", path, errno);
+    const auto status = os::status_of(made->get());
+    if (!status) return fail_errno("cannot examine", path, errno);
     // Changed past the process's umask, and only when needed: the owner may be somebody else.
-    if ((info.st_mode & 07777U) != mode && ::fchmod(made->get(), mode) != 0) {
+    if (status->mode != mode && !os::set_mode(made->get(), mode)) {
         return fail_errno("cannot set the mode of", path, errno);
     }
     return {};
@@ -145,19 +127,18 @@ Result<void> replace_file(const std::string& directory, const std::string& name,
                           std::string_view bytes, Durability durability, unsigned mode) {
     const std::string path = directory + "/" + name;
     const std::string draft = path + ".tmp";
-    const UniqueFd file = open_private(AT_FDCWD, draft, O_WRONLY | O_TRUNC);
+    const UniqueFd file = open_private(os::working_directory, draft, O_WRONLY | O_TRUNC);
     if (!file.valid()) return fail_errno("cannot create", draft, errno);
     if (auto written = write_fully(file.get(), bytes, draft); !written) return written;
-    if (mode != private_file && ::fchmod(file.get(), mode) != 0) {
+    if (mode != private_file && !os::set_mode(file.get(), mode)) {
         return fail_errno("cannot set the mode of", draft, errno);
     }
     const bool sync = durability == Durability::power_loss;
-    if (sync && ::fsync(file.get()) != 0) return fail_errno("cannot sync", draft, errno);
-    if (::rename(draft.c_str(), path.c_str()) != 0)
-        return fail_errno("cannot rename", draft, errno);
+    if (sync && !os::sync_file(file.get())) return fail_errno("cannot sync", draft, errno);
+    if (!os::rename_file(draft, path)) return fail_errno("cannot rename", draft, errno);
     if (!sync) return {};
-    const UniqueFd parent{::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-    if (!parent.valid() || ::fsync(parent.get()) != 0) {
+    const UniqueFd parent{os::open_file(directory, O_RDONLY | os::only_directory)};
+    if (!parent.valid() || !os::sync_file(parent.get())) {
         return fail_errno("cannot sync", directory, errno);
     }
     return {};
@@ -165,13 +146,12 @@ Result<void> replace_file(const std::string& directory, const std::string& name,
 
 bool is_plain_name(std::string_view name) {
     return !name.empty() && name != "." && name != ".." && name.size() <= 200 &&
-           name.find('/') == std::string_view::npos && name.find('\0') == std::string_view::npos;
+           name.find('/') == std::string_view::npos && name.find('\0') == std::string_view::npos &&
+           !os::is_reserved_name(name);
 }
 
 WallTime wall_now() {
-    timespec now{};
-    ::clock_gettime(CLOCK_REALTIME, &now);
-    return WallTime{std::int64_t{now.tv_sec} * 1'000'000'000 + now.tv_nsec};
+    return WallTime{Duration{std::chrono::system_clock::now().time_since_epoch()}.count()};
 }
 
 }  // namespace drover::drivers

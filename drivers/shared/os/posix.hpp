@@ -9,6 +9,7 @@
 
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
+#include "io/os/file.hpp"
 
 namespace drover::drivers {
 
@@ -47,12 +48,10 @@ constexpr unsigned private_directory = 0700;
 constexpr unsigned readable_file = 0644;
 constexpr unsigned readable_directory = 0755;
 
-// ::openat() with these flags, O_CREAT, O_NOFOLLOW and O_CLOEXEC, whatever the umask. One that
+// os::open_at() with these flags, O_CREAT and os::no_follow, whatever the umask. One that
 // others could read is closed to them.
 [[nodiscard]] UniqueFd open_private(int directory, const std::string& name, int flags);
-// ::openat2() with O_CLOEXEC and RESOLVE_NO_MAGICLINKS besides these. Tries again where the kernel
-// could not follow the path because something was renamed meanwhile: tasks may do that all the
-// time.
+// See io/os/linux/open_within.hpp. Only Linux has it.
 [[nodiscard]] UniqueFd open_within(int directory, const std::string& path, int flags,
                                    std::uint64_t resolve);
 // Missing directories are closed to other users; one that is there already stays as it is.
@@ -71,7 +70,8 @@ enum class Durability : bool { process_crash, power_loss };
 // mounted file systems are refused. A missing path is a success.
 [[nodiscard]] Result<void> remove_tree(const std::string& path);
 
-// Where one path component comes from outside: not empty, no slash, no NUL, neither "." nor "..".
+// Where one path component comes from outside: not empty, no slash, no NUL, neither "." nor "..",
+// and no name that the system reserves.
 [[nodiscard]] bool is_plain_name(std::string_view name);
 
 WallTime wall_now();

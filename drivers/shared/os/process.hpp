@@ -41,9 +41,15 @@ std::optional<ProcessId> identify(pid_t pid);
 // Alive and still the same one; a zombie counts as ended.
 bool is_alive(const ProcessId& process);
 // A descriptor that turns readable when exactly this process ends; not_found when it has ended.
+// Only Linux has it.
 [[nodiscard]] Result<UniqueFd> watch_process(const ProcessId& process);
 // Delivered to exactly this process or to nobody.
 void signal_process(const ProcessId& process, int signal);
+
+double seconds_of_ticks(std::uint64_t ticks);
+// Now, on the clock of `start_ticks`.
+double process_clock_seconds();
+std::uint64_t resident_bytes_of(pid_t pid);
 
 std::vector<pid_t> every_process();
 std::vector<pid_t> children_of(pid_t parent);

@@ -1,7 +1,9 @@
 #include "drivers/shared/os/signals.hpp"
 
+#include <algorithm>
+#include <array>
 #include <charconv>
-#include <csignal>
+#include <vector>
 
 namespace drover::drivers {
 namespace {
@@ -12,15 +14,15 @@ struct Named {
 };
 
 constexpr std::array<Named, 31> signals{{
-    {"SIGABRT", SIGABRT}, {"SIGALRM", SIGALRM}, {"SIGBUS", SIGBUS},       {"SIGCHLD", SIGCHLD},
-    {"SIGCONT", SIGCONT}, {"SIGFPE", SIGFPE},   {"SIGHUP", SIGHUP},       {"SIGILL", SIGILL},
-    {"SIGINT", SIGINT},   {"SIGIO", SIGIO},     {"SIGKILL", SIGKILL},     {"SIGPIPE", SIGPIPE},
-    {"SIGPROF", SIGPROF}, {"SIGPWR", SIGPWR},   {"SIGQUIT", SIGQUIT},     {"SIGSEGV", SIGSEGV},
-    {"SIGSTOP", SIGSTOP}, {"SIGSYS", SIGSYS},   {"SIGTERM", SIGTERM},     {"SIGTRAP", SIGTRAP},
-    {"SIGTSTP", SIGTSTP}, {"SIGTTIN", SIGTTIN}, {"SIGTTOU", SIGTTOU},     {"SIGURG", SIGURG},
-    {"SIGUSR1", SIGUSR1}, {"SIGUSR2", SIGUSR2}, {"SIGVTALRM", SIGVTALRM}, {"SIGWINCH", SIGWINCH},
-    {"SIGXCPU", SIGXCPU}, {"SIGXFSZ", SIGXFSZ}, {"SIGSTKFLT", SIGSTKFLT},
+    {"SIGHUP", 1},     {"SIGINT", 2},   {"SIGQUIT", 3},   {"SIGILL", 4},   {"SIGTRAP", 5},
+    {"SIGABRT", 6},    {"SIGBUS", 7},   {"SIGFPE", 8},    {"SIGKILL", 9},  {"SIGUSR1", 10},
+    {"SIGSEGV", 11},   {"SIGUSR2", 12}, {"SIGPIPE", 13},  {"SIGALRM", 14}, {"SIGTERM", 15},
+    {"SIGSTKFLT", 16}, {"SIGCHLD", 17}, {"SIGCONT", 18},  {"SIGSTOP", 19}, {"SIGTSTP", 20},
+    {"SIGTTIN", 21},   {"SIGTTOU", 22}, {"SIGURG", 23},   {"SIGXCPU", 24}, {"SIGXFSZ", 25},
+    {"SIGVTALRM", 26}, {"SIGPROF", 27}, {"SIGWINCH", 28}, {"SIGIO", 29},   {"SIGPWR", 30},
+    {"SIGSYS", 31},
 }};
+constexpr int first_real_time = 34;
 
 // "RTMIN", "RTMIN+3", "RTMAX-1", "RTMAX"; 0 for other names.
 int real_time_signal(std::string_view name) {
@@ -35,8 +37,8 @@ int real_time_signal(std::string_view name) {
         const bool is_number = parsed.ec == std::errc{} && parsed.ptr == end;
         if (name.front() != (from_min ? '+' : '-') || !is_number) return 0;
     }
-    if (offset < 0 || offset > SIGRTMAX - SIGRTMIN) return 0;
-    return from_min ? SIGRTMIN + offset : SIGRTMAX - offset;
+    if (offset < 0 || offset > last_signal - first_real_time) return 0;
+    return from_min ? first_real_time + offset : last_signal - offset;
 }
 
 }  // namespace
@@ -45,7 +47,7 @@ Result<int> parse_signal(std::string_view name) {
     int number = 0;
     const auto parsed = std::from_chars(name.data(), name.data() + name.size(), number);
     if (parsed.ec == std::errc{} && parsed.ptr == name.data() + name.size()) {
-        if (number > 0 && number <= SIGRTMAX) return number;
+        if (number > 0 && number <= last_signal) return number;
     }
     std::string upper;
     for (const char letter : name) {

@@ -1,4 +1,5 @@
-// Signal names as jobs spell them ("SIGTERM", "term", "15") and as the kernel numbers them.
+// Signal names as jobs spell them ("SIGTERM", "term", "15") and as Linux numbers them. Every
+// system knows them all, because its agent passes requests on to Linux nodes.
 #pragma once
 
 #include <string>
@@ -7,6 +8,8 @@
 #include "engine/base/result.hpp"
 
 namespace drover::drivers {
+
+inline constexpr int interrupt_signal = 2, kill_signal = 9, terminate_signal = 15, last_signal = 64;
 
 [[nodiscard]] Result<int> parse_signal(std::string_view name);
 // The signal that asks a task to end: `otherwise` where none is named, or one that nobody knows. A

@@ -30,7 +30,7 @@ struct Spawn {
 
 // The error says that `what` cannot be started, and why.
 [[nodiscard]] Result<pid_t> spawn_program(const Spawn& plan, const std::string& what = "");
-// Waits for a child to end, and returns its status as waitpid() does.
+// Waits for a child to end, and returns its status as waitpid() does, or its exit code on Windows.
 int wait_for_child(pid_t child);
 
 }  // namespace drover::drivers

@@ -1,12 +1,11 @@
 #include "drivers/shared/process/denied_users.hpp"
 
-#include <unistd.h>
-
 #include <cstdint>
 #include <utility>
 
-#include "drivers/shared/executor/task_process.hpp"
 #include "drivers/shared/os/id_ranges.hpp"
+#include "drivers/shared/os/user.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -38,7 +37,7 @@ Result<void> DeniedUsers::check(const std::string& driver) const {
 Result<void> DeniedUsers::allow(const std::string& driver, const std::string& user) const {
     if (uids.empty() && gids.empty()) return {};
     if (auto checked = check(driver); !checked) return checked;
-    UserIds ids{::geteuid(), ::getegid(), {}};
+    UserIds ids{os::own_user(), os::own_group(), {}};
     if (!user.empty()) {
         auto resolved = resolve_user(user);
         if (!resolved) return tl::unexpected{resolved.error()};
@@ -47,7 +46,7 @@ Result<void> DeniedUsers::allow(const std::string& driver, const std::string& us
     if (auto refused = refuse_id("denied_host_uids", uids, ids.user, user); !refused)
         return refused;
     ids.groups.push_back(ids.group);
-    for (const gid_t group : ids.groups) {
+    for (const unsigned group : ids.groups) {
         if (auto refused = refuse_id("denied_host_gids", gids, group, user); !refused) {
             return refused;
         }

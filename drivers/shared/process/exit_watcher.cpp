@@ -1,28 +1,22 @@
 #include "drivers/shared/process/exit_watcher.hpp"
 
-#include <cerrno>
 #include <utility>
+
+#include "drivers/shared/process/process_watch.hpp"
 
 namespace drover::drivers {
 
 Result<void> ExitWatcher::watch(const std::string& name, const ProcessId& process,
                                 Callback on_end) {
-    auto descriptor = watch_process(process);
-    if (!descriptor && descriptor.error().code != Errc::not_found) {
-        return tl::unexpected{descriptor.error()};
-    }
     const std::lock_guard guard{mutex_};
     Watch watch{next_number_++, {}, std::move(on_end)};
-    const auto report = [this, name, number = watch.number](io::Strand::Events = {}) {
-        report_end(name, number);
-    };
-    if (descriptor) {
-        watch.process = std::move(*descriptor);
-        if (!strand_.watch(watch.process.get(), io::Strand::readable, report)) {
-            return fail_errno("cannot watch", name, errno);
-        }
-    } else {
+    const auto report = [this, name, number = watch.number] { report_end(name, number); };
+    if (auto watched = watch_end_of(process, strand_, report)) {
+        watch.process = std::move(*watched);
+    } else if (watched.error().code == Errc::not_found) {
         strand_.post(report);
+    } else {
+        return tl::unexpected{watched.error()};
     }
     remove_locked(name);
     watches_.emplace(name, std::move(watch));
@@ -38,7 +32,6 @@ void ExitWatcher::remove_locked(const std::string& name) {
     const auto found = watches_.find(name);
     if (found == watches_.end()) return;
     strand_.cancel(found->second.reminder);
-    strand_.forget(found->second.process.get());
     watches_.erase(found);
 }
 

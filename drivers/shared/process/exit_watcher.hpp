@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -20,6 +21,11 @@ public:
     using Callback = std::function<void()>;
     using Clock = std::chrono::steady_clock;
 
+    ExitWatcher() = default;
+    ~ExitWatcher() { strand_.stop(); }
+    ExitWatcher(const ExitWatcher&) = delete;
+    ExitWatcher& operator=(const ExitWatcher&) = delete;
+
     // Calls back once, on the watcher's strand, when the process has ended, which may be already.
     // A later watch of the same name replaces the earlier one. Fails when the host is out of
     // descriptors: the process is then not watched.
@@ -33,7 +39,7 @@ public:
 private:
     struct Watch {
         std::uint64_t number{};  // tells it from an earlier watch of the same name
-        UniqueFd process;        // invalid when the process had ended before it could be watched
+        std::shared_ptr<void> process;  // see process_watch.hpp
         Callback on_end;
         std::optional<Clock::time_point> remind_at{};
         io::Strand::Timer reminder{};
@@ -44,10 +50,10 @@ private:
     // False where the reminder was cancelled or replaced after its timer had fired.
     [[nodiscard]] bool take_reminder(const std::string& name, Clock::time_point at);
 
+    io::Strand strand_;
     std::mutex mutex_;
     std::map<std::string, Watch> watches_;
     std::uint64_t next_number_ = 1;
-    io::Strand strand_;  // last, so that it stops before the descriptors are closed
 };
 
 }  // namespace drover::drivers

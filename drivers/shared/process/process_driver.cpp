@@ -1,24 +1,19 @@
 #include "drivers/shared/process/process_driver.hpp"
 
-#include <dirent.h>
-#include <unistd.h>
-
-#include <charconv>
-#include <csignal>
-
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
-#include "drivers/shared/alloc_exec/client.hpp"
 #include "drivers/shared/executor/executor_client.hpp"
 #include "drivers/shared/executor/local_command.hpp"
 #include "drivers/shared/fingerprint/fingerprint.hpp"
 #include "drivers/shared/os/open_files.hpp"
 #include "drivers/shared/os/signals.hpp"
+#include "drivers/shared/process/exec_in_run.hpp"
 #include "drivers/shared/process/user_environment.hpp"
+#include "io/os/path.hpp"
 
 namespace drover::drivers {
 namespace {
 
-constexpr int default_stop_signal = SIGINT;
+constexpr int default_stop_signal = interrupt_signal;
 
 // An executor kills its task in time and then writes down how it ended. One that has not done so
 // this much later, or has not even answered, hangs.
@@ -28,25 +23,16 @@ constexpr Duration silent_patience = std::chrono::milliseconds{500};
 constexpr Duration answer_patience_min = std::chrono::milliseconds{200};
 constexpr Duration answer_patience_max = std::chrono::seconds{2};
 
-std::uint64_t next_free_attempt(const std::string& runs) {
-    std::uint64_t highest = 0;
-    DIR* listing = ::opendir(runs.c_str());
-    if (listing == nullptr) return 1;
-    while (const dirent* entry = ::readdir(listing)) {
-        const std::string_view name = entry->d_name;
-        std::uint64_t number = 0;
-        std::from_chars(name.data(), name.data() + name.size(), number);
-        highest = std::max(highest, number);
-    }
-    ::closedir(listing);
-    return highest + 1;
+std::uint64_t next_free_attempt(const std::string& task_dir) {
+    const auto runs = runs_in(task_dir);
+    return runs.empty() ? 1 : runs.rbegin()->first + 1;
 }
 
 std::string runs_of(const TaskSpec& spec) { return spec.task_dir + "/executor"; }
 
 Result<RunDirectory> prepare_run(const TaskSpec& spec) {
     const std::string runs = runs_of(spec);
-    const std::uint64_t attempt = spec.attempt ? *spec.attempt : next_free_attempt(runs);
+    const std::uint64_t attempt = spec.attempt ? *spec.attempt : next_free_attempt(spec.task_dir);
     // Only the agent's user may look inside: who can reach the socket can signal the task.
     if (auto made = make_directories(runs, 0700); !made) return tl::unexpected{made.error()};
     const std::string path = runs + "/" + std::to_string(attempt);
@@ -59,8 +45,8 @@ Result<void> check_spec(const TaskSpec& spec) {
         return fail(Errc::invalid_argument,
                     "task name \"" + spec.task + "\" cannot be a file name; remove slashes");
     }
-    if (!spec.task_dir.starts_with('/') ||
-        (!spec.logs.disabled && !spec.log_dir.starts_with('/'))) {
+    if (!os::is_absolute(spec.task_dir) ||
+        (!spec.logs.disabled && !os::is_absolute(spec.log_dir))) {
         return fail(Errc::invalid_argument,
                     "task \"" + spec.task + "\": its directories must be absolute paths");
     }
@@ -87,6 +73,9 @@ Result<void> check_hard_limits(const TaskOrder& order) {
 
 std::string lost_reason(const std::optional<TaskRecord>& task) {
     if (!task) return "the executor ended before the task started";
+    if (boot_id().empty()) {
+        return "the executor was killed or the host was restarted; how the task ended is unknown";
+    }
     if (task->process.boot != boot_id()) {
         return "the host was restarted while the task ran; how it ended is unknown";
     }
@@ -110,7 +99,7 @@ ProcessDriver::ProcessDriver(std::string name, ExecutorLaunch launch)
     : name_{std::move(name)}, launch_{std::move(launch)} {}
 
 Result<RunDirectory> ProcessDriver::run_of(const TaskHandle& handle) const {
-    if (handle.driver != name_ || !handle.opaque.starts_with('/')) {
+    if (handle.driver != name_ || !os::is_absolute(handle.opaque)) {
         return fail(Errc::invalid_argument, "handle \"" + handle.opaque + "\" of driver \"" +
                                                 handle.driver + "\" is not one of " + name_);
     }
@@ -255,7 +244,7 @@ void ProcessDriver::end_by(const RunDirectory& run, ExitWatcher::Clock::time_poi
     watcher_.remind(run.path(), at, [this, run, patience] {
         kill_task(run);
         watcher_.remind(run.path(), ExitWatcher::Clock::now() + patience, [run] {
-            if (const auto executor = run.executor()) signal_process(*executor, SIGKILL);
+            if (const auto executor = run.executor()) signal_process(*executor, kill_signal);
         });
     });
 }
@@ -283,8 +272,7 @@ Result<std::unique_ptr<ExecSession>> ProcessDriver::exec(const TaskHandle& handl
     if (!run) return tl::unexpected{run.error()};
     const auto task = run->task();
     if (!task || run->exit()) return fail(Errc::not_found, "the task has ended");
-    return exec_in_task(launch_.exec_helper_command, task->process,
-                        run->executor().value_or(ProcessId{}), command, std::move(receiver));
+    return exec_in_run(launch_.exec_helper_command, *run, *task, command, std::move(receiver));
 }
 
 Result<TaskStatus> ProcessDriver::inspect(const TaskHandle& handle) {

@@ -53,6 +53,16 @@ long call_system(Note note, long number, Arguments... arguments) {
     return result;
 }
 
+// The creation of a file is recorded as an empty write.
+int open_and_record(int directory, const char* path, int flags, std::va_list rest) {
+    const bool has_mode = (flags & O_CREAT) != 0 || (flags & O_TMPFILE) == O_TMPFILE;
+    const mode_t mode = has_mode ? va_arg(rest, mode_t) : 0;
+    const auto note = [&](long) {
+        if ((flags & O_CREAT) != 0) record({OperationKind::write, path});
+    };
+    return static_cast<int>(call_system(note, SYS_openat, directory, path, flags, mode));
+}
+
 }  // namespace
 
 void start_recording(const std::filesystem::path& directory) {
@@ -72,17 +82,20 @@ std::vector<FileOperation> stop_recording() {
 
 extern "C" {
 
-// The creation of a file is recorded as an empty write.
 int open(const char* path, int flags, ...) {
     std::va_list rest;
     va_start(rest, flags);
-    const bool has_mode = (flags & O_CREAT) != 0 || (flags & O_TMPFILE) == O_TMPFILE;
-    const mode_t mode = has_mode ? va_arg(rest, mode_t) : 0;
+    const int opened = open_and_record(AT_FDCWD, path, flags, rest);
     va_end(rest);
-    const auto note = [&](long) {
-        if ((flags & O_CREAT) != 0) record({OperationKind::write, path});
-    };
-    return static_cast<int>(call_system(note, SYS_openat, AT_FDCWD, path, flags, mode));
+    return opened;
+}
+
+int openat(int directory, const char* path, int flags, ...) {
+    std::va_list rest;
+    va_start(rest, flags);
+    const int opened = open_and_record(directory, path, flags, rest);
+    va_end(rest);
+    return opened;
 }
 
 ssize_t write(int descriptor, const void* data, size_t size) {
@@ -113,15 +126,23 @@ int fsync(int descriptor) {
 
 int fdatasync(int descriptor) { return fsync(descriptor); }
 
-int rename(const char* from, const char* to) noexcept {
+// The store names its files by whole paths, so the directories do not matter to the record.
+int renameat(int from_directory, const char* from, int to_directory, const char* to) noexcept {
     const auto note = [&](long) { record({OperationKind::rename, from, 0, to}); };
-    return static_cast<int>(call_system(note, SYS_renameat, AT_FDCWD, from, AT_FDCWD, to));
+    return static_cast<int>(
+        call_system(note, SYS_renameat, from_directory, from, to_directory, to));
 }
 
-int unlink(const char* path) noexcept {
-    const auto note = [&](long) { record({OperationKind::unlink, path}); };
-    return static_cast<int>(call_system(note, SYS_unlinkat, AT_FDCWD, path, 0));
+int rename(const char* from, const char* to) noexcept {
+    return renameat(AT_FDCWD, from, AT_FDCWD, to);
 }
+
+int unlinkat(int directory, const char* path, int flags) noexcept {
+    const auto note = [&](long) { record({OperationKind::unlink, path}); };
+    return static_cast<int>(call_system(note, SYS_unlinkat, directory, path, flags));
+}
+
+int unlink(const char* path) noexcept { return unlinkat(AT_FDCWD, path, 0); }
 
 int remove(const char* path) noexcept { return unlink(path) == 0 ? 0 : rmdir(path); }
 

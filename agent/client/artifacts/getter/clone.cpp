@@ -1,7 +1,4 @@
 // Clones repositories by running git.
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <cstdlib>
 #include <fstream>
@@ -14,8 +11,8 @@
 #include "engine/base/base64.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/text.hpp"
-
-extern char** environ;
+#include "io/os/file_status.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -39,7 +36,7 @@ void git(std::vector<std::string> arguments, const Source& source) {
     arguments.insert(arguments.begin(),
                      {"git", "-c", "core.hooksPath=/dev/null", "-c", "protocol.file.allow=never",
                       "-c", "protocol.ext.allow=never"});
-    const drivers::UniqueFd log{::open(log_file, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)};
+    const drivers::UniqueFd log{os::open_file(log_file, O_WRONLY | O_CREAT | O_TRUNC)};
     const auto child = drivers::spawn_program(
         {std::move(arguments), {drivers::Spawn::null_device, log.get(), log.get()}, std::nullopt});
     if (!child) give_up("git cannot be started; install it on this node", false);
@@ -65,10 +62,10 @@ void use_key(const Source& source, const std::string& known_hosts) {
         const auto key = base64_decoded(source.ssh_key);
         if (!key) give_up("sshkey: it is no base64 of a private key", false);
         std::ofstream{"key"} << *key;
-        (void)::chmod("key", 0600);
+        os::set_mode("key", 0600);
         ssh += " -o IdentitiesOnly=yes -i \"$HOME/key\"";
     }
-    (void)::setenv("GIT_SSH_COMMAND", ssh.c_str(), 1);
+    os::set_variable("GIT_SSH_COMMAND", ssh);
 }
 
 }  // namespace
@@ -76,8 +73,8 @@ void use_key(const Source& source, const std::string& known_hosts) {
 void clone(const FetchRequest& request, const Source& source, const std::string& known_hosts,
            const std::string& into) {
     use_key(source, known_hosts);
-    (void)::setenv("GIT_TERMINAL_PROMPT", "0", 1);
-    if (request.insecure) (void)::setenv("GIT_SSL_NO_VERIFY", "1", 1);
+    os::set_variable("GIT_TERMINAL_PROMPT", "0");
+    if (request.insecure) os::set_variable("GIT_SSL_NO_VERIFY", "1");
     std::vector<std::string> command{"clone", "--quiet"};
     if (source.depth > 0) {
         command.insert(command.end(), {"--depth", std::to_string(source.depth)});

@@ -1,19 +1,19 @@
 // The getter's main program: reads the request, runs the steps and prints the outcome.
-#include <pwd.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <csignal>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <ranges>
 
 #include "agent/client/artifacts/getter/proxy.hpp"
 #include "agent/client/artifacts/getter/steps.hpp"
 #include "agent/client/artifacts/getter/url_text.hpp"
 #include "engine/base/quoted.hpp"
+#include "io/os/file_status.hpp"
+#include "io/os/path.hpp"
+#include "io/os/signals.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -28,7 +28,7 @@ std::string read_all(int from) {
     std::string text;
     std::array<char, 4096> part{};
     for (;;) {
-        const ssize_t got = ::read(from, part.data(), part.size());
+        const ssize_t got = os::read_some(from, part.data(), part.size());
         if (got < 0 && errno == EINTR) continue;
         if (got <= 0) return text;
         text.append(part.data(), static_cast<std::size_t>(got));
@@ -41,7 +41,7 @@ void copy_local(const FetchRequest& request) {
     std::vector<char> part(1U << 16U);
     std::int64_t left = request.download_bytes_max;
     bool stored = true;
-    for (ssize_t got = 0; stored && (got = ::read(3, part.data(), part.size())) > 0;) {
+    for (ssize_t got = 0; stored && (got = os::read_some(3, part.data(), part.size())) > 0;) {
         left -= got;
         const auto size = static_cast<std::size_t>(got);
         stored = left >= 0 && std::fwrite(part.data(), 1, size, to) == size;
@@ -52,9 +52,9 @@ void copy_local(const FetchRequest& request) {
 // Returns the known_hosts file of the agent's user. It must be read before the getter is confined.
 std::string own_known_hosts() {
     constexpr std::uintmax_t bytes_max = 16U << 20U;
-    const passwd* const user = ::getpwuid(::geteuid());
-    if (user == nullptr) return {};
-    const fs::path path = fs::path{user->pw_dir} / ".ssh/known_hosts";
+    const std::string home = home_directory();
+    if (home.empty()) return {};
+    const fs::path path = fs::path{home} / ".ssh/known_hosts";
     std::error_code error;
     const std::uintmax_t size = fs::file_size(path, error);
     if (error) return {};
@@ -78,6 +78,7 @@ std::string packing_of(const Source& source) {
 void copy_from_repository(const FetchRequest& request, Source source,
                           const std::string& known_hosts) {
     const std::string name = name_in_url(source.url);
+    check_file_names(name);
     const std::size_t slash = source.url.rfind('/', source.url.find('?'));
     if (name.ends_with(".git") || slash <= source.url.find("://") + 2)
         give_up("a repository is no file; mode must be any or dir", false);
@@ -109,6 +110,7 @@ void get_checked_body(const FetchRequest& request, const Source& source,
 
 void store_body(const FetchRequest& request, const Source& source) {
     const std::string kind = packing_of(source), name = source.name();
+    check_file_names(name);
     if (!kind.empty()) {
         return unpack(request, kind, body, whole,
                       archive_kind(name) == kind ? name.substr(0, name.rfind('.')) : name);
@@ -118,7 +120,7 @@ void store_body(const FetchRequest& request, const Source& source) {
     const fs::path file = fs::path{whole} / name;
     fs::create_directories(file.parent_path());
     fs::rename(body, file);
-    (void)::chmod(file.c_str(), 0644);
+    os::set_mode(file.string(), 0644);
 }
 
 // Moves the only file below `folder`, at any depth, to the output directory.
@@ -136,6 +138,13 @@ void take_only_file(const std::string& folder) {
 }
 
 }  // namespace
+
+void check_file_names(const std::string& path) {
+    for (const auto part : std::views::split(path, '/')) {
+        if (os::is_reserved_name({part.begin(), part.end()}))
+            give_up(drover::quoted(path) + " cannot be the name of a file on this node", false);
+    }
+}
 
 void fetch(const FetchRequest& request, const std::string& known_hosts) {
     const auto source = parse_source(request.source, request.options);
@@ -160,12 +169,12 @@ void fetch(const FetchRequest& request, const std::string& known_hosts) {
 }
 
 int fetch_main() {
-    (void)std::signal(SIGPIPE, SIG_IGN);  // a connection that is reset must give an error
+    os::ignore_broken_pipes();  // a connection that is reset must give an error
     Outcome outcome;
     try {
         const auto request = parse_request(read_all(0));
         if (!request) give_up(request.error().message, false);
-        ::alarm(
+        end_after(
             static_cast<unsigned>(std::clamp<std::int64_t>(request->seconds + 5, 5, 1'000'000)));
         const std::string known_hosts = own_known_hosts();
         confine();

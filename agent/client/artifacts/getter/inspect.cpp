@@ -1,39 +1,18 @@
 // Validates the downloaded tree as a last step, whichever step produced it.
-#include <dirent.h>
-#include <fcntl.h>
-#include <linux/openat2.h>
-#include <sys/stat.h>
-#include <sys/syscall.h>
-#include <unistd.h>
 
 #include <cerrno>
 #include <vector>
 
 #include "agent/client/artifacts/getter/steps.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
 
 namespace drover::agent::fetch {
 namespace {
 
-std::vector<std::string> names_in(const std::string& folder) {
-    std::vector<std::string> names;
-    DIR* const listing = ::opendir(folder.c_str());
-    if (listing == nullptr) give_up(folder + " cannot be read");
-    while (const dirent* const entry = ::readdir(listing)) {
-        const std::string name = entry->d_name;
-        if (name != "." && name != "..") names.push_back(name);
-    }
-    ::closedir(listing);
-    return names;
-}
-
-// Returns true if the symlink points outside the directory. The kernel resolves it with
-// RESOLVE_BENEATH.
+// Returns true if the symlink points outside the directory.
 bool leads_out(int root, const std::string& path) {
-    open_how how{};
-    how.flags = O_PATH | O_CLOEXEC;
-    how.resolve = RESOLVE_BENEATH | RESOLVE_NO_MAGICLINKS;
-    const auto opened =
-        static_cast<int>(::syscall(SYS_openat2, root, path.c_str(), &how, sizeof how));
+    const int opened = os::open_beneath(root, path, os::only_path);
     if (opened >= 0) (void)::close(opened);
     return opened < 0 && errno != ENOENT && errno != ENOTDIR;
 }
@@ -41,21 +20,23 @@ bool leads_out(int root, const std::string& path) {
 void inspect_directory(const FetchRequest& request, int root, const std::string& folder,
                        const std::string& below, std::int64_t& bytes, int depth) {
     if (depth > 200) give_up(below + " lies too deep", false);
-    for (const std::string& name : names_in(folder)) {
+    const auto names = os::names_in(folder);
+    if (!names) give_up(folder + " cannot be read");
+    for (const std::string& name : *names) {
         const std::string path = folder + "/" + name;
         const std::string shown = below.empty() ? name : below + "/" + name;
-        struct stat info{};
-        if (::lstat(path.c_str(), &info) != 0) give_up(shown + " cannot be read");
-        if (S_ISLNK(info.st_mode)) {
+        const auto status = os::status_of(path, os::no_follow);
+        if (!status) give_up(shown + " cannot be read");
+        if (status->is_link()) {
             if (leads_out(root, shown)) give_up(shown + " is a link out of its folder", false);
-        } else if (S_ISDIR(info.st_mode)) {
-            (void)::chmod(path.c_str(), (info.st_mode & 0777U) | 0700U);
+        } else if (status->is_directory()) {
+            os::set_mode(path, (status->mode & 0777U) | 0700U);
             inspect_directory(request, root, path, shown, bytes, depth + 1);
-        } else if (!S_ISREG(info.st_mode)) {
+        } else if (!status->is_regular()) {
             give_up(shown + " is neither a file nor a folder", false);
         } else {
-            if ((info.st_mode & 07000U) != 0) (void)::chmod(path.c_str(), info.st_mode & 0777U);
-            bytes += info.st_size;
+            if ((status->mode & 07000U) != 0) os::set_mode(path, status->mode & 0777U);
+            bytes += status->size;
         }
         if (bytes > request.unpacked_bytes_max)
             give_up("it is larger than the client's artifact.decompression_size_limit", false);
@@ -65,7 +46,7 @@ void inspect_directory(const FetchRequest& request, int root, const std::string&
 }  // namespace
 
 void inspect(const FetchRequest& request, const std::string& folder) {
-    const int root = ::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC);
+    const int root = os::open_file(folder, os::only_path | os::only_directory);
     std::int64_t bytes = 0;
     inspect_directory(request, root, folder, "", bytes, 0);
     (void)::close(root);

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "agent/client/artifacts/getter/url_text.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -37,7 +38,7 @@ std::string port_of(const std::string& url) {
 void prefer_capital_proxy_variables() {
     for (const char* const name : {"HTTP_PROXY", "HTTPS_PROXY"}) {
         const std::string value = variable_in_either_case(name);
-        if (!value.empty()) (void)::setenv(lower_case(name).c_str(), value.c_str(), 1);
+        if (!value.empty()) os::set_variable(lower_case(name), value);
     }
 }
 

@@ -18,12 +18,19 @@ struct Failure {
 }
 
 // After this call the process can write only below its working directory, and can otherwise read
-// only system files. A root process becomes the user nobody.
+// only system files. A root process becomes the user nobody. Windows restricts nothing.
 void confine();
+// Ends the process after this time, even if its agent hangs.
+void end_after(unsigned seconds);
+// Returns the home directory of the agent's user, or an empty string.
+[[nodiscard]] std::string home_directory();
 
 // Runs all steps in the working directory, and leaves the result in the directory `out`.
 // `known_hosts` is the content of the agent user's known_hosts file.
 void fetch(const FetchRequest& request, const std::string& known_hosts);
+
+// Fails if the system would take a part of the path for something else, such as a drive.
+void check_file_names(const std::string& path);
 
 // Saves the response body as the file `to`. A gzip-encoded body is decoded, unless `is_wanted`
 // accepts the file as it was received.

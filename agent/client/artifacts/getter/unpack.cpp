@@ -3,11 +3,12 @@
 #include <archive_entry.h>
 
 #include <algorithm>
-#include <clocale>
 #include <fstream>
 #include <memory>
 
 #include "agent/client/artifacts/getter/steps.hpp"
+#include "io/archive_names/archive_names.hpp"
+#include "io/os/directory.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -21,24 +22,6 @@ using Writer = std::unique_ptr<archive, decltype(&archive_write_free)>;
         std::string{"the archive cannot be unpacked: "} + (why == nullptr ? "it is damaged" : why),
         false);
 }
-
-// Selects the locale in which file names survive. libarchive converts zip names to the locale's
-// encoding and drops those that do not fit. It leaves tar names unchanged only in the "C" locale.
-class LocaleForNames {
-public:
-    explicit LocaleForNames(const std::string& kind)
-        : locale_{::newlocale(LC_CTYPE_MASK, kind == "zip" ? "C.UTF-8" : "C", nullptr)},
-          before_{::uselocale(locale_)} {}
-    ~LocaleForNames() {
-        (void)::uselocale(before_);
-        if (locale_ != nullptr) ::freelocale(locale_);
-    }
-    LocaleForNames(const LocaleForNames&) = delete;
-    LocaleForNames& operator=(const LocaleForNames&) = delete;
-
-private:
-    locale_t locale_, before_;
-};
 
 bool is_single_file(const std::string& kind) { return kind != "zip" && !kind.starts_with("tar"); }
 
@@ -62,6 +45,7 @@ Reader open_archive(const std::string& kind, const std::string& file, int only_f
         ::archive_read_support_format_raw(one);
     else
         ::archive_read_support_format_tar(one);
+    io::read_names_as_utf8(one);
     if (::archive_read_open_filename(one, file.c_str(), 1U << 16U) != ARCHIVE_OK) broken(one);
     // A single compressed file may contain another compressed file, and only the outer layer is to
     // be removed. libarchive's last filter merely reads the file.
@@ -74,6 +58,7 @@ Reader open_archive(const std::string& kind, const std::string& file, int only_f
 // Normalizes an entry's name, and rejects absolute paths and "..".
 std::string safe_name(const std::string& name) {
     if (name.starts_with('/')) give_up("it holds " + name + ", an absolute path", false);
+    check_file_names(name);
     std::string safe;
     for (std::string_view rest = name; !rest.empty();) {
         const std::size_t end = std::min(rest.find('/'), rest.size());
@@ -105,15 +90,15 @@ void copy_data(archive* from, archive* to, std::int64_t& left) {
 bool is_plain_kind(archive_entry* entry) {
     const auto type = ::archive_entry_filetype(entry);
     return type == AE_IFREG || type == AE_IFDIR || type == AE_IFLNK ||
-           ::archive_entry_hardlink(entry) != nullptr;
+           io::entry_hard_link(entry) != nullptr;
 }
 
 }  // namespace
 
 void unpack(const FetchRequest& request, const std::string& kind, const std::string& file,
             const std::string& into, const std::string& name) {
-    const LocaleForNames locale{kind};
     const Reader reader = open_archive(kind, file);
+    const auto kept_names = io::keep_entry_names(kind == "zip");
     const Writer writer{::archive_write_disk_new(), ::archive_write_free};
     ::archive_write_disk_set_options(writer.get(), ARCHIVE_EXTRACT_TIME | ARCHIVE_EXTRACT_PERM |
                                                        ARCHIVE_EXTRACT_SECURE_SYMLINKS |
@@ -125,7 +110,7 @@ void unpack(const FetchRequest& request, const std::string& kind, const std::str
         const int read = ::archive_read_next_header(reader.get(), &entry);
         if (read == ARCHIVE_EOF) break;
         if (read < ARCHIVE_WARN) broken(reader.get());
-        const char* const entry_path = ::archive_entry_pathname(entry);
+        const char* const entry_path = io::entry_path(entry);
         if (entry_path == nullptr && !single)
             give_up("it holds a name that is marked as UTF-8 and is not; pack it again", false);
         const std::string path = single ? name : safe_name(entry_path);
@@ -134,9 +119,11 @@ void unpack(const FetchRequest& request, const std::string& kind, const std::str
             give_up("it holds more files than the client's artifact.decompression_file_count_limit",
                     false);
         if (!is_plain_kind(entry)) give_up("it holds " + path + ", a device", false);
-        ::archive_entry_set_pathname(entry, (into + "/" + path).c_str());
-        if (const char* const link = ::archive_entry_hardlink(entry))
-            ::archive_entry_set_hardlink(entry, (into + "/" + safe_name(link)).c_str());
+        if (::archive_entry_filetype(entry) == AE_IFLNK && !os::makes_symlinks)
+            give_up("it holds " + path + ", a symlink, which this node cannot create", false);
+        io::set_entry_path(entry, into + "/" + path);
+        if (const char* const link = io::entry_hard_link(entry))
+            io::set_entry_hard_link(entry, into + "/" + safe_name(link));
         const bool folder = ::archive_entry_filetype(entry) == AE_IFDIR;
         const auto mode =
             single ? 0644U : static_cast<unsigned>(::archive_entry_perm(entry)) & 0777U;

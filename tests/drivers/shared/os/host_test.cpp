@@ -11,6 +11,7 @@
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "drivers/shared/alloc_dir/task_file.hpp"
 #include "drivers/shared/fingerprint/fingerprint.hpp"
+#include "drivers/shared/fingerprint/usage.hpp"
 #include "drivers/shared/logs/log_rotator.hpp"
 #include "drivers/shared/os/host_environment.hpp"
 #include "drivers/shared/os/process.hpp"
@@ -264,8 +265,9 @@ TEST(Fingerprint, the_kernels_texts_are_read) {
         "cpu MHz\t\t: 2000.123\n\nprocessor\t: 1\ncpu MHz\t\t: 999\n");
     EXPECT_EQ(cpu.model, "Some CPU @ 2.00GHz");
     EXPECT_NEAR(cpu.mhz, 2000.123, 0.001);
-    EXPECT_EQ(parse_meminfo_total_bytes("MemFree: 1 kB\nMemTotal:       2048 kB\n"), 2097152);
-    EXPECT_EQ(parse_meminfo_total_bytes("garbage"), 0);
+    EXPECT_EQ(parse_meminfo("MemFree: 1 kB\nMemTotal:       2048 kB\n").total,
+              std::uint64_t{2097152});
+    EXPECT_EQ(parse_meminfo("garbage").total, std::uint64_t{0});
     EXPECT_EQ(parse_default_route("Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\n"
                                   "eth1\t00000000\t0100A8C0\t0003\t0\t0\t600\t00000000\t0\t0\t0\n"
                                   "eth0\t00000000\t0100A8C0\t0003\t0\t0\t100\t00000000\t0\t0\t0\n"

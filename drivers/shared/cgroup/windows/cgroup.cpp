@@ -1,0 +1,16 @@
+// Windows has no cgroups, so no process is in one.
+#include "drivers/shared/cgroup/cgroup.hpp"
+
+namespace drover::drivers {
+
+CgroupTree::CgroupTree(std::string /*parent*/, std::string /*files*/) {}
+
+Result<void> CgroupTree::check() const { return fail(Errc::unsupported, "Windows has no cgroups"); }
+
+std::optional<Cgroup> cgroup_of(pid_t /*process*/) { return std::nullopt; }
+
+CgroupUsage Cgroup::use() const { return {}; }
+
+std::string Cgroup::file(const std::string& /*name*/) const { return {}; }
+
+}  // namespace drover::drivers
