@@ -60,8 +60,9 @@ bool Background::Work::begin_here() {
     if (begun_.exchange(true)) return false;
     what_();
     what_ = nullptr;
+    const std::lock_guard lock{home_.mutex_};
     done_ = true;
-    done_.notify_all();
+    home_.changed_.notify_all();
     return true;
 }
 
@@ -72,7 +73,9 @@ void Background::Work::finish() {
         if (const WorkPtr other = home_.next()) {
             other->begin_here();
         } else {
-            done_.wait(false);
+            // Without futexes, as on Windows, libstdc++ 12's atomic wait can miss its wake-up.
+            std::unique_lock lock{home_.mutex_};
+            home_.changed_.wait(lock, [this] { return done_.load(); });
         }
     }
 }
