@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <iostream>
 
@@ -15,6 +16,7 @@
 #include "agent/cli/web_ui.hpp"
 #include "agent/config/release.hpp"
 #include "engine/base/near.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -38,16 +40,16 @@ std::vector<std::string> near_commands(const std::string& before, const std::str
             if (std::ranges::find(words, word) == words.end()) words.push_back(word);
         }
     }
-    std::vector<std::string> near = near_names(wrong, words);
-    for (std::string& one : near) one = before + one;
-    return near.empty() && elsewhere.size() == 1 ? elsewhere : near;
+    std::vector<std::string> similar = near_names(wrong, words);
+    for (std::string& one : similar) one = before + one;
+    return similar.empty() && elsewhere.size() == 1 ? elsewhere : similar;
 }
 
 // One line: what does not exist, what was meant, and where to read on.
-int report_unknown(const std::string& what, const std::vector<std::string>& near,
+int report_unknown(const std::string& what, const std::vector<std::string>& similar,
                    const std::string& help, int code) {
     std::string guess;
-    for (const std::string& one : near)
+    for (const std::string& one : similar)
         guess += (guess.empty() ? " Did you mean \"" : "\" or \"") + one;
     if (!guess.empty()) guess += "\"?";
     return report_error(what + "." + guess + " `" + help + "` lists all.", code);
@@ -218,7 +220,8 @@ std::optional<int> print_as_asked(const Invocation& invocation, const schema::Js
 
 int version(const Invocation&) {
     // Scripts that call a link named nomad take the first line for Nomad's version.
-    if (std::string_view{program_invocation_short_name} == "nomad") {
+    const std::vector<std::string> words = os::own_arguments();
+    if (!words.empty() && std::filesystem::path{words.front()}.stem() == "nomad") {
         std::cout << "Nomad v" << claimed_version << "\nDrover v" << release << "\n";
         return 0;
     }

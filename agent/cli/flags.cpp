@@ -19,8 +19,8 @@ tl::unexpected<Error> unknown(const std::vector<FlagSpec>& known, const std::str
     std::vector<std::string> names;
     for (const auto& one : known) names.emplace_back(one.name);
     std::string guess;
-    for (const std::string& near : near_names(name, names))
-        guess += (guess.empty() ? ". Did you mean -" : " or -") + near;
+    for (const std::string& similar : near_names(name, names))
+        guess += (guess.empty() ? ". Did you mean -" : " or -") + similar;
     return fail(Errc::invalid_argument,
                 "no such option: -" + name + guess + (guess.empty() ? "" : "?"));
 }

@@ -25,7 +25,6 @@ constexpr std::pair<std::string_view, std::string_view> refused_commands[]{
     {"setup",
      "Drover does not configure Consul or Vault. Create a JWT auth method there that trusts the "
      "agent's /.well-known/jwks.json"},
-    {"windows", "Drover runs on Linux only"},
     {"-autocomplete-install", completion_is_installed},
     {"-autocomplete-uninstall", completion_is_installed}};
 

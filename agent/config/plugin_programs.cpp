@@ -14,9 +14,9 @@ PluginPrograms find_plugin_programs(const Config& config) {
     std::error_code error;
     for (std::filesystem::directory_iterator file{directory, error}, end; file != end;
          file.increment(error)) {
-        const std::string name = file->path().filename();
+        const std::string name = file->path().filename().string();
         if (config.client.plugins.contains(name)) {
-            found.paths[name] = std::filesystem::absolute(file->path(), error);
+            found.paths[name] = std::filesystem::absolute(file->path(), error).string();
         } else if (file->is_regular_file(error)) {
             found.warnings.push_back(file->path().string() +
                                      " is not loaded; to load it, add the block plugin " +

@@ -11,6 +11,7 @@
 #include "agent/go_template/unicode.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/text.hpp"
+#include "io/os/bytes.hpp"
 
 namespace drover::agent::go_template {
 
@@ -128,10 +129,8 @@ JsonValue& member_slot(JsonValue& map, std::string_view name, bool* is_new) {
 
 std::size_t find_text(std::string_view text, std::string_view part, std::size_t from) {
     if (part.empty()) return from;
-    const void* const found =
-        ::memmem(text.data() + from, text.size() - from, part.data(), part.size());
-    if (found == nullptr) return std::string_view::npos;
-    return static_cast<std::size_t>(static_cast<const char*>(found) - text.data());
+    const std::size_t found = os::find_bytes(text.substr(from), part);
+    return found == std::string_view::npos ? found : from + found;
 }
 
 bool equal(const JsonValue& a, const JsonValue& b) {

@@ -12,6 +12,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/view.pb.h"
+#include "io/os/bytes.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -123,12 +124,10 @@ std::int64_t scan_block(std::string_view block, LogPosition start, LineCollector
     const std::size_t size = block.size();
     while (!block.empty() && !collector.is_full()) {
         std::string_view line = block.substr(0, block.size() - (block.ends_with('\n') ? 1 : 0));
-        const auto* const newline =
-            static_cast<const char*>(::memrchr(line.data(), '\n', line.size()));
-        if (newline == nullptr && start.offset != 0 && block.size() != size)
+        const std::size_t begin = os::find_last_byte(line, '\n') + 1;  // 0 without a newline
+        if (begin == 0 && start.offset != 0 && block.size() != size)
             break;  // it begins in the previous block
-        block = block.substr(
-            0, newline == nullptr ? 0 : static_cast<std::size_t>(newline - line.data()) + 1);
+        block = block.substr(0, begin);
         line.remove_prefix(block.size());
         if (line.ends_with('\r')) line.remove_suffix(1);
         collector.add({start.file, start.offset + std::ssize(block)}, line);

@@ -17,7 +17,7 @@ CURLM* new_multi_handle() {
 CurlMulti::CurlMulti(Strand& strand) : strand_{strand}, multi_{new_multi_handle()} {
     const curl_socket_callback on_socket = [](CURL*, curl_socket_t socket, int requested, void* own,
                                               void*) {
-        static_cast<CurlMulti*>(own)->follow_socket(socket, requested);
+        static_cast<CurlMulti*>(own)->follow_socket(static_cast<int>(socket), requested);
         return 0;
     };
     const curl_multi_timer_callback on_timer = [](CURLM*, long milliseconds, void* own) {
@@ -65,7 +65,7 @@ void CurlMulti::follow_socket(int socket, int requested) {
     if (requested == CURL_POLL_REMOVE) return strand_.forget(socket);
     const Strand::Events events{(requested & CURL_POLL_IN) != 0, (requested & CURL_POLL_OUT) != 0};
     strand_.watch(socket, events, [this, socket](Strand::Events ready) {
-        act(socket,
+        act(static_cast<curl_socket_t>(socket),
             (ready.can_read ? CURL_CSELECT_IN : 0) | (ready.can_write ? CURL_CSELECT_OUT : 0));
     });
 }
@@ -77,7 +77,7 @@ void CurlMulti::follow_timer(long milliseconds) {
                            [this] { act(CURL_SOCKET_TIMEOUT, 0); });
 }
 
-void CurlMulti::act(int socket, int events) {
+void CurlMulti::act(curl_socket_t socket, int events) {
     int count = 0;
     ::curl_multi_socket_action(multi_, socket, events, &count);
     while (const CURLMsg* const message = ::curl_multi_info_read(multi_, &count))

@@ -38,7 +38,7 @@ private:
 
     void follow_socket(int socket, int requested);
     void follow_timer(long milliseconds);
-    void act(int socket, int events);
+    void act(curl_socket_t socket, int events);
     void finish(CURL* easy, CURLcode code);
 
     Strand& strand_;

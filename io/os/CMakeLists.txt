@@ -5,4 +5,5 @@ if(WIN32)
   # Every program needs the manifest, and the linker would not take it from an archive.
   add_library(io_os_manifest OBJECT windows/program.rc)
   target_sources(io_os INTERFACE $<TARGET_OBJECTS:io_os_manifest>)
+  target_link_options(io_os INTERFACE -Wl,--wrap=mbrtowc,--undefined=__wrap_mbrtowc)  # see windows/utf8_paths.cpp
 endif()

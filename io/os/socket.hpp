@@ -35,6 +35,8 @@ using IpBytes = std::array<std::uint8_t, 16>;
 [[nodiscard]] ssize_t send_now(int socket, const void* bytes, std::size_t size);
 // The system's own code for the last failed call, as Asio's errors hold it.
 [[nodiscard]] int last_socket_error();
+// Turns such a code, as libcurl reports it too, into a value of errno.
+[[nodiscard]] int errno_of_socket_error(long code);
 void close_socket(int socket);
 
 // An error or a hang-up counts as both. On Linux, any descriptor will do.

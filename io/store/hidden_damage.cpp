@@ -29,7 +29,8 @@ StoreFiles survey_files(const std::filesystem::path& directory) {
     }
     // Each start makes a log and then a manifest. Older marks may be stale, because releases before
     // 0.3.0 do not update them.
-    const std::string current = read_file(directory / "CURRENT", 0, NAME_MAX).value_or("");
+    constexpr std::size_t name_bytes_max = 255;
+    const std::string current = read_file(directory / "CURRENT", 0, name_bytes_max).value_or("");
     if (const auto manifest = DurableMarks::number_of(current.substr(0, current.find('\n'))))
         missing.erase(missing.begin(), missing.lower_bound(*manifest - 1));
     if (!missing.empty()) files.missing_log = missing.rbegin()->first;

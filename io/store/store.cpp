@@ -54,7 +54,8 @@ Error store_error(const rocksdb::Status& status, const std::filesystem::path& di
         return {Errc::internal, where + told_space(directory) + "; make room on that file system"};
     }
     const auto says = [&](const char* what) { return where.find(what) != std::string::npos; };
-    if (status.IsIOError() && (says("hile lock file") || says("lock hold by"))) {
+    if (status.IsIOError() &&
+        (says("hile lock file") || says("lock hold by") || says("create lock file"))) {
         return {Errc::internal, where +
                                     "; another process uses this directory: stop it first, or " +
                                     "choose another data_dir"};

@@ -133,7 +133,7 @@ Result<void> trust(const Context& context, const CredentialFiles& files,
         std::error_code error;
         for (const auto& entry : std::filesystem::directory_iterator{files.ca_path, error}) {
             if (!entry.is_regular_file()) continue;
-            if (auto done = trust_file(context, entry.path(), trusted); !done) return done;
+            if (auto done = trust_file(context, entry.path().string(), trusted); !done) return done;
         }
         if (error)
             return file_error(files.ca_path,

@@ -7,17 +7,17 @@
 
 namespace drover::io {
 
-std::shared_ptr<StreamProxy> StreamProxy::start(const Strand& strand, const Stream& near,
+std::shared_ptr<StreamProxy> StreamProxy::start(const Strand& strand, const Stream& incoming,
                                                 const Open& open, std::function<void()> on_done) {
     auto proxy = std::make_shared<StreamProxy>();
     proxy->on_done_ = std::move(on_done);
-    proxy->near_.stream = near;
+    proxy->near_.stream = incoming;
     proxy->far_.stream = open({posted(strand, proxy, &StreamProxy::from_far),
                                posted(strand, proxy, &StreamProxy::far_ended),
                                posted(strand, proxy, &StreamProxy::far_has_room)});
-    near.start({posted(strand, proxy, &StreamProxy::from_near),
-                posted(strand, proxy, &StreamProxy::near_ended),
-                posted(strand, proxy, &StreamProxy::near_has_room)});
+    incoming.start({posted(strand, proxy, &StreamProxy::from_near),
+                    posted(strand, proxy, &StreamProxy::near_ended),
+                    posted(strand, proxy, &StreamProxy::near_has_room)});
     return proxy;
 }
 

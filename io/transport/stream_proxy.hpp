@@ -17,10 +17,11 @@ class StreamProxy {
 public:
     using Open = std::function<Stream(StreamHandlers)>;
 
-    // Starts `near`, an incoming stream, and opens the stream to the target with `open`. `on_done`
+    // Starts `incoming`, the near stream, and opens the stream to the target with `open`. `on_done`
     // is called once both have ended, and may destroy the proxy.
     [[nodiscard]] static std::shared_ptr<StreamProxy> start(const Strand& strand,
-                                                            const Stream& near, const Open& open,
+                                                            const Stream& incoming,
+                                                            const Open& open,
                                                             std::function<void()> on_done);
     // Resets both streams.
     void cut(const std::string& reason);

@@ -36,9 +36,9 @@ int import_command(const Arguments& arguments) {
         scrubber.keep_meta(key);
     }
     const ImportedStatePtr imported = import_state(*backup, std::move(scrubber));
-    if (!write_file(state_file, state_file_bytes(*imported)) ||
-        !write_file(scenario,
-                    imported_scenario_text(*imported, scenario.stem(), state_file.filename())))
+    if (!write_file(state_file.string(), state_file_bytes(*imported)) ||
+        !write_file(scenario.string(), imported_scenario_text(*imported, scenario.stem().string(),
+                                                              state_file.filename().string())))
         return exit_usage;
     const state::Tables& tables = imported->view.tables();
     std::cout << "wrote " << scenario.string() << " and " << state_file.string() << " with "

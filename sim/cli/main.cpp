@@ -207,6 +207,7 @@ extern "C" void report_crash(int) {
 int main_(int argc, char** argv) {
     os::prepare_process();
     CLI::App app;
+    app.allow_windows_style_options(false);  // "/tmp/a.yaml" is a file on every system
     Arguments arguments;
     describe(app, arguments);
     try {

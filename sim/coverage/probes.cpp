@@ -26,6 +26,7 @@ std::uint64_t times_reached(const Probe& probe) { return probe_counters().at(pro
 
 }  // namespace drover::sim
 
+#pragma GCC diagnostic ignored "-Wattributes"  // Windows has no visibility
 void drover::probe_reached(std::uint64_t id) noexcept {
     sim::probe_counters().at(id).fetch_add(1, std::memory_order_relaxed);
 }

@@ -59,7 +59,7 @@ void start_from(Scenario& scenario, ImportedStatePtr state) {
 void read_imported_cluster(Section& cluster, Scenario& scenario, ImportedStatePtr loaded) {
     const auto name = cluster.text("state");
     if (!name) return;
-    const std::string file = std::filesystem::path{scenario.file}.parent_path() / *name;
+    const std::string file = (std::filesystem::path{scenario.file}.parent_path() / *name).string();
     const auto state = loaded ? loaded : read_state_file(file);
     if (!state) cluster.refuse("state", file + ": " + state.error().message);
     const std::uint32_t written_count = scenario.cluster.servers;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 
 namespace drover::agent {
 namespace {
@@ -56,7 +57,9 @@ bool is_foreign_web_socket(const io::HttpRequest& request) {
     if (origin == nullptr || io::find_header(request.headers, "Upgrade") == nullptr) return false;
     const bool opens_one = std::ranges::any_of(request.headers, [](const auto& header) {
         return ::strcasecmp(header.first.c_str(), "Upgrade") == 0 &&
-               ::strcasestr(header.second.c_str(), "websocket") != nullptr;
+               !std::ranges::search(header.second, std::string_view{"websocket"}, {},
+                                    [](unsigned char c) { return std::tolower(c); })
+                    .empty();
     });
     if (!opens_one) return false;
     const std::string* const host = io::find_header(request.headers, "Host");

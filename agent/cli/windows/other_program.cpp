@@ -27,14 +27,12 @@ struct ForegroundProgram::Process {
     drivers::Child child;
 };
 
-// cmd.exe does not undo the usual quoting of arguments, so the line reaches it in a variable.
 Result<ForegroundProgram> ForegroundProgram::start(std::vector<std::string> words,
                                                    bool uses_shell) {
     if (uses_shell) {
         std::string line;
         for (const std::string& word : words) line += (line.empty() ? "" : " ") + word;
-        ::SetEnvironmentVariableW(L"DROVER_COMMAND", os::to_utf16(line).c_str());
-        words = {os::system_folder() + "/cmd.exe", "/d", "/c", "%DROVER_COMMAND%"};
+        words = {os::system_folder() + "/cmd.exe", "/d", "/s", "/c", line};
     }
     const char* const path = std::getenv("PATH");
     std::vector<std::string> folders = drivers::folders_in_path(path != nullptr ? path : "");

@@ -108,8 +108,8 @@ log_rotate_max_files = 10
 
 client {
   enabled = true
-  # The RPC addresses of the servers, such as "10.0.0.1:4647".
-  servers = []
+  # Replace this with the RPC addresses of your servers.
+  servers = ["127.0.0.1:4647"]
 }
 
 # Windows has no other driver. Its tasks run as SYSTEM, so enable it only in a cluster with ACLs.

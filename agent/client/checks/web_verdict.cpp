@@ -4,6 +4,7 @@
 #include <cerrno>
 
 #include "agent/client/checks/web_request.hpp"
+#include "io/os/socket.hpp"
 
 namespace drover::agent {
 namespace {
@@ -32,9 +33,9 @@ bool was_turned_away(const WebRequest& request, CURLcode end) {
 
 ProbeResult failed_transfer(const WebRequest& request, const client::CheckTarget& target,
                             CURLcode end) {
-    const auto error = static_cast<int>(transfer_number(request, CURLINFO_OS_ERRNO));
+    const long error = transfer_number(request, CURLINFO_OS_ERRNO);
     if (end == CURLE_COULDNT_CONNECT && error != 0 && !request.is_answered)
-        return failed_connection(target, error);
+        return failed_connection(target, os::errno_of_socket_error(error));
     if (end == CURLE_OPERATION_TIMEDOUT) {
         if (target.check.type() == "tcp") return failed_connection(target, ETIMEDOUT);
         return {Verdict::critical, 0, "context deadline exceeded: no answer within the timeout"};

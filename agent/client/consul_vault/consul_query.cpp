@@ -58,8 +58,8 @@ Result<ConsulQuery> parse_consul_query(std::string text, bool has_suffixes) {
         }
         query.statuses.push_back(status);
     }
-    if (const std::string near = has_suffixes ? cut_off(text, '~') : ""; !near.empty())
-        query.parameters.emplace_back("near", near);
+    if (const std::string node = has_suffixes ? cut_off(text, '~') : ""; !node.empty())
+        query.parameters.emplace_back("near", node);
     if (const std::string datacenter = cut_off(text, '@'); !datacenter.empty())
         query.parameters.emplace_back("dc", datacenter);
     for (const auto& [name, value] : query_pairs(cut_off(text, '?'))) {

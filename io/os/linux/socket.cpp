@@ -73,6 +73,8 @@ ssize_t send_now(int socket, const void* bytes, std::size_t size) {
 
 int last_socket_error() { return errno; }
 
+int errno_of_socket_error(long code) { return static_cast<int>(code); }
+
 void close_socket(int socket) { ::close(socket); }
 
 Readiness readiness_of(int socket) {

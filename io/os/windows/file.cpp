@@ -214,6 +214,7 @@ std::string error_text(int number) {
     if (number == ELOOP) return "Too many levels of symbolic links";
     if (number == ECONNREFUSED) return "Connection refused";
     if (number == ECONNRESET) return "Connection reset by peer";
+    if (number == EHOSTUNREACH) return "No route to host";
     if (number == ETIMEDOUT) return "Connection timed out";
     return std::generic_category().message(number);
 }

@@ -4,6 +4,7 @@
 #include "io/os/windows/win32.hpp"
 
 #include <bcrypt.h>
+#include <cxxabi.h>
 #include <fcntl.h>
 #include <io.h>
 #include <psapi.h>
@@ -14,6 +15,17 @@
 #include "io/os/path.hpp"
 
 namespace drover::os {
+namespace {
+
+// When a thread ends, mingw frees its thread_local objects and runs their destructors in the order
+// in which each was first needed (GCC bug 80816). This call makes the destructors come first.
+// Protobuf needs such an object at priority 101, the first that is not reserved.
+#pragma GCC diagnostic ignored "-Wprio-ctor-dtor"
+[[gnu::constructor(100)]] void order_thread_destructors() {
+    abi::__cxa_thread_atexit([](void*) {}, nullptr, nullptr);
+}
+
+}  // namespace
 
 // The manifest (io/os/windows/program.manifest) makes arguments and paths UTF-8.
 void prepare_process() {

@@ -7,6 +7,7 @@
 #include <ws2tcpip.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <memory>
 
 namespace drover::os {
@@ -37,8 +38,7 @@ Readiness select_one(int socket, bool wants_read, Duration timeout) {
     fd_set readable{wants_read ? 1U : 0U, {native_socket(socket)}};
     fd_set writable{1, {native_socket(socket)}}, failed = writable;
     const auto micros = timeout / std::chrono::microseconds{1};
-    const timeval wait{static_cast<long>(micros / 1'000'000),
-                       static_cast<long>(micros % 1'000'000)};
+    timeval wait{static_cast<long>(micros / 1'000'000), static_cast<long>(micros % 1'000'000)};
     if (::select(0, &readable, &writable, &failed, &wait) <= 0) return {};
     return {readable.fd_count + failed.fd_count > 0, writable.fd_count + failed.fd_count > 0};
 }
@@ -88,6 +88,11 @@ ssize_t send_now(int socket, const void* bytes, std::size_t size) {
 }
 
 int last_socket_error() { return ::WSAGetLastError(); }
+
+int errno_of_socket_error(long code) {
+    set_errno(static_cast<DWORD>(code));
+    return errno;
+}
 
 void close_socket(int socket) { ::closesocket(native_socket(socket)); }
 

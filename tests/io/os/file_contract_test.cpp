@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
@@ -60,6 +61,14 @@ TEST_F(FileContract, bytes_are_not_translated_and_appends_go_to_the_end) {
     EXPECT_EQ(content("é"), "new");
 }
 
+TEST_F(FileContract, the_standard_library_means_the_same_files) {
+    const std::string name = "aé€😀z";
+    write(name, "");
+    EXPECT_TRUE(std::filesystem::exists(path_ + "/" + name));
+    EXPECT_EQ(std::filesystem::path{name}.string(), name);
+    EXPECT_TRUE(std::ifstream{path_ + "/" + name}.is_open());
+}
+
 TEST_F(FileContract, failures_have_the_usual_numbers) {
     const int file = write("file", "");
     ASSERT_TRUE(make_directory_at(root_, "folder", 0700));
@@ -75,9 +84,9 @@ TEST_F(FileContract, failures_have_the_usual_numbers) {
 TEST_F(FileContract, an_open_file_can_be_renamed_and_synced) {
     ::close(open_at(root_, "old", O_WRONLY | O_CREAT));
     const int draft = write("draft", "new");
+    EXPECT_EQ(path_of(draft), path_of(root_) + "/draft");
     ASSERT_TRUE(rename_at(root_, "draft", root_, "old"));
     EXPECT_TRUE(sync_file(draft) && sync_file(root_));
-    EXPECT_EQ(path_of(draft), path_of(root_) + "/old");
     EXPECT_EQ(content(keep(reopen_for_reading(keep(open_at(root_, "old", only_path))))), "new");
     EXPECT_TRUE(is_absolute(path_of(draft)));
 }

@@ -2,6 +2,8 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <thread>
+#include <utility>
 
 #include "io/os/calendar.hpp"
 #include "io/os/file_status.hpp"
@@ -18,6 +20,25 @@ TEST(ProcessContract, the_program_finds_itself_and_its_variables) {
     EXPECT_EQ(std::ranges::count(own_environment(), "DROVER_CONTRACT=a=b"), 1);
     EXPECT_TRUE(matches_glob("*_CONTRAC?", "DROVER_CONTRACT"));
     EXPECT_FALSE(matches_glob("DROVER", "DROVER_CONTRACT"));
+}
+
+TEST(ProcessContract, a_thread_local_object_is_whole_when_its_destructor_runs) {
+    static int whole = 0;
+    struct Canary {
+        ~Canary() {
+            // This takes the place of memory that has been freed too early.
+            const std::vector<std::string> others(64, std::string(sizeof text, 'x'));
+            whole += std::ranges::count(text, 'c') == std::ssize(text) ? 1 : 0;
+        }
+        std::array<char, 200> text{};
+    };
+    for (int i = 0; i < 20; ++i) {
+        std::thread{[] {
+            thread_local Canary canary;
+            canary.text.fill('c');
+        }}.join();
+    }
+    EXPECT_EQ(std::exchange(whole, 0), 20);
 }
 
 TEST(ProcessContract, addresses_have_one_spelling) {

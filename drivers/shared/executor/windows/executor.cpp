@@ -157,7 +157,6 @@ int executor_main(int argc, char** argv) {
     const auto report = executor.prepare();
     // If the agent has gone, the task never runs.
     auto outcome = write_fully(STDOUT_FILENO, StartReport::encode(report), "the report");
-    ::close(STDOUT_FILENO);
     if (outcome) {
         outcome = report.and_then([&](const StartReport& one) { return executor.supervise(one); });
     }

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "drivers/shared/executor/windows/control.hpp"
+#include "drivers/shared/os/record.hpp"
 #include "drivers/shared/os/signals.hpp"
 #include "drivers/shared/os/windows/child.hpp"
 
@@ -67,11 +68,15 @@ Result<Child> create_executor(std::vector<std::string> command, const RunDirecto
     return child ? std::move(child) : create_child(plan, {}, CREATE_NO_WINDOW);
 }
 
+// The executor keeps its standard output, so the report ends with its last line.
 std::string read_report(const UniqueFd& pipe) {
     std::string bytes;
     std::array<char, 4096> part{};
-    for (ssize_t count = 0; (count = os::read_some(pipe.get(), part.data(), part.size())) > 0;)
+    while (!Record::parse(bytes, "the report")) {
+        const ssize_t count = os::read_some(pipe.get(), part.data(), part.size());
+        if (count <= 0) break;
         bytes.append(part.data(), static_cast<std::size_t>(count));
+    }
     return bytes;
 }
 

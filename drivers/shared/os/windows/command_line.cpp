@@ -28,6 +28,7 @@ std::string quoted_word(const std::string& word, const char* separators) {
 Result<std::wstring> command_line_of(const std::vector<std::string>& command) {
     const std::string& program = command.front();
     const bool is_batch = os::matches_glob("*.bat", program) || os::matches_glob("*.cmd", program);
+    const bool is_shell = os::matches_glob("*/cmd.exe", os::with_slashes(program));
     const char* const separators = is_batch ? " \t&|<>()^,;=" : " \t\n\v\"";
     std::string line = '"' + with_backslashes(program) + '"';
     for (auto word = command.begin() + 1; word != command.end(); ++word) {
@@ -39,7 +40,8 @@ Result<std::wstring> command_line_of(const std::vector<std::string>& command) {
                             " holds \", %, ! or a line break, which cmd.exe would interpret; "
                             "pass it in an environment variable");
         }
-        line += ' ' + quoted_word(*word, separators);
+        const bool is_verbatim = word + 1 == command.end() && is_shell && line.ends_with(" /s /c");
+        line += ' ' + (is_verbatim ? '"' + *word + '"' : quoted_word(*word, separators));
     }
     if (!is_batch) return os::to_utf16(line);
     return os::to_utf16("cmd.exe /d /s /c \"" + line + '"');

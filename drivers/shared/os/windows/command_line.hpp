@@ -9,7 +9,8 @@
 namespace drover::drivers {
 
 // Quotes the words so that the program's C library splits them again as they were. cmd.exe would
-// interpret the arguments of a batch file, so its special characters are refused there.
+// interpret the arguments of a batch file, so its special characters are refused there. The
+// last word of `cmd.exe /s /c` stays as it is, because cmd.exe knows no escapes.
 [[nodiscard]] Result<std::wstring> command_line_of(const std::vector<std::string>& command);
 // Of names that differ only in case, the last one counts.
 [[nodiscard]] std::wstring environment_block(const std::vector<std::string>& variables);
