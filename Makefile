@@ -18,6 +18,8 @@ COMPILER_amd64 = g++-x86-64-linux-gnu
 COMPILER_arm64 = g++-aarch64-linux-gnu
 CROSS_COMPILER = $(or $(COMPILER_$(ARCH)),$(error ARCH is "$(ARCH)"; write amd64 or arm64))
 PORTABLE_PACKAGES = rpm unicode-data $(if $(filter $(HOST_ARCH),$(ARCH)),,$(CROSS_COMPILER) qemu-user)
+MINGW_PACKAGE = g++-mingw-w64-x86-64-posix
+WINDOWS_PACKAGES = $(MINGW_PACKAGE) autoconf automake libtool unicode-data
 CLANG_PACKAGES = clang-19 libclang-rt-19-dev
 LINT_PACKAGES = clang-format-19 clang-tidy-19 eslint mypy pyflakes3
 ENGINE_PACKAGES = docker.io podman runc crun conmon netavark aardvark-dns golang-github-containers-common \
@@ -33,7 +35,7 @@ endef
 
 .PHONY: help
 help: ## this list
-	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## / — /' | sort
+	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## / — /' | sort
 
 .PHONY: deps
 deps: ## install what a build needs (Debian 12; only what is missing)
@@ -77,6 +79,32 @@ package: portable ## make a Debian package, an RPM and a tarball that need only 
 test-package: package ## install those packages in bare roots of Debian 12 and 13, and use them there
 	$(call install,debootstrap)
 	$(SUDO) tests/package/bare_roots build
+
+.PHONY: test-arm64
+test-arm64: build ## build for arm64, and compare its simulator and its server with this machine's under QEMU
+	$(MAKE) package ARCH=arm64
+	$(SUDO) tests/systems/same_hashes $(BUILD)/bin arm64
+	$(SUDO) tests/systems/mixed_cluster $(BUILD)/bin arm64
+
+.PHONY: windows
+windows: deps ## make a zip file with drover.exe and sim.exe
+	$(call install,$(WINDOWS_PACKAGES))
+	agent/package/cross/build windows $(JOBS)
+	agent/package/cross/pack_windows
+
+.PHONY: test-windows
+test-windows: build windows ## use those programs under Wine, as a node, a server and a service
+	$(call install,wine wine64 $(TEST_PACKAGES))
+	cmake --build build/windows -j $(JOBS) --target task os_test
+	$(SUDO) tests/systems/windows_node $(BUILD)/bin
+	$(SUDO) tests/systems/windows_service $(BUILD)/bin
+	$(SUDO) tests/systems/mixed_cluster $(BUILD)/bin windows
+	$(SUDO) tests/systems/same_hashes $(BUILD)/bin windows
+
+.PHONY: lint-windows
+lint-windows: build ## compile the engine and the simulator for Windows, and lint the sources for Windows
+	$(call install,$(MINGW_PACKAGE) $(LINT_PACKAGES))
+	tests/systems/compile_for_windows $(BUILD) $(JOBS)
 
 PREFIX ?= /usr/local
 .PHONY: install
