@@ -64,7 +64,7 @@ struct Extent {
 // process too. A conflict is EAGAIN.
 enum class Lock : std::uint8_t { shared, exclusive };
 [[nodiscard]] bool try_lock(int file, Lock lock);
-// Whether another descriptor holds a lock. The call keeps nobody from taking one.
+// Whether another descriptor holds a lock. The call does not block a later try_lock().
 [[nodiscard]] bool is_locked(int file);
 
 // Like strerror(), but thread-safe, and it knows the errors of sockets on every system.

@@ -96,7 +96,7 @@ bool close_allocations(const std::string& root) {
         if (!users.empty()) continue;
         close_one(allocation, private_directory);
         const auto folders = entries_of(allocation);
-        // Users of an image work in there, whom this machine does not know; nobody else gets there.
+        // A container's users need these folders. The allocation's directory keeps others out.
         if (std::any_of(folders.begin(), folders.end(), [&](const std::string& task) {
                 return ::access((allocation + "/" + task + "/container").c_str(), F_OK) == 0;
             })) {

@@ -130,7 +130,7 @@ Result<void> ask_to_signal(const RunDirectory& run, int signal) {
 }
 
 Result<void> ask_to_stop(const RunDirectory& run, int signal, Duration timeout,
-                         Duration /*patience*/) {
+                         Duration /*answer_timeout*/) {
     auto asked = signal == kill_signal
                      ? kill_after(run, {})
                      : kill_after(run, timeout).and_then([&] { return interrupt(run); });

@@ -67,7 +67,7 @@ CpuInfo processor_info() {
     return parse_cpuinfo(read_file("/proc/cpuinfo", 16U << 20U).value_or(""));
 }
 
-// Nobody gives what it does not have: an agent that is kept to some cores offers no others.
+// The agent offers only the cores in its own CPU affinity mask.
 std::vector<std::uint32_t> assignable_cores(const std::vector<std::uint32_t>& all) {
     std::vector<cpu_set_t> mask(64);
     const std::size_t size = mask.size() * sizeof(cpu_set_t);

@@ -10,7 +10,7 @@
 namespace drover::drivers {
 namespace {
 
-// A child's handle keeps its exit code until somebody waits for it.
+// A child's handle keeps its exit code until wait_for_child() reads it.
 std::mutex children_mutex;
 std::map<pid_t, Child> children;
 
