@@ -19,7 +19,7 @@ COMPILER_arm64 = g++-aarch64-linux-gnu
 CROSS_COMPILER = $(or $(COMPILER_$(ARCH)),$(error ARCH is "$(ARCH)"; write amd64 or arm64))
 PORTABLE_PACKAGES = rpm unicode-data $(if $(filter $(HOST_ARCH),$(ARCH)),,$(CROSS_COMPILER) qemu-user)
 MINGW_PACKAGE = g++-mingw-w64-x86-64-posix
-WINDOWS_PACKAGES = $(MINGW_PACKAGE) autoconf automake libtool unicode-data
+CROSS_PACKAGES = autoconf automake libtool unicode-data
 CLANG_PACKAGES = clang-19 libclang-rt-19-dev
 LINT_PACKAGES = clang-format-19 clang-tidy-19 eslint mypy pyflakes3
 ENGINE_PACKAGES = docker.io podman runc crun conmon netavark aardvark-dns golang-github-containers-common \
@@ -88,7 +88,7 @@ test-arm64: build ## build for arm64, and compare its simulator and its server w
 
 .PHONY: windows
 windows: deps ## make a zip file with drover.exe and sim.exe
-	$(call install,$(WINDOWS_PACKAGES))
+	$(call install,$(MINGW_PACKAGE) $(CROSS_PACKAGES))
 	agent/package/cross/build windows $(JOBS)
 	agent/package/cross/pack_windows
 
@@ -105,6 +105,12 @@ test-windows: build windows ## use those programs under Wine, as a node, a serve
 lint-windows: build ## compile the engine and the simulator for Windows, and lint the sources for Windows
 	$(call install,$(MINGW_PACKAGE) $(LINT_PACKAGES))
 	tests/systems/compile_for_windows $(BUILD) $(JOBS)
+
+.PHONY: macos
+macos: deps ## make a tarball with drover and sim for Apple silicon; needs zig 0.15 (ZIG=path)
+	$(call install,$(CROSS_PACKAGES))
+	agent/package/cross/build macos $(JOBS)
+	agent/package/cross/pack_macos
 
 PREFIX ?= /usr/local
 .PHONY: install

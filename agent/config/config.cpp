@@ -15,6 +15,7 @@
 #include "io/disk/durable_file.hpp"
 #include "io/disk/whole_file.hpp"
 #include "io/os/path.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::agent {
 namespace {
@@ -152,6 +153,11 @@ Result<void> check(const Config& config) {
         return refuse(
             "Must specify either server, client or dev mode for the agent: -server, -client, or "
             "-dev to try things.");
+    }
+    if (config.client.enabled && !os::runs_tasks) {
+        return refuse(
+            "client.enabled (also set by -client and -dev): a node needs Linux or Windows; start "
+            "a server with -server, and run its nodes elsewhere");
     }
     if (!config.dev_mode && config.data_dir.empty())
         return refuse("Must specify \"data_dir\" for the agent.");

@@ -1,4 +1,5 @@
-add_executable(drover main.cpp ${DROVER_SYSTEM}/hidden_commands.cpp)
+drover_sources(hidden_commands hidden_commands.cpp)
+add_executable(drover main.cpp ${hidden_commands})
 target_link_libraries(drover PRIVATE drover_agent drover_cli project_warnings)
 drover_malloc(drover)
 
@@ -6,7 +7,7 @@ if(DROVER_UI)
   target_sources(drover PRIVATE embedded_ui.cpp)
   set_source_files_properties(embedded_ui.cpp PROPERTIES
     OBJECT_DEPENDS ${DROVER_UI_BUNDLE}
-    COMPILE_DEFINITIONS DROVER_UI_BUNDLE="${DROVER_UI_BUNDLE}")
+    COMPILE_DEFINITIONS "DROVER_UI_BUNDLE=\"${DROVER_UI_BUNDLE}\";DROVER_CONSTANTS_SECTION=\"$<IF:$<PLATFORM_ID:Darwin>,.const,.section .rodata>\"")
   if(TARGET ui_bundle)
     add_dependencies(drover ui_bundle)
   endif()

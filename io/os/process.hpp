@@ -14,6 +14,8 @@ void prepare_process();
 
 // ".exe" or nothing.
 extern const char* const program_suffix;
+// Whether an agent on this system can be a node. macOS has no executor.
+extern const bool runs_tasks;
 [[nodiscard]] std::string own_program();
 [[nodiscard]] std::vector<std::string> own_arguments();
 
@@ -34,7 +36,7 @@ void set_variable(const std::string& name, const std::string& value);
 void on_fork(void (*in_child)());
 
 struct SystemNames {
-    std::string kernel;  // "linux" or "windows"
+    std::string kernel;  // "linux", "darwin" or "windows"
     std::string release, version;
     std::string machine;  // "x86_64" or "aarch64"
     std::string host;

@@ -53,7 +53,8 @@ struct Position {
 
 // A source for one system belongs to the folder above that system's.
 std::string without_system(std::string path) {
-    for (const std::string_view system : {"/linux/", "/windows/"}) {
+    for (const std::string_view system :
+         {"/linux/", "/macos/", "/windows/", "/unix/", "/generic/"}) {
         if (const auto at = path.find(system); at != std::string::npos)
             path.erase(at, system.size() - 1);
     }

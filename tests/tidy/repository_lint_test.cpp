@@ -295,11 +295,11 @@ TEST(Lint, every_header_of_the_house_exists) {
 TEST(Lint, every_folder_with_sources_explains_itself) {
     const std::vector<std::string> headings{"What this is", "What it may not do",
                                             "Read in this order", "How it is tested", "Decisions"};
+    const std::set<std::string> systems{"linux", "macos", "windows", "unix", "generic"};
     std::set<std::string> wanted;
     for (const auto& file : code()) {
         fs::path folder = fs::path{file.path}.parent_path();
-        if (folder.filename() == "linux" || folder.filename() == "windows")
-            folder = folder.parent_path();
+        if (systems.contains(folder.filename())) folder = folder.parent_path();
         if (!file.path.starts_with("tests/")) wanted.insert(folder.string());
     }
     wanted.insert({"tests", "fuzz", "scenarios", "engine"});

@@ -9,7 +9,9 @@
 #include "engine/base/ensure.hpp"
 
 // agent/main/embedded_ui.cpp defines these symbols.
-extern "C" [[gnu::weak]] const char drover_ui_bundle[], drover_ui_bundle_end[];
+// The labels keep macOS from adding an underscore to the names.
+extern "C" [[gnu::weak]] const char drover_ui_bundle[] __asm__("drover_ui_bundle");
+extern "C" [[gnu::weak]] const char drover_ui_bundle_end[] __asm__("drover_ui_bundle_end");
 
 namespace drover::agent {
 

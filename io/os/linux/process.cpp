@@ -1,21 +1,16 @@
-// See io/os/process.hpp.
+// The part of io/os/process.hpp that Linux does in its own way.
 #include "io/os/process.hpp"
 
-#include <pthread.h>
 #include <sys/random.h>
 #include <sys/resource.h>
-#include <sys/utsname.h>
 
-#include <cstdlib>
 #include <fstream>
 
 #include "io/os/directory.hpp"
 
 namespace drover::os {
 
-void prepare_process() {}
-
-const char* const program_suffix = "";
+const bool runs_tasks = true;
 
 std::string own_program() { return read_link_at(working_directory, "/proc/self/exe").value_or(""); }
 
@@ -24,29 +19,6 @@ std::vector<std::string> own_arguments() {
     std::ifstream all{"/proc/self/cmdline"};
     for (std::string one; std::getline(all, one, '\0');) arguments.push_back(one);
     return arguments;
-}
-
-unsigned own_user() { return ::geteuid(); }
-
-unsigned own_group() { return ::getegid(); }
-
-bool is_root() { return own_user() == 0; }
-
-std::vector<std::string> own_environment() {
-    std::vector<std::string> variables;
-    for (char** one = ::environ; one != nullptr && *one != nullptr; ++one)
-        variables.emplace_back(*one);
-    return variables;
-}
-
-void set_variable(const std::string& name, const std::string& value) {
-    (void)::setenv(name.c_str(), value.c_str(), 1);
-}
-
-std::optional<std::uint64_t> open_files_max() {
-    rlimit files{};
-    if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return std::nullopt;
-    return files.rlim_cur;
 }
 
 std::uint64_t peak_memory_bytes() {
@@ -61,14 +33,6 @@ bool random_bytes(void* room, std::size_t size) {
         if (errno != EINTR) return false;
     }
     return true;
-}
-
-void on_fork(void (*in_child)()) { ::pthread_atfork(nullptr, nullptr, in_child); }
-
-SystemNames system_names() {
-    utsname names{};
-    (void)::uname(&names);
-    return {"linux", names.release, names.version, names.machine, names.nodename};
 }
 
 // Only root may read the board's ID. The second one belongs to the installation.

@@ -1,96 +1,18 @@
-// See io/os/socket.hpp.
+// The part of io/os/socket.hpp that Linux does in its own way.
 #include "io/os/socket.hpp"
 
-#include <arpa/inet.h>
 #include <net/if.h>
-#include <netdb.h>
+#include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <poll.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 
-#include <memory>
-
-#include "io/os/file.hpp"
+#include "io/os/unix/system_calls.hpp"
 
 namespace drover::os {
-namespace {
 
 static_assert(interface_up == IFF_UP && interface_broadcast == IFF_BROADCAST &&
               interface_loopback == IFF_LOOPBACK && interface_point_to_point == IFF_POINTOPOINT &&
               interface_running == IFF_RUNNING && interface_multicast == IFF_MULTICAST);
-
-void set_option(int socket, int level, int name, std::int64_t value) {
-    const auto number = static_cast<int>(value);
-    (void)::setsockopt(socket, level, name, &number, sizeof number);
-}
-
-Result<int> datagram_socket_to(const sockaddr* address, socklen_t size) {
-    const int socket = ::socket(address->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    if (socket >= 0 && ::connect(socket, address, size) == 0) return socket;
-    const int error = errno;
-    if (socket >= 0) ::close(socket);
-    return fail(Errc::internal, error_text(error));
-}
-
-}  // namespace
-
-const bool fails_connect_as_exception = false;
-
-std::optional<IpBytes> parse_ip(const std::string& text, bool v6) {
-    IpBytes bytes{};
-    if (::inet_pton(v6 ? AF_INET6 : AF_INET, text.c_str(), bytes.data()) != 1) return std::nullopt;
-    return bytes;
-}
-
-std::string ip_text(const IpBytes& bytes, bool v6) {
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    ::inet_ntop(v6 ? AF_INET6 : AF_INET, bytes.data(), text.data(), text.size());
-    return text.data();
-}
-
-bool has_ipv6() {
-    const int socket = ::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (socket < 0) return false;
-    sockaddr_in6 any{};
-    any.sin6_family = AF_INET6;
-    const bool is_bound = ::bind(socket, reinterpret_cast<const sockaddr*>(&any), sizeof any) == 0;
-    ::close(socket);
-    return is_bound;
-}
-
-ssize_t receive_now(int socket, void* room, std::size_t size) {
-    return ::recv(socket, room, size, MSG_DONTWAIT);
-}
-
-ssize_t peek_now(int socket, void* room, std::size_t size) {
-    return ::recv(socket, room, size, MSG_DONTWAIT | MSG_PEEK);
-}
-
-ssize_t send_now(int socket, const void* bytes, std::size_t size) {
-    return ::send(socket, bytes, size, MSG_DONTWAIT | MSG_NOSIGNAL);
-}
-
-int last_socket_error() { return errno; }
-
-int errno_of_socket_error(long code) { return static_cast<int>(code); }
-
-void close_socket(int socket) { ::close(socket); }
-
-Readiness readiness_of(int socket) {
-    pollfd one{socket, POLLIN | POLLOUT, 0};
-    if (::poll(&one, 1, 0) <= 0) return {};
-    const auto has = [&](int event) { return (one.revents & (event | POLLERR | POLLHUP)) != 0; };
-    return {has(POLLIN), has(POLLOUT)};
-}
-
-void wait_until_writable(int socket, Duration timeout) {
-    pollfd one{socket, POLLOUT, 0};
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(timeout).count();
-    if (left > 0) ::poll(&one, 1, static_cast<int>(left));
-}
-
-void allow_restart_on_port(int socket) { set_option(socket, SOL_SOCKET, SO_REUSEADDR, 1); }
 
 Duration round_trip_of(int socket) {
     tcp_info info{};
@@ -110,25 +32,5 @@ void keep_alive(int socket, Duration idle) {
 }
 
 void skip_time_wait(int socket) { set_option(socket, IPPROTO_TCP, TCP_LINGER2, -1); }
-
-Result<int> connect_datagram(const std::string& host, const std::string& port) {
-    addrinfo hints{};
-    hints.ai_socktype = SOCK_DGRAM;
-    addrinfo* found = nullptr;
-    const int error = ::getaddrinfo(host.c_str(), port.c_str(), &hints, &found);
-    if (error != 0) return fail(Errc::not_found, ::gai_strerror(error));
-    const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owned{found, ::freeaddrinfo};
-    while (found->ai_family != AF_INET && found->ai_next != nullptr) found = found->ai_next;
-    return datagram_socket_to(found->ai_addr, found->ai_addrlen);
-}
-
-Result<int> connect_unix_datagram(const std::string& path) {
-    sockaddr_un address{};
-    address.sun_family = AF_UNIX;
-    if (path.size() >= sizeof address.sun_path)
-        return fail(Errc::invalid_argument, "the path is too long");
-    path.copy(address.sun_path, path.size());
-    return datagram_socket_to(reinterpret_cast<const sockaddr*>(&address), sizeof address);
-}
 
 }  // namespace drover::os

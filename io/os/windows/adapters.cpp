@@ -1,5 +1,5 @@
 // See adapters.hpp.
-#include "io/os/windows/adapters.hpp"
+#include "io/os/generic/adapters.hpp"
 
 #include "io/os/windows/win32.hpp"
 

@@ -44,6 +44,8 @@ void prepare_process() {
 
 const char* const program_suffix = ".exe";
 
+const bool runs_tasks = true;
+
 std::string own_program() {
     std::wstring path(32768, L'\0');
     path.resize(::GetModuleFileNameW(nullptr, path.data(), static_cast<DWORD>(path.size())));

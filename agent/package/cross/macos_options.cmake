@@ -1,0 +1,9 @@
+# Compiles and links Drover for macOS. It is given as CMAKE_PROJECT_TOP_LEVEL_INCLUDES.
+include(${CMAKE_CURRENT_LIST_DIR}/../static_packages.cmake)
+add_compile_options(-g0 -ffp-contract=off -ffile-prefix-map=${DROVER_LIBRARIES}= -DYAML_CPP_STATIC_DEFINE)
+# zig decides by itself what a command produces, and does not know precompiled headers.
+set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
+
+# An archive does not name the libraries that it needs. The linker takes only what is used from these.
+set(CMAKE_CXX_STANDARD_LIBRARIES "-lnghttp2 -lssl -lcrypto -lbz2 -llzma -lzstd -lz" CACHE STRING "")
+add_link_options(-s -Wl,-dead_strip)
