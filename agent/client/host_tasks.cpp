@@ -4,6 +4,7 @@
 
 #include "agent/client/client_host.hpp"
 #include "agent/client/fingerprint/devices.hpp"
+#include "agent/client/ignored_options.hpp"
 #include "agent/client/network/task_network.hpp"
 #include "agent/client/prestart.hpp"
 #include "agent/client/task_dir/crash_log.hpp"
@@ -294,6 +295,8 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
     spec.on_progress = [report = progress_of(effect.key, ""), redaction = prepared.redaction](
                            const std::string& message) { report(redaction.apply(message)); };
     spec.given_up = given_up;
+    for (const std::string& option : ignored_task_options(effect))
+        spec.on_progress(option + " has no effect on this node: it needs Linux");
     const bool has_own_root = driver.capabilities().isolation != "none";
     if (const auto reserved = plugins_.reserve_devices(*effect.allocation, has_own_root, spec);
         !reserved) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/client/fingerprint/node.hpp"
+#include "agent/client/ignored_options.hpp"
 #include "agent/config/release.hpp"
 #include "agent/config/tls.hpp"
 #include "agent/daemon/agent_impl.hpp"
@@ -154,6 +155,8 @@ Result<void> Agent::Impl::prepare_directories() {
         const auto id = load_node_identity(config_);
         if (!id) return tl::unexpected{id.error()};
         node_id = *id;
+        for (const std::string& key : ignored_client_keys(config_))
+            log(LogLevel::warn, "client", "client." + key + " has no effect: it needs Linux");
     }
     return {};
 }

@@ -92,10 +92,14 @@ void complete_folders(ServiceInstallation& wanted) {
     complete(wanted.data_dir, known_folder(CSIDL_COMMON_APPDATA) + "/Drover/data");
 }
 
+bool has_configuration(const ServiceInstallation& wanted) {
+    return !os::names_in(wanted.config_dir).value_or(std::vector<std::string>{}).empty();
+}
+
 Result<void> write_configuration(const ServiceInstallation& wanted) {
     if (auto made = make_private_folder(wanted.config_dir); !made) return made;
     if (auto made = make_private_folder(wanted.data_dir); !made) return made;
-    if (!os::names_in(wanted.config_dir).value_or(std::vector<std::string>{}).empty()) {
+    if (has_configuration(wanted)) {
         std::cout << "Keeping the configuration in " << wanted.config_dir << "\n";
         return {};
     }

@@ -9,6 +9,7 @@ namespace drover::agent::cli {
 
 // Fills in the defaults, and makes the folders absolute.
 void complete_folders(ServiceInstallation& wanted);
+[[nodiscard]] bool has_configuration(const ServiceInstallation& wanted);
 // An existing configuration stays as it is.
 [[nodiscard]] Result<void> write_configuration(const ServiceInstallation& wanted);
 // Copies this program, `sim` and the time zones.

@@ -97,7 +97,12 @@ Result<void> install_service(ServiceInstallation wanted) {
     Service service = owned(::OpenServiceW(manager.get(), service_name, SERVICE_ALL_ACCESS));
     if (service && !wanted.replaces_service)
         return fail(Errc::conflict, "the service exists already; add -reinstall to replace it");
+    const bool names_data_dir = !wanted.data_dir.empty();
     complete_folders(wanted);
+    if (names_data_dir && has_configuration(wanted))
+        std::cerr
+            << "Warning: -data-dir does not change the existing configuration; set data_dir in "
+            << wanted.config_dir << "\n";
     return write_configuration(wanted)
         .and_then([&] { return copy_programs(wanted.install_dir); })
         .and_then([&] { return service ? stop_service(service) : Result<void>{}; })
