@@ -8,7 +8,7 @@ import urllib.request
 from pathlib import Path
 from typing import Any, Callable
 
-BIN = Path(sys.argv[1]).resolve()
+BIN = Path(sys.argv[1] if len(sys.argv) > 1 else ".").resolve()
 SECRET = "PLANTED"
 
 
