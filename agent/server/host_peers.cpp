@@ -98,6 +98,12 @@ void ServerHost::peer_event(const io::PeerEvent& event) {
                      },
                      [](const io::ConnectionRejected&) {}, [](const io::MessageTooLarge&) {}},
                event);
+    if (!running_) return;
+    const raft::RaftId leader{leader_};
+    std::unique_lock lock{mutex_};
+    const bool is_lost = book_.is_lost(leader.value());
+    lock.unlock();
+    if (is_lost) engine_->deliver(server::PeerLost{leader});
 }
 
 void ServerHost::said(std::uint64_t raft_id, const std::string& address, std::int64_t told_at) {

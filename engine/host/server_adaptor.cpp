@@ -159,6 +159,9 @@ Result<void> add_input(const wire::ServerInput& from, std::deque<std::uint64_t>&
             batch.push_back(server::SelfChanged{
                 std::make_shared<const schema::ServerInfo>(from.self_changed())});
             break;
+        case Kind::kPeerLost:
+            batch.push_back(server::PeerLost{raft::RaftId{from.peer_lost()}});
+            break;
         case Kind::KIND_NOT_SET:
             add_report(outcome, server::Severity::debug,
                        "an input of a kind that this release does not know was passed over");

@@ -122,6 +122,11 @@ void AddressBook::dial_failed(Instant now, const PeerEndpoint& place, const std:
     }
 }
 
+bool AddressBook::is_lost(std::uint64_t peer) const {
+    const auto known = peers_.find(peer);
+    return known != peers_.end() && known->second.connections.empty() && known->second.failure;
+}
+
 void AddressBook::evict_non_members() {
     const auto is_non_member = [](const auto& entry) {
         return !entry.second.row && entry.second.configured.empty() &&

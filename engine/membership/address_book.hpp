@@ -67,6 +67,8 @@ public:
 
     // ---- queries
 
+    // Whether no connection to the peer is open, and the last dial of it has failed.
+    [[nodiscard]] bool is_lost(std::uint64_t peer) const;
     // Returns where to send to the peer, or null if no address is known. The pointer is valid until
     // the next input.
     [[nodiscard]] const PeerEndpoint* place(std::uint64_t peer) const;

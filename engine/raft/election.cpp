@@ -13,6 +13,18 @@ void Raft::campaign(Instant now) {
     hup(now, config_.pre_vote ? Campaign::pre_election : Campaign::election);
 }
 
+// The voters stand one after the other, in the order of their IDs, so that they do not split the
+// vote. The first one waits until the others have probably lost the leader too.
+void Raft::peer_lost(Instant now, RaftId peer) {
+    auto* follower = std::get_if<Follower>(&role_);
+    if (violation_ || follower == nullptr || follower->leader != peer) return;
+    if (!config_.pre_vote || !config_.check_quorum || config_.read_only == ReadOnly::lease) return;
+    SOMETIMES("raft.leader_lost");
+    const auto before = std::ranges::count_if(
+        conf_.voters, [&](RaftId voter) { return voter < id() && voter != peer; });
+    *follower = {std::nullopt, now + config_.tick / 4 + config_.tick / 2 * before};
+}
+
 void Raft::hup(Instant now, Campaign kind) {
     if (leads() || !promotable()) return;
     // The configuration that is about to be applied may not have us as a voter.

@@ -88,7 +88,7 @@ bool Raft::follow(Instant now, RaftId leader) {
     last_contact_ = now;
     if (auto* follower = std::get_if<Follower>(&role_)) {
         timer_start_ = now;
-        follower->leader = leader;
+        *follower = Follower{leader};
         return true;
     }
     if (leads()) {

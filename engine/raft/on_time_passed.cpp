@@ -12,6 +12,7 @@ void Raft::time_passed(Instant now) {
     if (leads()) return leader_time_passed(now);
     if (now < election_due() || !promotable()) return;
     timer_start_ = now;
+    if (auto* follower = std::get_if<Follower>(&role_)) follower->stands_at.reset();
     campaign(now);
 }
 

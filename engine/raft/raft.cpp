@@ -136,6 +136,8 @@ Duration Raft::between_once_and_twice(Duration least) {
 }
 
 Instant Raft::election_due() const {
+    const auto* follower = std::get_if<Follower>(&role_);
+    if (follower != nullptr && follower->stands_at) return *follower->stands_at;
     return may_stand_at_once() ? timer_start_ : timer_start_ + election_wait_;
 }
 

@@ -91,6 +91,10 @@ public:
     [[nodiscard]] Result<void> transfer_leadership(Instant now, RaftId target);
     // A follower with check_quorum may then vote before its lease has run out.
     void forget_leader();
+    // The connections to this peer have closed, and it takes no new one. If it was the leader, its
+    // followers elect another one without waiting for their timers. A wrong report costs only a
+    // pre-vote, because the members that still hear the leader ignore that.
+    void peer_lost(Instant now, RaftId peer);
     // Stands for no election any more, until the configuration changes: the group has told that
     // this member, whose own log does not say so yet, was removed.
     void abstain(Instant now);

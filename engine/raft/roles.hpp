@@ -17,6 +17,7 @@ namespace drover::raft {
 
 struct Follower {
     std::optional<RaftId> leader;
+    std::optional<Instant> stands_at{};  // set while its leader is known to be gone
 };
 
 struct PreCandidate {

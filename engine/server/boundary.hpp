@@ -144,9 +144,13 @@ struct SnapshotFailed {
 struct SelfChanged {
     std::shared_ptr<const schema::ServerInfo> self;
 };
+// No connection to this server is open, and a dial has failed. It may be repeated, or be wrong.
+struct PeerLost {
+    raft::RaftId peer;
+};
 using Input =
     std::variant<TimePassed, PeerMessageReceived, RequestReceived, RequestAbandoned, WriteCompleted,
-                 WriteFailed, PlanComputed, SnapshotSaved, SnapshotFailed, SelfChanged>;
+                 WriteFailed, PlanComputed, SnapshotSaved, SnapshotFailed, SelfChanged, PeerLost>;
 
 // ---- effects
 

@@ -127,7 +127,8 @@ void Server::Core::step(Instant now, WallTime wall, std::span<const Input> input
                   [&](const SnapshotFailed& one) {
                       snapshots_.on(step, one, view().applied_index(), config_);
                   },
-                  [&](const SelfChanged& one) { on(step, one); }},
+                  [&](const SelfChanged& one) { on(step, one); },
+                  [&](const PeerLost& one) { raft_.peer_lost(now, one.peer); }},
             input);
         if (halted_) return;
     }

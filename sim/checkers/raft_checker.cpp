@@ -103,6 +103,10 @@ void RaftChecker::check_leader(World& world, const ServerProcess& server, Memory
     memory.led_term = term;
     if (!fresh) return;
     world.marks.add("raft.leader.elected");
+    if (latest_leader_ &&
+        world.servers[latest_leader_->first].incarnation() == latest_leader_->second)
+        world.marks.add("raft.leader.deposed");
+    latest_leader_ = {server.number(), server.incarnation()};
     world.trace.event(world.now(), "leader", server.number() + 1, term.value());
     const auto [known, first] = leaders_.try_emplace(term, server.number());
     if (!first && known->second != server.number()) {

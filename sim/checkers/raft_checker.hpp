@@ -44,6 +44,7 @@ private:
 
     std::map<std::uint32_t, Memory> memories_;
     std::map<raft::Term, std::uint32_t> leaders_;
+    std::optional<std::pair<std::uint32_t, std::uint64_t>> latest_leader_;  // and its incarnation
     // The highest commit index that a server had while it was in that term.
     std::map<raft::Term, raft::Index> committed_by_term_;
     std::map<std::pair<raft::Index, raft::Term>, Written> written_;

@@ -223,6 +223,20 @@ void ServerProcess::crash(World& world, Persist persist) {
     world.requests.server_crashed(world, number_);
 }
 
+void ServerProcess::close_connections(World& world) const {
+    if (!runs() || world.frozen(number_)) return;
+    for (const ServerProcess& other : world.servers) {
+        if (other.number_ == number_ || !other.runs()) continue;
+        const Arrivals delays = world.network.send(number_, other.number_);
+        if (delays.empty()) continue;
+        // The close, the dial and its refusal each cross the link.
+        world.after(3 * delays.front(), [from = number_, to = other.number_](World& later) {
+            if (later.servers[from].runs()) return;
+            later.servers[to].tell(later, server::PeerLost{later.servers[from].raft_id()});
+        });
+    }
+}
+
 void ServerProcess::replace(World& world, std::vector<server::ServerInfoPtr> all) {
     crash(world, Persist::none);
     self_ = all[number_];

@@ -41,6 +41,8 @@ public:
     void begin_with(World& world, std::vector<server::ServerInfoPtr> voters);
     // The process ends at once; the disk keeps what was synced, and perhaps more.
     void crash(World& world, Persist persist);
+    // Call this before a crash that the machine survives. Its kernel then tells the other servers.
+    void close_connections(World& world) const;
     // Nothing is heard, done or said until then; what arrives meanwhile waits.
     void pause(World& world, Duration time);
     // The process crashes between the next write and its completion.

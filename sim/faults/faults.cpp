@@ -270,6 +270,8 @@ void Faults::crash_like_a_swarm(World& world, const Step& step, const Target& ta
     const Duration downtime = step.restart.value_or(std::chrono::seconds{1});
     if (step.verb == Verb::crash_after_append)
         return world.servers[target.number].crash_after_next_append(downtime);
+    if (!target.is_node && step.verb == Verb::kill)
+        world.servers[target.number].close_connections(world);
     if (!target.is_node) return crash(world, target.number, step.persist, step.restart);
     if (step.verb == Verb::kill) return kill_agent(world, target.number, downtime);
     lose_node(world, target.number, step.restart);
@@ -287,8 +289,10 @@ void Faults::perform_on_server(World& world, const Step& step, const Target& tar
     ServerProcess& process = world.servers[server];
     bool affected = process.runs() || !needs_running_server(step.verb);
     switch (step.verb) {
-        case Verb::crash:
         case Verb::kill:
+            process.close_connections(world);
+            [[fallthrough]];
+        case Verb::crash:
             crash_for(world, server, step.persist, step.restart);
             break;
         case Verb::stop:

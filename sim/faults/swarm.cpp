@@ -223,10 +223,12 @@ void SwarmFaults::strike_server(World& world, Family family, std::uint32_t serve
     // Back before anybody has missed it: what it forgot matters most then.
     if (family == Family::crash_in_write)
         lasting = std::chrono::milliseconds{log_uniform(prng_, 2, 9)};
-    report_step(world, word_of(family_words, family), server,
+    const bool is_kill = family == Family::crash && prng_.chance(1, 2);
+    report_step(world, is_kill ? "kill" : word_of(family_words, family), server,
                 time_key(family == Family::pause ? "for" : "restart", lasting));
     ServerProcess& process = world.servers[server];
     if (family == Family::pause) process.pause(world, lasting);
+    if (is_kill) process.close_connections(world);
     if (family == Family::crash) world.part<Faults>().crash(world, server, Persist::any, lasting);
     if (family == Family::crash_after_append) process.crash_after_next_append(lasting);
     if (family == Family::crash_in_write) process.crash_in_next_write(lasting);

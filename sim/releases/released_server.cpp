@@ -88,7 +88,8 @@ void fill(wire::ServerInput& out, const server::Input& input) {
                 out.mutable_snapshot_failed()->set_id(one.work.value());
                 out.mutable_snapshot_failed()->set_reason(one.reason);
             },
-            [&](const server::SelfChanged& one) { *out.mutable_self_changed() = *one.self; }},
+            [&](const server::SelfChanged& one) { *out.mutable_self_changed() = *one.self; },
+            [&](const server::PeerLost& one) { out.set_peer_lost(one.peer.value()); }},
         input);
 }
 

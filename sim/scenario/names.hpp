@@ -121,6 +121,7 @@ inline constexpr std::array mark_forms{
     MarkForm{"plan.asked"},
     MarkForm{"pool.created", true},
     MarkForm{"pool.deleted", true},
+    MarkForm{"raft.leader.deposed"},
     MarkForm{"raft.leader.elected"},
     MarkForm{"raft.snapshot.resumed"},
     MarkForm{"raft.snapshot.sent"},

@@ -104,6 +104,7 @@ public:
             if (options_.crashes) crash_or_restart(any);
         } else if (dice < 99) {
             if (any.up) (void)any.raft.transfer_leadership(now_, random_id());
+            if (any.up) any.raft.peer_lost(now_, random_id());  // mostly a wrong report
             look_at(any);
         } else {
             partition_ = prng_.chance(1, 3) ? prng_.next() : 0;

@@ -292,6 +292,41 @@ TEST(Election, who_is_not_the_only_voter_waits) {
     EXPECT_GE(solo.raft.next_deadline(), Instant{} + patient.election_timeout());
 }
 
+TEST(Election, the_followers_of_a_lost_leader_stand_soon_and_one_after_the_other) {
+    std::vector<Instant> due;
+    for (const std::uint64_t id : {1U, 3U}) {
+        Solo solo{durable(1), {}, id};
+        solo.receive(2, 1, MsgHeartbeat{});
+        solo.raft.peer_lost(solo.now, RaftId{2});
+        solo.drain();
+        due.push_back(*solo.raft.next_deadline());
+        solo.wait(due.back() - solo.now);
+        EXPECT_EQ(solo.raft.role(), Role::pre_candidate);
+    }
+    EXPECT_LT(due[0], due[1]);
+    EXPECT_LT(due[1], Instant{} + Config{}.tick);
+}
+
+TEST(Election, a_lost_leader_that_speaks_again_is_followed_with_the_usual_timeout) {
+    Solo solo{durable(1)};
+    solo.receive(2, 1, MsgHeartbeat{});
+    solo.raft.peer_lost(solo.now, RaftId{2});
+    solo.receive(2, 1, MsgHeartbeat{});
+    EXPECT_EQ(solo.raft.leader(), RaftId{2});
+    EXPECT_GE(solo.raft.next_deadline(), solo.now + Config{}.election_timeout());
+}
+
+TEST(Election, only_the_loss_of_the_leader_counts_and_only_behind_a_pre_vote) {
+    Config plain;
+    plain.pre_vote = false;
+    for (const auto& [config, lost] : {std::pair{Config{}, 3U}, std::pair{plain, 2U}}) {
+        Solo solo{durable(1), config};
+        solo.receive(2, 1, MsgHeartbeat{});
+        solo.raft.peer_lost(solo.now, RaftId{lost});
+        EXPECT_EQ(solo.raft.leader(), RaftId{2});
+    }
+}
+
 TEST(Election, forgetting_the_leader_ends_the_lease) {
     Solo solo{durable(1)};
     solo.receive(2, 1, MsgHeartbeat{});
