@@ -10,6 +10,7 @@
 #include "agent/job_functions/file_set.hpp"
 #include "agent/job_functions/host_inputs.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -87,7 +88,7 @@ Result<jobspec::Parsed> read_json_job(const std::string& path, const std::string
 Result<jobspec::VariableInputs> read_variables(const Flags& flags) {
     jobspec::VariableInputs variables;
     constexpr std::string_view prefix = "NOMAD_VAR_";
-    for (char** one = environ; *one != nullptr; ++one) {
+    for (char** one = os::environment_block(); *one != nullptr; ++one) {
         const std::string_view pair{*one};
         const auto equals = pair.find('=');
         if (!pair.starts_with(prefix) || equals == std::string_view::npos) continue;

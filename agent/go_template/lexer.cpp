@@ -40,7 +40,8 @@ public:
             const std::size_t open = rest.find(left_);
             std::string_view plain = rest.substr(0, open);
             if (trims) plain = without_front(plain);
-            const std::size_t at = rest.data() - whole_.data() + std::min(open, rest.size());
+            const std::size_t at =
+                static_cast<std::size_t>(rest.data() - whole_.data()) + std::min(open, rest.size());
             rest.remove_prefix(std::min(rest.size(), at_end_of(open, rest)));
             if (rest.size() > 1 && rest[0] == '-' && is_space(rest[1])) {
                 plain = without_back(plain);

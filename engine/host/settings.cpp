@@ -19,7 +19,9 @@ using WireZones = google::protobuf::RepeatedPtrField<wire::TimeZone>;
 
 struct Setting {
     const char* field;
-    std::variant<bool*, std::int32_t*, std::uint32_t*, std::int64_t*, std::uint64_t*, Duration*>
+    // std::size_t is not std::uint64_t on every system.
+    std::variant<bool*, std::int32_t*, std::uint32_t*, std::int64_t*, unsigned long*,
+                 unsigned long long*, Duration*>
         member;
 };
 
@@ -86,7 +88,10 @@ Result<void> read_one(const Message& from, const Setting& setting) {
                      [&](std::int32_t* to) { *to = access.GetInt32(from, field); },
                      [&](std::uint32_t* to) { *to = access.GetUInt32(from, field); },
                      [&](std::int64_t* to) { *to = access.GetInt64(from, field); },
-                     [&](std::uint64_t* to) { *to = access.GetUInt64(from, field); },
+                     [&](unsigned long* to) {
+                         *to = static_cast<unsigned long>(access.GetUInt64(from, field));
+                     },
+                     [&](unsigned long long* to) { *to = access.GetUInt64(from, field); },
                      [&](Duration* to) { *to = Duration{access.GetInt64(from, field)}; }},
                setting.member);
     Duration* const* const duration = std::get_if<Duration*>(&setting.member);
@@ -103,7 +108,8 @@ void write_one(const Setting& setting, Message& out) {
                      [&](std::int32_t* value) { access.SetInt32(&out, field, *value); },
                      [&](std::uint32_t* value) { access.SetUInt32(&out, field, *value); },
                      [&](std::int64_t* value) { access.SetInt64(&out, field, *value); },
-                     [&](std::uint64_t* value) { access.SetUInt64(&out, field, *value); },
+                     [&](unsigned long* value) { access.SetUInt64(&out, field, *value); },
+                     [&](unsigned long long* value) { access.SetUInt64(&out, field, *value); },
                      [&](Duration* value) { access.SetInt64(&out, field, value->count()); }},
                setting.member);
 }

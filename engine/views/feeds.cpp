@@ -107,7 +107,7 @@ void Feeds::on_response(Instant now, FeedId id, const schema::Response& response
     feed.request.mutable_query()->set_min_index(*feed.latest ? response.index() : 0);
     feed.due = now + (*feed.latest ? update_interval : feed_retry);
     if (!is_refresh) return;
-    Throttle share{cost_per_second / std::min(std::ssize(feeds_), fair_feeds_max)};
+    Throttle share{cost_per_second / std::min<std::int64_t>(std::ssize(feeds_), fair_feeds_max)};
     share.spend(now, response.view().cost());
     cost_.spend(now, response.view().cost());
     feed.due = std::max(feed.due, std::min(cost_.ready_at(), share.ready_at()));

@@ -26,6 +26,8 @@ extern const bool runs_tasks;
 
 // Returns "NAME=value" pairs. Windows ignores the case of names, so they are upper case there.
 [[nodiscard]] std::vector<std::string> own_environment();
+// The same with the names as they were written. A null pointer ends the list.
+[[nodiscard]] char** environment_block();
 void set_variable(const std::string& name, const std::string& value);
 
 [[nodiscard]] std::optional<std::uint64_t> open_files_max();

@@ -22,8 +22,8 @@ Result<Reader> Reader::open(const std::string& file, std::string_view private_pe
     if (error) return fail(Errc::not_found, "the file cannot be read: " + error.message());
     std::ifstream in{file, std::ios::binary};
     if (!in) return fail(Errc::not_found, "the file cannot be read; check its permissions");
-    auto cipher =
-        RecordCipher::for_reading(private_pem, read_up_to(in, std::min(size, header_bytes)));
+    auto cipher = RecordCipher::for_reading(
+        private_pem, read_up_to(in, std::min<std::uint64_t>(size, header_bytes)));
     if (!cipher) return tl::unexpected{cipher.error()};
     return Reader{std::move(in), std::move(*cipher), size};
 }

@@ -45,7 +45,7 @@ void print_crash_json(const CrashSurvey& survey, const CrashResults& results) {
                                      {"check", report.check},
                                      {"message", report.message}});
     std::cout << schema::print_json(Object{{"points", survey.points},
-                                           {"cases", survey.cases.size()},
+                                           {"cases", std::uint64_t{survey.cases.size()}},
                                            {"tried", results.tried},
                                            {"survived", results.tried - results.failures.size()},
                                            {"failures", failures}},

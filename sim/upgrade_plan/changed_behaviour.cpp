@@ -30,9 +30,12 @@ struct TaskRule {
     const char* change;
 };
 
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"  // RE2 asks for the pattern alone
 constexpr LazyRE2 own_service_lookup{"nomadService"};
 constexpr LazyRE2 consul_lookup{R"(\b(key|keyExists|keyOrDefault|ls|tree|service|connect) +["($])"};
 constexpr LazyRE2 git_source{R"(^git(::|@|hub\.com|lab\.com))"};
+#pragma GCC diagnostic pop
 
 constexpr TaskRule task_rules[]{
     {[](auto& in) { return in.job.has_multiregion(); },

@@ -72,7 +72,7 @@ std::string plan_json(const UpgradePlan& plan) {
                      {"to", std::string{own_release}},
                      {"verdict", verdicts.at(static_cast<std::size_t>(plan.verdict))},
                      {"steps", list(plan.steps)},
-                     {"point_of_no_return", std::ssize(plan.steps)},
+                     {"point_of_no_return", std::int64_t{std::ssize(plan.steps)}},
                      {"warnings", list(plan.warnings)},
                      {"changes", std::move(changes)},
                      {"paths", std::move(paths)}},

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/client/shared_job.hpp"
+#include "engine/schema/allocation.pb.h"
 
 namespace drover::agent {
 

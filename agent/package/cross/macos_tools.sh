@@ -29,7 +29,7 @@ note_library libcxx "zig-$("$zig" version)" "$zig_library/libcxx/LICENSE.TXT"
 compile_zlib() {
   local names
   cp "$zig_library"/libc/include/any-macos-any/z{lib,conf}.h "$root/usr/include"
-  names=$(echo '#include <zlib.h>' | "$cc" -E -x c - | grep -oE '\b(adler32|crc32|compress|uncompress|deflate|inflate|zError|zlib)\w* *\(' |
+  names=$(echo '#include <zlib.h>' | "$cc" -E -x c - | grep -oE '\b(adler32|crc32|compress|uncompress|deflate|inflate|gz|zError|zlib)\w* *\(' |
     tr -d ' (' | sort -u | sed 's/^/_/' | paste -sd,)
   printf '%s\n' '--- !tapi-tbd' 'tbd-version: 4' 'targets: [ arm64-macos ]' "install-name: '/usr/lib/libz.1.dylib'" 'exports:' \
     '  - targets: [ arm64-macos ]' "    symbols: [ ${names//,/, } ]" ... >"$root/usr/lib/libz.tbd"
@@ -44,4 +44,9 @@ patch_curl() {
 # zig lacks most of CommonCrypto too. libarchive needs it only for encrypted archives.
 patch_libarchive() {
   sed -i 's/^#ifdef __APPLE__$/#if 0/' libarchive/libarchive/archive_{cryptor,hmac}_private.h
+}
+
+# zig refuses this option, and Apple's processors have these instructions anyway.
+patch_rocksdb() {
+  sed -i 's/-march=armv8-a+crc+crypto/-O2/' rocksdb/CMakeLists.txt
 }

@@ -21,6 +21,8 @@ std::vector<std::string> own_arguments() {
     return arguments;
 }
 
+char** environment_block() { return ::environ; }
+
 std::uint64_t peak_memory_bytes() {
     rusage usage{};
     ::getrusage(RUSAGE_SELF, &usage);

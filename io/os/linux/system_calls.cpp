@@ -40,8 +40,6 @@ std::array<bool, 3> wait_until_readable(const std::array<int, 3>& descriptors) {
     return {waited[0].revents != 0, waited[1].revents != 0, waited[2].revents != 0};
 }
 
-char** environment_block() { return ::environ; }
-
 int close_others(posix_spawn_file_actions_t& actions, int first) {
     ::posix_spawn_file_actions_addclosefrom_np(&actions, first);
     return 0;

@@ -23,6 +23,8 @@ std::vector<std::string> own_arguments() {
     return {*::_NSGetArgv(), *::_NSGetArgv() + *::_NSGetArgc()};
 }
 
+char** environment_block() { return *::_NSGetEnviron(); }
+
 std::uint64_t peak_memory_bytes() {
     rusage usage{};
     ::getrusage(RUSAGE_SELF, &usage);

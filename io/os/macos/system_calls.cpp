@@ -1,7 +1,6 @@
 // See io/os/unix/system_calls.hpp.
 #include "io/os/unix/system_calls.hpp"
 
-#include <crt_externs.h>
 #include <sys/event.h>
 #include <sys/select.h>
 #include <sys/socket.h>
@@ -30,7 +29,7 @@ int make_socket(int family, int type) {
 int watch_signals(const sigset_t& signals) {
     const int queue = ::kqueue();
     for (int number = 1; number < NSIG; ++number) {
-        if (::sigismember(&signals, number) != 1) continue;
+        if (sigismember(&signals, number) != 1) continue;
         struct kevent wanted{};
         EV_SET(&wanted, static_cast<std::uintptr_t>(number), EVFILT_SIGNAL, EV_ADD, 0, 0, nullptr);
         ::kevent(queue, &wanted, 1, nullptr, 0, nullptr);
@@ -56,8 +55,6 @@ std::array<bool, 3> wait_until_readable(const std::array<int, 3>& descriptors) {
     const auto is_set = [&](int one) { return one >= 0 && FD_ISSET(one, &set) != 0; };
     return {is_set(descriptors[0]), is_set(descriptors[1]), is_set(descriptors[2])};
 }
-
-char** environment_block() { return *::_NSGetEnviron(); }
 
 int close_others(posix_spawn_file_actions_t& actions, int first) {
     for (int kept = 0; kept < first; ++kept)

@@ -26,8 +26,8 @@ int number_of(Signal signal) { return signal_numbers.at(static_cast<std::size_t>
 
 sigset_t caught_signals() {
     sigset_t signals;
-    ::sigemptyset(&signals);
-    for (const int one : signal_numbers) ::sigaddset(&signals, one);
+    sigemptyset(&signals);
+    for (const int one : signal_numbers) sigaddset(&signals, one);
     return signals;
 }
 
@@ -89,7 +89,7 @@ void block_caught_signals() {
 
 void block_all_signals() {
     sigset_t all;
-    ::sigfillset(&all);
+    sigfillset(&all);
     ::pthread_sigmask(SIG_BLOCK, &all, nullptr);
 }
 

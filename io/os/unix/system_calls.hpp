@@ -40,7 +40,6 @@ void set_option(int socket, int level, int name, std::int64_t value);
 // Waits until one of the descriptors is readable, and says which are. It skips negative ones.
 [[nodiscard]] std::array<bool, 3> wait_until_readable(const std::array<int, 3>& descriptors);
 
-[[nodiscard]] char** environment_block();
 // Makes a spawned program lose the descriptors from `first` on. Returns the flags that this needs.
 [[nodiscard]] int close_others(posix_spawn_file_actions_t& actions, int first);
 // Makes the system kill this process when its parent ends. macOS cannot do that.

@@ -53,10 +53,10 @@ struct InputWatch::State {
 
 InputWatch::InputWatch(bool catches_signals) : state_{std::make_shared<State>()} {
     sigset_t caught;
-    ::sigemptyset(&caught);
-    ::sigaddset(&caught, SIGWINCH);
+    sigemptyset(&caught);
+    sigaddset(&caught, SIGWINCH);
     if (catches_signals) {
-        for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGQUIT}) ::sigaddset(&caught, number);
+        for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGQUIT}) sigaddset(&caught, number);
     }
     ::pthread_sigmask(SIG_BLOCK, &caught, nullptr);
     state_->signals = watch_signals(caught);

@@ -72,6 +72,8 @@ std::vector<std::string> own_environment() {
     return variables;
 }
 
+char** environment_block() { return environ; }
+
 void set_variable(const std::string& name, const std::string& value) {
     ::_putenv_s(name.c_str(), value.c_str());
 }

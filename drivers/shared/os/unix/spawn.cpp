@@ -10,6 +10,7 @@
 #include <csignal>
 
 #include "drivers/shared/os/posix.hpp"
+#include "io/os/process.hpp"
 #include "io/os/unix/system_calls.hpp"
 
 namespace drover::drivers {
@@ -40,8 +41,8 @@ int add_file_actions(const Spawn& plan, posix_spawn_file_actions_t& actions) {
 void set_spawn_attributes(const Spawn& plan, int more_flags, posix_spawnattr_t& attributes) {
     sigset_t every;
     sigset_t none;
-    ::sigfillset(&every);
-    ::sigemptyset(&none);
+    sigfillset(&every);
+    sigemptyset(&none);
     ::posix_spawnattr_setsigdefault(&attributes, &every);
     ::posix_spawnattr_setsigmask(&attributes, &none);
     const int flags = more_flags | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK |
