@@ -91,15 +91,21 @@ ShownUuid Uuid::shown() const {
 std::string Uuid::raw() const { return {bytes.begin(), bytes.end()}; }
 
 std::string Uuid::text() const {
-    static constexpr std::string_view digits = "0123456789abcdef";
     std::string text;
-    text.reserve(text_size);
-    for (const std::uint8_t byte : shown().bytes) {
-        if (is_hyphen(text.size())) text += '-';
-        text += digits[byte >> 4];
-        text += digits[byte & 15];
-    }
+    append_text(text);
     return text;
+}
+
+void Uuid::append_text(std::string& to) const {
+    static constexpr std::string_view digits = "0123456789abcdef";
+    std::array<char, text_size> text{};
+    std::size_t at = 0;
+    for (const std::uint8_t byte : shown().bytes) {
+        if (is_hyphen(at)) text[at++] = '-';
+        text[at++] = digits[byte >> 4];
+        text[at++] = digits[byte & 15];
+    }
+    to.append(text.data(), text.size());
 }
 
 }  // namespace drover

@@ -47,6 +47,7 @@ struct Uuid {
 
     [[nodiscard]] std::string raw() const;
     [[nodiscard]] std::string text() const;
+    void append_text(std::string& to) const;
     [[nodiscard]] ShownUuid shown() const;
 
     friend std::strong_ordering operator<=>(const Uuid& a, const Uuid& b) {

@@ -2,11 +2,11 @@
 #include "engine/schema/json_value.hpp"
 
 #include <array>
-#include <charconv>
 #include <cmath>
 
 #include "engine/base/ensure.hpp"
 #include "engine/schema/json_dialect.hpp"
+#include "engine/schema/json_scalars.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::schema {
@@ -71,6 +71,8 @@ std::size_t plain_length(std::string_view text) {
     return length;
 }
 
+}  // namespace
+
 void print_text(std::string_view text, std::string& out) {
     out += '"';
     while (!text.empty()) {
@@ -96,18 +98,12 @@ void print_text(std::string_view text, std::string& out) {
     out += '"';
 }
 
-template <class Number>
-void print_number(Number value, std::string& out) {
-    std::array<char, 32> buffer{};
-    auto [end, error] = std::to_chars(buffer.data(), buffer.data() + buffer.size(), value);
-    ENSURE(error == std::errc{});
-    out.append(buffer.data(), end);
-}
-
 void print_real(double value, std::string& out) {
     if (std::isfinite(value)) print_number(value, out);
     else out += "null";  // JSON has no other word for it
 }
+
+namespace {
 
 class Printer {
 public:

@@ -50,8 +50,23 @@ bool Server::halted() const { return core_->halted(); }
 bool Server::wants_to_return() const { return core_->wants_to_return(); }
 const control::Leader* Server::leader_work() const { return core_->leader_work(); }
 
+namespace {
+
+// A list that is built in place is quicker to fill and to free in an arena. Other responses move
+// their parts in, which an arena would turn into copies.
+std::shared_ptr<schema::Response> new_response_for(const schema::Query& query) {
+    if (!query.has_job() && !query.has_job_stubs()) return std::make_shared<schema::Response>();
+    google::protobuf::ArenaOptions options;
+    options.start_block_size = 4096;
+    options.max_block_size = 65536;
+    const auto arena = std::make_shared<google::protobuf::Arena>(options);
+    return {arena, google::protobuf::Arena::CreateMessage<schema::Response>(arena.get())};
+}
+
+}  // namespace
+
 ResponsePtr answer(const AnswerQuery& query, state::QueryBudget* budget) {
-    auto response = std::make_shared<schema::Response>();
+    const auto response = new_response_for(query.request->query());
     if (query.file) {
         response->set_snapshot_file(snapshot_file(*query.file));
         response->set_index(query.view.applied_index());

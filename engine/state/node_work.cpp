@@ -45,6 +45,7 @@ void NodeWork::removed(const Uuid& allocation, std::uint64_t index) {
     }
     index_ = std::max(index_, index);
     floor_ = std::max(floor_, index);
+    removed_at_ = std::max(removed_at_, index);
     const auto of_it = [&](const Change& one) { return one.id == allocation; };
     latest_.remove_if(of_it);
     if (before_latest_ == nullptr) return;

@@ -37,6 +37,10 @@ public:
     [[nodiscard]] bool knows_since(std::uint64_t index) const {
         return index >= floor_ && index <= index_;
     }
+    // Whether nothing was removed since. The rows themselves then tell what has changed.
+    [[nodiscard]] bool only_grew_since(std::uint64_t index) const {
+        return index >= removed_at_ && index <= index_;
+    }
     // By id; only where knows_since().
     [[nodiscard]] std::vector<Uuid> since(std::uint64_t index) const;
 
@@ -68,12 +72,13 @@ private:
         friend auto operator<=>(const Change&, const Change&) = default;
     };
     // An agent pulls a few times a second, and a node may be filled in one. Where more than these
-    // changed in between, the whole list is as good.
+    // changed in between, a look at all rows is as good.
     static constexpr std::size_t changes_kept = 256;
     void set_latest_aside();
 
     std::uint64_t index_ = 1;
     std::uint64_t floor_ = 1;  // changes up to this one may be forgotten
+    std::uint64_t removed_at_ = 1;
     Few<Change> latest_;       // an allocation once
     std::shared_ptr<const std::vector<Change>> before_latest_;  // in order; null: none
     Few<Uuid> fresh_;                                           // not yet among the settled ones

@@ -59,25 +59,34 @@ PackedAllocation::PackedAllocation(std::shared_ptr<const PlacedTogether> others,
     present_ = others_->fields() | fields_present(own_);
 }
 
-std::string PackedAllocation::canonical_bytes() const {
-    if (!others_) return own_;
+std::string PackedAllocation::canonical_bytes() const { return others_ ? bytes_without(0) : own_; }
+
+std::string PackedAllocation::bytes_without(std::uint64_t left_out) const {
     std::string bytes;
     const std::size_t scores = 256;  // about as much as they take
-    bytes.reserve(own_.size() + others_->bytes().size() + scores);
+    bytes.reserve(own_.size() + (others_ ? others_->bytes().size() + scores : 0));
+    const auto add_shared = [&](int after, int before) {
+        if (others_) others_->append_between(bytes, after, before, present_ & ~left_out, place_);
+    };
     int written = 0;
     WireFields own{own_};
     while (const auto mine = own.next()) {
-        others_->append_between(bytes, written, mine->number, present_, place_);
-        bytes += mine->whole;
+        add_shared(written, mine->number);
+        if (mine->number >= fields_noted || (left_out >> mine->number & 1U) == 0)
+            bytes += mine->whole;
         written = mine->number;
     }
-    others_->append_between(bytes, written, std::numeric_limits<int>::max(), present_, place_);
+    add_shared(written, std::numeric_limits<int>::max());
     bytes += own.rest();
-    bytes += others_->rest();
+    if (others_) bytes += others_->rest();
     return bytes;
 }
 
 Allocation PackedAllocation::unpack() const { return parsed<Allocation>(canonical_bytes()); }
+
+void PackedAllocation::unpack_into(Allocation& allocation, std::uint64_t left_out) const {
+    ENSURE(allocation.MergeFromString(bytes_without(left_out)));
+}
 
 // From there on: what is looked for comes first.
 std::string_view PackedAllocation::holder_of(int field) const {

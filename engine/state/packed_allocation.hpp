@@ -52,8 +52,12 @@ public:
                      const Own& own);
 
     [[nodiscard]] schema::Allocation unpack() const;
+    // Fills an empty message. A set bit of `left_out` names a field by its number.
+    void unpack_into(schema::Allocation& allocation, std::uint64_t left_out) const;
     // The same for equal allocations, however they are kept.
     [[nodiscard]] std::string canonical_bytes() const;
+
+    [[nodiscard]] std::size_t own_size() const { return own_.size(); }
 
     // Named as the message's own; empty or 0 where the field is not set.
     [[nodiscard]] std::string_view namespace_() const;
@@ -112,6 +116,7 @@ private:
         const std::uint64_t bit = std::uint64_t{1} << field;
         present_ = present ? present_ | bit : present_ & ~bit;
     }
+    [[nodiscard]] std::string bytes_without(std::uint64_t left_out) const;
     // Every occurrence of it, with its tags.
     [[nodiscard]] std::string_view whole(int field) const;
     // The bytes that have the field.

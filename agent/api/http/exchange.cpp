@@ -17,6 +17,7 @@ namespace {
 
 constexpr Duration wait_default = std::chrono::minutes{5};
 constexpr Duration wait_max = std::chrono::minutes{5};
+constexpr std::size_t printed_depth_max = 256;  // Protobuf nests at most 100 messages
 constexpr std::size_t denied_bytes_max = 1024;
 // Clients and proxies reject a response with too large a header.
 constexpr std::size_t warnings_max = 16;
@@ -245,6 +246,16 @@ void Exchange::answer(const schema::JsonValue& json, const schema::Response* res
          json_headers(response, response == nullptr ? "" : response->next_token()));
 }
 
+std::string Exchange::as_wanted(std::string json) const {
+    if (!wants_pretty()) return json;
+    const auto parsed = schema::parse_json(json, {.depth = printed_depth_max, .bytes = SIZE_MAX});
+    return parsed ? schema::print_json(*parsed, true) : json;
+}
+
+void Exchange::answer_printed(std::string json, const schema::Response& response) const {
+    send(200, as_wanted(std::move(json)), json_headers(&response, response.next_token()));
+}
+
 void Exchange::answer(const CachedList& known, const schema::Response& response) const {
     io::HttpFields headers = json_headers(&response, known.next_token);
     if (known.is_gzip) headers.emplace_back("Content-Encoding", "gzip");
@@ -252,10 +263,8 @@ void Exchange::answer(const CachedList& known, const schema::Response& response)
 }
 
 // Kept so, a list is compressed once for all its watchers, and takes a tenth of the room.
-CachedList Exchange::prepared(const schema::JsonValue& json,
-                               const schema::Response& response) const {
-    CachedList known{response.index(), response.next_token(),
-                      schema::print_json(json, wants_pretty())};
+CachedList Exchange::prepared(std::string body, const schema::Response& response) const {
+    CachedList known{response.index(), response.next_token(), std::move(body)};
     known.is_gzip = io::is_worth_gzip(known.body.size()) && may_be_compressed(request_.path) &&
                     io::accepts_gzip(request_.headers);
     if (!known.is_gzip) return known;

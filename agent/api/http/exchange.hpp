@@ -92,9 +92,12 @@ public:
     void invalid_method() const { fail(405, "Invalid method"); }
     // Headers that tell the state of the answer come from `response`, where there is one.
     void answer(const schema::JsonValue& json, const schema::Response* response = nullptr) const;
-    // The body as this request wants it: printed, and compressed where that is allowed.
-    [[nodiscard]] CachedList prepared(const schema::JsonValue& json,
-                                       const schema::Response& response) const;
+    // `json` is compact.
+    void answer_printed(std::string json, const schema::Response& response) const;
+    // Indents compact JSON if the request asks for that.
+    [[nodiscard]] std::string as_wanted(std::string json) const;
+    // Compresses the body where that is allowed.
+    [[nodiscard]] CachedList prepared(std::string body, const schema::Response& response) const;
     void answer(const CachedList& known, const schema::Response& response) const;
     // Begins an answer whose body follows in pieces.
     [[nodiscard]] io::HttpBody begin_answer(const schema::Response& response) const;

@@ -20,10 +20,10 @@ constexpr int turn_size = 200;
 
 class LongList : public std::enable_shared_from_this<LongList> {
 public:
-    LongList(ExchangePtr exchange, std::shared_ptr<schema::Request> request, ListItems items)
+    LongList(ExchangePtr exchange, std::shared_ptr<schema::Request> request, PrintItems print)
         : exchange_{std::move(exchange)},
           request_{std::move(request)},
-          items_{std::move(items)},
+          print_{std::move(print)},
           name_{ListCache::name_of(exchange_->request())},
           cached_{exchange_->list_cache().find(name_)},
           pretty_{exchange_->wants_pretty()} {}
@@ -58,6 +58,12 @@ private:
         send_chunk(response);
     }
 
+    [[nodiscard]] std::string list_text(const schema::Response& response) const {
+        schema::JsonPrinter out;
+        print_(response, out.raw("["));
+        return exchange_->as_wanted(out.raw("]").take());
+    }
+
     void answer_whole(const schema::Response& response) {
         const bool by_index = state::is_list(request_->query());
         // An ACL-filtered list is not cached, because the caller's permissions can change while the
@@ -74,7 +80,7 @@ private:
         const bool is_current = answer && answer->index == response.index() &&
                                 (by_index ? answer != cached_ : answer->digest == digest);
         if (!is_current) {
-            CachedList printed = exchange_->prepared(items_(response), response);
+            CachedList printed = exchange_->prepared(list_text(response), response);
             printed.digest = digest;
             answer = std::make_shared<const CachedList>(std::move(printed));
             if (is_kept) exchange_->list_cache().keep(name_, answer);
@@ -84,16 +90,13 @@ private:
 
     void send_chunk(const schema::Response& response) {
         // Each chunk's brackets are stripped, and one pair encloses the whole list.
-        const std::string_view opening = pretty_ ? "[\n" : "[";
         const std::string_view closing = pretty_ ? "\n]\n" : "]";
-        schema::JsonValue::Array items = items_(response);
-        std::string text;
-        if (!items.empty()) {
-            const std::string list = schema::print_json(std::move(items), pretty_);
-            text = any_ ? pretty_ ? ",\n" : "," : opening;
-            text += std::string_view{list}.substr(opening.size(),
-                                                  list.size() - opening.size() - closing.size());
-            any_ = true;
+        std::string text = list_text(response);
+        if (text.starts_with("[]")) {
+            text.clear();
+        } else {
+            text.resize(text.find_last_not_of('\n', text.rfind(']') - 1) + 1);
+            if (std::exchange(any_, true)) text.front() = ',';
         }
         next_token_ = response.next_token();
         if (next_token_.empty()) text += any_ ? closing : pretty_ ? "[]\n" : "[]";
@@ -139,7 +142,7 @@ private:
 
     const ExchangePtr exchange_;
     const std::shared_ptr<schema::Request> request_;  // not modified after it is sent
-    const ListItems items_;
+    const PrintItems print_;
     const std::string name_;
     const CachedListPtr cached_;
     const bool pretty_;
@@ -154,7 +157,17 @@ private:
 
 void answer_list(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
                  ListItems items) {
-    std::make_shared<LongList>(exchange, std::move(request), std::move(items))->start();
+    answer_printed_list(
+        exchange, std::move(request),
+        [items = std::move(items)](const schema::Response& response, schema::JsonPrinter& out) {
+            for (const schema::JsonValue& item : items(response))
+                out.separate().raw(schema::print_json(item));
+        });
+}
+
+void answer_printed_list(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
+                         PrintItems print) {
+    std::make_shared<LongList>(exchange, std::move(request), std::move(print))->start();
 }
 
 }  // namespace drover::agent

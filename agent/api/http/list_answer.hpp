@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "agent/api/http/exchange.hpp"
+#include "engine/schema/json_printer.hpp"
 
 namespace drover::agent {
 
@@ -14,5 +15,10 @@ using ListItems = std::function<schema::JsonValue::Array(const schema::Response&
 
 void answer_list(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
                  ListItems items);
+
+// The same for items that go straight to text, with commas between them.
+using PrintItems = std::function<void(const schema::Response& response, schema::JsonPrinter& out)>;
+void answer_printed_list(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
+                         PrintItems print);
 
 }  // namespace drover::agent

@@ -1,12 +1,12 @@
 #include "agent/api/json/shapes.hpp"
 
-#include <algorithm>
 #include <initializer_list>
 #include <string_view>
 
 #include "agent/api/json/page_token.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/json_printer.hpp"
 #include "engine/state/scaling_policies.hpp"
 
 namespace drover::agent {
@@ -43,119 +43,16 @@ std::string id_text(const std::string& raw) {
     return id ? id->text() : std::string{};
 }
 
-// These print what the schema's codec would. The codec looks up every field, which is most of the
-// cost of a list of jobs, and clients ask for such lists all the time.
-namespace {
-
-JsonValue texts(const google::protobuf::RepeatedPtrField<std::string>& all) {
-    if (all.empty()) return {};
-    return JsonValue::Array{all.begin(), all.end()};
-}
-
-JsonValue group_counts(const schema::TaskGroupSummary& group) {
-    return JsonValue::Object{{"Queued", group.queued()},     {"Complete", group.complete()},
-                             {"Failed", group.failed()},     {"Running", group.running()},
-                             {"Starting", group.starting()}, {"Lost", group.lost()},
-                             {"Unknown", group.unknown()}};
-}
-
-}  // namespace
-
-JsonValue whole_summary(const schema::JobSummary& summary) {
-    JsonValue::Object groups;
-    for (const auto& group : summary.summary())
-        groups.emplace_back(group.group(), group_counts(group));
-    std::ranges::stable_sort(groups, {}, &JsonValue::Member::first);
-    const auto& children = summary.children();
-    return JsonValue::Object{{"JobID", summary.job_id()},
-                             {"Namespace", summary.namespace_()},
-                             {"Summary", std::move(groups)},
-                             {"Children", JsonValue::Object{{"Pending", children.pending()},
-                                                            {"Running", children.running()},
-                                                            {"Dead", children.dead()}}},
-                             {"CreateIndex", summary.create_index()},
-                             {"ModifyIndex", summary.modify_index()}};
-}
-
-JsonValue job_stub(const schema::Job& job, const schema::JobSummary* summary, bool meta) {
-    JsonValue::Object stub;
-    stub.reserve(20);
-    const auto add = [&stub](const char* name, JsonValue value) {
-        stub.emplace_back(name, std::move(value));
-    };
-    add("ID", job.id());
-    add("ParentID", job.parent_id());
-    add("Name", job.name());
-    add("Namespace", job.namespace_());
-    add("Datacenters", texts(job.datacenters()));
-    add("NodePool", job.node_pool());
-    add("Multiregion",
-        job.has_multiregion() ? schema::to_json_value(job.multiregion()) : JsonValue{});
-    add("Type", job.type());
-    add("Priority", job.priority());
-    add("Periodic", job.has_periodic());
-    add("ParameterizedJob", job.has_parameterized_job() && !job.dispatched());
-    add("Stop", job.stop());
-    add("Status", job.status());
-    add("StatusDescription", job.status_description());
-    add("JobSummary", summary == nullptr ? JsonValue{} : whole_summary(*summary));
-    add("CreateIndex", job.create_index());
-    add("ModifyIndex", job.modify_index());
-    add("JobModifyIndex", job.job_modify_index());
-    add("SubmitTime", job.submit_time());
-    if (meta) add("Meta", schema::to_json_member(job, "Meta"));
-    return stub;
-}
-
-JobsOfAllocations::JobsOfAllocations(const schema::AllocationList& list) {
-    for (const auto& job : list.jobs())
-        jobs_[{job.namespace_(), job.id(), job.create_index(), job.version()}] = &job;
-}
-
-const schema::Job* JobsOfAllocations::of(const schema::Allocation& allocation) const {
-    if (allocation.has_job()) return &allocation.job();
-    const auto found = jobs_.find({allocation.namespace_(), allocation.job_id(),
-                                   allocation.job_create_index(), allocation.job_version()});
-    return found == jobs_.end() ? nullptr : found->second;
-}
-
-JsonValue allocation_stub(const schema::Allocation& allocation, const schema::Job* job,
-                          bool resources, bool task_states) {
-    JsonValue::Object stub;
-    stub.reserve(28);
-    stub.emplace_back("ID", id_text(allocation.id()));
-    stub.emplace_back("EvalID", id_text(allocation.eval_id()));
-    stub.emplace_back("Name", allocation.name());
-    stub.emplace_back("Namespace", allocation.namespace_());
-    stub.emplace_back("NodeID", id_text(allocation.node_id()));
-    stub.emplace_back("NodeName", allocation.node_name());
-    stub.emplace_back("JobID", allocation.job_id());
-    stub.emplace_back("JobType", job == nullptr ? std::string{} : job->type());
-    stub.emplace_back("JobVersion", job == nullptr ? allocation.job_version() : job->version());
-    stub.emplace_back("TaskGroup", allocation.task_group());
-    if (resources) add_members(stub, allocation, {"AllocatedResources"});
-    stub.emplace_back("DesiredStatus", allocation.desired_status());
-    stub.emplace_back("DesiredDescription", allocation.desired_description());
-    add_members(stub, allocation, {"DesiredTransition"});
-    stub.emplace_back("ClientStatus", allocation.client_status());
-    stub.emplace_back("ClientDescription", allocation.client_description());
-    stub.emplace_back("TaskStates",
-                      task_states ? schema::to_json_member(allocation, "TaskStates") : JsonValue{});
-    add_members(stub, allocation,
-                {"DeploymentStatus", "FollowupEvalID", "NextAllocation", "RescheduleTracker",
-                 "PreemptedAllocations", "PreemptedByAllocation"});
-    stub.emplace_back("CreateIndex", allocation.create_index());
-    stub.emplace_back("ModifyIndex", allocation.modify_index());
-    stub.emplace_back("CreateTime", allocation.create_time());
-    stub.emplace_back("ModifyTime", allocation.modify_time());
-    return stub;
-}
-
 JsonValue stored_job_json(const schema::Job& job) {
     if (!state::has_scaling_policies(job)) return schema::to_json_value(job);
     schema::Job with_ids = job;
     state::add_scaling_policy_ids(with_ids);
     return schema::to_json_value(with_ids);
+}
+
+std::string stored_job_text(const schema::Job& job) {
+    if (state::has_scaling_policies(job)) return schema::print_json(stored_job_json(job));
+    return schema::JsonPrinter{}.message(job).take();
 }
 
 JsonValue whole_allocation(const schema::Allocation& allocation, const schema::Job* job) {

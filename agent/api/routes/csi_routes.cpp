@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "agent/api/json/shapes.hpp"
+#include "agent/api/json/stubs.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/csi_volume.hpp"
 #include "engine/schema/failure.hpp"
@@ -23,7 +24,7 @@ constexpr std::size_t csi_batch_max = 1000;
 JsonValue::Array csi_allocation_stubs(const schema::Response& response) {
     JsonValue::Array stubs;
     for (const auto& one : response.csi().allocations())
-        stubs.push_back(allocation_stub(one, &one.job(), false, true));
+        stubs.push_back(allocation_stub(one, true));
     return stubs;
 }
 

@@ -1,6 +1,7 @@
 // See host_volume_routes.hpp.
 #include "agent/api/routes/host_volume_routes.hpp"
 
+#include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/failure.hpp"
@@ -98,7 +99,7 @@ void answer_host_volume(Exchange& exchange, const schema::Response& response) {
     JsonValue json = schema::to_json_value(response.host_volumes().volumes(0));
     JsonValue::Array users;
     for (const auto& user : response.host_volumes().users())
-        users.push_back(allocation_stub(user, &user.job(), false, true));
+        users.push_back(allocation_stub(user, true));
     if (!users.empty()) json.set("Allocations", std::move(users));
     exchange.answer(json, &response);
 }

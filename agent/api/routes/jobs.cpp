@@ -6,6 +6,7 @@
 #include "agent/api/http/list_answer.hpp"
 #include "agent/api/http/web_interface.hpp"
 #include "agent/api/json/shapes.hpp"
+#include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/command_routes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/job_functions/host_inputs.hpp"
@@ -200,16 +201,10 @@ void query_jobs(const ExchangePtr& exchange, std::shared_ptr<schema::Request> re
     const auto meta = exchange->truth("meta");
     if (!meta) return;
     request->mutable_query()->mutable_job_stubs()->set_meta(*meta);
-    answer_list(exchange, std::move(request), [meta = *meta](const schema::Response& response) {
-        JsonValue::Array stubs;
-        const auto& list = response.jobs();
-        for (int i = 0; i < list.jobs_size(); ++i) {
-            const schema::JobSummary* const summary =
-                i < list.summaries_size() ? &list.summaries(i) : nullptr;
-            stubs.push_back(job_stub(list.jobs(i), summary, meta));
-        }
-        return stubs;
-    });
+    answer_printed_list(exchange, std::move(request),
+                        [meta = *meta](const schema::Response& response, schema::JsonPrinter& out) {
+                            print_job_stubs(response.jobs(), meta, out);
+                        });
 }
 
 void route_jobs(const ExchangePtr& exchange, const Rest& rest) {
@@ -253,7 +248,7 @@ void whole_job(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
     request->mutable_query()->set_job(id);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(stored_job_json(response.job()), &response);
+        one.answer_printed(stored_job_text(response.job()), response);
     });
 }
 
@@ -333,7 +328,7 @@ void plan_job(const ExchangePtr& exchange, const std::string& id) {
 JsonValue annotations_json(const schema::PlanAnnotations& annotations) {
     JsonValue::Array stubs;
     for (const auto& allocation : annotations.preempted_allocs()) {
-        stubs.push_back(allocation_stub(allocation, &allocation.job(), false, false));
+        stubs.push_back(allocation_stub(allocation, false));
     }
     return JsonValue::Object{
         {"DesiredTGUpdates", schema::to_json_member(annotations, "DesiredTGUpdates")},
@@ -432,7 +427,9 @@ void job_summary(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
     request->mutable_query()->set_job_summary(id);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(whole_summary(response.job_summary()), &response);
+        schema::JsonPrinter out;
+        print_summary(response.job_summary(), out);
+        one.answer_printed(out.take(), response);
     });
 }
 

@@ -3,6 +3,7 @@
 
 #include "agent/api/http/list_answer.hpp"
 #include "agent/api/json/shapes.hpp"
+#include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/schema/body.hpp"
 #include "engine/schema/json.hpp"
@@ -116,15 +117,14 @@ void query_allocations(const ExchangePtr& exchange, std::shared_ptr<schema::Requ
     if (!resources) return;
     const auto task_states = exchange->truth("task_states", true);
     if (!task_states) return;
-    request->mutable_query()->mutable_job_stubs();
-    answer_list(exchange, std::move(request),
-                [resources = *resources, states = *task_states](const schema::Response& response) {
-                    const JobsOfAllocations jobs{response.allocations()};
-                    JsonValue::Array list;
-                    for (const auto& one : response.allocations().allocations())
-                        list.push_back(allocation_stub(one, jobs.of(one), resources, states));
-                    return list;
-                });
+    schema::JobStubs& stubs = *request->mutable_query()->mutable_job_stubs();
+    stubs.set_omits_resources(!*resources);
+    stubs.set_omits_task_states(!*task_states);
+    answer_printed_list(exchange, std::move(request),
+                        [resources = *resources, states = *task_states](
+                            const schema::Response& response, schema::JsonPrinter& out) {
+                            print_allocation_stubs(response.allocations(), resources, states, out);
+                        });
 }
 
 void query_nodes(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request) {

@@ -5,6 +5,7 @@
 
 #include "engine/schema/host_volumes.hpp"
 #include "engine/schema/server.pb.h"
+#include "engine/schema/task_events.hpp"
 #include "engine/state/host_volumes.hpp"
 #include "engine/state/node_work.hpp"
 #include "engine/state/query/job_stub.hpp"
@@ -31,9 +32,15 @@ public:
     // Omits the placement metrics, which nodes do not need and lists do not show.
     void add_without_metrics(const AllocationPtr& row) {
         if (!acl_filter_.sees(*row)) return;
-        AllocationChange change;
-        change.set(schema::Allocation::kMetricsFieldNumber, "");
-        *into_.add_allocations() = shown(change.applied_to(row->body));
+        const auto bit = [](bool is_set, int field) { return std::uint64_t{is_set} << field; };
+        const schema::JobStubs& stubs = query_.job_stubs();
+        schema::Allocation& added = *into_.add_allocations();
+        row->body.unpack_into(
+            added,
+            bit(true, schema::Allocation::kMetricsFieldNumber) |
+                bit(stubs.omits_resources(), schema::Allocation::kAllocatedResourcesFieldNumber) |
+                bit(stubs.omits_task_states(), schema::Allocation::kTaskStatesFieldNumber));
+        schema::show_task_events(added);
         add_job(*row);
     }
 
@@ -138,12 +145,13 @@ void list_work(const ReadContext& context) {
     const std::uint64_t known =
         context.view.feature_level() >= 2 ? context.query.node_work().known_index() : 0;
     const NodeWork* const work = context.view.work_of(id);
-    if (known == 0 || work == nullptr || !work->knows_since(known)) {
+    if (known == 0 || work == nullptr || !work->only_grew_since(known)) {
         return list_without_metrics(context, context.view.allocations_on(id));
     }
     Collector out{context};
-    for (const Uuid& changed : work->since(known)) {
-        out.add_without_metrics(context.view.allocation(changed));
+    for (const Uuid& candidate : work->knows_since(known) ? work->since(known) : work->ids()) {
+        const AllocationPtr row = context.view.allocation(candidate);
+        if (row->body.alloc_modify_index() > known) out.add_without_metrics(row);
     }
     context.response.mutable_allocations()->set_changes_only(true);
     context.response.mutable_allocations()->set_total(work->total());

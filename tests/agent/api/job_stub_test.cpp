@@ -1,15 +1,28 @@
-// Job list stubs are serialized by hand. These tests check that they match the schema's codec.
+// The stubs of jobs and allocations are serialized by hand. These tests check that they match the
+// schema's codec.
 #include <gtest/gtest.h>
 
 #include "agent/api/json/shapes.hpp"
+#include "agent/api/json/stubs.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent {
 namespace {
 
+schema::JsonValue job_stub(const schema::Job& job, const schema::JobSummary* summary, bool meta) {
+    schema::JobList list;
+    *list.add_jobs() = job;
+    if (summary != nullptr) *list.add_summaries() = *summary;
+    schema::JsonPrinter out;
+    print_job_stubs(list, meta, out);
+    return schema::parse_json(out.take()).value();
+}
+
 void expect_members_of(const google::protobuf::Message& message, const schema::JsonValue& shown) {
     for (const auto& [name, value] : *shown.object()) {
-        if (name == "Periodic" || name == "ParameterizedJob" || name == "JobSummary") continue;
+        if (name == "Periodic" || name == "ParameterizedJob" || name == "JobSummary" ||
+            name == "JobType" || name == "JobVersion")
+            continue;
         EXPECT_EQ(schema::print_json(value),
                   schema::print_json(schema::to_json_member(message, name)))
             << name;
@@ -51,6 +64,26 @@ TEST(JobStub, shows_each_member_as_the_codec_does) {
               schema::print_json(schema::to_json_value(summary)));
     EXPECT_TRUE(*stub.find("Periodic")->boolean());
     EXPECT_FALSE(*stub.find("ParameterizedJob")->boolean());
+}
+
+TEST(AllocationStub, shows_each_member_as_the_codec_does) {
+    schema::Allocation allocation;
+    expect_members_of(allocation, allocation_stub(allocation, true));
+    allocation.set_id(std::string(16, 'a'));
+    allocation.set_name("a \"name\"");
+    allocation.set_next_allocation(std::string(16, 'b'));
+    allocation.add_preempted_allocations(std::string(16, 'c'));
+    allocation.mutable_desired_transition()->set_migrate(true);
+    allocation.mutable_deployment_status()->set_healthy(false);
+    allocation.mutable_reschedule_tracker()->add_events()->set_delay(5);
+    allocation.set_modify_time(-1);
+    for (const char* task : {"z", "b"}) {
+        auto& state = *allocation.add_task_states();
+        state.set_task(task);
+        state.add_events()->set_type("Started");
+    }
+    expect_members_of(allocation, allocation_stub(allocation, true));
+    EXPECT_TRUE(allocation_stub(allocation, false).find("TaskStates")->is_null());
 }
 
 TEST(JobStub, a_dispatched_child_is_not_parameterized) {

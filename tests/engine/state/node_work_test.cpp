@@ -55,6 +55,7 @@ struct Pair {
         RC_ASSERT(work.index() == twin.newest);
         RC_ASSERT(work.knows_since(work.index()));
         for (std::uint64_t index = 1; index <= twin.newest; ++index) {
+            RC_ASSERT(work.only_grew_since(index) == (twin.newest_removal <= index));
             if (!work.knows_since(index)) continue;
             RC_ASSERT(twin.newest_removal <= index);
             RC_ASSERT(work.since(index) == twin.since(index));
