@@ -26,6 +26,7 @@ public:
     // `now` decides whether a token has expired.
     [[nodiscard]] Decision authorise(const schema::Request& request, const state::StateView& view,
                                      WallTime now);
+    [[nodiscard]] std::size_t cached_bytes() const { return callers_.cached_bytes(); }
 
 private:
     Config config_;

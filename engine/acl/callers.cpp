@@ -13,6 +13,7 @@ namespace {
 using Kind = Caller::Kind;
 
 constexpr std::size_t merged_max = 4096;
+constexpr std::size_t merged_bytes_max = std::size_t{32} << 20;
 
 const std::shared_ptr<const Permissions>& everything() {
     static const auto all = std::make_shared<const Permissions>(Permissions::management());
@@ -133,8 +134,11 @@ Result<CallerPtr> Callers::with_permissions(Caller caller, const state::StateVie
     names.erase(std::unique(names.begin(), names.end()), names.end());
 
     const std::uint64_t index = view.table_index(state::Table::acl_policies);
-    if (std::exchange(policies_index_, index) != index || merged_.size() >= merged_max)
+    if (std::exchange(policies_index_, index) != index || merged_.size() >= merged_max ||
+        merged_bytes_ > merged_bytes_max) {
         merged_.clear();
+        merged_bytes_ = 0;
+    }
     // Each part of the cache key is prefixed with its length, so that keys cannot collide.
     std::string key = workload ? "w" : "";
     const auto add = [&key](const std::string& part) {
@@ -149,8 +153,10 @@ Result<CallerPtr> Callers::with_permissions(Caller caller, const state::StateVie
 
     auto& merged = merged_[key];
     if (!merged) {
+        merged_bytes_ += key.size();
         std::vector<Policy> policies;
         for (const std::string& name : names) {
+            merged_bytes_ += (*table.find(name))->rules().size();
             auto policy = parse_stored_policy((*table.find(name))->rules());
             if (!policy)
                 return not_valid("Permission denied: a policy of the caller cannot be read");

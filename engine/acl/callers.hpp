@@ -26,6 +26,8 @@ class Callers {
 public:
     [[nodiscard]] Result<CallerPtr> identify(const schema::Authentication& who,
                                              const state::StateView& view, WallTime now);
+    // Counts the keys and the text of the policies that were merged.
+    [[nodiscard]] std::size_t cached_bytes() const { return merged_bytes_; }
 
 private:
     [[nodiscard]] Result<CallerPtr> of_token(const std::string& secret,
@@ -38,6 +40,7 @@ private:
 
     // Cache of merged permissions, keyed by policy names. It is cleared when any policy changes.
     std::map<std::string, std::shared_ptr<const Permissions>> merged_;
+    std::size_t merged_bytes_ = 0;
     std::uint64_t policies_index_ = 0;
 };
 

@@ -25,6 +25,7 @@ public:
     [[nodiscard]] Index first_index() const { return next(base_.index); }
     [[nodiscard]] EntryId last() const { return entries_.empty() ? base_ : entries_.back().id(); }
     [[nodiscard]] Index last_index() const { return last().index; }
+    [[nodiscard]] std::uint64_t bytes() const { return entries_.bytes(); }
     // None where the index is before the base or after the end.
     [[nodiscard]] std::optional<Term> term_at(Index index) const;
     [[nodiscard]] bool holds(EntryId id) const { return term_at(id.index) == id.term; }

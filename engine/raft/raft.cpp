@@ -223,6 +223,7 @@ bool Raft::compact(Index index) {
 void Raft::snapshot_saved(Snapshot snapshot) {
     if (snapshot_ && snapshot_->meta.index >= snapshot.meta.index) return;
     snapshot_ = std::move(snapshot);
+    if (auto* leader = std::get_if<Leader>(&role_)) leader->lacks_snapshot = false;
 }
 
 }  // namespace drover::raft

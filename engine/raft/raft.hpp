@@ -112,6 +112,9 @@ public:
     // The newest snapshot of the own state machine, for followers that need entries which are gone.
     // Told after a start too, if there is one.
     void snapshot_saved(Snapshot snapshot);
+    // Frees that snapshot. A host that does this must tell another one when lacks_snapshot().
+    void forget_snapshot() { snapshot_.reset(); }
+    [[nodiscard]] bool lacks_snapshot() const { return leads() && leadership()->lacks_snapshot; }
 
     // Instead of the drawn wait before the next election; for tests and tools.
     void set_election_wait(Duration wait) { election_wait_ = wait; }

@@ -64,7 +64,11 @@ bool Raft::maybe_send_append(RaftId to, bool send_if_empty) {
 
 bool Raft::maybe_send_snapshot(RaftId to, Progress& progress) {
     // Nobody is there to take it, or there is none that the log continues.
-    if (!progress.recent_active || !snapshot_) return false;
+    if (!progress.recent_active) return false;
+    if (!snapshot_) {
+        std::get<Leader>(role_).lacks_snapshot = true;
+        return false;
+    }
     if (snapshot_->meta.index < log_.base().index) return false;
     progress.become_snapshot(snapshot_->meta.index);
     progress.snapshot_sent = now_;

@@ -71,6 +71,7 @@ struct Leader {
     Instant quorum_check_due;  // also the end of a transfer's patience
     bool appends_due{false};   // coalesced: everybody is looked at when drained
     bool round_open{false};    // the newest round's heartbeat has not been sent yet
+    bool lacks_snapshot{};     // a follower needs one, and none is held
 };
 
 using RoleData = std::variant<Follower, PreCandidate, Candidate, Leader>;

@@ -96,6 +96,7 @@ void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
         if (leadership_) leadership_->next_level_check = step.now;
     }
     if (config_.has_event_stream && !command->has_restore_state()) {
+        events_.set_subscribed(step.now < subscribed_until_);
         events_.note(index, *command, std::move(result.changes), entry.payload().size());
     }
     if (!command->has_change_feature_level()) return;

@@ -138,6 +138,7 @@ struct SnapshotSaved {
 struct SnapshotFailed {
     WorkId work;
     std::string reason;
+    std::shared_ptr<const std::string> bytes{};  // if they were made; they serve followers too
 };
 // What this server is to tell the others of itself from now on: it listens at another address, say.
 // Its identity and its feature levels stay what they were.

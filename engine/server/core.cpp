@@ -125,7 +125,7 @@ void Server::Core::step(Instant now, WallTime wall, std::span<const Input> input
                   [&](const PlanComputed& one) { on(step, one); },
                   [&](const SnapshotSaved& one) { snapshots_.on(step, one, raft_, config_); },
                   [&](const SnapshotFailed& one) {
-                      snapshots_.on(step, one, view().applied_index(), config_);
+                      snapshots_.on(step, one, raft_, view().applied_index(), config_);
                   },
                   [&](const SelfChanged& one) { on(step, one); },
                   [&](const PeerLost& one) { raft_.peer_lost(now, one.peer); }},

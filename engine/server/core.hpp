@@ -236,6 +236,7 @@ private:
     ParkedReads parked_;
     ReadIndexes read_indexes_;
     state::EventLog events_{config_.event_buffer_size};
+    Instant subscribed_until_{};  // when the last subscriber of events will have asked again
 
     std::uint64_t last_work_ = 0;
     PlanTracker plans_;

@@ -74,6 +74,11 @@ bool Server::Core::answer_own(Step& step, RequestKey key) {
     if (query.has_gauges()) {
         schema::GaugeList& list = *response.mutable_gauges();
         add_gauge(list, "nomad.rpc.blocked_queries", parked_.size());
+        add_gauge(list, "runtime.buffer_bytes.acl_cache", authoriser_.cached_bytes());
+        add_gauge(list, "runtime.buffer_bytes.events", events_.bytes());
+        add_gauge(list, "runtime.buffer_bytes.pending_requests", requests_.bytes());
+        add_gauge(list, "runtime.buffer_bytes.raft_log", raft_.log().bytes());
+        add_gauge(list, "runtime.buffer_bytes.snapshot", snapshots_.held_bytes());
         add_gauge(
             list, "nomad.clock_skew",
             static_cast<std::size_t>(clock_skew_.largest(step.now) / std::chrono::seconds{1}));

@@ -17,15 +17,17 @@ public:
     void applied(std::uint64_t entry_bytes) { unsaved_bytes_ += entry_bytes; }
 
     [[nodiscard]] std::uint64_t index() const { return index_; }
+    [[nodiscard]] std::uint64_t size() const { return size_; }
+    [[nodiscard]] bool is_saving() const { return saving_.has_value(); }
     [[nodiscard]] bool due(const Config& config, std::uint64_t applied) const;
 
     void begin(WorkId work, const raft::SnapshotMeta& meta);
     // Returns the saved snapshot's metadata, or nullopt if a newer snapshot exists or `work` is
     // unknown.
     std::optional<raft::SnapshotMeta> saved(WorkId work, const raft::SharedBytes& file);
-    // Returns the index that could not be saved. No save is tried until index `retry_at` is
+    // Returns what could not be saved. No save is tried until index `retry_at` is
     // applied.
-    std::optional<raft::Index> failed(WorkId work, std::uint64_t retry_at);
+    std::optional<raft::SnapshotMeta> failed(WorkId work, std::uint64_t retry_at);
 
 private:
     struct Saving {

@@ -99,6 +99,7 @@ void Server::Core::finish_read(Step& step, RequestKey key) {
     }
     const schema::Query& query = pending.request->query();
     if (answer_own(step, key)) return;
+    if (query.has_events()) subscribed_until_ = step.now + 2 * config_.blocking_wait_max;
     if (is_about_group(query)) {
         schema::Response response = new_response(*pending.request);
         response.set_index(view().applied_index());

@@ -50,7 +50,7 @@ void Server::Core::end_step() {
 }
 
 bool Server::Core::goes_on_resting(const Step& step, std::span<const Input> inputs) const {
-    return rest_ && step.now < rest_->until && raft_.only_speaks() &&
+    return rest_ && step.now < rest_->until && raft_.only_speaks() && !raft_.lacks_snapshot() &&
            raft_.commit_index() == rest_->commit && std::ranges::all_of(inputs, is_from_consensus);
 }
 

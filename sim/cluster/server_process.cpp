@@ -229,11 +229,15 @@ void ServerProcess::close_connections(World& world) const {
         if (other.number_ == number_ || !other.runs()) continue;
         const Arrivals delays = world.network.send(number_, other.number_);
         if (delays.empty()) continue;
-        // The close, the dial and its refusal each cross the link.
-        world.after(3 * delays.front(), [from = number_, to = other.number_](World& later) {
-            if (later.servers[from].runs()) return;
-            later.servers[to].tell(later, server::PeerLost{later.servers[from].raft_id()});
-        });
+        // The close, the dial and its refusal each cross the link. Later dials are refused too.
+        for (const int pause_ms : {0, 100, 300}) {
+            world.after(3 * delays.front() + std::chrono::milliseconds{pause_ms},
+                        [from = number_, to = other.number_](World& later) {
+                            if (later.servers[from].runs() || later.network.cut(from, to)) return;
+                            later.servers[to].tell(later,
+                                                   server::PeerLost{later.servers[from].raft_id()});
+                        });
+        }
     }
 }
 
@@ -473,13 +477,14 @@ void ServerProcess::finish_write(World& world) {
 }
 
 void ServerProcess::save_snapshot(World& world, const server::SaveSnapshot& effect) {
-    if (world.now() < snapshots_fail_until_) {
-        world.marks.add("server.snapshot.failed");
-        return tell_later(world, snapshot_time, server::SnapshotFailed{effect.work, "disk full"});
-    }
     const ReleasedServer* const other = engine_->released();
     auto bytes = std::make_shared<const std::string>(
         other != nullptr ? other->snapshot_file(effect.work) : server::snapshot_file(effect));
+    if (world.now() < snapshots_fail_until_) {
+        world.marks.add("server.snapshot.failed");
+        return tell_later(world, snapshot_time,
+                          server::SnapshotFailed{effect.work, "disk full", bytes});
+    }
     world.marks.add("server.snapshot.saved");
     world.after(snapshot_time, [number = number_, process = incarnation_, meta = effect.meta, bytes,
                                 work = effect.work](World& later) {

@@ -66,9 +66,8 @@ void each_changed_topic(const Changes& changes, Visit visit) {
 }
 
 std::size_t weight_of(const google::protobuf::MessageLite& row) { return row.ByteSizeLong(); }
-// An allocation has a fixed weight: its parts are shared with other rows, and its job is never
-// sent.
-std::size_t weight_of(const AllocationRow& /*row*/) { return 512; }
+// What an allocation shares with other rows does not count, and its job is never sent.
+std::size_t weight_of(const AllocationRow& row) { return sizeof row + row.body.own_size(); }
 
 // Drops the rows of tables that have no event topic, and returns the size of the remaining rows.
 std::size_t keep_topics_only(Changes& changes) {
@@ -130,6 +129,11 @@ void EventLog::begin_at(const StateView& view) {
     dropped_ = view.tables().last_index;
 }
 
+bool EventLog::is_too_large() const {
+    if (bytes_ > (is_subscribed_ ? bytes_max : unread_bytes_max)) return kept_.size() > 1;
+    return kept_.size() > size_ && (kept_.size() > spare_happenings || bytes_ > spare_bytes);
+}
+
 void EventLog::note(std::uint64_t index, const schema::Entry& entry, Changes changes,
                     std::size_t bytes) {
     bool has_events = false;
@@ -139,7 +143,7 @@ void EventLog::note(std::uint64_t index, const schema::Entry& entry, Changes cha
     kept_.push_back(std::make_shared<const Happening>(
         Happening{index, event_type_of(entry), std::move(changes), bytes}));
     bytes_ += bytes;
-    while (kept_.size() > size_ && (kept_.size() > spare_happenings || bytes_ > spare_bytes)) {
+    while (is_too_large()) {
         const Happening& oldest = *kept_.front();
         each_changed_topic(oldest.changes, [&](Table table) {
             dropped_.at(static_cast<std::size_t>(table)) = oldest.index;

@@ -70,6 +70,11 @@ struct EventSlice {
 // servers.
 class EventLog {
 public:
+    // Beyond this size only the newest entry is kept. The second limit holds while somebody
+    // subscribes.
+    static constexpr std::size_t unread_bytes_max = std::size_t{4} << 20,
+                                 bytes_max = std::size_t{64} << 20;
+
     // A new subscriber sees the latest `size` entries that have events. Older entries are kept for
     // existing subscribers as long as they use little memory.
     explicit EventLog(std::size_t size) : size_{size} {}
@@ -77,14 +82,19 @@ public:
     // Resets the log after the state was loaded or replaced. Earlier events become unavailable.
     void begin_at(const StateView& view);
     void note(std::uint64_t index, const schema::Entry& entry, Changes changes, std::size_t bytes);
+    void set_subscribed(bool is_subscribed) { is_subscribed_ = is_subscribed; }
     // Fails if a continuing subscriber would miss events.
     [[nodiscard]] Result<EventSlice> slice(const schema::Query& query,
                                            std::uint64_t applied_index) const;
+    [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
 private:
+    [[nodiscard]] bool is_too_large() const;
+
     std::size_t size_;
     std::deque<HappeningPtr> kept_;
     std::size_t bytes_{};
+    bool is_subscribed_{};
     // per table, index of the last dropped change
     std::array<std::uint64_t, table_count> dropped_{};
 };

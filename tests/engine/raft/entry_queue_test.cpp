@@ -29,6 +29,9 @@ RC_GTEST_PROP(EntryQueue, is_a_vector_whose_beginning_can_be_cut_off, ()) {
         }
         RC_ASSERT((std::vector<Entry>{queue.begin(), queue.end()} == twin));
         RC_ASSERT(queue.empty() == twin.empty());
+        std::uint64_t bytes = 0;
+        for (const Entry& entry : twin) bytes += entry.size_bytes();
+        RC_ASSERT(queue.bytes() == bytes);
     }
 }
 

@@ -1,6 +1,9 @@
 // Tests the event stream, autopilot's settings and health, and node purges.
 #include <gtest/gtest.h>
 
+#include <engine/schema/entry.pb.h>
+
+#include "engine/state/query/events.hpp"
 #include "tests/engine/server/cluster.hpp"
 #include "tests/engine/server/requests.hpp"
 
@@ -78,6 +81,25 @@ TEST(Events, small_entries_that_rewrite_a_large_row_count_with_its_size) {
         ASSERT_EQ(failure_of(cluster.call(leader, change)), std::nullopt);
     }
     EXPECT_EQ(failure_of(cluster.call(leader, events_of("Job", "*", start))), Errc::conflict);
+}
+
+TEST(Events, the_buffer_keeps_fewer_entries_than_its_size_if_they_are_huge) {
+    state::EventLog log{100};
+    const auto note = [&log](std::uint64_t index, std::size_t bytes) {
+        state::Changes changes;
+        changes.of<state::Jobs>().push_back(std::make_shared<schema::Job>());
+        log.note(index, {}, std::move(changes), bytes);
+    };
+    constexpr std::size_t limit = state::EventLog::bytes_max;
+    for (std::uint64_t index = 1; index <= 5; ++index) note(index, limit / 16);
+    EXPECT_EQ(log.bytes(), state::EventLog::unread_bytes_max);
+    log.set_subscribed(true);
+    for (std::uint64_t index = 6; index <= 50; ++index) note(index, limit / 8);
+    EXPECT_EQ(log.bytes(), limit);
+    note(51, 2 * limit);
+    EXPECT_EQ(log.bytes(), 2 * limit) << "the newest entry stays";
+    note(52, 1);
+    EXPECT_EQ(log.bytes(), 1U);
 }
 
 TEST(Purge, what_ran_on_a_purged_node_is_replaced) {

@@ -193,7 +193,7 @@ TEST(OwnSnapshots, a_snapshot_that_could_not_be_saved_is_tried_again_later) {
     config.snapshot_threshold_entries = 10;
     OwnSnapshots snapshots;
     snapshots.begin(WorkId{1}, {raft::Index{20}, raft::Term{1}, {}});
-    EXPECT_EQ(snapshots.failed(WorkId{1}, 25), raft::Index{20});
+    EXPECT_EQ(snapshots.failed(WorkId{1}, 25).value().index, raft::Index{20});
     EXPECT_FALSE(snapshots.due(config, 24));
     EXPECT_TRUE(snapshots.due(config, 25));
 }

@@ -263,5 +263,32 @@ TEST(Snapshots, what_a_follower_needs_after_its_snapshot_stays_in_the_log) {
     }
 }
 
+TEST(Snapshots, neither_a_large_file_nor_large_trailing_entries_stay_in_memory) {
+    SeenGroup seen{{raft::RaftId{1}}};
+    seen.lead();
+    const auto large = std::make_shared<const std::string>(std::size_t{1} << 20, 'x');
+    while (seen.raft.last_index() < raft::Index{20})
+        ASSERT_TRUE(seen.raft.propose(Instant{}, large));
+    seen.settle();
+    AppliedState state{state::State{}, {}, nullptr};
+    for (std::uint64_t index = 1; index <= 20; ++index) state.apply_empty(index);
+    state.refresh_view();
+    Config config;
+    config.self = std::make_shared<const schema::ServerInfo>(server_info(1));
+    Snapshots snapshots{config.snapshot_transfer};
+    snapshots.applied(seen.raft.log().bytes());
+    std::vector<Effect> effects;
+    Step step{Instant{}, WallTime{}, effects};
+    std::uint64_t last_work = 0;
+    snapshots.save_if_due(step, seen.raft, state, config, last_work);
+    const auto file = std::make_shared<const std::string>(*large + *large);
+    snapshots.on(step, SnapshotSaved{std::get<SaveSnapshot>(effects.at(0)).work, file}, seen.raft,
+                 config);
+    snapshots.send(step, seen.raft);
+    EXPECT_EQ(file.use_count(), 1);
+    EXPECT_LE(seen.raft.log().bytes(), config.snapshot_threshold_bytes / 2);
+    EXPECT_GT(seen.raft.log().bytes(), config.snapshot_threshold_bytes / 4);
+}
+
 }  // namespace
 }  // namespace drover::server
