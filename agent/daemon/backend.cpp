@@ -113,7 +113,10 @@ Result<void> Agent::Impl::start_client() {
 }
 
 RequestHandle Agent::Impl::ask(server::RequestPtr request, OnResponse on_response) {
-    if (server) return server->ask(std::move(request), std::move(on_response));
+    if (server) {
+        const io::Wake wake = server->wake_for(*request);
+        return server->ask(std::move(request), std::move(on_response), wake);
+    }
     return link->ask(std::move(request), ask_timeout,
                      [on_response = std::move(on_response)](
                          server::ResponsePtr response, const std::string& reason, bool never_sent) {
@@ -132,6 +135,10 @@ void Agent::Impl::abandon(RequestHandle handle) {
     } else {
         link->abandon(handle);
     }
+}
+
+void Agent::Impl::serve(const std::function<void()>& handle) {
+    server ? server->serve(handle) : handle();
 }
 
 Uuid Agent::Impl::mint() {

@@ -13,6 +13,7 @@
 #include "io/net/address.hpp"
 #include "io/os/process.hpp"
 #include "io/os/socket.hpp"
+#include "io/runtime/buffer_bytes.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/runtime/worker_pool.hpp"
 
@@ -136,6 +137,9 @@ struct Exporter::Impl {
         add("runtime.alloc_bytes", memory.anonymous);
         add("runtime.sys_bytes", memory.resident);
         add("runtime.num_goroutines", memory.threads);
+        for (std::size_t i = 0; i < io::buffer_names.size(); ++i)
+            add(("runtime.buffer_bytes." + std::string{io::buffer_names[i]}).c_str(),
+                io::buffer_totals[i]);
         if (sources.http_connections)
             add("nomad.agent.http.connections", sources.http_connections());
         if (sources.credentials) gather_expiry(*sources.credentials, *report);

@@ -30,6 +30,7 @@ private:
 
     void take_names();
     void schedule_update();
+    void make_room();
     [[nodiscard]] const WatchedQuery& follow(const Key& key);
 
     const std::shared_ptr<io::Strand> loop_;

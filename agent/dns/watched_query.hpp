@@ -7,6 +7,7 @@
 
 #include "agent/dns/dns_server.hpp"
 #include "engine/schema/request.pb.h"
+#include "io/runtime/buffer_bytes.hpp"
 #include "io/runtime/strand.hpp"
 
 namespace drover::agent::dns {
@@ -23,6 +24,7 @@ public:
 
     // Returns null before the first response. A failed query keeps the previous response.
     [[nodiscard]] const schema::Response* latest() const { return latest_.get(); }
+    [[nodiscard]] std::size_t bytes() const { return bytes_; }
     [[nodiscard]] bool is_failing() const { return failures_ > 0; }
 
 private:
@@ -35,6 +37,7 @@ private:
     const std::function<void()> on_answer_;
     const std::shared_ptr<WatchedQuery*> self_ = std::make_shared<WatchedQuery*>(this);
     server::ResponsePtr latest_;
+    io::BufferBytes<io::Buffer::dns_cache> bytes_;
     std::optional<std::uint64_t> ticket_;
     io::Strand::Clock::time_point sent_at_;
     io::Strand::Timer timer_{};

@@ -1,6 +1,7 @@
 // Runs a server's queries on its query threads. A query that turns out to be slow restarts in the
 // slow lane, which uses at most one thread. The other thread stays free for short reads and for
-// nodes that fetch their allocations.
+// nodes that fetch their allocations. A short read of the HTTP API stays on its own thread, because
+// waking three others costs more than the read.
 #include <utility>
 
 #include "agent/server/server_host.hpp"
@@ -13,6 +14,8 @@ namespace {
 constexpr unsigned slow_lane = 1;
 constexpr std::uint64_t quick_steps = 200'000;  // a few milliseconds, or 2000 rows
 constexpr std::size_t quick_response_bytes = std::size_t{1} << 20;
+constexpr std::uint64_t own_thread_steps = 30'000;
+constexpr std::size_t own_thread_response_bytes = std::size_t{64} << 10, own_thread_queries_max = 4;
 constexpr Duration stuck_after = std::chrono::seconds{10};
 
 struct RunningQuery {
@@ -21,6 +24,13 @@ struct RunningQuery {
     OnResponse respond;
 };
 using RunningQueryPtr = std::shared_ptr<const RunningQuery>;
+
+// Set while this thread is in serve().
+struct Serving {
+    bool has_asked{};
+    std::vector<RunningQueryPtr> queries;
+};
+thread_local Serving* serving = nullptr;
 
 void reject_as_busy(const RunningQuery& query) {
     query.respond(schema::failed_response(
@@ -49,6 +59,29 @@ void try_quickly(io::WorkerPool& pool, const RunningQueryPtr& query) {
     if (bytes <= quick_response_bytes || !pool.offer_in_lane(slow_lane, respond, bytes)) respond();
 }
 
+void run_in_pool(io::WorkerPool& pool, const RunningQueryPtr& query) {
+    if (!pool.offer([&pool, query] { try_quickly(pool, query); },
+                    query->effect.request->ByteSizeLong()))
+        reject_as_busy(*query);
+}
+
+void try_here(io::WorkerPool& pool, const RunningQueryPtr& query) {
+    state::QueryBudget budget{own_thread_steps, {}};
+    const server::ResponsePtr response = server::answer(query->effect, &budget);
+    if (budget.is_over()) return run_in_pool(pool, query);
+    const std::size_t bytes = response->ByteSizeLong();
+    const auto respond = [query, response] { query->respond(response); };
+    const unsigned lane = bytes <= quick_response_bytes ? 0 : slow_lane;
+    if (bytes <= own_thread_response_bytes || !pool.offer_in_lane(lane, respond, bytes)) respond();
+}
+
+// These read one object, or count each row of a list against their budget.
+bool is_short(const schema::Query& query) {
+    return query.has_job() || query.has_job_summary() || query.has_node() ||
+           query.has_allocation() || query.has_evaluation() || query.has_deployment() ||
+           query.has_list_jobs();
+}
+
 std::string seconds_text(Duration time) {
     return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(time).count()) + " s";
 }
@@ -65,9 +98,27 @@ void ServerHost::answer(server::AnswerQuery effect) {
         },
         [this, ticket](server::ResponsePtr response) { respond(ticket, std::move(response)); }});
     if (query->effect.file) return run_slowly(queries_, query);
-    if (!queries_.offer([this, query] { try_quickly(queries_, query); },
-                        query->effect.request->ByteSizeLong()))
-        reject_as_busy(*query);
+    if (serving == nullptr || serving->queries.size() == own_thread_queries_max ||
+        !is_short(query->effect.request->query()))
+        return run_in_pool(queries_, query);
+    serving->queries.push_back(query);
+}
+
+void ServerHost::serve(const std::function<void()>& handle) {
+    if (serving != nullptr) return handle();
+    Serving own;
+    serving = &own;
+    handle();
+    if (own.has_asked) drained();
+    serving = nullptr;
+    for (const RunningQueryPtr& query : own.queries) try_here(queries_, query);
+}
+
+// Writes that arrive together are cheaper in one step of the engine's own thread.
+io::Wake ServerHost::wake_for(const schema::Request& request) const {
+    if (serving == nullptr || (!request.has_query() && open_writes_ > 0)) return io::Wake::now;
+    serving->has_asked = true;
+    return io::Wake::later;
 }
 
 std::optional<std::string> ServerHost::health_problem() const {

@@ -295,7 +295,9 @@ std::uint64_t ServerHost::ask_engine(server::RequestPtr request, OnResponse on_r
     {
         const std::lock_guard lock{mutex_};
         ticket = next_ticket_++;
-        asked_.emplace(ticket, RequestHandle{std::move(on_response), timer, now});
+        asked_.emplace(ticket,
+                       RequestHandle{std::move(on_response), timer, now, !request->has_query()});
+        if (!request->has_query()) ++open_writes_;
     }
     const std::size_t bytes = request->ByteSizeLong();
     if (!engine_->offer(server::RequestReceived{server::Ticket{ticket}, request}, bytes, wake)) {
@@ -338,6 +340,7 @@ void ServerHost::respond(server::Ticket ticket, server::ResponsePtr response) {
         if (asked == asked_.end()) return;
         waiting = std::move(asked->second);
         asked_.erase(asked);
+        if (waiting.is_write) --open_writes_;
     }
     if (waiting.timer != nullptr) waiting.timer->add_since(waiting.at, io::now());
     waiting.on_response(std::move(response));
@@ -561,7 +564,8 @@ void ServerHost::save_snapshot(server::SaveSnapshot effect) {
             meter_.saved_snapshot(began, io::now());
             engine_->deliver(server::SnapshotSaved{effect.work, std::move(bytes)});
         } else {
-            engine_->deliver(server::SnapshotFailed{effect.work, done.error().message});
+            engine_->deliver(
+                server::SnapshotFailed{effect.work, done.error().message, std::move(bytes)});
         }
     });
 }

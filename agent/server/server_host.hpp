@@ -88,6 +88,9 @@ public:
     std::uint64_t ask_from_region(const std::string& bytes, OnResponse on_response);
     void abandon(std::uint64_t asked);
     [[nodiscard]] RegionHost& regions() { return regions_; }
+    // See Backend::serve(). An ask() inside `handle` passes wake_for().
+    void serve(const std::function<void()>& handle);
+    [[nodiscard]] io::Wake wake_for(const schema::Request& request) const;
     // Every ask() passes it. This agent's own work asks it as a server.
     [[nodiscard]] FrontEnd& front_end() { return front_end_; }
 
@@ -204,8 +207,10 @@ private:
         OnResponse on_response;
         metrics::Series* timer{};
         Instant at;
+        bool is_write{};
     };
     std::map<std::uint64_t, RequestHandle> asked_;
+    std::atomic<std::size_t> open_writes_{0};  // among those
     std::uint64_t next_ticket_{1};
     std::optional<bool> member_;  // none: neither of the two yet; only the engine changes it
     std::function<void(bool)> on_membership_;

@@ -233,6 +233,7 @@ void HttpResponder::read_body(std::size_t bytes_max, OnBody then) const {
 }
 
 bool HttpResponder::State::hold(std::size_t bytes, const HttpServerOptions& options) {
+    body_bytes = bytes;
     if (bytes <= std::max(small_body_bytes, held_bytes) || holds_huge) return true;
     if (bytes > options.body_bytes_max) {
         holds_huge = !bodies->has_huge.exchange(true);

@@ -99,10 +99,16 @@ HttpSession::HttpSession(HttpServer::Impl& server, HttpLoop& loop, HttpSocket so
 
 void HttpSession::expire_after(Duration timeout) {
     if (is_shutting_down_) return;
-    timer_.expires_after(timeout);
+    deadline_ = Clock::now() + timeout;
+    if (deadline_ < fires_at_) set_timer();
+}
+
+void HttpSession::set_timer() {
+    timer_.expires_at(fires_at_ = deadline_);
     timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
         const std::shared_ptr<HttpSession> self = weak.lock();
-        if (!error && self) self->close();
+        if (error || !self || self->closed_) return;
+        Clock::now() >= self->deadline_ ? self->close() : self->set_timer();
     });
 }
 
@@ -211,10 +217,13 @@ void HttpSession::on_body_part(WantedBody wanted, const boost::system::error_cod
     if (error) return close();
     const std::size_t size = parser_->get().body().size();
     if (!wanted.responder->hold(size, server_.options)) return refuse_body(wanted, 429);
-    if (parser_->is_done()) return wanted.then(200, end_request());
+    if (parser_->is_done()) {
+        wanted.then(200, end_request());
+        return watch_later();
+    }
     if (const auto more = time_for(size) - time_for(timed_bytes_); more.count() > 0) {
         timed_bytes_ = size;
-        expire_after(timer_.expiry() + more - asio::steady_timer::clock_type::now());
+        expire_after(deadline_ + more - Clock::now());
     }
     read_more_body(std::move(wanted));
 }
@@ -234,13 +243,12 @@ void HttpSession::refuse_body(const WantedBody& wanted, unsigned status) {
 
 // Returns the body.
 std::string HttpSession::end_request() {
-    timer_.cancel();
+    never_expire();
     keep_alive_ = parser_->keep_alive();
     std::string body = std::move(parser_->get().body());
     parser_.reset();
     // A large body leaves room behind that nobody needs while the request waits.
-    if (buffer_.size() == 0) buffer_.shrink_to_fit();
-    watch();
+    if (buffer_.size() == 0 && buffer_.capacity() > early_bytes_max) buffer_.shrink_to_fit();
     return body;
 }
 
@@ -268,7 +276,8 @@ void HttpSession::dispatch(HttpRequest request) {
     const HttpResponder responder{state};
     if (parser_->is_done()) {
         request.body = end_request();
-        return server_.handler(std::move(request), responder);
+        server_.handler(std::move(request), responder);
+        return watch_later();
     }
     UnreadBody& unread = state->unread.emplace();
     if (const auto announced = parser_->content_length()) unread.bytes = *announced;
@@ -309,6 +318,13 @@ HttpRequest HttpSession::take_header() {
 }
 
 // ---- noticing that the asker went away
+
+// A request that its handler has answered at once needs no watch, which costs a system call.
+void HttpSession::watch_later() {
+    asio::post(loop_.context, [self = shared_from_this(), turn = turn_] {
+        if (self->exchange_ && self->turn_ == turn) self->watch();
+    });
+}
 
 // Becomes readable when the asker closes, or when it sends its next request early.
 void HttpSession::watch() {
@@ -430,7 +446,7 @@ void HttpSession::upgrade(const std::shared_ptr<WebSocket::State>& to) {
     }
     ++turn_;
     release_exchange(false);
-    timer_.cancel();
+    never_expire();
     boost::system::error_code ignored;
     socket_.next_layer().cancel(ignored);
     web_socket_ = to;
@@ -481,7 +497,7 @@ void HttpSession::written(std::size_t size) {
         }
     }
     if (!pieces_.empty()) return write_next();
-    timer_.cancel();
+    never_expire();
     act();
 }
 

@@ -21,6 +21,7 @@
 #include "io/http/gzip.hpp"
 #include "io/http/http_server.hpp"
 #include "io/net/connection_limit.hpp"
+#include "io/runtime/buffer_bytes.hpp"
 #include "io/tls/socket.hpp"
 
 namespace drover::io {
@@ -74,6 +75,7 @@ struct HttpResponder::State {
     std::optional<UnreadBody> unread;
     std::shared_ptr<HeldBodies> bodies;
     std::size_t held_bytes = 0;
+    BufferBytes<Buffer::http_bodies> body_bytes;
     bool holds_huge = false;
 };
 
@@ -117,6 +119,7 @@ public:
     [[nodiscard]] std::shared_ptr<HttpExchange> exchange() const { return exchange_; }
 
 private:
+    using Clock = asio::steady_timer::clock_type;
     using Parser = boost::beast::http::request_parser<boost::beast::http::string_body>;
 
     struct Piece {
@@ -152,6 +155,9 @@ private:
     void act();
     void linger();
     void expire_after(Duration timeout);
+    void never_expire() { deadline_ = Clock::time_point::max(); }
+    void set_timer();
+    void watch_later();
     void release_exchange(bool tell);
 
     HttpServer::Impl& server_;
@@ -159,7 +165,9 @@ private:
     const ConnectionLimit::Slot seat_;
     TlsSocket socket_;
     const std::string remote_;
+    // The timer is set anew only if it would fire too late: most requests move only the deadline.
     asio::steady_timer timer_;
+    Clock::time_point deadline_ = Clock::time_point::max(), fires_at_ = deadline_;
     boost::beast::flat_buffer buffer_;
     std::optional<Parser> parser_;  // until the whole request is read
     std::uint64_t turn_ = 0;

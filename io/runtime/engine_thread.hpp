@@ -25,6 +25,7 @@
 #include <vector>
 
 #include "engine/base/time.hpp"
+#include "io/runtime/buffer_bytes.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::io {
@@ -75,13 +76,15 @@ public:
         (void)enqueue(std::move(input), bytes + input_overhead, true, wake);
     }
     // To wake the own thread costs more than most steps. Where the engine is idle and little waits
-    // for it, this makes the one step here: for who can spare the time of a step, and holds no lock
+    // for it, this makes a few steps here: for who can spare the time of a step, and holds no lock
     // that an effect may want.
     void step_or_wake() {
         {
             std::unique_lock lock{mutex_};
             if (!running_ || stepping_) return;  // who steps looks again afterwards
-            if (!stopping_ && visits_.empty() && is_short_step()) step(lock);
+            for (int steps = 0;
+                 steps < few_steps && !stopping_ && visits_.empty() && is_short_step(); ++steps)
+                step(lock);
             if (!own_thread_needed()) return;
         }
         wake_.notify_one();
@@ -111,6 +114,7 @@ private:
     static constexpr std::size_t input_overhead = sizeof(Input) + 64;
     // More inputs than these are worth waking a thread, which leaves this one free to bring more.
     static constexpr std::size_t few = 4, few_bytes = std::size_t{256} << 10;
+    static constexpr int few_steps = 3;  // for what others bring meanwhile
     struct Queued {
         Input input;
         std::size_t bytes;
@@ -201,7 +205,7 @@ private:
     std::condition_variable wake_;
     std::vector<Queued> queue_;
     std::vector<Visit> visits_;
-    std::size_t queued_bytes_ = 0;
+    BufferBytes<Buffer::engine_inputs> queued_bytes_;
     bool running_ = false;
     bool stepping_ = false;
     bool stopping_ = false;

@@ -12,6 +12,7 @@
 #include <mutex>
 
 #include "engine/base/time.hpp"
+#include "io/runtime/buffer_bytes.hpp"
 
 namespace drover::io {
 
@@ -52,7 +53,7 @@ private:
     };
     struct Lane {
         std::deque<Queued> queue;
-        std::size_t bytes = 0;
+        BufferBytes<Buffer::worker_queues> bytes;
         unsigned running = 0;
     };
     using Lanes = std::map<unsigned, Lane>;  // 0 holds the work outside the lanes

@@ -26,6 +26,7 @@
 #include "io/disk/disk_space.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/private_file.hpp"
+#include "io/runtime/buffer_bytes.hpp"
 #include "io/runtime/idle_poll.hpp"
 #include "io/store/hidden_damage.hpp"
 #include "io/store/store_lock.hpp"
@@ -74,7 +75,6 @@ rocksdb::Options rocksdb_options(const StoreOptions& options) {
     tuned.allow_concurrent_memtable_write = false;
     tuned.enable_write_thread_adaptive_yield = false;
     tuned.avoid_unnecessary_blocking_io = true;
-    // Log entries are short-lived: large memtables let most of them die before they are flushed.
     tuned.write_buffer_size = options.memtable_bytes;
     tuned.max_write_buffer_number = options.memtable_count;
     tuned.compression = rocksdb::kNoCompression;
@@ -134,7 +134,8 @@ struct RocksStore::Impl {
     std::mutex mutex;
     std::condition_variable wake;
     std::deque<Queued> queue;
-    std::size_t queued_bytes = 0;
+    BufferBytes<Buffer::store_writes> queued_bytes;
+    BufferBytes<Buffer::memtables> memtable_bytes;  // the storage thread's
     bool stopping = false;
     std::atomic<bool> told = false;  // there is a batch, or the end
     IdlePoll poll;                   // the storage thread's
@@ -158,6 +159,9 @@ void RocksStore::Impl::run() {
             if (queued.completion) queued.completion(result);
         }
         group.clear();
+        if (std::uint64_t size = 0;
+            db->GetIntProperty(rocksdb::DB::Properties::kCurSizeAllMemTables, &size))
+            memtable_bytes = size;
     }
 }
 

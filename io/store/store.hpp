@@ -26,7 +26,8 @@ struct StoreOptions {
     // refusal for an answer.
     std::size_t queue_bytes_max = std::size_t{256} << 20;
     std::size_t commit_bytes_max = std::size_t{16} << 20;  // taken into one commit
-    std::size_t memtable_bytes = std::size_t{64} << 20;
+    // Nothing reads the store while the agent runs, so a larger memtable would only hold memory.
+    std::size_t memtable_bytes = std::size_t{4} << 20;
     int memtable_count = 6;
 };
 

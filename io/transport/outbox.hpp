@@ -10,6 +10,7 @@
 #include <functional>
 #include <string>
 
+#include "io/runtime/buffer_bytes.hpp"
 #include "io/transport/frame.hpp"
 
 namespace drover::io {
@@ -53,7 +54,7 @@ private:
 
     OutboxLimits limits_;
     std::deque<Item> items_;
-    std::size_t bytes_ = 0;
+    BufferBytes<Buffer::rpc_outboxes> bytes_;
     std::size_t message_bytes_ = 0;
 };
 

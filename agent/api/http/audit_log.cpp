@@ -12,6 +12,7 @@
 #include "agent/log/rotating_file.hpp"
 #include "engine/acl/policy/glob.hpp"
 #include "engine/schema/json_text.hpp"
+#include "io/runtime/buffer_bytes.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/runtime/strand.hpp"
 
@@ -101,7 +102,7 @@ struct AuditLog::Impl {
         lock.unlock();
         note(write(taken, is_last));
         lock.lock();
-        unwritten_bytes = taken.size() + waiting.size();
+        unwritten_bytes = gauge = taken.size() + waiting.size();
         is_planned = false;
         if (is_failing || is_unsynced || dropped > 0 || !waiting.empty()) plan_flush();
     }
@@ -137,6 +138,7 @@ struct AuditLog::Impl {
     std::atomic<std::size_t> unwritten_bytes{0};
     std::mutex mutex;  // guards the members below
     std::string waiting;
+    io::BufferBytes<io::Buffer::audit_log> gauge;
     std::uint64_t dropped{};
     bool is_planned{};
     io::Strand strand;
@@ -196,7 +198,7 @@ void AuditLog::add(std::string_view line) {
         return;
     }
     impl_->waiting += line;
-    impl_->unwritten_bytes += line.size();
+    impl_->gauge = impl_->unwritten_bytes += line.size();
 }
 
 }  // namespace drover::agent

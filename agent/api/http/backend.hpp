@@ -56,6 +56,9 @@ public:
     virtual RequestHandle ask(server::RequestPtr request, OnResponse on_response) = 0;
     // The asker has gone; the callback is still called, and nobody minds.
     virtual void abandon(RequestHandle asked) = 0;
+    // Calls `handle`, which must not wait for a response. If this agent's server is idle, it then
+    // works on what was asked on this thread. The caller holds no lock.
+    virtual void serve(const std::function<void()>& handle) { handle(); }
 
     [[nodiscard]] virtual const Config& config() const = 0;
     [[nodiscard]] virtual AgentFacts facts() const = 0;

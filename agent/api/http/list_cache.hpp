@@ -13,6 +13,7 @@
 #include <string>
 
 #include "io/http/http.hpp"
+#include "io/runtime/buffer_bytes.hpp"
 
 namespace drover::agent {
 
@@ -49,7 +50,7 @@ private:
     std::mutex mutex_;
     std::list<Kept> kept_;  // most recently used first
     std::map<std::string, std::list<Kept>::iterator> by_name_;
-    std::size_t bytes_{0};
+    io::BufferBytes<io::Buffer::list_cache> bytes_;
 };
 
 }  // namespace drover::agent

@@ -8,6 +8,7 @@ namespace drover::agent::dns {
 namespace {
 
 constexpr std::size_t watched_services_max = 1024;
+constexpr std::size_t cached_bytes_max = std::size_t{32} << 20;
 constexpr Duration unused_time_max = std::chrono::hours{24};
 
 schema::Request request_for_names() {
@@ -50,11 +51,19 @@ void ServiceCache::take_names() {
     schedule_update();
 }
 
-const WatchedQuery& ServiceCache::follow(const Key& key) {
-    if (!entries_.contains(key) && entries_.size() >= watched_services_max) {
-        entries_.erase(std::ranges::min_element(
-            entries_, {}, [](const auto& one) { return one.second.used_at; }));
+void ServiceCache::make_room() {
+    std::size_t bytes = 0;
+    for (const auto& [key, entry] : entries_) bytes += entry.query->bytes();
+    while (entries_.size() >= watched_services_max || bytes > cached_bytes_max) {
+        const auto oldest = std::ranges::min_element(
+            entries_, {}, [](const auto& one) { return one.second.used_at; });
+        bytes -= oldest->second.query->bytes();
+        entries_.erase(oldest);
     }
+}
+
+const WatchedQuery& ServiceCache::follow(const Key& key) {
+    if (!entries_.contains(key)) make_room();
     Entry& entry = entries_[key];
     entry.used_at = io::Strand::Clock::now();
     if (!entry.query) {

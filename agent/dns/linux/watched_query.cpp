@@ -70,6 +70,7 @@ void WatchedQuery::take(server::ResponsePtr response) {
     }
     failures_ = 0;
     latest_ = std::move(response);
+    bytes_ = latest_->ByteSizeLong();
     timer_ = loop_->after(sent_at_ + pause_between_answers(*latest_) - io::Strand::Clock::now(),
                           [this] { ask(std::max<std::uint64_t>(latest_->index(), 1)); });
     on_answer_();

@@ -115,7 +115,8 @@ Result<Document> Providers::document(const Endpoint& endpoint, Duration age_max)
         [](JsonValue json) { return std::make_shared<const JsonValue>(std::move(json)); });
     const std::lock_guard lock{mutex_};
     if (fetched_.size() >= documents_max) fetched_.clear();
-    fetched_.insert_or_assign(outcome ? key : failed, Fetched{io::now(), outcome});
+    Fetched& kept = fetched_[outcome ? key : failed] = {io::now(), outcome};
+    kept.bytes = outcome ? schema::print_json(**outcome).size() : 0;
     return outcome;
 }
 

@@ -14,6 +14,7 @@
 #include "engine/base/time.hpp"
 #include "engine/schema/json_members.hpp"
 #include "engine/schema/json_value.hpp"
+#include "io/runtime/buffer_bytes.hpp"
 
 namespace drover::agent::login {
 
@@ -56,6 +57,7 @@ private:
     struct Fetched {
         Instant at;
         Result<Document> outcome;
+        io::BufferBytes<io::Buffer::provider_cache> bytes{};
     };
     const std::atomic<bool>& stopping_;
     std::mutex mutex_;

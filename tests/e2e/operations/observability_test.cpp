@@ -167,9 +167,10 @@ TEST_F(WholeAgent, metadata_places_a_blocked_job_and_the_metrics_follow) {
                                        {"nomad_autopilot_healthy", 1},
                                        {"raft_peers", -1}})
         EXPECT_EQ(scraped(*agent, name, "host=\"one\""), expected) << name;
-    for (const char* name :
-         {"raft_commitTime_sum", "nomad_worker_invoke_scheduler_service_count",
-          "client_host_memory_total", "runtime_alloc_bytes", "nomad_agent_http_connections"})
+    for (const char* name : {"raft_commitTime_sum", "nomad_worker_invoke_scheduler_service_count",
+                             "client_host_memory_total", "runtime_alloc_bytes",
+                             "nomad_agent_http_connections", "runtime_buffer_bytes_events",
+                             "runtime_buffer_bytes_raft_log", "runtime_buffer_bytes_memtables"})
         EXPECT_GT(scraped(*agent, name), 0) << name;
     if (::geteuid() == 0) {
         EXPECT_GT(scraped(*agent, "client_allocs_memory_rss"), 0);
