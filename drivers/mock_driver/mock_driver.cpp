@@ -140,7 +140,9 @@ struct MockDriver::Task {
     WallTime started_at{};
     ExitCallback on_exit;
     std::optional<TaskExit> exit;
-    std::optional<LogRotator> out, err;
+    std::unique_ptr<LogRotator> out, err;
+    std::vector<io::Strand::Timer> timers;
+    std::string attempt;  // its key in attempts_
 };
 
 DriverKind mock_driver::kind() {
@@ -173,9 +175,10 @@ bool MockDriver::sleep(Duration duration, const std::stop_token& given_up) {
 
 void MockDriver::at(Clock::time_point when, const std::shared_ptr<Task>& task, Action action) {
     // The task is held weakly: one that was destroyed has nothing left to do.
-    strand_.after(when - Clock::now(), [weak = std::weak_ptr{task}, action = std::move(action)] {
-        if (weak.lock()) action();
-    });
+    task->timers.push_back(strand_.after(when - Clock::now(),
+                                         [weak = std::weak_ptr{task}, action = std::move(action)] {
+                                             if (weak.lock()) action();
+                                         }));
 }
 
 void MockDriver::end(const std::shared_ptr<Task>& task, TaskExit exit) {
@@ -187,6 +190,7 @@ void MockDriver::end(const std::shared_ptr<Task>& task, TaskExit exit) {
         task->exit = exit;
         task->out.reset();
         task->err.reset();
+        for (const auto timer : std::exchange(task->timers, {})) strand_.cancel(timer);
         on_exit = std::move(task->on_exit);
     }
     if (on_exit) on_exit(std::move(exit));
@@ -230,14 +234,14 @@ Result<StartedTask> MockDriver::start(const TaskSpec& spec, ExitCallback on_exit
         const bool again = script->start_error_recoverable;
         return fail(again ? Errc::overloaded : Errc::invalid_argument, script->start_error);
     }
-    if (auto again = attach(spec, on_exit)) return *again;
+    if (auto again = find_attempt(spec, on_exit)) return *again;
     auto task = std::make_shared<Task>();
     task->script = std::move(*script);
     task->started_at = wall_now();
     task->on_exit = std::move(on_exit);
     if (!spec.log_dir.empty() && !spec.logs.disabled && is_plain_name(spec.task)) {
-        task->out.emplace(spec.log_dir, spec.task + ".stdout", spec.logs);
-        task->err.emplace(spec.log_dir, spec.task + ".stderr", spec.logs);
+        task->out = std::make_unique<LogRotator>(spec.log_dir, spec.task + ".stdout", spec.logs);
+        task->err = std::make_unique<LogRotator>(spec.log_dir, spec.task + ".stderr", spec.logs);
         if (auto opened = task->out->open(); !opened) return tl::unexpected{opened.error()};
         if (auto opened = task->err->open(); !opened) return tl::unexpected{opened.error()};
         (void)task->out->write(task->script.out.text);
@@ -251,14 +255,15 @@ Result<StartedTask> MockDriver::start(const TaskSpec& spec, ExitCallback on_exit
     TaskHandle handle{driver_name,
                       opaque_of(attempt_of(spec) + number, task->started_at, task->script)};
     tasks_[handle.opaque] = task;
-    if (spec.attempt) attempts_[attempt_of(spec)] = handle;
+    if (spec.attempt) attempts_[task->attempt = attempt_of(spec)] = handle;
     schedule_output(task);
     schedule_end(task, task->script.run_for, task->script.exit);
     return StartedTask{std::move(handle), 0, task->started_at, task->script.address};
 }
 
 // This attempt was started before: the caller may have lost its handle.
-std::optional<StartedTask> MockDriver::attach(const TaskSpec& spec, const ExitCallback& on_exit) {
+std::optional<StartedTask> MockDriver::find_attempt(const TaskSpec& spec,
+                                                    const ExitCallback& on_exit) {
     if (!spec.attempt) return std::nullopt;
     const std::lock_guard guard{mutex_};
     const auto known = attempts_.find(attempt_of(spec));
@@ -328,7 +333,10 @@ Result<void> MockDriver::signal(const TaskHandle& handle, const std::string& nam
 
 Result<void> MockDriver::destroy(const TaskHandle& handle) {
     const std::lock_guard guard{mutex_};
-    std::erase_if(attempts_, [&](const auto& known) { return known.second == handle; });
+    if (const auto task = find(handle)) {
+        attempts_.erase(task->attempt);
+        for (const auto timer : task->timers) strand_.cancel(timer);
+    }
     tasks_.erase(handle.opaque);
     return {};
 }

@@ -45,8 +45,8 @@ private:
     void schedule_output(const std::shared_ptr<Task>& task);
     void schedule_end(const std::shared_ptr<Task>& task, Duration from_now, TaskExit exit);
     void end(const std::shared_ptr<Task>& task, TaskExit exit);
-    [[nodiscard]] std::optional<StartedTask> attach(const TaskSpec& spec,
-                                                    const ExitCallback& on_exit);
+    [[nodiscard]] std::optional<StartedTask> find_attempt(const TaskSpec& spec,
+                                                          const ExitCallback& on_exit);
     [[nodiscard]] std::shared_ptr<Task> find(const TaskHandle& handle);
     // False where it was cut short: the driver stops, or the agent gave up the start.
     bool sleep(Duration duration, const std::stop_token& given_up);

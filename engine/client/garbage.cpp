@@ -35,17 +35,19 @@ bool AllocationRunner::note_disk_use(std::uint64_t bytes, Turn& turn) {
 }
 
 std::vector<Uuid> Client::Core::ended() const {
-    std::set<Uuid> needed;
+    std::map<Uuid, std::int64_t> candidates;
     for (const auto& [id, runner] : runners_) {
+        if (!runner.all_tasks_dead() || runner.is_removed() || runner.is_orphaned()) continue;
+        if (reports_.is_told(id))
+            candidates.emplace_hint(candidates.end(), id, runner.finished_at());
+    }
+    for (const auto& [id, runner] : runners_) {
+        if (candidates.empty()) break;
         if (runner.all_tasks_dead()) continue;
-        if (const auto previous = runner.heir_of()) needed.insert(*previous);
+        if (const auto previous = runner.heir_of()) candidates.erase(*previous);
     }
     std::vector<std::pair<std::int64_t, Uuid>> found;
-    for (const auto& [id, runner] : runners_) {
-        if (!runner.all_tasks_dead() || runner.is_removed() || !reports_.is_told(id)) continue;
-        if (needed.contains(id) || runner.is_orphaned()) continue;
-        found.emplace_back(runner.finished_at(), id);
-    }
+    for (const auto& [id, finished] : candidates) found.emplace_back(finished, id);
     std::ranges::sort(found);
     std::vector<Uuid> ids;
     for (const auto& [finished, id] : found) ids.push_back(id);

@@ -265,17 +265,28 @@ std::vector<schema::AllocatedResources> Fleet::placed_with_names(std::uint32_t n
     return placed == placed_.end() ? std::vector<schema::AllocatedResources>{} : placed->second;
 }
 
-void Fleet::place(std::uint32_t number, const std::string& group, const state::Usage& usage,
-                  const schema::AllocatedResources& resources) {
+bool Fleet::count_placed(std::uint32_t number, const std::string& group, const state::Usage& usage,
+                         const schema::AllocatedResources& resources) {
     ENSURE(number < facts_.size());
     change_used(number) += usage;
     events_.push_back({number, node(number), group, +1});
     if (!holds_ports(resources) && !holds_units(resources) && resources.shared().volumes().empty())
-        return;
-    placed_[number].push_back(resources);
+        return false;
     if (NodePorts* const ports = known_ports(number)) ports->add(resources);
     const auto units = units_.find(number);
     if (units != units_.end()) units->second.add(resources);
+    return true;
+}
+
+void Fleet::place(std::uint32_t number, const std::string& group, const state::Usage& usage,
+                  const schema::AllocatedResources& resources) {
+    if (count_placed(number, group, usage, resources)) placed_[number].push_back(resources);
+}
+
+void Fleet::place(std::uint32_t number, const std::string& group, const state::Usage& usage,
+                  schema::AllocatedResources&& resources) {
+    if (count_placed(number, group, usage, resources))
+        placed_[number].push_back(std::move(resources));
 }
 
 }  // namespace drover::scheduler

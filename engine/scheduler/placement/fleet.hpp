@@ -106,11 +106,16 @@ public:
     // A new one was placed.
     void place(std::uint32_t number, const std::string& group, const state::Usage& usage,
                const schema::AllocatedResources& resources);
+    void place(std::uint32_t number, const std::string& group, const state::Usage& usage,
+               schema::AllocatedResources&& resources);
     // What this run has placed on the node, as far as it holds ports, devices or cores.
     [[nodiscard]] std::vector<schema::AllocatedResources> placed_with_names(
         std::uint32_t number) const;
 
 private:
+    // Returns whether the resources hold ports, devices, cores or volumes.
+    bool count_placed(std::uint32_t number, const std::string& group, const state::Usage& usage,
+                      const schema::AllocatedResources& resources);
     void add_node(const Uuid& id, const state::NodeFacts& facts, const state::Usage& used);
     [[nodiscard]] std::uint32_t class_number_of(const state::NodeFacts& facts);
     // What is used there is about to change.

@@ -198,10 +198,18 @@ Ranking* Placer::ranking_of(const state::JobPtr& job, const Placement& placement
     Ranking& ranking = memory_.ranking(std::move(shape), inputs_.plan);
     rankings_.emplace(key, &ranking);
     escaped_ = escaped_ || !ranking.shape().escaped.empty();
-    for (const auto& [name, eligible] : ranking.class_eligibility()) {
-        classes_[name] = classes_[name] || eligible;
-    }
+    if (classes_.size() > 1)
+        classes_ = {std::make_shared<std::map<std::string, bool>>(class_eligibility())};
+    classes_.push_back(ranking.share_class_eligibility());
     return &ranking;
+}
+
+std::map<std::string, bool> Placer::class_eligibility() const {
+    std::map<std::string, bool> merged;
+    for (const auto& classes : classes_) {
+        for (const auto& [name, eligible] : *classes) merged[name] |= eligible;
+    }
+    return merged;
 }
 
 Wish Placer::wish_of(const Placement& placement, const Source& source) const {
@@ -399,7 +407,7 @@ void Placer::add_to_batch(const Placement& placement, const Source& source, Rank
     const std::array<std::uint32_t, noted_nodes_max> best = name_best(open, ranking.noted());
     const auto& node = *fleet_.node(choice.node);
     const GroupShape& shape = ranking.shape();
-    const auto with_its_ports =
+    auto with_its_ports =
         shape.asks_ports() ? std::optional{with_ports(shape, choice.ports)} : std::nullopt;
     schema::add_to_batch(*open.batch,
                          {.id = id,
@@ -408,8 +416,9 @@ void Placer::add_to_batch(const Placement& placement, const Source& source, Rank
                           .name_number = static_cast<std::uint32_t>(index_of(placement.name)),
                           .best = best,
                           .resources = with_its_ports ? &*with_its_ports : nullptr});
-    fleet_.place(choice.node, placement.group, shape.ask,
-                 with_its_ports ? *with_its_ports : shape.resources);
+    if (!with_its_ports)
+        return fleet_.place(choice.node, placement.group, shape.ask, shape.resources);
+    fleet_.place(choice.node, placement.group, shape.ask, std::move(*with_its_ports));
 }
 
 // By their numbers in the batch: those that were among the best for the last placement have one.

@@ -48,7 +48,7 @@ public:
     }
     // For the blocked evaluation: which computed classes could take one of the groups, and whether
     // classes can tell at all.
-    [[nodiscard]] const std::map<std::string, bool>& class_eligibility() const { return classes_; }
+    [[nodiscard]] std::map<std::string, bool> class_eligibility() const;
     [[nodiscard]] bool escaped() const { return escaped_; }
 
 private:
@@ -117,7 +117,8 @@ private:
     std::set<const Ranking*> full_;  // those that found no node for an allocation of theirs
     std::map<std::string, std::int64_t> queued_;     // found no node, or none yet
     std::map<std::string, std::int64_t> undecided_;  // none yet
-    std::map<std::string, bool> classes_;
+    // Of each ranking. Only a blocked evaluation needs them merged.
+    std::vector<std::shared_ptr<const std::map<std::string, bool>>> classes_;
     bool escaped_ = false;
 };
 

@@ -114,7 +114,7 @@ Ranking::ClassSeat Ranking::look_at_class(const Fleet::Class& one, bool unique) 
     base_.set_nodes_evaluated(base_.nodes_evaluated() + one.size);
     seat.node_class = node_class_number(node.node_class());
     seat.objection = reason_number(class_objection(shape_, node));
-    if (!node.computed_class().empty()) classes_[node.computed_class()] = seat.objection == 0;
+    if (!node.computed_class().empty()) (*classes_)[node.computed_class()] = seat.objection == 0;
     if (seat.objection != 0 || unique) return found;
     seat.affinity = affinity_of(shape_, node);
     seat.bucket = spreads_.bucket_of(node);

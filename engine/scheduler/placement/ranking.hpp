@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -66,7 +67,11 @@ public:
     // Moves whenever metrics() does.
     [[nodiscard]] std::uint64_t metrics_version() const { return metrics_version_; }
     // Computed classes of the nodes in reach, and whether the group can run on them at all.
-    [[nodiscard]] const std::map<std::string, bool>& class_eligibility() const { return classes_; }
+    [[nodiscard]] const std::map<std::string, bool>& class_eligibility() const { return *classes_; }
+    [[nodiscard]] std::shared_ptr<const std::map<std::string, bool>> share_class_eligibility()
+        const {
+        return classes_;
+    }
 
     // Nodes that would do if they had the room.
     [[nodiscard]] std::vector<std::uint32_t> exhausted_nodes();
@@ -200,7 +205,8 @@ private:
     Counts totals_;
     std::uint64_t metrics_version_ = 0;
     std::vector<PropertyUse> properties_;
-    std::map<std::string, bool> classes_;
+    std::shared_ptr<std::map<std::string, bool>> classes_ =
+        std::make_shared<std::map<std::string, bool>>();
     schema::AllocMetric base_;  // what never changes in a run
     std::optional<IndexedHeaps<Ranked>> heaps_;
     std::vector<Open> best_, open_;  // of find_best(): kept for their memory
