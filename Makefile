@@ -152,6 +152,12 @@ bench: deps ## every benchmark, with the release preset
 	cmake --build --preset release -j $(JOBS) --target benchmarks
 	bash tests/bench build/release/bin
 
+NOMAD ?= nomad
+.PHONY: versus
+versus: portable ## measure this build and Nomad in turn (NOMAD=path; VERSUS="--help" lists more options)
+	$(call install,wrk)
+	$(SUDO) tests/versus/versus $(VERSUS) nomad="$$(command -v $(NOMAD) || echo $(NOMAD))" drover=build/linux-$(ARCH)/bin/drover
+
 .PHONY: screenshots
 screenshots: build ## take the manual's screenshots of the web UI from a real cluster
 	$(call install,$(TEST_PACKAGES))

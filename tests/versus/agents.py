@@ -27,11 +27,14 @@ consul {
   client_auto_join = false
 }
 """
-NODE_OPTIONS = 'options = { "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean,consul,vault" }'
+NODE_OPTIONS = """
+network_interface = "lo"
+options = { "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean,consul,vault" }
+"""
 
 
 def job(name: str, count: int = 1, driver: str = "raw_exec", version: int = 0) -> dict[str, Any]:
-    config = {"run_for": "24h"} if driver == "mock_driver" else {"command": "/bin/sleep", "args": ["86400"]}
+    config: Any = {"run_for": "24h"} if driver == "mock_driver" else {"command": "/bin/sleep", "args": ["86400"]}
     task = {"Name": "app", "Driver": driver, "Config": config, "Env": {"VERSION": str(version)},
             "Resources": {"CPU": 1, "MemoryMB": 10}, "LogConfig": {"MaxFiles": 1, "MaxFileSizeMB": 1}}
     group = {"Name": "main", "Count": count, "Tasks": [task], "EphemeralDisk": {"SizeMB": 10}, "Update": {"MaxParallel": 0}}
@@ -40,7 +43,7 @@ def job(name: str, count: int = 1, driver: str = "raw_exec", version: int = 0) -
 
 class Agent:
     def __init__(self, program: Path, folder: Path, address: str, config: str, *flags: str) -> None:
-        self.address, self.url = address, f"http://{address}:4646"
+        self.name, self.address, self.url = folder.name, address, f"http://{address}:4646"
         folder.mkdir(parents=True)
         advertised = "".join(f'  {kind} = "{address}"\n' for kind in ("http", "rpc", "serf"))
         (folder / "agent.hcl").write_text(f'name = "{folder.name}"\nbind_addr = "{address}"\nadvertise {{\n{advertised}}}\n{COMMON}{config}\n'
@@ -118,7 +121,11 @@ class Cluster:
         return nodes
 
     def wait_for_nodes(self, count: int) -> None:
-        wait_for(lambda: [one["Status"] for one in self.servers[0].call("nodes")], ["ready"] * count)
+        def statuses() -> list[str]:
+            assert all(one.process.poll() is None for one in self.agents), "an agent has ended"
+            return [one["Status"] for one in self.servers[0].call("nodes")]
+
+        wait_for(statuses, ["ready"] * count)
 
     def wait_for_allocations(self, **counts: int) -> None:
         """The jobs' summaries are small, so that waiting does not disturb a measurement."""

@@ -14,7 +14,7 @@ from agents import Agent, Cluster, job, wait_for
 @dataclass
 class Load:
     seconds: int
-    scale: int  # multiplies the numbers of jobs and allocations, and the duration of writes
+    scale: int  # multiplies the numbers of jobs, allocations and their nodes, and the duration of writes
 
 
 Figures = dict[str, float]
@@ -50,13 +50,17 @@ def reads(cluster: Cluster, load: Load) -> Figures:
 
 
 def list_allocations(cluster: Cluster, load: Load) -> Figures:
-    """The nodes are frozen, so no task starts. An allocation is added before each list, so no list repeats an earlier one."""
+    """The nodes are frozen, so no task starts. An allocation is added before each list, so no list repeats an earlier one.
+    Each job has a node of its own, because Nomad's time to place an allocation grows with those on the node."""
     server = cluster.start_servers(1, 'heartbeat_grace = "1h"')
-    for node in cluster.start_nodes(2):
+    nodes = cluster.start_nodes(10)
+    for node in nodes:
         node.process.send_signal(signal.SIGSTOP)
     count = 10_000 * load.scale
     for number in range(count // 1000):
-        server.call("jobs", job(f"job-{number}", 1000))
+        pinned = job(f"job-{number}", 1000)
+        pinned["Job"]["Constraints"] = [{"LTarget": "${node.unique.name}", "Operand": "=", "RTarget": nodes[number % len(nodes)].name}]
+        server.call("jobs", pinned)
     times = []
     for added in range(1, 10):
         server.call("jobs", job(f"added-{added}"))
@@ -95,7 +99,7 @@ def failover(cluster: Cluster, _: Load) -> Figures:
 def memory(cluster: Cluster, load: Load) -> Figures:
     """Nomad's releases have no mock_driver, so they get no figure."""
     server = cluster.start_servers(1, 'heartbeat_grace = "1h"')
-    nodes = cluster.start_nodes(2)
+    nodes = cluster.start_nodes(2 * load.scale)
     if "mock_driver" not in server.call("nodes")[0]["Drivers"]:
         return {}
     agents, count = [server, *nodes], 10_000 * load.scale

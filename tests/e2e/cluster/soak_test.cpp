@@ -244,15 +244,16 @@ TEST(Soak, registers_stay_linearizable_and_tasks_untouched_while_servers_are_kil
     EXPECT_EQ(changing.desired(), changing.running());
 }
 
-// Twice the timeout is what a follower waits for at most; a tenth of it is left for everything
-// else.
-TEST(Soak, a_killed_leader_is_replaced_within_a_little_more_than_two_election_timeouts) {
+// The followers see its connections close. If they miss that, they wait for at most twice the
+// timeout.
+TEST(Soak, a_killed_leader_is_replaced_without_waiting_for_an_election_timeout) {
     const std::uint64_t rounds = from_environment("DROVER_SOAK_KILLS", 3);
     const Gaps gaps = measure_kills(rounds);
     std::cout << gaps.told("leader killed") << std::endl;
     ASSERT_EQ(gaps.trouble, "");
     // A few rounds on a machine that does other things too prove no percentile.
     if (rounds < 100) return;
+    EXPECT_LE(gaps.percentile(90), 0.3);
     EXPECT_LE(gaps.percentile(99), 2.2 * configured_election_timeout_s);
 }
 

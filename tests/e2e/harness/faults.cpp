@@ -7,6 +7,8 @@ namespace drover::agent::cluster {
 using std::chrono::milliseconds;
 
 void Faults::cause_one() {
+    const auto leader = cluster_.leader();
+    ended_.clear();
     const bool network = cluster_.site() != nullptr && prng_.chance(1, 2);
     if (network) disturb_network();
     if (!network || prng_.chance(1, 2)) {
@@ -15,6 +17,8 @@ void Faults::cause_one() {
         wait_between(50, 3000);
     }
     if (network) heal_network();
+    if (leader && !ended_.contains(&cluster_.server(*leader)) && cluster_.leader() != leader)
+        note("(living leader replaced)");
 }
 
 // Picks the leader half of the time, and otherwise a random server.
@@ -43,6 +47,7 @@ void Faults::disturb_processes() {
             return pause({&server, &next});
         case 5:
             note("restart");
+            ended_.insert(&server);
             EXPECT_EQ(server.stop(), 0) << server.name();
             return server.start();
         default:
@@ -92,6 +97,7 @@ void Faults::wait_between(std::uint64_t low, std::uint64_t high) {
 
 void Faults::kill(const std::vector<Machine*>& machines) {
     for (Machine* machine : machines) machine->kill();
+    ended_.insert(machines.begin(), machines.end());
     wait_between(10, 2000);
     for (Machine* machine : machines) machine->start();
 }

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,7 @@ private:
     Cluster& cluster_;
     hosts::Host* distant_{};
     std::map<std::string, int> caused_;
+    std::set<const Machine*> ended_;  // by the current fault
 };
 
 }  // namespace drover::agent::cluster
