@@ -58,7 +58,7 @@ void print_job_stub(const schema::Job& job, const schema::JobSummary* summary, b
     out.raw("}");
 }
 
-// `job` is the one that the allocation was placed for, or null if nobody knows it any more.
+// `job` is the allocation's job version, or null if the state no longer has that version.
 void print_allocation_stub(const Allocation& one, const schema::Job* job, bool resources,
                            bool task_states, JsonPrinter& out) {
     out.raw(R"({"ID":)").id(one.id());

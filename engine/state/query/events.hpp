@@ -70,8 +70,8 @@ struct EventSlice {
 // servers.
 class EventLog {
 public:
-    // Beyond this size only the newest entry is kept. The second limit holds while somebody
-    // subscribes.
+    // The buffer drops its oldest entries above these limits, but never the newest one. The first
+    // limit applies without subscribers, the second with subscribers.
     static constexpr std::size_t unread_bytes_max = std::size_t{4} << 20,
                                  bytes_max = std::size_t{64} << 20;
 
