@@ -95,15 +95,16 @@ std::string as_utf8(std::string text) {
 std::string rfc3339_text(std::int64_t unix_ns) {
     if (unix_ns == 0) return std::string{zero_time};
     std::chrono::sys_time<std::chrono::nanoseconds> at{std::chrono::nanoseconds{unix_ns}};
-    auto day = std::chrono::floor<std::chrono::days>(at);
+    // The earliest day starts before the earliest time that nanoseconds can hold.
+    auto whole = std::chrono::floor<std::chrono::seconds>(at);
+    auto day = std::chrono::floor<std::chrono::days>(whole);
     std::chrono::year_month_day date{day};
-    std::int64_t within = (at - day).count();
-    std::int64_t seconds = within / ns_per_second;
+    std::int64_t seconds = (whole - day).count();
     std::string out = padded(int{date.year()}, 4) + '-' + padded(unsigned{date.month()}, 2) + '-' +
                       padded(unsigned{date.day()}, 2) + 'T' + padded(seconds / 3600, 2) + ':' +
                       padded(seconds / 60 % 60, 2) + ':' + padded(seconds % 60, 2);
-    if (std::int64_t fraction = within % ns_per_second; fraction != 0) {
-        std::string digits = padded(fraction, 9);
+    if (std::int64_t fraction = unix_ns % ns_per_second; fraction != 0) {
+        std::string digits = padded(fraction < 0 ? fraction + ns_per_second : fraction, 9);
         digits.erase(digits.find_last_not_of('0') + 1);
         out += '.' + digits;
     }

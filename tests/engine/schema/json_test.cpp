@@ -241,6 +241,11 @@ TEST(Normalise, SortsMapsAndFreeFormObjectsAndKeepsTheLastOfEqualKeys) {
               R"({"a":{"y":null,"z":null},"b":3})");
 }
 
+TEST(Rfc3339, PrintsTheEarliestAndTheLatestTime) {
+    EXPECT_EQ(rfc3339_text(INT64_MIN), "1677-09-21T00:12:43.145224192Z");
+    EXPECT_EQ(rfc3339_text(INT64_MAX), "2262-04-11T23:47:16.854775807Z");
+}
+
 TEST(Rfc3339, BothWays) {
     struct Row {
         const char* why;
