@@ -160,6 +160,12 @@ bool has_attribute(const schema::Node& node, const std::string& key) {
                        [&](const auto& attribute) { return attribute.key() == key; });
 }
 
+bool runs_windows(const schema::Node& node) {
+    return std::ranges::any_of(node.attributes(), [](const auto& attribute) {
+        return attribute.key() == "kernel.name" && attribute.value() == "windows";
+    });
+}
+
 bool has_network_mode(const schema::NodeResources& resources, const std::string& mode) {
     // Every node is a host; asking for no network at all asks for nothing.
     if (mode.empty() || mode == "host" || mode == "none") return true;
@@ -230,6 +236,7 @@ std::string task_objection(const GroupShape& shape, const schema::Node& node) {
         if (!has_driver(node, driver)) return "missing drivers";
     }
     for (const auto& task : shape.group->tasks()) {
+        if (!task.user().empty() && runs_windows(node)) return "no task user on Windows";
         for (const auto& secret : task.secrets()) {
             if (!has_attribute(node, "plugins.secrets." + secret.provider() + ".version")) {
                 return "missing secrets provider " + secret.provider();

@@ -32,9 +32,14 @@ std::string what_it_asks(const GroupShape& shape, const PlanInputs& inputs) {
     *group.mutable_networks() = shape.group->networks();
     *group.mutable_volumes() = shape.group->volumes();
     *group.mutable_ephemeral_disk() = shape.group->ephemeral_disk();
+    for (const auto& service : shape.group->services())
+        group.add_services()->set_provider(service.provider());
     for (const auto& task : shape.group->tasks()) {
         auto& one = *group.add_tasks();
         one.set_driver(task.driver());
+        one.set_user(task.user());
+        for (const auto& service : task.services())
+            one.add_services()->set_provider(service.provider());
         *one.mutable_secrets() = task.secrets();
         *one.mutable_constraints() = task.constraints();
         *one.mutable_affinities() = task.affinities();

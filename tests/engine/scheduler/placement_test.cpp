@@ -243,6 +243,33 @@ TEST(Placement, a_task_needs_its_driver_healthy) {
     EXPECT_EQ(placements(harness.evaluate("api")).at(0).node_id(), node_id(3).raw());
 }
 
+TEST(Placement, a_task_with_a_user_is_kept_from_windows) {
+    Harness harness;
+    auto windows = make_node(1);
+    set_attribute(windows, "kernel.name", "windows");
+    harness.add(std::move(windows));
+    auto job = make_job("api", 1);
+    job.mutable_task_groups(0)->mutable_tasks(0)->set_user("guest");
+    EXPECT_EQ(to_map(failure(harness.run(job)).constraint_filtered()),
+              (std::map<std::string, std::int64_t>{{"no task user on Windows", 1}}));
+    EXPECT_EQ(placements(harness.run(make_job("plain", 1))).size(), 1U);
+    harness.add(make_node(2));
+    EXPECT_EQ(placements(harness.evaluate("api")).at(0).node_id(), node_id(2).raw());
+}
+
+TEST(Placement, a_job_with_services_does_not_reuse_the_ranking_of_one_without) {
+    Harness harness;
+    auto node = make_node(1);
+    set_attribute(node, "nomad.service_discovery", "false");
+    harness.add(std::move(node));
+    EXPECT_EQ(placements(harness.run(make_job("plain", 1))).size(), 1U);
+    auto in_group = make_job("in-group", 1), in_task = make_job("in-task", 1);
+    group_of(in_group).add_services()->set_provider("nomad");
+    group_of(in_task).mutable_tasks(0)->add_services()->set_provider("nomad");
+    EXPECT_TRUE(placements(harness.run(in_group)).empty());
+    EXPECT_TRUE(placements(harness.run(in_task)).empty());
+}
+
 TEST(Placement, distinct_hosts_takes_each_node_once) {
     Harness harness;
     harness.add_nodes(2);
