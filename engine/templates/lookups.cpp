@@ -21,6 +21,19 @@ Duration backoff_after(std::uint32_t failures, const Retry& retry) {
     return std::min(pause, most);
 }
 
+std::size_t memory_of(const schema::JsonValue& value) {
+    std::size_t bytes = sizeof value;
+    if (const auto* text = value.text()) bytes += text->size();
+    if (const auto* array = value.array()) {
+        for (const auto& element : *array) bytes += memory_of(element);
+    }
+    if (const auto* object = value.object()) {
+        for (const auto& [name, member] : *object)
+            bytes += sizeof name + name.size() + memory_of(member);
+    }
+    return bytes;
+}
+
 }  // namespace
 
 void Lookups::plan(Entry& entry, Instant at) {
@@ -74,7 +87,21 @@ void Lookups::release(const Holder& holder, const std::string& key, Effects& eff
     }
     if (!shared.sources.empty()) return;
     if (shared.due) timers_.erase({*shared.due, key});
+    cached_bytes_ -= shared.cached_bytes;
     by_key_.erase(entry);
+}
+
+Result<Fetched> Lookups::admit(Shared& shared, Fetched fetched) {
+    const std::size_t bytes = fetched.value ? memory_of(*fetched.value) : 0;
+    const std::size_t total = cached_bytes_ - shared.cached_bytes + bytes;
+    if (total > limits_.cached_bytes_max) {
+        return fail(Errc::overloaded, "the data that the templates of this node read exceeds " +
+                                          std::to_string(limits_.cached_bytes_max >> 20) +
+                                          " MiB; spread their tasks over more nodes");
+    }
+    cached_bytes_ = total;
+    shared.cached_bytes = bytes;
+    return fetched;
 }
 
 bool Lookups::record_success(Instant now, Entry& entry, Fetched fetched) {
@@ -114,7 +141,10 @@ bool Lookups::record_failure(Instant now, Entry& entry, Error error, Effects& ef
     }
     // The cached value is dropped, so that a task that starts later cannot read data whose
     // permission was revoked.
-    if (error.code == Errc::permission_denied) cached.value = nullptr;
+    if (error.code == Errc::permission_denied) {
+        cached.value = nullptr;
+        cached_bytes_ -= std::exchange(shared.cached_bytes, 0);
+    }
     cached = {cached.value, true, std::move(error), retries_exhausted};
     // The retry is non-blocking, so that a recovery is noticed immediately.
     if (!shared.is_timed) shared.after = 0;
@@ -127,6 +157,7 @@ void Lookups::fetched(Instant now, FetchId id, Result<Fetched> outcome, Effects&
     if (key.empty()) return;
     Entry& entry = *by_key_.find(key.mapped());
     entry.second.flight.reset();
+    if (outcome) outcome = admit(entry.second, std::move(*outcome));
     const bool must_notify = outcome ? record_success(now, entry, std::move(*outcome))
                                      : record_failure(now, entry, outcome.error(), effects);
     if (!must_notify) return;

@@ -27,6 +27,7 @@ public:
 
     [[nodiscard]] std::optional<Instant> next_deadline() const;
     [[nodiscard]] std::size_t size() const { return by_key_.size(); }
+    [[nodiscard]] std::size_t cached_bytes() const { return cached_bytes_; }
 
 private:
     struct Flight {
@@ -38,6 +39,7 @@ private:
         Retry retry;
         std::map<Holder, std::shared_ptr<const void>> sources;
         LookupState cached;
+        std::size_t cached_bytes{};
         std::optional<Flight> flight;
         std::optional<Instant> due;
         Instant begun;
@@ -50,6 +52,8 @@ private:
     void plan(Entry& entry, Instant at);
     void release(const Holder& holder, const std::string& key, Effects& effects);
     void begin_fetch(Instant now, Entry& entry, Effects& effects);
+    // Counts the value in place of the cached one, unless that would exceed the limit.
+    [[nodiscard]] Result<Fetched> admit(Shared& shared, Fetched fetched);
     // Both return true if the holders must be notified.
     [[nodiscard]] bool record_success(Instant now, Entry& entry, Fetched fetched);
     [[nodiscard]] bool record_failure(Instant now, Entry& entry, Error error, Effects& effects);
@@ -63,6 +67,7 @@ private:
     std::set<Holder> refused_;
     Instant refused_until_;
     FetchId last_fetch_{};
+    std::size_t cached_bytes_{};
 };
 
 }  // namespace drover::templates

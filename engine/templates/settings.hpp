@@ -35,6 +35,8 @@ struct LookupLimits {
     // This is below the servers' limit of requests per connection (agent/daemon/security.cpp), so
     // that heartbeats still get through.
     std::size_t lookups_max = 8192;
+    // A fetch fails if its value would make all cached values together larger than this.
+    std::size_t cached_bytes_max = std::size_t{256} << 20;
     // `pause` is the minimum time between the starts of two fetches of one key. `idle_pause`
     // applies instead after a response without changes.
     Duration pause = std::chrono::milliseconds{50};

@@ -33,6 +33,7 @@ public:
     void step(Instant now, Effects& effects);
     [[nodiscard]] std::optional<Instant> next_deadline() const;
     [[nodiscard]] std::size_t lookup_count() const { return lookups_.size(); }
+    [[nodiscard]] std::size_t cached_bytes() const { return lookups_.cached_bytes(); }
 
 private:
     struct Entry {

@@ -21,11 +21,12 @@ enum class Buffer : std::uint8_t {
     provider_cache,
     rpc_outboxes,
     store_writes,
+    template_data,
     worker_queues
 };
-inline constexpr std::array<std::string_view, 10> buffer_names{
-    "audit_log", "dns_cache",      "engine_inputs", "http_bodies",  "list_cache",
-    "memtables", "provider_cache", "rpc_outboxes",  "store_writes", "worker_queues"};
+inline constexpr std::array<std::string_view, 11> buffer_names{
+    "audit_log",      "dns_cache",    "engine_inputs", "http_bodies",   "list_cache",   "memtables",
+    "provider_cache", "rpc_outboxes", "store_writes",  "template_data", "worker_queues"};
 
 // The sums of all buffers of each kind, in the order of their names.
 inline std::array<std::atomic<std::size_t>, buffer_names.size()> buffer_totals{};

@@ -7,6 +7,7 @@
 #include "agent/client/templates/task_renderer.hpp"
 #include "agent/log/rate_limited.hpp"
 #include "engine/templates/watch.hpp"
+#include "io/runtime/buffer_bytes.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/runtime/elastic_pool.hpp"
 #include "io/runtime/strand.hpp"
@@ -74,6 +75,7 @@ private:
     RateLimitedLog warnings_{"client.template"};
     std::mutex mutex_;  // guards the members below; never held while a Task is destroyed
     templates::Watch watch_;
+    io::BufferBytes<io::Buffer::template_data> cached_bytes_;
     templates::Effects effects_;
     std::map<templates::TaskId, TaskPtr> tasks_;
     std::map<client::TaskKey, templates::TaskId> ids_;
@@ -174,6 +176,7 @@ void TemplateWatch::Host::run() {
         is_run_planned_ = false;
         watch_.step(io::now(), effects_);
         effects.swap(effects_);
+        cached_bytes_ = watch_.cached_bytes();
         strand_.cancel(wake_up_);
         if (const auto deadline = watch_.next_deadline())
             wake_up_ = strand_.after(*deadline - io::now(), [this] { run(); });

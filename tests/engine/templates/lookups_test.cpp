@@ -34,7 +34,7 @@ protected:
     Instant now_{};
     Effects effects_;
     std::size_t notified_{};
-    Lookups lookups_{{.lookups_max = 3}};
+    Lookups lookups_{{.lookups_max = 3, .cached_bytes_max = 1000}};
 };
 
 TEST_F(SharedLookups, equal_keys_share_one_fetch_and_notify_only_on_change) {
@@ -118,6 +118,24 @@ TEST_F(SharedLookups, a_holder_beyond_the_limit_is_rejected_and_notified_when_ca
     step();
     EXPECT_EQ(notified_, 1U);
     EXPECT_FALSE(ask(2, "d").failure);
+}
+
+TEST_F(SharedLookups, a_value_beyond_the_byte_limit_fails_until_there_is_room) {
+    const JsonValue large{JsonValue::Object{{"key", std::string(600, 'x')}}};
+    (void)ask(1, "a");
+    answer(next(), Fetched{large, 0, Duration::max()});
+    (void)ask(2, "b");
+    answer(next(), Fetched{JsonValue{"small"}, 7});
+    answer(next(), Fetched{large, 8});
+    EXPECT_EQ(ask(2, "b").failure.value().code, Errc::overloaded);
+    EXPECT_EQ(*ask(2, "b").value, JsonValue{"small"});
+    lookups_.keep_only({1, 0}, {}, effects_);
+    answer(next(), Fetched{large, 8});
+    answer(next(), Fetched{large, 9});  // it takes the place of the cached value
+    EXPECT_FALSE(ask(2, "b").failure);
+    EXPECT_GT(lookups_.cached_bytes(), 600U);
+    answer(next(), fail(Errc::permission_denied, "revoked"));
+    EXPECT_EQ(lookups_.cached_bytes(), 0U);
 }
 
 }  // namespace
