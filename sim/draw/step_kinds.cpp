@@ -7,6 +7,7 @@ namespace {
 constexpr StepKind step_table[]{
     {4, "", "crash, target: <@server>, restart: <@time>"},
     {1, "", "crash, target: servers, restart: <@time>, persist: <any|none>"},
+    {3, "", "kill, target: <<@server>|leader>, restart: <<10..3000>ms|<@time>>"},
     {1, "", "stop, target: <@server>, restart: <@time>"},
     {2, "", "crash-after-append, target: <@server>, restart: <@time>"},
     {4, "", "pause, target: <@server>, for: <@time>"},
