@@ -84,6 +84,7 @@ test-package: package ## install those packages in bare roots of Debian 12 and 1
 test-arm64: build ## build for arm64, and compare its simulator and its server with this machine's under QEMU
 	$(MAKE) package ARCH=arm64
 	$(SUDO) tests/systems/same_hashes $(BUILD)/bin arm64
+	$(SUDO) tests/systems/same_hashes $(BUILD)/bin arm64 c10k
 	$(SUDO) tests/systems/mixed_cluster $(BUILD)/bin arm64
 
 .PHONY: windows
@@ -100,6 +101,7 @@ test-windows: build windows ## use those programs under Wine, as a node, a serve
 	$(SUDO) tests/systems/windows_service $(BUILD)/bin
 	$(SUDO) tests/systems/mixed_cluster $(BUILD)/bin windows
 	$(SUDO) tests/systems/same_hashes $(BUILD)/bin windows
+	$(SUDO) tests/systems/same_hashes $(BUILD)/bin windows c10k
 
 .PHONY: lint-windows
 lint-windows: build ## compile the engine and the simulator for Windows, and lint the sources for Windows
