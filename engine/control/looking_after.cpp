@@ -11,7 +11,12 @@ namespace drover::control {
 
 bool Leader::looks_after(const schema::Evaluation& waiting) const {
     const Uuid id = id_of(waiting);
-    return broker_.knows(id) || blocked_.knows(id) || lanes_.working_on(id);
+    if (broker_.knows(id) || blocked_.knows(id) || lanes_.working_on(id)) return true;
+    // The entry that closes it was refused, as during a leadership transfer, and will be retried.
+    return std::ranges::any_of(postponed_, [&](const EntryPtr& entry) {
+        return std::ranges::any_of(entry->upsert_evaluations().evaluations(),
+                                   [&](const auto& closed) { return id_of(closed) == id; });
+    });
 }
 
 bool Leader::looks_after(const schema::Deployment& active) const {
