@@ -1,5 +1,6 @@
 // Evaluations that end without a run of their own.
 #include "engine/control/closing.hpp"
+#include "engine/control/leader.hpp"
 
 #include <gtest/gtest.h>
 
@@ -38,6 +39,25 @@ TEST(Closing, says_why) {
     EXPECT_EQ(closed[0].status_description(), "canceled after more recent eval was processed");
     EXPECT_EQ(closed[1].status(), "canceled");
     EXPECT_EQ(closed[1].status_description(), "existing blocked evaluation exists for job \"web\"");
+}
+
+TEST(Closing, a_refused_cancellation_stays_tracked_and_is_retried) {
+    Stored stored;
+    schema::Entry entry;
+    for (int i = 0; i < 2; ++i) {
+        auto& one = *entry.mutable_upsert_evaluations()->add_evaluations();
+        one = stored.harness.make_evaluation("web");
+        one.set_status("blocked");
+    }
+    stored.harness.apply(std::move(entry));
+    const state::StateView view = stored.harness.view();
+    Moment moment{Instant{}, stored.harness.wall};
+    Leader leader{Config{}, state::StateConfig{}, Prng{1}, view, moment};
+    const EntryPtr cancellation = leader.work(view, moment).proposals.at(0);
+    leader.refused(cancellation, moment);
+    EXPECT_TRUE(leader.looks_after(cancellation->upsert_evaluations().evaluations(0)));
+    moment.now += std::chrono::seconds{1};
+    EXPECT_EQ(leader.work(view, moment).proposals.at(0), cancellation);
 }
 
 TEST(Closing, what_is_given_up_is_followed_up_unless_its_job_is_gone) {
