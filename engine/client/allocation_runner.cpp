@@ -577,12 +577,10 @@ schema::Allocation AllocationRunner::report() const {
 }
 
 AllocationSummary AllocationRunner::summary() const {
-    AllocationSummary told{assignment_.id(), assignment_.allocation()->name(),
-                           client_status_,   client_description_,
-                           stopping_,        {}};
+    AllocationSummary told{assignment_.id(),    assignment_.name(), client_status_,
+                           client_description_, stopping_,          {}};
     for (const auto& [name, task] : tasks_) {
-        told.tasks.push_back({name, std::make_shared<const schema::TaskState>(task.state()),
-                              task.attempt(), task.process_expected()});
+        told.tasks.push_back({name, task.copy_state(), task.attempt(), task.process_expected()});
     }
     return told;
 }

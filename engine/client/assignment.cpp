@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/schema/wire_fields.hpp"
 
 namespace drover::client {
 
@@ -67,6 +68,12 @@ void Assignment::wake() const {
     ENSURE(allocation->ParseFromArray(bytes_.data(), static_cast<int>(bytes_.size())));
     allocation_ = std::move(allocation);
     ENSURE(find_group());
+}
+
+std::string Assignment::name() const {
+    if (allocation_) return allocation_->name();
+    const auto field = schema::find_field(bytes_, schema::Allocation::kNameFieldNumber);
+    return std::string{field ? field->bytes : ""};
 }
 
 std::vector<std::string> Assignment::task_names() const {

@@ -41,6 +41,7 @@ public:
     [[nodiscard]] const Uuid& id() const { return id_; }
     // Another one with every change that the servers make. Asking for it wakes nothing.
     [[nodiscard]] std::uint64_t modify_index() const { return modify_index_; }
+    [[nodiscard]] std::string name() const;  // wakes nothing either
     // Without its job.
     [[nodiscard]] const AllocationPtr& allocation() const {
         wake();

@@ -34,6 +34,12 @@ public:
         unpack();
         return *whole_;
     }
+    // Unlike get(), it leaves a packed message packed.
+    [[nodiscard]] std::shared_ptr<const Message> copy() const {
+        Packed copied{*this};
+        copied.unpack();
+        return std::move(copied.whole_);
+    }
     Message& edit() {
         unpack();
         owner_.reset();

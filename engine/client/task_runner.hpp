@@ -34,6 +34,9 @@ public:
 
     [[nodiscard]] TaskFacts facts() const;
     [[nodiscard]] const schema::TaskState& state() const { return state_.get(); }
+    [[nodiscard]] std::shared_ptr<const schema::TaskState> copy_state() const {
+        return state_.copy();
+    }
     // Grows with every change of the state.
     [[nodiscard]] std::uint64_t revision() const { return revision_; }
     [[nodiscard]] std::uint64_t attempt() const { return attempt_; }
