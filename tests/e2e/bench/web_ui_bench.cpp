@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "io/http/web_socket_client.hpp"
+#include "tests/e2e/bench/fleet_jobs.hpp"
 #include "tests/e2e/harness/fleet.hpp"
 #include "tests/e2e/harness/servers.hpp"
 
@@ -19,17 +20,6 @@ namespace {
 constexpr std::size_t job_size = 100, allocations_per_node = 20, open_tabs = 50;
 constexpr std::chrono::milliseconds replacement_interval{500};  // between two jobs
 constexpr std::chrono::seconds measuring_time{8};
-
-// A new version replaces all of the job's allocations at once.
-bool submit_version(Api& api, const std::string& id, std::size_t count, std::size_t version) {
-    const std::string job =
-        R"({"Job":{"ID":")" + id + R"(","TaskGroups":[{"Name":"g","Count":)" +
-        std::to_string(count) +
-        R"(,"Update":{"MaxParallel":0},"Tasks":[{"Name":"main","Driver":"mock_driver",
-           "Env":{"V":")" +
-        std::to_string(version) + R"("},"Resources":{"CPU":400,"MemoryMB":1024}}]}]}})";
-    return api.register_job(schema::parse_json(job).value()).fate == Written::Fate::done;
-}
 
 std::string job_name(std::size_t number) { return "job-" + std::to_string(number); }
 
