@@ -1,7 +1,7 @@
 # Two million allocations: two thousand jobs of a thousand each on 6,100 nodes under three servers, all
 # placed, pulled, started and reported running, with every judge on. The jobs come one after the other,
-# so that what is under way does not take more memory than what runs. It took 7 to 9 minutes
-# and 15 GiB on two cores: run it by itself, with the release build.
+# so that what is under way does not take more memory than what runs. It needs about twice the
+# time and memory of c1m (an estimate): run it by itself, with the release build.
 format: sim/1
 name: c2m
 large: true
