@@ -41,35 +41,28 @@ void Future::applied(std::uint64_t index) {
     // It never saw what was forgotten just now.
     const bool missed_some = index > ahead_->applied_index();
     const bool old = index > rebuilt_at_ + entries_before_rebuild;
-    if (pending_.empty() || missed_some || old) {
-        ahead_.reset();
-        view_.reset();
-    }
+    if (pending_.empty() || missed_some || old) ahead_.reset();
 }
 
-state::StateView Future::view(const state::StateView& applied) {
+const state::StateView& Future::view(const state::StateView& applied) {
     if (pending_.empty()) return applied;
     if (!ahead_) {
         ahead_ = state::State::fork(applied, config_);
         rebuilt_at_ = applied.applied_index();
         seamless_ = true;
-        view_.reset();
     }
     for (Pending& pending : pending_) {
         if (pending.index > ahead_->applied_index()) look_at(pending);
     }
-    if (!view_) view_ = ahead_->view();
-    return *view_;
+    return ahead_->current();
 }
 
 void Future::look_at(Pending& pending) {
     seamless_ = seamless_ && pending.index == ahead_->applied_index() + 1;
     state::ApplyResult result = ahead_->apply(pending.index, *pending.entry);
-    view_.reset();
     if (!seamless_ || result.outcome != state::Applied::done) return;
     if (!is_large(*pending.entry)) return;
-    view_ = ahead_->view();
-    pending.foreseen = Foreseen{*view_, std::move(result)};
+    pending.foreseen = Foreseen{ahead_->view(), std::move(result)};
 }
 
 std::optional<Foreseen> Future::take(std::uint64_t index, const schema::Entry& entry) {

@@ -27,7 +27,8 @@ public:
     void proposed(std::uint64_t index, EntryPtr entry);
     void applied(std::uint64_t index);
 
-    [[nodiscard]] state::StateView view(const state::StateView& applied);
+    // The result is valid until the next call of any of these functions, unless it is copied.
+    [[nodiscard]] const state::StateView& view(const state::StateView& applied);
     // Where this entry was looked at on top of everything before it: what comes of it, so that a
     // large plan or report is applied once, and not a second time when it is committed. Before
     // applied().
@@ -47,7 +48,6 @@ private:
     // Built when first asked for, and then only continued: a copy shares its rows and trees with
     // the applied state as long as it is young, so it is dropped as soon as nothing is pending.
     std::optional<state::State> ahead_;
-    std::optional<state::StateView> view_;  // of it, as it is
     std::uint64_t rebuilt_at_ = 0;
     bool seamless_ = false;  // it holds every entry since then: none was without a command
 };

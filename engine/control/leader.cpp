@@ -211,7 +211,7 @@ void Leader::observe_capacity(std::uint64_t index, const schema::Entry& entry,
 void Leader::take_in_plan(const Computed& computed, const state::StateView& applied,
                           Moment moment) {
     const Mint mint{moment.wall, prng_};
-    const state::StateView future = future_.view(applied);
+    const state::StateView& future = future_.view(applied);
     Doings::Plan& done = doings_.plans.emplace_back();
     done.is_empty = changes_nothing(computed.output->plan());
     for (EntryPtr& entry : lanes_.plan_computed(computed.work, *computed.output, future, mint)) {

@@ -7,11 +7,6 @@
 
 namespace drover::server {
 
-void AppliedState::refresh_view() {
-    state_.settle_digest();
-    view_ = state_.view();
-}
-
 state::ApplyResult AppliedState::apply(std::uint64_t index, const schema::Entry& entry,
                                        std::optional<control::Foreseen> foreseen) {
     if (!foreseen) return state_.apply(index, entry);
@@ -23,7 +18,6 @@ state::ApplyResult AppliedState::apply(std::uint64_t index, const schema::Entry&
 void AppliedState::replace(LoadedSnapshot loaded) {
     state_ = std::move(loaded.state);
     kept_ = std::move(loaded.kept);
-    refresh_view();
 }
 
 void AppliedState::keep(const std::vector<state::SnapshotSection>& unknown) {
@@ -34,7 +28,7 @@ void AppliedState::keep(const std::vector<state::SnapshotSection>& unknown) {
 
 SaveSnapshot AppliedState::snapshot(raft::SnapshotMeta meta, std::string release) const {
     SaveSnapshot save;
-    save.view = view_;
+    save.view = state_.view();
     save.meta = std::move(meta);
     save.release = std::move(release);
     save.kept = kept_;

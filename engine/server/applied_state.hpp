@@ -16,15 +16,15 @@ class AppliedState {
 public:
     AppliedState(state::State state, state::StateConfig config,
                  std::shared_ptr<const KeptSections> kept)
-        : config_{config}, state_{std::move(state)}, view_{state_.view()}, kept_{std::move(kept)} {}
+        : config_{config}, state_{std::move(state)}, kept_{std::move(kept)} {}
 
-    // Returns the view as of the last refresh_view(). A refresh costs as much as applying an entry.
-    [[nodiscard]] const state::StateView& view() const { return view_; }
+    // See State::current().
+    [[nodiscard]] const state::StateView& view() const { return state_.current(); }
     [[nodiscard]] state::StateConfig config() const { return config_; }
-    void refresh_view();
 
-    // Defers digest updates. Call this before applying many entries with no refresh in between.
+    // The view's digest is wrong between these two. They enclose many entries that nobody watches.
     void defer_digest() { state_.put_off_digest(); }
+    void settle_digest() { state_.settle_digest(); }
     // `foreseen` is the precomputed result of applying the entry, if the leader has one.
     state::ApplyResult apply(std::uint64_t index, const schema::Entry& entry,
                              std::optional<control::Foreseen> foreseen);
@@ -45,7 +45,6 @@ public:
 private:
     state::StateConfig config_;
     state::State state_;
-    state::StateView view_;
     std::shared_ptr<const KeptSections> kept_;
 };
 

@@ -40,14 +40,14 @@ void Server::Core::apply_committed(Step& step, const std::vector<raft::Entry>& e
         apply_one(step, entry);
         if (halted_) break;
     }
-    state_.refresh_view();
+    state_.settle_digest();
     if (halted_) return;
     raft_.applied(step.now, entries.back().index);
     again_ = again_ || leadership_.has_value();  // it may have been given something to do
 }
 
 // Whoever leads or waits for an answer must see the state as of every entry. Where nobody does, as
-// when a log is replayed, one view for all entries does: each costs as much as an entry.
+// when a log is replayed, rows need to be hashed only after the last entry.
 bool Server::Core::is_watched() const { return leadership_ || requests_.size() > 0; }
 
 void Server::Core::apply_one(Step& step, const raft::Entry& entry) {
@@ -80,7 +80,7 @@ void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
     }
     if (is_watched() || !result.changes.of<state::Servers>().empty() ||
         command->has_restore_state())
-        state_.refresh_view();
+        state_.settle_digest();
     parked_.changed(result.changes);
     if (command->has_restore_state() && result.outcome == state::Applied::done) {
         restored(step, result.unknown_sections);

@@ -105,7 +105,7 @@ void Server::Core::apply_conf_change(Step& step, const raft::Entry& entry) {
     const auto outcome = raft_.apply_conf_change(step.now, *change);
     const state::Changes changes =
         state_.apply_departures(entry.index.value(), raft::departed(before, raft_.conf()));
-    state_.refresh_view();
+    state_.settle_digest();
     parked_.changed(changes);
     if (leadership_) leadership_->leader.applied_empty(entry.index.value());
     servers_changed(step);

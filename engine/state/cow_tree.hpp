@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -54,7 +55,7 @@ public:
             const Node* node;
             std::size_t slot;
         };
-        // 64 children a node: 12 levels hold more rows than memory does.
+        // With 8 children a node, 12 levels hold more rows than memory does.
         static constexpr std::size_t max_depth = 12;
 
         [[nodiscard]] const Node& leaf() const { return *path_[depth_ - 1].node; }
@@ -177,7 +178,9 @@ public:
     [[nodiscard]] bool well_formed() const;
 
 private:
-    static constexpr std::size_t capacity = 32;
+    // A change copies a node of each level. That is slow for strings and for counted pointers.
+    static constexpr std::size_t capacity =
+        std::is_trivially_copyable_v<Key> && std::is_trivially_copyable_v<Row> ? 32 : 16;
     static constexpr std::size_t merge_below = capacity / 4;
 
     // A leaf has rows; an inner node has children, and keys[i] is the smallest key that was ever

@@ -130,6 +130,27 @@ ApplyResult unknown_entry(const schema::Entry& entry, const StateConfig& config,
 
 State::State(StateConfig config) : config_{config} {}
 
+State::State(const State& other)
+    : config_{other.config_}, tables_{other.tables_}, unhashed_{other.unhashed_} {}
+
+State::State(State&& other) noexcept
+    : config_{other.config_},
+      tables_{std::move(other.tables_)},
+      unhashed_{std::move(other.unhashed_)} {}
+
+State& State::operator=(const State& other) {
+    if (this != &other) *this = State{other};
+    return *this;
+}
+
+State& State::operator=(State&& other) noexcept {
+    config_ = other.config_;
+    tables_ = std::move(other.tables_);
+    unhashed_ = std::move(other.unhashed_);
+    changed();
+    return *this;
+}
+
 State State::fork(const StateView& view, StateConfig config) {
     State state{config};
     state.tables_ = view.tables();
@@ -137,6 +158,12 @@ State State::fork(const StateView& view, StateConfig config) {
 }
 
 ApplyResult State::apply(std::uint64_t index, const schema::Entry& entry) {
+    ApplyResult result = apply_to_tables(index, entry);
+    changed();
+    return result;
+}
+
+ApplyResult State::apply_to_tables(std::uint64_t index, const schema::Entry& entry) {
     ENSURE(index > tables_.applied_index);
     const std::uint32_t needed = level_to_apply(entry, tables_);
     if (entry.body_case() == schema::Entry::BODY_NOT_SET || needed > config_.supported_level) {
@@ -169,20 +196,23 @@ void State::settle_digest() {
     if (!unhashed_) return;
     hash_rows(tables_, *unhashed_);
     unhashed_.reset();
+    changed();
 }
 
 void State::force_servers(const std::vector<ServerPtr>& servers) {
     Changes changes;
     TableWriter write{tables_, tables_.applied_index, changes};
     std::set<std::uint64_t> before;
-    for (const ServerPtr& row : view().servers()) before.insert(row->raft_id());
+    for (const ServerPtr& row : current_.servers()) before.insert(row->raft_id());
     for (const std::uint64_t raft_id : before) write.erase<Servers>(raft_id);
     for (const ServerPtr& row : servers) write.put<Servers>(row);
+    changed();
 }
 
 void State::apply_empty(std::uint64_t index) {
     ENSURE(index > tables_.applied_index);
     tables_.applied_index = index;
+    changed();
 }
 
 Changes State::apply_departures(std::uint64_t index, const std::vector<std::uint64_t>& raft_ids) {
@@ -206,9 +236,7 @@ Digest State::digest() const {
 
 StateView State::view() const {
     ENSURE(!unhashed_);
-    auto tables = std::make_shared<Tables>(tables_);
-    tables->freeze();
-    return StateView{std::move(tables)};
+    return current_;
 }
 
 }  // namespace drover::state

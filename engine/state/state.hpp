@@ -59,6 +59,11 @@ struct StateConfig {
 class State {
 public:
     explicit State(StateConfig config = {});
+    State(const State& other);
+    State(State&& other) noexcept;
+    State& operator=(const State& other);
+    State& operator=(State&& other) noexcept;
+    ~State() = default;
 
     // Continues from a view, as a world of its own: `job plan` and the optimistic view of the plan
     // applier. The view is not changed.
@@ -86,10 +91,17 @@ public:
     // Both need a settled digest.
     [[nodiscard]] Digest digest() const;
     [[nodiscard]] StateView view() const;
+    // Shows the state as it changes, and is for this thread alone. A copy of it is an ordinary
+    // view. Reading through it is free, whereas each view makes the next entry copy the tree nodes
+    // that it changes. Ranges and references from it are valid until the state changes.
+    [[nodiscard]] const StateView& current() const { return current_; }
 
 private:
     friend Result<State> read_snapshot(const std::vector<SnapshotSection>& sections,
                                        StateConfig config);
+    [[nodiscard]] ApplyResult apply_to_tables(std::uint64_t index, const schema::Entry& entry);
+    // Follows every change of the tables.
+    void changed() { current_.frozen_.reset(); }
     // apply_restore.cpp. An error has changed nothing.
     [[nodiscard]] Result<void> restore(std::uint64_t index, const schema::StateRestoration& from,
                                        ApplyResult& result);
@@ -97,6 +109,7 @@ private:
     StateConfig config_;
     Tables tables_;
     std::optional<Unhashed> unhashed_;  // while the digest is put off
+    StateView current_{&tables_};
 };
 
 // Takes a snapshot as it is written: the records of a section follow its beginning, and are good

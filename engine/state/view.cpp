@@ -14,10 +14,15 @@ Pointer row_or_null(const Tree& tree, const Key& key) {
     return row != nullptr ? Pointer{*row} : nullptr;
 }
 
-std::shared_ptr<const Tables> no_tables() {
-    auto tables = std::make_shared<Tables>();
-    tables->freeze();
-    return tables;
+std::shared_ptr<const Tables> frozen_copy(const Tables& tables) {
+    auto copy = std::make_shared<Tables>(tables);
+    copy->freeze();
+    return copy;
+}
+
+const std::shared_ptr<const Tables>& no_tables() {
+    static const auto none = frozen_copy({});
+    return none;
 }
 
 }  // namespace
@@ -45,7 +50,12 @@ void Tables::freeze() {
     derived.attachments_by_controller.freeze();
 }
 
-StateView::StateView() : tables_{no_tables()} {}
+StateView::StateView() : StateView{no_tables()} {}
+
+const std::shared_ptr<const Tables>& StateView::frozen() const {
+    if (!frozen_) frozen_ = frozen_copy(*tables_);
+    return frozen_;
+}
 
 std::uint64_t StateView::table_index(Table table) const {
     std::uint64_t index = tables_->last_index[static_cast<std::size_t>(table)];

@@ -1,4 +1,4 @@
-// An immutable picture of the replicated state at one applied index. Cheap to copy (one pointer),
+// An immutable picture of the replicated state at one applied index. Cheap to copy,
 // safe to read on any thread, and it stays what it is while the state moves on.
 //
 // Look-ups return null where there is nothing. References and ranges that come out of a view are
@@ -23,7 +23,17 @@ namespace drover::state {
 class StateView {
 public:
     StateView();  // nothing applied, nothing stored
-    explicit StateView(std::shared_ptr<const Tables> tables) : tables_{std::move(tables)} {}
+    explicit StateView(std::shared_ptr<const Tables> tables)
+        : frozen_{std::move(tables)}, tables_{frozen_.get()} {}
+    StateView(const StateView& other) : StateView{other.frozen()} {}
+    StateView(StateView&& other) noexcept =
+        default;  // State::current() is const, so it never moves
+    StateView& operator=(const StateView& other) {
+        if (this != &other) *this = StateView{other};
+        return *this;
+    }
+    StateView& operator=(StateView&& other) noexcept = default;
+    ~StateView() = default;
 
     // The index of the last applied entry.
     [[nodiscard]] std::uint64_t applied_index() const { return tables_->applied_index; }
@@ -123,7 +133,14 @@ public:
     [[nodiscard]] const Tables& tables() const { return *tables_; }
 
 private:
-    std::shared_ptr<const Tables> tables_;
+    friend class State;
+    // Reads tables that go on changing. See State::current().
+    explicit StateView(const Tables* changing) : tables_{changing} {}
+    [[nodiscard]] const std::shared_ptr<const Tables>& frozen() const;
+
+    // Null only in State::current(), until somebody copies it.
+    mutable std::shared_ptr<const Tables> frozen_;
+    const Tables* tables_;
 };
 
 }  // namespace drover::state

@@ -137,7 +137,9 @@ void TableWriter::follow(JobVersions, const JobPtr&, const JobPtr& now) {
 }
 
 void TableWriter::follow(Evaluations, const EvaluationPtr& before, const EvaluationPtr& now) {
-    if (before) unindex_evaluation(tables_.derived, *before);
+    const bool keeps_job = before && now && before->job_id() == now->job_id() &&
+                           before->namespace_() == now->namespace_();
+    if (before && !keeps_job) unindex_evaluation(tables_.derived, *before);
     if (now) index_evaluation(tables_.derived, now);
     changes_.of<Evaluations>().push_back(now ? now : before);
 }

@@ -115,11 +115,11 @@ TEST(ParkedReads, a_read_is_woken_once_by_each_change_of_what_it_reads) {
     EXPECT_EQ(reads.size(), 1U);
 }
 
-TEST(AppliedState, the_view_changes_only_on_refresh) {
+TEST(AppliedState, the_view_follows_the_state_and_a_copy_of_it_does_not) {
     AppliedState state{state::State{}, {}, nullptr};
+    const state::StateView before = state.view();
     state.apply_empty(1);
-    EXPECT_EQ(state.view().applied_index(), 0U);
-    state.refresh_view();
+    EXPECT_EQ(before.applied_index(), 0U);
     EXPECT_EQ(state.view().applied_index(), 1U);
     state.keep({{"of_a_later_release", {"record"}}});
     const SaveSnapshot file = state.snapshot({raft::Index{1}, raft::Term{1}, {}}, "0.3.0");

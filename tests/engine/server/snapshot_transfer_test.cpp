@@ -237,7 +237,6 @@ TEST(Snapshots, what_a_follower_needs_after_its_snapshot_stays_in_the_log) {
         seen.settle();
         AppliedState state{state::State{}, {}, nullptr};
         for (std::uint64_t index = 1; index <= 20; ++index) state.apply_empty(index);
-        state.refresh_view();
         Config config;
         config.self = std::make_shared<const schema::ServerInfo>(server_info(1));
         config.snapshot_threshold_entries = 10;
@@ -272,7 +271,6 @@ TEST(Snapshots, neither_a_large_file_nor_large_trailing_entries_stay_in_memory) 
     seen.settle();
     AppliedState state{state::State{}, {}, nullptr};
     for (std::uint64_t index = 1; index <= 20; ++index) state.apply_empty(index);
-    state.refresh_view();
     Config config;
     config.self = std::make_shared<const schema::ServerInfo>(server_info(1));
     Snapshots snapshots{config.snapshot_transfer};

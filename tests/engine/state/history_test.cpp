@@ -130,6 +130,30 @@ RC_GTEST_PROP(History, KeepsEverythingConsistent, (std::uint64_t seed)) {
     RC_ASSERT(held == view.tables().of<Allocations>().size());
 }
 
+// A twin gets the same entries, and is never assigned to.
+RC_GTEST_PROP(History, TheCurrentViewFollowsAndItsCopiesStay, (std::uint64_t seed)) {
+    Dice dice{seed};
+    World world;
+    World twin;
+    const StateView& current = world.state.current();
+    std::vector<std::pair<StateView, std::vector<SnapshotSection>>> kept;
+    for (int step = 0; step < 60; ++step) {
+        const schema::Entry entry = random_entry(dice, twin.state);
+        twin.apply(entry);
+        world.apply(entry);
+        if (step % 5 == 0) world.state = State{world.state};
+        if (step % 7 == 0) world.state = State::fork(current);
+        RC_ASSERT(current.applied_index() == twin.state.applied_index());
+        RC_ASSERT(current.digest() == twin.state.digest());
+        if (step % 9 > 1) continue;
+        kept.emplace_back(current, write_snapshot(current));
+        RC_ASSERT(kept.back().first.digest() == twin.state.digest());
+    }
+    const State moved = std::move(world.state);
+    RC_ASSERT(write_snapshot(moved.current()) == write_snapshot(twin.state.view()));
+    for (const auto& [copy, sections] : kept) RC_ASSERT(write_snapshot(copy) == sections);
+}
+
 // A name at one version of a job at most, and children counted as they stand.
 void check_jobs(const StateView& view) {
     std::map<std::string, schema::JobChildrenSummary> children;
