@@ -40,8 +40,7 @@ Uuid Uuid::mint(WallTime wall, Prng& prng) {
 std::optional<Uuid> Uuid::from_raw(std::string_view raw) {
     Uuid id;
     if (raw.size() != id.bytes.size()) return std::nullopt;
-    std::transform(raw.begin(), raw.end(), id.bytes.begin(),
-                   [](char byte) { return static_cast<std::uint8_t>(byte); });
+    std::memcpy(id.bytes.data(), raw.data(), id.bytes.size());
     return id;
 }
 
@@ -88,7 +87,9 @@ ShownUuid Uuid::shown() const {
     return shown;
 }
 
-std::string Uuid::raw() const { return {bytes.begin(), bytes.end()}; }
+std::string Uuid::raw() const {
+    return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
 
 std::string Uuid::text() const {
     std::string text;

@@ -33,6 +33,7 @@ struct FieldBound {
     const MessageBounds* inside;  // null unless the field holds messages that are checked
 };
 struct MessageBounds {
+    bool is_job = false;
     std::uint64_t total_bytes = 0;
     std::vector<FieldBound> fields;  // only fields that need a check
 };
@@ -98,6 +99,7 @@ private:
         const auto [at, is_new] = messages_.try_emplace(type.full_name());
         MessageBounds& resolved = at->second;
         if (!is_new) return resolved;
+        resolved.is_job = &type == schema::Job::descriptor();
         resolved.total_bytes = take(short_name(type) + ".").value_or(Bound{}).total_bytes;
         for (int i = 0; i < type.field_count(); ++i) {
             const FieldDescriptor& field = *type.field(i);
@@ -200,6 +202,28 @@ const Message& part_of(const Message& message, const FieldDescriptor& field, int
                                : from.GetMessage(message, &field);
 }
 
+// Asks a oneof only once which member is set, because those of a request have a hundred members.
+class FieldCounter {
+public:
+    explicit FieldCounter(const Message& message)
+        : message_{message}, from_{*message.GetReflection()} {}
+
+    int count(const FieldDescriptor& field) {
+        if (field.is_repeated()) return from_.FieldSize(message_, &field);
+        const google::protobuf::OneofDescriptor* const oneof = field.real_containing_oneof();
+        if (oneof == nullptr) return int{from_.HasField(message_, &field)};
+        if (std::exchange(oneof_, oneof) != oneof)
+            member_ = from_.GetOneofFieldDescriptor(message_, oneof);
+        return int{member_ == &field};
+    }
+
+private:
+    const Message& message_;
+    const google::protobuf::Reflection& from_;
+    const google::protobuf::OneofDescriptor* oneof_{};
+    const FieldDescriptor* member_{};
+};
+
 // Walks one message and stops at the first violation.
 class BoundsWalk {
 public:
@@ -208,16 +232,15 @@ public:
             return Violation{"there are more blocks and values than the limit of " +
                              std::to_string(messages_max)};
         }
-        if (message.GetDescriptor() == schema::Job::descriptor()) depth = 0;
+        if (bounds.is_job) depth = 0;
         if (depth > nesting_max) {
             return Violation{"values are nested deeper than the limit of " +
                              std::to_string(nesting_max) +
                              " levels, of which a list takes two and a map three"};
         }
-        const auto& from = *message.GetReflection();
+        FieldCounter counter{message};
         for (const FieldBound& one : bounds.fields) {
-            const int count = one.field->is_repeated() ? from.FieldSize(message, one.field)
-                                                       : int{from.HasField(message, one.field)};
+            const int count = counter.count(*one.field);
             if (count == 0) continue;
             if (auto found = check_sizes(message, one, count)) return found;
             if (auto found = check_elements(message, one, count, depth)) return found;

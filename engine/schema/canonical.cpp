@@ -13,79 +13,15 @@
 #include <algorithm>
 #include <bit>
 #include <cstring>
-#include <map>
 #include <vector>
 
-#include "engine/schema/entry.pb.h"
-#include "engine/schema/wire_fields.hpp"
+#include "engine/schema/wire_checks.hpp"
 
 namespace drover::schema {
 
 namespace pb = google::protobuf;
 
 namespace {
-
-// Where messages lie inside a message. Rows are hashed at every write: to look through bytes that
-// are there anyway costs a small part of what reflection takes to ask a message, and every message
-// inside it, for fields that are not known.
-struct Nested {
-    std::vector<const Nested*> fields;  // by number; null: no message
-};
-
-// Of every type that the files around the envelope of the log describe, whatever their depth. Made
-// once, and never changed.
-class NestedTypes {
-public:
-    NestedTypes() { add_file(*Entry::descriptor()->file()); }
-
-    [[nodiscard]] const Nested* find(const pb::Descriptor* type) const {
-        const auto known = types_.find(type);
-        return known != types_.end() ? &known->second : nullptr;
-    }
-
-private:
-    void add_file(const pb::FileDescriptor& file) {
-        if (file.package() != Entry::descriptor()->file()->package()) return;
-        for (int i = 0; i < file.message_type_count(); ++i) (void)add(*file.message_type(i));
-        for (int i = 0; i < file.dependency_count(); ++i) add_file(*file.dependency(i));
-    }
-    const Nested& add(const pb::Descriptor& type) {
-        const auto [at, fresh] = types_.try_emplace(&type);
-        Nested& nested = at->second;  // stays where it is; types may contain themselves
-        if (!fresh) return nested;
-        for (int i = 0; i < type.field_count(); ++i) {
-            const pb::FieldDescriptor* field = type.field(i);
-            if (field->cpp_type() != pb::FieldDescriptor::CPPTYPE_MESSAGE) continue;
-            const auto number = static_cast<std::size_t>(field->number());
-            if (nested.fields.size() <= number) nested.fields.resize(number + 1);
-            nested.fields[number] = &add(*field->message_type());
-        }
-        return nested;
-    }
-
-    std::map<const pb::Descriptor*, Nested> types_;
-};
-
-bool is_in_order(std::string_view bytes, const Nested& nested) {
-    WireFields fields{bytes};
-    int last = 0;
-    while (const auto field = fields.next()) {
-        if (field->number < last) return false;
-        last = field->number;
-        const auto number = static_cast<std::size_t>(last);
-        const Nested* const inside =
-            number < nested.fields.size() ? nested.fields[number] : nullptr;
-        if (inside != nullptr && !is_in_order(field->bytes, *inside)) return false;
-    }
-    return fields.rest().empty();
-}
-
-bool is_in_order(std::string_view bytes, const pb::Descriptor* type) {
-    static const NestedTypes types;
-    const Nested* nested = types.find(type);
-    // Not of the log: nothing is known of it, so it goes the long way.
-    return nested != nullptr && is_in_order(bytes, *nested);
-}
 
 struct Piece {
     int number;
@@ -168,7 +104,7 @@ std::uint64_t mix_high(std::uint64_t value) { return rotate(value * c2, 33) * c1
 
 std::string canonical_bytes(const pb::Message& message) {
     std::string written = message.SerializeAsString();
-    if (is_in_order(written, message.GetDescriptor())) return written;
+    if (is_in_order(written, *message.GetDescriptor())) return written;
     std::vector<Piece> pieces;
     std::vector<const pb::FieldDescriptor*> fields;
     message.GetReflection()->ListFields(message, &fields);

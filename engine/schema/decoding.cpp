@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "engine/base/text.hpp"
+#include "engine/schema/wire_checks.hpp"
 #include "engine/schema/wire_fields.hpp"
 
 namespace drover::schema {
@@ -215,7 +216,7 @@ bool parse_keeping_defect(std::string_view bytes, Message& into) {
 }
 
 std::optional<std::string> repaired_wire(std::string_view bytes, const Descriptor& type) {
-    if (!fits_protobuf(bytes)) return std::nullopt;
+    if (!fits_protobuf(bytes) || is_plain(bytes, type)) return std::nullopt;
     return repaired_message(bytes, type, stored_depth_max);
 }
 
@@ -234,6 +235,8 @@ std::optional<std::string> find_defect(std::string_view bytes, const Descriptor&
 
 Result<void> check_request_text(const Message& request) {
     const std::string bytes = request.SerializeAsString();
+    static_assert(plain_depth_max <= request_depth_max);
+    if (is_plain(bytes, *request.GetDescriptor())) return {};
     const auto defect = first_defect(bytes, *request.GetDescriptor(), request_depth_max);
     if (!defect) return {};
     return fail(Errc::invalid_argument,

@@ -8,17 +8,6 @@ using Wire = google::protobuf::internal::WireFormatLite;
 
 }  // namespace
 
-std::uint64_t WireFields::long_varint() {
-    std::uint64_t value = 0;
-    for (int shift = 0; shift < 64 && !rest_.empty(); shift += 7) {
-        const auto byte = static_cast<std::uint8_t>(rest_.front());
-        rest_.remove_prefix(1);
-        value |= static_cast<std::uint64_t>(byte & 0x7FU) << shift;
-        if (byte < 0x80U) break;
-    }
-    return value;
-}
-
 std::optional<WireField> find_field(std::string_view bytes, int number) {
     WireFields fields{bytes};
     while (const auto field = fields.next()) {

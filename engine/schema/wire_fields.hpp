@@ -22,15 +22,16 @@ struct WireField {
 
 class WireFields {
 public:
-    explicit WireFields(std::string_view bytes) : rest_{bytes} {}
+    explicit WireFields(std::string_view bytes)
+        : at_{bytes.data()}, end_{bytes.data() + bytes.size()} {}
 
     // Returns nullopt at the end, or at a protobuf group (groups occur only as unknown fields,
     // which come last). Inlined, so that the parts of a field that the caller ignores are never
     // computed.
     [[gnu::always_inline]] std::optional<WireField> next() {
-        if (rest_.empty()) return std::nullopt;
+        if (at_ == end_) return std::nullopt;
         using Wire = google::protobuf::internal::WireFormatLite;
-        const std::string_view from = rest_;
+        const char* const from = at_;
         const auto tag = static_cast<std::uint32_t>(varint());
         WireField field{Wire::GetTagFieldNumber(tag), 0, {}, {}};
         switch (Wire::GetTagWireType(tag)) {
@@ -47,32 +48,38 @@ public:
                 field.bytes = take(4);
                 break;
             default:
-                rest_ = from;
+                at_ = from;
                 return std::nullopt;
         }
-        field.whole = from.substr(0, from.size() - rest_.size());
+        field.whole = {from, static_cast<std::size_t>(at_ - from)};
         return field;
     }
     // The bytes after the last field read.
-    [[nodiscard]] std::string_view rest() const { return rest_; }
+    [[nodiscard]] std::string_view rest() const {
+        return {at_, static_cast<std::size_t>(end_ - at_)};
+    }
 
 private:
-    // The fast path handles one-byte varints, which are by far the most common.
-    std::uint64_t varint() {
-        if (rest_.empty() || static_cast<std::uint8_t>(rest_.front()) >= 0x80U)
-            return long_varint();
-        const auto value = static_cast<std::uint8_t>(rest_.front());
-        rest_.remove_prefix(1);
+    // These are inlined, so that the position stays in a register.
+    [[gnu::always_inline]] std::uint64_t varint() {
+        if (at_ != end_ && static_cast<std::uint8_t>(*at_) < 0x80U)
+            return static_cast<std::uint8_t>(*at_++);
+        std::uint64_t value = 0;
+        for (unsigned shift = 0; shift < 64 && at_ != end_; shift += 7) {
+            const auto byte = static_cast<std::uint8_t>(*at_++);
+            value |= static_cast<std::uint64_t>(byte & 0x7FU) << shift;
+            if (byte < 0x80U) break;
+        }
         return value;
     }
-    std::uint64_t long_varint();
-    std::string_view take(std::uint64_t size) {
-        const std::string_view taken = rest_.substr(0, size);
-        rest_.remove_prefix(taken.size());
+    [[gnu::always_inline]] std::string_view take(std::uint64_t size) {
+        const std::string_view taken{at_, size < rest().size() ? size : rest().size()};
+        at_ += taken.size();
         return taken;
     }
 
-    std::string_view rest_;
+    const char* at_;
+    const char* end_;
 };
 
 // Returns the first field with this number.

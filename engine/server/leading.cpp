@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/schema/decoding.hpp"
+#include "engine/schema/wire_checks.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/feature_level.hpp"
 #include "engine/state/features.hpp"
@@ -35,6 +36,7 @@ control::EntryPtr with_settings(control::EntryPtr entry, const Config& config,
 
 // Decodes the payload as a follower will. Returns the defect where Protobuf refuses it.
 std::optional<std::string> decoding_defect(const std::string& payload) {
+    if (schema::is_plain(payload, *schema::Entry::descriptor())) return std::nullopt;
     google::protobuf::Arena arena;
     if (google::protobuf::Arena::CreateMessage<schema::Entry>(&arena)->ParseFromString(payload))
         return std::nullopt;

@@ -1,5 +1,6 @@
 // Jobs: registration with check-and-set, versions, stopping, purging, stability.
 #include <algorithm>
+#include <array>
 #include <set>
 #include <span>
 
@@ -7,6 +8,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/schema/scaling.pb.h"
+#include "engine/schema/wire_fields.hpp"
 #include "engine/state/allocation_range.hpp"
 #include "engine/state/apply.hpp"
 #include "engine/state/children.hpp"
@@ -48,19 +50,25 @@ void preserve_counts(schema::Job& job, const JobPtr& stored) {
     }
 }
 
-schema::Job without_server_fields(const schema::Job& job) {
-    schema::Job out = job;
-    out.clear_status();
-    out.clear_status_description();
-    out.clear_stable();
-    out.clear_version();
-    out.clear_submit_time();
-    out.clear_create_index();
-    out.clear_modify_index();
-    out.clear_job_modify_index();
-    out.clear_version_tag();
-    out.clear_nomad_token_id();
-    return out;
+bool is_server_field(int number) {
+    using schema::Job;
+    constexpr std::array numbers{Job::kStatusFieldNumber,      Job::kStatusDescriptionFieldNumber,
+                                 Job::kStableFieldNumber,      Job::kVersionFieldNumber,
+                                 Job::kSubmitTimeFieldNumber,  Job::kCreateIndexFieldNumber,
+                                 Job::kModifyIndexFieldNumber, Job::kJobModifyIndexFieldNumber,
+                                 Job::kVersionTagFieldNumber,  Job::kNomadTokenIdFieldNumber};
+    return std::ranges::count(numbers, number) != 0;
+}
+
+std::string without_server_fields(const schema::Job& job) {
+    const std::string bytes = schema::canonical_bytes(job);
+    std::string kept;
+    kept.reserve(bytes.size());
+    schema::WireFields fields{bytes};
+    while (const auto field = fields.next()) {
+        if (!is_server_field(field->number)) kept += field->whole;
+    }
+    return kept.append(fields.rest());
 }
 
 void ensure_summary(Context& context, const schema::Job& job) {
@@ -125,8 +133,7 @@ void prune_versions(Context& context, const JobKey& key) {
 }  // namespace
 
 bool same_specification(const schema::Job& a, const schema::Job& b) {
-    return schema::canonical_bytes(without_server_fields(a)) ==
-           schema::canonical_bytes(without_server_fields(b));
+    return without_server_fields(a) == without_server_fields(b);
 }
 
 void upsert_job(Context& context, schema::Job job) {

@@ -108,17 +108,19 @@ std::string_view PackedAllocation::whole(int field) const {
     return from.substr(0, size);
 }
 
-std::string_view PackedAllocation::text(int field) const {
-    return has(field) ? find_field(holder_of(field), field)->bytes : std::string_view{};
+schema::WireField PackedAllocation::find(int field) const {
+    if (!has(field)) return {};
+    if (const auto own = find_field(own_, field)) return *own;
+    return WireFields{others_ ? others_->from(field) : ""}.next().value_or(schema::WireField{});
 }
 
-std::uint64_t PackedAllocation::number(int field) const {
-    return has(field) ? find_field(holder_of(field), field)->value : 0;
-}
+std::string_view PackedAllocation::text(int field) const { return find(field).bytes; }
+
+std::uint64_t PackedAllocation::number(int field) const { return find(field).value; }
 
 template <class Message>
 Message PackedAllocation::message(int field) const {
-    return has(field) ? parsed<Message>(find_field(holder_of(field), field)->bytes) : Message{};
+    return has(field) ? parsed<Message>(text(field)) : Message{};
 }
 
 template <class Message>

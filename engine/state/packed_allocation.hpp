@@ -28,6 +28,7 @@ class AllocState;
 class DesiredTransition;
 class RescheduleTracker;
 class TaskState;
+struct WireField;
 }  // namespace drover::schema
 
 namespace drover::state {
@@ -121,6 +122,8 @@ private:
     [[nodiscard]] std::string_view whole(int field) const;
     // The bytes that have the field.
     [[nodiscard]] std::string_view holder_of(int field) const;
+    // Returns an empty field if it is not set.
+    [[nodiscard]] schema::WireField find(int field) const;
     [[nodiscard]] std::string_view text(int field) const;
     [[nodiscard]] std::uint64_t number(int field) const;
     template <class Message>

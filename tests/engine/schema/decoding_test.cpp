@@ -10,6 +10,7 @@
 #include "engine/base/prng.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/request.pb.h"
+#include "engine/schema/wire_checks.hpp"
 
 namespace drover::schema {
 namespace {
@@ -90,6 +91,21 @@ TEST(Decoding, exactly_the_invalid_texts_change_and_different_ones_stay_differen
     EXPECT_GT(repaired, 1000);
     EXPECT_LT(repaired, 2900);
     EXPECT_EQ(repaired_alone("caf\xe9 é\xe3\x81"), "caf\uFFFDE9 é\uFFFDE3\uFFFD81");
+}
+
+TEST(Decoding, the_quick_check_passes_only_what_protobuf_parses) {
+    const google::protobuf::LogSilencer quiet;
+    for (std::size_t size = 1; size < 20; ++size) {
+        for (std::size_t at = 0; at < 3 * size; ++at) {
+            std::vector<std::string> texts(3, std::string(size, 'a'));
+            ASSERT_TRUE(
+                is_plain(entry_with(texts, "\xe9").SerializeAsString(), *Entry::descriptor()));
+            texts[at / size][at % size] = '\x80';
+            ASSERT_FALSE(is_plain(entry_with(texts, "").SerializeAsString(), *Entry::descriptor()));
+        }
+    }
+    EXPECT_TRUE(is_plain(request_nested(5).SerializeAsString(), *Request::descriptor()));
+    EXPECT_FALSE(is_plain(request_nested(11).SerializeAsString(), *Request::descriptor()));
 }
 
 TEST(Decoding, a_repair_does_not_hide_that_bytes_are_cut_short) {
