@@ -15,7 +15,7 @@ constexpr unsigned slow_lane = 1;
 constexpr std::uint64_t quick_steps = 200'000;  // a few milliseconds, or 2000 rows
 constexpr std::size_t quick_response_bytes = std::size_t{1} << 20;
 constexpr std::uint64_t own_thread_steps = 30'000;
-constexpr std::size_t own_thread_response_bytes = std::size_t{64} << 10, own_thread_queries_max = 4;
+constexpr std::size_t own_thread_response_bytes = std::size_t{64} << 10, own_thread_queries_max = 8;
 constexpr Duration stuck_after = std::chrono::seconds{10};
 
 struct RunningQuery {

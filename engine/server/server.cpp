@@ -52,12 +52,12 @@ const control::Leader* Server::leader_work() const { return core_->leader_work()
 
 namespace {
 
-// A list that is built in place is quicker to fill and to free in an arena. Other responses move
-// their parts in, which an arena would turn into copies.
+// A response in an arena can borrow rows, and a list in it is quicker to fill and to free. Other
+// responses move their parts in, which an arena would turn into copies.
 std::shared_ptr<schema::Response> new_response_for(const schema::Query& query) {
     if (!query.has_job() && !query.has_job_stubs()) return std::make_shared<schema::Response>();
     google::protobuf::ArenaOptions options;
-    options.start_block_size = 4096;
+    options.start_block_size = query.has_job() ? 512 : 4096;
     options.max_block_size = 65536;
     const auto arena = std::make_shared<google::protobuf::Arena>(options);
     return {arena, google::protobuf::Arena::CreateMessage<schema::Response>(arena.get())};

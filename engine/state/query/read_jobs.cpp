@@ -12,11 +12,21 @@ namespace {
 constexpr char noun[] = "job";
 
 void list_jobs(const ReadContext& context) {
-    auto& out = *context.response.mutable_jobs();
+    JobListWriter out{*context.response.mutable_jobs(), context.view, context.query};
     context.response.set_next_token(list_of_jobs(
         context.view, context.namespace_, context.query,
         [&](const JobPtr& row) { return context.passes(row); },
-        [&](const JobPtr& row) { add_to_list(out, context.view, context.query, *row); }));
+        [&](const JobPtr& row) { out.add(*row); }));
+}
+
+constexpr Read job_read =
+    read_one<Jobs, &Query::job, &schema::Response::mutable_job, noun>(Query::kJob);
+
+void show_job(const ReadContext& context) {
+    google::protobuf::Arena* const arena = context.response.GetArena();
+    JobPtr job = arena == nullptr ? nullptr : context.view.job(context.job(context.query.job()));
+    if (!job) return job_read.answer(context);
+    context.response.unsafe_arena_set_allocated_job(borrowed(*arena, std::move(job)));
 }
 
 void list_versions(const ReadContext& context) {
@@ -60,7 +70,7 @@ constexpr std::array reads{
              return {watch_any(Table::jobs), watch_any(Table::job_summaries)};
          },
          rows_of<schema::Job>},
-    read_one<Jobs, &Query::job, &schema::Response::mutable_job, noun>(Query::kJob),
+    Read{Query::kJob, show_job, job_read.index, job_read.wakes},
     read_one<JobSummaries, &Query::job_summary, &schema::Response::mutable_job_summary, noun>(
         Query::kJobSummary),
     Read{Query::kJobVersions, list_versions,

@@ -64,11 +64,11 @@ void list_nodes_of_pool(const ReadContext& context) {
 void list_jobs_of_pool(const ReadContext& context) {
     const std::string& pool = context.query.node_pool_jobs();
     if (!existing_pool(context, pool)) return;
-    auto& out = *context.response.mutable_jobs();
+    JobListWriter out{*context.response.mutable_jobs(), context.view, context.query};
     context.response.set_next_token(list_of_jobs(
         context.view, context.namespace_, context.query,
         [&](const JobPtr& row) { return row->node_pool() == pool && context.passes(row); },
-        [&](const JobPtr& row) { add_to_list(out, context.view, context.query, *row); }));
+        [&](const JobPtr& row) { out.add(*row); }));
 }
 
 constexpr std::array reads{

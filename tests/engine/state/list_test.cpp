@@ -62,6 +62,32 @@ RC_GTEST_PROP(List, EveryChangeRaisesTheIndex, (std::uint64_t seed)) {
     }
 }
 
+TEST(List, a_response_in_an_arena_has_the_same_rows_and_outlives_the_state) {
+    std::vector<schema::Query> questions(4);
+    questions[0].set_job("job-7");
+    questions[1].mutable_list_jobs();
+    questions[2] = questions[3] = questions[1];
+    questions[2].set_reverse(true);
+    questions[3].set_filter(R"(ID matches "[05]$")");
+    for (const schema::Query& question : questions) {
+        google::protobuf::Arena arena;
+        auto& borrowing = *google::protobuf::Arena::CreateMessage<schema::Response>(&arena);
+        schema::Response copying;
+        {
+            World world;
+            for (int i = 0; i < 40; ++i) world.register_job(make_job("job-" + std::to_string(i)));
+            query(world.state.view(), "default", question, borrowing);
+            query(world.state.view(), "default", question, copying);
+        }
+        EXPECT_EQ(borrowing.DebugString(), copying.DebugString());
+        const schema::JobList& list = borrowing.jobs();
+        EXPECT_TRUE(borrowing.job().id() == "job-7" || list.jobs_size() >= 8);
+        ASSERT_EQ(list.summaries_size(), list.jobs_size());
+        for (int i = 0; i < list.jobs_size(); ++i)
+            EXPECT_EQ(list.summaries(i).job_id(), list.jobs(i).id());
+    }
+}
+
 TEST(List, is_reported_unchanged_for_a_current_index) {
     World world;
     raise_level(world);
