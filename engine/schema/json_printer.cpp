@@ -317,6 +317,8 @@ JsonPrinter& JsonPrinter::unsigned_number(std::uint64_t value) {
 
 JsonPrinter& JsonPrinter::message(const JsonLayout& layout, const pb::Message& whole) {
     whole.SerializeToString(&bytes_);
+    // Most fields are absent and printed as blanks, so the JSON is several times as long.
+    if (out_.empty()) out_.reserve(std::min(8 * bytes_.size(), bytes_.size() + 16384));
     print_message(layout, bytes_, 0, out_);
     return *this;
 }

@@ -22,6 +22,9 @@ struct JsonLayout;
 
 class JsonPrinter {
 public:
+    JsonPrinter() = default;
+    explicit JsonPrinter(std::size_t expected_bytes) { out_.reserve(expected_bytes); }
+
     // Appends punctuation, keys and other finished JSON.
     JsonPrinter& raw(std::string_view json) {
         out_ += json;

@@ -2,6 +2,7 @@
 // returns. Names and query values are decoded here; the meaning of a path is the agent's business.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -49,6 +50,8 @@ struct HttpResponse {
     unsigned status = 200;
     HttpFields headers;
     std::string body;
+    std::shared_ptr<const std::string>
+        shared_body{};  // replaces `body`, and is sent without a copy
 };
 
 }  // namespace drover::io

@@ -257,7 +257,7 @@ HttpResponder::State::~State() {
     });
 }
 
-Result<void> HttpBody::write(std::string chunk) const {
+Result<void> HttpBody::take(std::string& chunk) const {
     if (state_->finished || state_->exchange->gone) {
         return fail(Errc::not_found, "the client has disconnected");
     }

@@ -23,7 +23,9 @@ class HttpBody {
 public:
     // Errc::overloaded: too much is waiting for a slow reader, nothing was taken; try again when
     // told. Errc::not_found: the asker has gone, or the body is finished.
-    [[nodiscard]] Result<void> write(std::string chunk) const;
+    [[nodiscard]] Result<void> write(std::string chunk) const { return take(chunk); }
+    // The same, but a chunk that is refused stays with the caller.
+    [[nodiscard]] Result<void> take(std::string& chunk) const;
     // Called each time the waiting bytes have drained after a refused write.
     void on_writable(std::function<void()> callback) const;
     void finish() const;

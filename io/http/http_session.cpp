@@ -16,7 +16,8 @@ namespace {
 
 namespace http = boost::beast::http;
 
-// Small bodies leave in the same packet as their header.
+constexpr std::size_t usual_head_bytes = 512;
+// Small bodies are copied behind their header, so that both fit into one TLS record.
 constexpr std::size_t joined_body_max = std::size_t{32} << 10;
 constexpr std::size_t linger_bytes_max = std::size_t{64} << 20;
 constexpr Duration linger_time = std::chrono::seconds{2};
@@ -29,12 +30,11 @@ constexpr std::string_view go_on = "HTTP/1.1 100 Continue\r\n\r\n";
 bool has_body(unsigned status) { return status >= 200 && status != 204 && status != 304; }
 
 // A value must not begin a header of its own, and clients reject every other control character.
-std::string on_one_line(std::string_view text) {
-    std::string line{text};
+void append_on_one_line(std::string& to, std::string_view text) {
+    to += text;
     std::replace_if(
-        line.begin(), line.end(), [](unsigned char byte) { return byte < 0x20 || byte == 0x7f; },
-        ' ');
-    return line;
+        to.end() - static_cast<std::ptrdiff_t>(text.size()), to.end(),
+        [](unsigned char byte) { return byte < 0x20 || byte == 0x7f; }, ' ');
 }
 
 bool is_malformed(const boost::system::error_code& error) {
@@ -367,16 +367,20 @@ void HttpSession::outlive_half_close() {
 
 std::string HttpSession::head(unsigned status, const HttpFields& headers,
                               const std::string& framing) const {
-    std::string text = "HTTP/1.1 " + std::to_string(status) + " " +
-                       std::string{http::obsolete_reason(static_cast<http::status>(status))} +
-                       "\r\n";
+    std::string text;
+    text.reserve(usual_head_bytes);
+    text.append("HTTP/1.1 ").append(std::to_string(status)).append(" ");
+    text.append(http::obsolete_reason(static_cast<http::status>(status))).append("\r\n");
     for (const auto& [name, value] : headers) {
-        text += on_one_line(name) + ": " + on_one_line(value) + "\r\n";
+        append_on_one_line(text, name);
+        append_on_one_line(text.append(": "), value);
+        text += "\r\n";
     }
     if (find_header(headers, "Date") == nullptr) text += date_header();
     text += framing;
     text += keep_alive_ ? "Connection: keep-alive\r\n" : "Connection: close\r\n";
-    return text + "\r\n";
+    text += "\r\n";
+    return text;
 }
 
 bool HttpSession::compresses(const HttpFields& headers) const {
@@ -386,21 +390,21 @@ bool HttpSession::compresses(const HttpFields& headers) const {
 }
 
 void HttpSession::answer(HttpResponse response) {
-    if (is_worth_gzip(response.body.size()) && compresses(response.headers)) {
+    Piece body{std::move(response.body), 0, std::move(response.shared_body)};
+    if (is_worth_gzip(body.view().size()) && compresses(response.headers)) {
         if (!loop_.gzip) loop_.gzip.emplace();
-        response.body = loop_.gzip->finish(response.body);
+        body = {loop_.gzip->finish(body.view()), 0};
         response.headers.emplace_back("Content-Encoding", "gzip");
     }
-    const std::string framing =
-        has_body(response.status)
-            ? "Content-Length: " + std::to_string(response.body.size()) + "\r\n"
-            : std::string{};
-    std::string first = head(response.status, response.headers, framing);
+    const std::size_t size = body.view().size();
+    const std::string framing = has_body(response.status)
+                                    ? "Content-Length: " + std::to_string(size) + "\r\n"
+                                    : std::string{};
+    pieces_.push_back({head(response.status, response.headers, framing), 0});
     const bool with_body = has_body(response.status) && !head_only_;
-    const bool in_one_piece = with_body && response.body.size() <= joined_body_max;
-    if (in_one_piece) first += response.body;
-    write({std::move(first), 0});
-    if (with_body && !in_one_piece) write({std::move(response.body), 0});
+    if (with_body && size <= joined_body_max) pieces_.back().bytes += body.view();
+    if (with_body && size > joined_body_max) pieces_.push_back(std::move(body));
+    write_next();
     release_exchange(false);
     finish_answer();
 }
@@ -422,7 +426,12 @@ void HttpSession::begin_stream(unsigned status, HttpFields headers,
 }
 
 void HttpSession::write_chunk(std::string chunk, std::size_t charge) {
-    write({chunked_ ? chunk_head(chunk.size()) + chunk + "\r\n" : std::move(chunk), charge});
+    if (!chunked_) return write({std::move(chunk), charge});
+    if (chunk.size() <= joined_body_max)
+        return write({chunk_head(chunk.size()) + chunk + "\r\n", charge});
+    pieces_.push_back({chunk_head(chunk.size()), 0});
+    pieces_.push_back({std::move(chunk), 0});
+    write({"\r\n", charge});
 }
 
 void HttpSession::stream(std::string chunk) {
@@ -472,9 +481,12 @@ void HttpSession::write_next() {
     if (write_under_way_ || closed_ || pieces_.empty()) return;
     write_under_way_ = true;
     expire_after(server_.options.write_timeout);
-    const std::string& bytes = pieces_.front().bytes;
+    std::array<asio::const_buffer, 4> buffers;
+    for (std::size_t i = 0; i < std::min(buffers.size(), pieces_.size()); ++i)
+        buffers.at(i) = asio::buffer(pieces_[i].view());
+    buffers.front() += piece_sent_;
     socket_.async_write_some(
-        asio::buffer(bytes.data() + piece_sent_, bytes.size() - piece_sent_),
+        buffers,
         [self = shared_from_this()](const boost::system::error_code& error, std::size_t size) {
             self->write_under_way_ = false;
             if (self->closed_) return;
@@ -483,19 +495,20 @@ void HttpSession::write_next() {
         });
 }
 
+void HttpSession::forget_first_piece() {
+    const std::size_t charge = pieces_.front().charge;
+    piece_sent_ -= pieces_.front().view().size();
+    pieces_.pop_front();
+    const auto body = body_.lock();
+    if (!body) return;
+    body->waiting -= charge;
+    if (body->waiting == 0 && body->refused.exchange(false) && body->on_writable)
+        body->on_writable();
+}
+
 void HttpSession::written(std::size_t size) {
     piece_sent_ += size;
-    if (!pieces_.empty() && piece_sent_ == pieces_.front().bytes.size()) {
-        const std::size_t charge = pieces_.front().charge;
-        piece_sent_ = 0;
-        pieces_.pop_front();
-        if (const auto body = body_.lock()) {
-            body->waiting -= charge;
-            if (body->waiting == 0 && body->refused.exchange(false) && body->on_writable) {
-                body->on_writable();
-            }
-        }
-    }
+    while (!pieces_.empty() && piece_sent_ >= pieces_.front().view().size()) forget_first_piece();
     if (!pieces_.empty()) return write_next();
     never_expire();
     act();

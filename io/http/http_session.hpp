@@ -125,6 +125,8 @@ private:
     struct Piece {
         std::string bytes;
         std::size_t charge{};  // against the streamed body's bound
+        std::shared_ptr<const std::string> shared{};  // replaces `bytes`
+        [[nodiscard]] std::string_view view() const { return shared ? *shared : bytes; }
     };
     enum class After : std::uint8_t { nothing, next_request, linger, close };
 
@@ -149,6 +151,7 @@ private:
     void write_chunk(std::string chunk, std::size_t charge);
     void write(Piece piece);
     void write_next();
+    void forget_first_piece();
     void written(std::size_t size);
     void finish(After after);  // once everything is written
     void finish_answer();

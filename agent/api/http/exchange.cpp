@@ -256,10 +256,11 @@ void Exchange::answer_printed(std::string json, const schema::Response& response
     send(200, as_wanted(std::move(json)), json_headers(&response, response.next_token()));
 }
 
-void Exchange::answer(const CachedList& known, const schema::Response& response) const {
-    io::HttpFields headers = json_headers(&response, known.next_token);
-    if (known.is_gzip) headers.emplace_back("Content-Encoding", "gzip");
-    send(200, known.body, std::move(headers));
+void Exchange::answer(const CachedListPtr& known, const schema::Response& response) const {
+    io::HttpFields headers = json_headers(&response, known->next_token);
+    if (known->is_gzip) headers.emplace_back("Content-Encoding", "gzip");
+    warn_of_idle_parameters(headers);
+    gate_.respond({200, std::move(headers), {}, {known, &known->body}});
 }
 
 // Kept so, a list is compressed once for all its watchers, and takes a tenth of the room.

@@ -98,7 +98,7 @@ public:
     [[nodiscard]] std::string as_wanted(std::string json) const;
     // Compresses the body where that is allowed.
     [[nodiscard]] CachedList prepared(std::string body, const schema::Response& response) const;
-    void answer(const CachedList& known, const schema::Response& response) const;
+    void answer(const CachedListPtr& known, const schema::Response& response) const;
     // Begins an answer whose body follows in pieces.
     [[nodiscard]] io::HttpBody begin_answer(const schema::Response& response) const;
     // Bytes that are no JSON.

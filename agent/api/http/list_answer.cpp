@@ -42,7 +42,7 @@ public:
 private:
     void begin(const schema::Response& response) {
         if (response.unchanged() && cached_ && !response.filtered())
-            return exchange_->answer(*cached_, response);
+            return exchange_->answer(cached_, response);
         const bool goes_on = request_->query().turn_size() != 0 && !response.next_token().empty();
         if (!goes_on) return answer_whole(response);
         {
@@ -58,10 +58,12 @@ private:
         send_chunk(response);
     }
 
-    [[nodiscard]] std::string list_text(const schema::Response& response) const {
-        schema::JsonPrinter out;
+    [[nodiscard]] std::string list_text(const schema::Response& response) {
+        schema::JsonPrinter out{last_bytes_ + last_bytes_ / 64};
         print_(response, out.raw("["));
-        return exchange_->as_wanted(out.raw("]").take());
+        std::string text = exchange_->as_wanted(out.raw("]").take());
+        last_bytes_ = text.size();
+        return text;
     }
 
     void answer_whole(const schema::Response& response) {
@@ -85,7 +87,7 @@ private:
             answer = std::make_shared<const CachedList>(std::move(printed));
             if (is_kept) exchange_->list_cache().keep(name_, answer);
         }
-        exchange_->answer(*answer, response);
+        exchange_->answer(answer, response);
     }
 
     void send_chunk(const schema::Response& response) {
@@ -111,7 +113,7 @@ private:
             const std::lock_guard lock{mutex_};
             if (!body_) return;
             kept_alive_ = self;  // nothing else owns this object while it waits for the reader
-            const auto written = body_->write(waiting_);
+            const auto written = body_->take(waiting_);
             if (!written && written.error().code == Errc::overloaded) return;
             kept_alive_.reset();
             if (!written) return body_.reset();
@@ -150,6 +152,7 @@ private:
     std::optional<io::HttpBody> body_;  // destroying it without finish() aborts the connection
     std::shared_ptr<LongList> kept_alive_;
     std::string waiting_, next_token_;
+    std::size_t last_bytes_ = cached_ ? cached_->body.size() : 0;  // a guess for the next text
     bool any_{false};
 };
 

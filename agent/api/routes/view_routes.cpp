@@ -25,7 +25,9 @@ void route_view(const ExchangePtr& exchange, const Rest& rest) {
     exchange->query(std::move(*request), [](Exchange& one, const schema::Response& response) {
         const std::string& json = response.view().json();
         if (!one.wants_pretty())
-            return one.answer(CachedList{response.index(), "", json}, response);
+            return one.answer(
+                std::make_shared<const CachedList>(CachedList{response.index(), "", json}),
+                response);
         one.answer(schema::parse_json(json).value_or(schema::JsonValue{}), &response);
     });
 }

@@ -144,6 +144,32 @@ TEST(Http, large_bodies_pass_in_both_directions) {
     EXPECT_EQ(answer->body.size(), 10'000'000u);
 }
 
+// The sizes lie on both sides of the one up to which a body is copied behind its header.
+TEST(Http, shared_bodies_and_chunks_of_any_size_arrive_whole) {
+    std::string text;
+    for (int i = 0; text.size() < 6'000'000; ++i) text += std::to_string(i) + ' ';
+    HttpServerOptions options;
+    options.stream_bytes_max = SIZE_MAX;
+    const auto server = serve(
+        [&text](const HttpRequest& request, const HttpResponder& responder) {
+            const auto part = std::make_shared<std::string>(text, 0, std::stoul(request.body));
+            if (request.path == "/shared") return responder.respond({200, {}, {}, part});
+            const HttpBody body = responder.stream(200, {});
+            EXPECT_TRUE(body.write(*part) && body.write("|") && body.take(*part));
+            body.finish();
+        },
+        options);
+    const auto client = client_of(*server);
+    for (const std::size_t size : {0UL, 1UL, 32'768UL, 32'769UL, 6'000'000UL}) {
+        const std::string part = text.substr(0, size);
+        const auto shared = client->request("POST", "/shared", std::to_string(size));
+        EXPECT_TRUE(shared && shared->body == part) << size;
+        const auto streamed = client->request("POST", "/streamed", std::to_string(size));
+        EXPECT_TRUE(streamed && streamed->body == std::string{part}.append("|").append(part))
+            << size;
+    }
+}
+
 TEST(Http, a_unix_socket_serves_too) {
     const TemporaryDirectory directory;
     HttpServerOptions options;
