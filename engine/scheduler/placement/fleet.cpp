@@ -94,6 +94,7 @@ void Fleet::take_back() {
     with_ports_.clear();
     units_.clear();
     placed_.clear();
+    copies_.clear();
     stopped_.clear();
     const std::size_t end = events_.size();
     for (std::size_t i = first_event_; i < end; ++i) {
@@ -175,7 +176,7 @@ void Fleet::count_names(std::uint32_t number, Known& known) const {
     }
     const auto placed = placed_.find(number);
     if (placed == placed_.end()) return;
-    for (const auto& resources : placed->second) known.add(resources);
+    for (const auto* resources : placed->second) known.add(*resources);
 }
 
 Result<VolumeBindings> Fleet::bind(const DynamicVolumes& volumes, std::uint32_t number) const {
@@ -187,8 +188,8 @@ Result<VolumeBindings> Fleet::bind(const DynamicVolumes& volumes, std::uint32_t 
     if (!bindings) return bindings;
     for (const schema::VolumeBinding& one : *bindings) {
         if (!schema::shares_one_node(one.csi().usage().access_mode())) continue;
-        const auto has_it = [&](const schema::AllocatedResources& resources) {
-            return std::ranges::count(resources.shared().volumes(), one.volume_id(),
+        const auto has_it = [&](const schema::AllocatedResources* resources) {
+            return std::ranges::count(resources->shared().volumes(), one.volume_id(),
                                       &schema::VolumeBinding::volume_id) != 0;
         };
         for (const auto& [other, placed] : placed_) {
@@ -260,9 +261,11 @@ void Fleet::undo_evict(const state::AllocationRow& row) {
     give_names(number, row);
 }
 
-std::vector<schema::AllocatedResources> Fleet::placed_with_names(std::uint32_t number) const {
+std::vector<const schema::AllocatedResources*> Fleet::placed_with_names(
+    std::uint32_t number) const {
     const auto placed = placed_.find(number);
-    return placed == placed_.end() ? std::vector<schema::AllocatedResources>{} : placed->second;
+    return placed == placed_.end() ? std::vector<const schema::AllocatedResources*>{}
+                                   : placed->second;
 }
 
 bool Fleet::count_placed(std::uint32_t number, const std::string& group, const state::Usage& usage,
@@ -280,13 +283,14 @@ bool Fleet::count_placed(std::uint32_t number, const std::string& group, const s
 
 void Fleet::place(std::uint32_t number, const std::string& group, const state::Usage& usage,
                   const schema::AllocatedResources& resources) {
-    if (count_placed(number, group, usage, resources)) placed_[number].push_back(resources);
+    if (!count_placed(number, group, usage, resources)) return;
+    copies_.push_back(std::make_unique<schema::AllocatedResources>(resources));
+    placed_[number].push_back(copies_.back().get());
 }
 
-void Fleet::place(std::uint32_t number, const std::string& group, const state::Usage& usage,
-                  schema::AllocatedResources&& resources) {
-    if (count_placed(number, group, usage, resources))
-        placed_[number].push_back(std::move(resources));
+void Fleet::place_kept(std::uint32_t number, const std::string& group, const state::Usage& usage,
+                       const schema::AllocatedResources& resources) {
+    if (count_placed(number, group, usage, resources)) placed_[number].push_back(&resources);
 }
 
 }  // namespace drover::scheduler

@@ -106,10 +106,11 @@ public:
     // A new one was placed.
     void place(std::uint32_t number, const std::string& group, const state::Usage& usage,
                const schema::AllocatedResources& resources);
-    void place(std::uint32_t number, const std::string& group, const state::Usage& usage,
-               schema::AllocatedResources&& resources);
+    // The same without a copy. `resources` must stay where it is until the run ends.
+    void place_kept(std::uint32_t number, const std::string& group, const state::Usage& usage,
+                    const schema::AllocatedResources& resources);
     // What this run has placed on the node, as far as it holds ports, devices or cores.
-    [[nodiscard]] std::vector<schema::AllocatedResources> placed_with_names(
+    [[nodiscard]] std::vector<const schema::AllocatedResources*> placed_with_names(
         std::uint32_t number) const;
 
 private:
@@ -165,8 +166,9 @@ private:
     std::vector<std::uint32_t> with_ports_;          // where they have been counted
     std::map<std::uint32_t, NodeUnits> units_;
     std::set<Uuid> stopped_;
-    std::map<std::uint32_t, std::vector<schema::AllocatedResources>>
+    std::map<std::uint32_t, std::vector<const schema::AllocatedResources*>>
         placed_;  // with ports, devices or cores
+    std::vector<std::unique_ptr<const schema::AllocatedResources>> copies_;  // for place()
     std::vector<Event> events_;
     std::size_t first_event_ = 0;
     EventIndex event_index_;

@@ -407,18 +407,17 @@ void Placer::add_to_batch(const Placement& placement, const Source& source, Rank
     const std::array<std::uint32_t, noted_nodes_max> best = name_best(open, ranking.noted());
     const auto& node = *fleet_.node(choice.node);
     const GroupShape& shape = ranking.shape();
-    auto with_its_ports =
-        shape.asks_ports() ? std::optional{with_ports(shape, choice.ports)} : std::nullopt;
     schema::add_to_batch(*open.batch,
                          {.id = id,
                           .node_id = fleet_.raw_id(choice.node),
                           .node_name = node.name(),
                           .name_number = static_cast<std::uint32_t>(index_of(placement.name)),
-                          .best = best,
-                          .resources = with_its_ports ? &*with_its_ports : nullptr});
-    if (!with_its_ports)
+                          .best = best});
+    if (!shape.asks_ports())
         return fleet_.place(choice.node, placement.group, shape.ask, shape.resources);
-    fleet_.place(choice.node, placement.group, shape.ask, std::move(*with_its_ports));
+    schema::AllocatedResources& own = *open.batch->add_resources();
+    own = with_ports(shape, choice.ports);
+    fleet_.place_kept(choice.node, placement.group, shape.ask, own);
 }
 
 // By their numbers in the batch: those that were among the best for the last placement have one.

@@ -233,7 +233,7 @@ bool Preemption::ports_free(std::uint32_t node, const GroupShape& shape, const O
     for (std::size_t i = 0; i < there.rows.size(); ++i) {
         if (!gone[i]) ports.add(there.rows[i]->body.allocated_resources());
     }
-    for (const auto& resources : fleet_.placed_with_names(node)) ports.add(resources);
+    for (const auto* resources : fleet_.placed_with_names(node)) ports.add(*resources);
     // Which ports they would be does not matter here, only whether there are enough.
     Prng any{1};
     return with_ports_on(shape, *fleet_.node(node), [&](const schema::NetworkResource& asked) {
@@ -251,7 +251,7 @@ std::optional<UnitOffer> Preemption::units_without(std::uint32_t node, const Gro
     for (std::size_t i = 0; i < there.rows.size(); ++i) {
         if (!gone[i]) units.add(there.rows[i]->body.allocated_resources());
     }
-    for (const auto& resources : fleet_.placed_with_names(node)) units.add(resources);
+    for (const auto* resources : fleet_.placed_with_names(node)) units.add(*resources);
     return units.offer(shape.units, free_mhz);
 }
 
