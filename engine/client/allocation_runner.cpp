@@ -307,8 +307,9 @@ void AllocationRunner::ask_for_ground(Turn& turn) {
 }
 
 std::optional<Uuid> AllocationRunner::heir_of() const {
+    if (directory_built_) return std::nullopt;  // first, because group() unpacks the assignment
     const auto& disk = assignment_.group().ephemeral_disk();
-    if (directory_built_ || !(disk.sticky() || disk.migrate())) return std::nullopt;
+    if (!disk.sticky() && !disk.migrate()) return std::nullopt;
     return Uuid::from_raw(assignment_.allocation()->previous_allocation());
 }
 

@@ -278,6 +278,7 @@ void Client::Core::on(const ResponseReceived& news, Turn& turn) {
                 auto* const runner = reports_.is_told(id) ? touch(id) : nullptr;
                 if (runner != nullptr) runner->end_registration_wait();
             }
+            bound_ended(turn);
             return;
         case ReportBatch::Outcome::node_unknown:
             node_unknown(turn);

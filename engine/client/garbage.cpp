@@ -63,8 +63,9 @@ void Client::Core::remove_ended(std::size_t count, Turn& turn) {
 
 void Client::Core::bound_ended(Turn& turn) {
     if (runners_.size() <= config_->ended_max) return;
-    const std::size_t count = ended().size();
-    remove_ended(count - std::min(count, config_->ended_max), turn);
+    auto oldest = ended();
+    oldest.resize(oldest.size() - std::min(oldest.size(), config_->ended_max));
+    for (const Uuid& id : oldest) touch(id)->remove(turn);
 }
 
 void Client::Core::on(const DisksMeasured& event, Turn& turn) {

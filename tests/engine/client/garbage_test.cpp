@@ -31,6 +31,20 @@ TEST(Garbage, a_full_disk_takes_the_oldest_ended_allocations_first) {
     EXPECT_TRUE(host.runs(5, "web"));
 }
 
+TEST(Garbage, the_limit_of_ended_allocations_holds_once_their_end_is_reported) {
+    Config config;
+    config.ended_max = 2;
+    ScriptedHost host{config};
+    JobSpec spec;
+    spec.attempts = 0;
+    for (int number = 1; number <= 5; ++number) host.place_and_run(number, spec);
+    for (int number = 1; number <= 4; ++number) {
+        host.exit(number, "web", {.exit_code = 1});
+        host.advance(seconds{1});
+    }
+    EXPECT_EQ(host.directories, (std::set<Uuid>{id_of(3), id_of(4), id_of(5)}));
+}
+
 TEST(Garbage, sticky_data_stays_until_the_replacement_takes_it) {
     JobSpec spec;
     spec.sticky = true;
