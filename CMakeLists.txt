@@ -141,17 +141,29 @@ function(drover_room name)
   set_property(GLOBAL APPEND PROPERTY DROVER_ROOMS ${name})
 endfunction()
 
-# For programs that allocate as a server does: small messages on one thread, freed on another. It
-# replaces malloc by being loaded, and sanitizers bring their own.
+# Both allocators replace malloc by being loaded, and sanitizers bring their own.
+if(LINUX AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+  set(DROVER_REPLACES_MALLOC ON)
+endif()
+
+# mimalloc is the faster one for a simulation, which keeps what it has freed.
 function(drover_malloc program)
-  if(LINUX AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+  if(DROVER_REPLACES_MALLOC)
     find_package(mimalloc REQUIRED)
+    target_compile_definitions(${program} PRIVATE DROVER_MIMALLOC)
+    target_link_libraries(${program} PRIVATE -Wl,--no-as-needed mimalloc -Wl,--as-needed)
+  endif()
+endfunction()
+
+# jemalloc wastes less in an agent, where one thread frees what another has allocated.
+function(drover_agent_malloc program)
+  if(DROVER_REPLACES_MALLOC)
+    find_library(JEMALLOC_LIBRARY NAMES libjemalloc.so libjemalloc_pic.a REQUIRED)
     if(NOT TARGET malloc_settings)
       add_library(malloc_settings OBJECT ${PROJECT_SOURCE_DIR}/agent/main/malloc.cpp)
-      target_link_libraries(malloc_settings PRIVATE mimalloc project_warnings)
+      target_link_libraries(malloc_settings PRIVATE project_warnings)
     endif()
-    target_compile_definitions(${program} PRIVATE DROVER_MIMALLOC)
-    target_link_libraries(${program} PRIVATE malloc_settings -Wl,--no-as-needed mimalloc -Wl,--as-needed)
+    target_link_libraries(${program} PRIVATE malloc_settings -Wl,--no-as-needed ${JEMALLOC_LIBRARY} -Wl,--as-needed)
   endif()
 endfunction()
 

@@ -9,7 +9,7 @@ SUDO = $(shell [ "$$(id -u)" = 0 ] || echo sudo)
 PACKAGES = g++ cmake ninja-build pkg-config ccache mold \
 	libboost1.81-dev libboost-system1.81-dev libprotobuf-dev protobuf-compiler librocksdb-dev libzstd-dev zlib1g-dev \
 	libre2-dev libexpected-dev libssl-dev libcurl4-openssl-dev libarchive-dev libyaml-cpp-dev libcli11-dev libseccomp-dev libcap-dev \
-	libspdlog-dev libmimalloc-dev libabsl-dev libldns-dev libnghttp2-dev libmsgpuck-dev tzdata libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev \
+	libspdlog-dev libmimalloc-dev libjemalloc-dev libabsl-dev libldns-dev libnghttp2-dev libmsgpuck-dev tzdata libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev \
 	file dpkg-dev containernetworking-plugins iproute2 iptables nftables vde-switch vde-wirefilter curl python3 node-typescript $(NPM_PACKAGE)
 # Some builds of Node.js include npm, and conflict with Debian's package of it.
 NPM_PACKAGE = $(if $(shell command -v npm),,npm)

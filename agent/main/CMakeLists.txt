@@ -1,7 +1,7 @@
 drover_sources(hidden_commands hidden_commands.cpp)
 add_executable(drover main.cpp ${hidden_commands})
 target_link_libraries(drover PRIVATE drover_agent drover_cli project_warnings)
-drover_malloc(drover)
+drover_agent_malloc(drover)
 
 if(DROVER_UI)
   target_sources(drover PRIVATE embedded_ui.cpp)

@@ -43,7 +43,7 @@ std::size_t open_files(pid_t process) {
 TEST(HangUp, a_second_wave_of_disconnecting_clients_does_not_grow_memory) {
     const Crowd crowd = default_crowd();
     // Make the allocator return freed memory at once, so that the resident size shows it.
-    ::setenv("MIMALLOC_DECOMMIT_DELAY", "0", 1);
+    ::setenv("MALLOC_CONF", "dirty_decay_ms:0", 1);
     // Disable the per-client limit, because each batch of clients comes from one address other than
     // 127.0.0.1.
     LoneServer server{"", [](const Machine& machine) {
