@@ -1,5 +1,5 @@
-// An immutable picture of the replicated state at one applied index. Cheap to copy,
-// safe to read on any thread, and it stays what it is while the state moves on.
+// An immutable picture of the replicated state at one applied index. Cheap to copy, safe to read on
+// any thread, and it stays what it is while the state moves on.
 //
 // Look-ups return null where there is nothing. References and ranges that come out of a view are
 // valid while that view or a copy of it lives; hold the shared pointer of what must outlive it.
@@ -26,8 +26,8 @@ public:
     explicit StateView(std::shared_ptr<const Tables> tables)
         : frozen_{std::move(tables)}, tables_{frozen_.get()} {}
     StateView(const StateView& other) : StateView{other.frozen()} {}
-    StateView(StateView&& other) noexcept =
-        default;  // State::current() is const, so it never moves
+    // State::current() is const, so it is never moved.
+    StateView(StateView&& other) noexcept = default;
     StateView& operator=(const StateView& other) {
         if (this != &other) *this = StateView{other};
         return *this;

@@ -17,7 +17,7 @@ namespace {
 namespace http = boost::beast::http;
 
 constexpr std::size_t usual_head_bytes = 512;
-// Small bodies are copied behind their header, so that both fit into one TLS record.
+// Small bodies are copied behind their header, which then needs no TLS record of its own.
 constexpr std::size_t joined_body_max = std::size_t{32} << 10;
 constexpr std::size_t linger_bytes_max = std::size_t{64} << 20;
 constexpr Duration linger_time = std::chrono::seconds{2};
