@@ -13,7 +13,7 @@ template <class Row>
 [[nodiscard]] Row* borrowed(google::protobuf::Arena& arena, std::shared_ptr<const Row> row) {
     using Pointer = std::shared_ptr<const Row>;
     const Row* const kept = google::protobuf::Arena::Create<Pointer>(&arena, std::move(row))->get();
-    return const_cast<Row*>(kept);  // NOLINT(cppcoreguidelines-pro-type-const-cast)
+    return const_cast<Row*>(kept);
 }
 
 }  // namespace drover::state
