@@ -9,6 +9,7 @@ using std::chrono::milliseconds;
 void Faults::cause_one() {
     const auto leader = cluster_.leader();
     ended_.clear();
+    paused_.clear();
     const bool network = cluster_.site() != nullptr && prng_.chance(1, 2);
     if (network) disturb_network();
     if (!network || prng_.chance(1, 2)) {
@@ -17,8 +18,12 @@ void Faults::cause_one() {
         wait_between(50, 3000);
     }
     if (network) heal_network();
-    if (leader && !ended_.contains(&cluster_.server(*leader)) && cluster_.leader() != leader)
-        note("(living leader replaced)");
+    if (!leader || ended_.contains(&cluster_.server(*leader)) || cluster_.leader() == leader)
+        return;
+    // A leader that was paused, cut off or left without a majority has to be replaced.
+    const bool was_disturbed = network || paused_.contains(&cluster_.server(*leader)) ||
+                               ended_.size() + paused_.size() > 1;
+    note(was_disturbed ? "(disturbed leader replaced)" : "(undisturbed leader replaced)");
 }
 
 // Picks the leader half of the time, and otherwise a random server.
@@ -104,6 +109,7 @@ void Faults::kill(const std::vector<Machine*>& machines) {
 
 void Faults::pause(const std::vector<Machine*>& machines) {
     for (Machine* machine : machines) machine->pause();
+    paused_.insert(machines.begin(), machines.end());
     wait_between(50, 3000);
     for (Machine* machine : machines) machine->resume();
 }

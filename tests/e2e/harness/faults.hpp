@@ -38,7 +38,7 @@ private:
     Cluster& cluster_;
     hosts::Host* distant_{};
     std::map<std::string, int> caused_;
-    std::set<const Machine*> ended_;  // by the current fault
+    std::set<const Machine*> ended_, paused_;  // by the current fault
 };
 
 }  // namespace drover::agent::cluster
