@@ -1,6 +1,6 @@
 // Iterates over the fields of a serialized protobuf message without parsing it.
 //
-// Use it only on bytes that Drover itself serialized: it does not validate them.
+// It never reads past the end, but it does not validate the bytes: it shortens a truncated field.
 #pragma once
 
 #include <google/protobuf/wire_format_lite.h>

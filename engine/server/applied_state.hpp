@@ -22,7 +22,8 @@ public:
     [[nodiscard]] const state::StateView& view() const { return state_.current(); }
     [[nodiscard]] state::StateConfig config() const { return config_; }
 
-    // The view's digest is wrong between these two. They enclose many entries that nobody watches.
+    // defer_digest() stops hashing rows, to replay a log faster. The view's digest is then wrong
+    // until settle_digest() is called.
     void defer_digest() { state_.put_off_digest(); }
     void settle_digest() { state_.settle_digest(); }
     // `foreseen` is the precomputed result of applying the entry, if the leader has one.

@@ -138,7 +138,7 @@ private:
     explicit StateView(const Tables* changing) : tables_{changing} {}
     [[nodiscard]] const std::shared_ptr<const Tables>& frozen() const;
 
-    // Null only in State::current(), until somebody copies it.
+    // State::current() fills this on its first copy after a change. Other views always have it.
     mutable std::shared_ptr<const Tables> frozen_;
     const Tables* tables_;
 };

@@ -8,7 +8,7 @@
 namespace drover::state {
 
 // Keeps the row alive as long as the response's arena. Protobuf's `unsafe_arena` setters need a
-// mutable pointer, but nobody may change the row through the response.
+// mutable pointer, but the row is shared with the state and must never be changed.
 template <class Row>
 [[nodiscard]] Row* borrowed(google::protobuf::Arena& arena, std::shared_ptr<const Row> row) {
     using Pointer = std::shared_ptr<const Row>;
