@@ -27,9 +27,10 @@ constexpr std::array<std::uint32_t, 8> third_types{
 constexpr std::array<std::uint32_t, 4> fourth_types{
     schema::Entry::kRestartJob, schema::Entry::kChangeRegion, schema::Entry::kChangeHostVolume,
     schema::Entry::kChangeCsi};
+constexpr std::array<std::uint32_t, 1> fifth_types{schema::Entry::kFenceNode};
 constexpr std::array<std::uint32_t, 1> rehearsal_types{schema::Entry::kRehearse};
 
-constexpr std::array<FeatureLevel, 5> levels{
+constexpr std::array<FeatureLevel, 6> levels{
     FeatureLevel{1, "0.1.0", "all that the first release has", {}},
     FeatureLevel{
         2, "0.2.0",
@@ -55,7 +56,12 @@ constexpr std::array<FeatureLevel, 5> levels{
                  "nodes provide dynamic host volumes and CSI volumes, and "
                  "regions replicate from their authority and run multiregion jobs",
                  fourth_types},
-    FeatureLevel{rehearsal_level, "after 0.4.0",
+    FeatureLevel{5, "0.5.0",
+                 "a CSI volume changes its writer only when the old one has ended or is fenced, "
+                 "a restore waits for the nodes to confirm what they hold, and rolling restarts "
+                 "share the disruption budget of their group",
+                 fifth_types},
+    FeatureLevel{rehearsal_level, "after 0.5.0",
                  "the rehearsal entry, which tests stand behind this level", rehearsal_types}};
 
 bool gives_cores(const schema::Plan& plan) {

@@ -33,7 +33,7 @@ struct FeatureLevel {
 [[nodiscard]] std::span<const FeatureLevel> feature_levels();
 
 inline constexpr std::uint32_t oldest_level = 1;     // below it, this release cannot work
-inline constexpr std::uint32_t newest_level = 4;     // this release's own
+inline constexpr std::uint32_t newest_level = 5;     // this release's own
 inline constexpr std::uint32_t batches_level = 2;    // plans hold placements in batches
 inline constexpr std::uint32_t reports_level = 2;    // entries say of a report what is new
 inline constexpr std::uint32_t names_level = 2;      // node pools and namespaces are objects
@@ -44,7 +44,8 @@ inline constexpr std::uint32_t access_level = 3;     // tokens, variables and ro
 inline constexpr std::uint32_t catalog_level = 3;    // services, and turns of rolling restarts
 inline constexpr std::uint32_t saturating_level = 4;  // progress deadlines do not wrap around
 inline constexpr std::uint32_t repairing_level = 4;   // a restore may hold records to repair
-inline constexpr std::uint32_t rehearsal_level = 5;  // always newest_level + 1
+inline constexpr std::uint32_t holders_level = 5;     // claims and restores follow holding.hpp
+inline constexpr std::uint32_t rehearsal_level = 6;  // always newest_level + 1
 
 // The level that a configuration asks for: 0 stands for this release's own.
 [[nodiscard]] Result<std::uint32_t> supported_level(std::uint32_t configured);

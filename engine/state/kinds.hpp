@@ -36,6 +36,7 @@ class Region;
 class RestorationPiece;
 class RootKey;
 class ServiceRegistration;
+class UnconfirmedNode;
 class Variable;
 }  // namespace drover::schema
 
@@ -78,6 +79,7 @@ enum class Table : std::uint8_t {
     csi_attachments = 31,
     csi_nodes = 32,
     csi_operations = 33,
+    unconfirmed_nodes = 34,
 };
 
 // ---- row keys
@@ -358,6 +360,11 @@ struct CsiOperations : Kind<Table::csi_operations, schema::CsiOperation, ById> {
     static constexpr std::string_view name = "csi_operations";
 };
 
+struct UnconfirmedNodes : Kind<Table::unconfirmed_nodes, schema::UnconfirmedNode, ById> {
+    static constexpr std::uint32_t since = 5;
+    static constexpr std::string_view name = "unconfirmed_nodes";
+};
+
 // The kinds in table-number order, which is also the order of a snapshot's sections.
 using Kinds =
     std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations, AllocationJobs,
@@ -365,7 +372,7 @@ using Kinds =
                RestorationPieces, JobSubmissions, AclPolicies, AclRoles, AclTokens, OneTimeTokens,
                AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys, Services,
                AutopilotSettings, OwnRegion, HostVolumes, VolumeClaims, CsiVolumes, CsiAttachments,
-               CsiNodes, CsiOperations>;
+               CsiNodes, CsiOperations, UnconfirmedNodes>;
 
 // A plain kind stores its rows as unmodified messages. Only Allocations and AllocationJobs do not.
 template <class Kind>

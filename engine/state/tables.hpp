@@ -81,6 +81,7 @@ using AllocationTable = TableOf<Allocations>;
 
 using AllocationsByOwner = CowTree<OwnedKey<Uuid>, Present>;
 using AllocationsByJob = CowTree<OwnedKey<std::uint64_t>, Present>;
+using AllocationsByName = CowTree<OwnedKey<std::uint64_t>, Present>;  // below a hash of the name
 using JobsInUse = CowTree<JobKey, JobInUse>;
 using EvaluationsByJob = CowTree<OwnedKey<JobKey>, EvaluationPtr>;
 using DeploymentsByJob = CowTree<DeploymentPlace, DeploymentPtr>;
@@ -102,11 +103,12 @@ struct Derived {
     AllocationsByJob allocations_by_job;
     AllocationsByOwner allocations_by_evaluation;
     AllocationsByOwner allocations_by_deployment;
+    AllocationsByName ending_by_name;  // those for which is_ending() holds: few
     EvaluationsByJob evaluations_by_job;
     EvaluationsByJob waiting_by_job;  // of these, the pending and blocked ones: few
     DeploymentsByJob deployments_by_job;
     ActiveDeployments active_deployments;  // of these, those that have not ended: few
-    UsageByNode usage_by_node;  // sums over allocations that are not terminal; no row: nothing
+    UsageByNode usage_by_node;  // sums over allocations that hold resources; no row: nothing
     WorkByNode work_by_node;
     FactsByNode node_facts;
     ScalingPolicies scaling_policies;  // what the jobs say of their own scaling

@@ -45,6 +45,7 @@ void Tables::freeze() {
     derived.services_by_allocation.freeze();
     derived.volumes_by_node.freeze();
     derived.volumes_by_name.freeze();
+    derived.ending_by_name.freeze();
     derived.claims_by_job.freeze();
     derived.attachments_by_node.freeze();
     derived.attachments_by_controller.freeze();
