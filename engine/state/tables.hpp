@@ -108,7 +108,8 @@ struct Derived {
     EvaluationsByJob waiting_by_job;  // of these, the pending and blocked ones: few
     DeploymentsByJob deployments_by_job;
     ActiveDeployments active_deployments;  // of these, those that have not ended: few
-    UsageByNode usage_by_node;  // sums over allocations that hold resources; no row: nothing
+    UsageByNode usage_by_node;  // sums over allocations that are not terminal; no row: nothing
+    UsageByNode stopping_by_node;  // likewise over those for which is_stopping() holds
     WorkByNode work_by_node;
     FactsByNode node_facts;
     ScalingPolicies scaling_policies;  // what the jobs say of their own scaling

@@ -46,6 +46,7 @@ void Tables::freeze() {
     derived.volumes_by_node.freeze();
     derived.volumes_by_name.freeze();
     derived.ending_by_name.freeze();
+    derived.stopping_by_node.freeze();
     derived.claims_by_job.freeze();
     derived.attachments_by_node.freeze();
     derived.attachments_by_controller.freeze();

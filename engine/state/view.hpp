@@ -51,7 +51,7 @@ public:
     [[nodiscard]] std::size_t node_count() const { return tables_->of<Nodes>().size(); }
     // The same nodes as a scheduler reads them.
     [[nodiscard]] const FactsByNode& node_facts() const { return tables_->derived.node_facts; }
-    // What the allocations on this node that hold resources take together.
+    // What the allocations on this node that are not terminal take together.
     [[nodiscard]] Usage usage(const Uuid& node_id) const;
     // Of all nodes that have any, by id.
     [[nodiscard]] const UsageByNode& usages() const { return tables_->derived.usage_by_node; }
