@@ -26,6 +26,10 @@ std::uint64_t class_key_of(const schema::Node& node) {
 
 using Rows = std::vector<AllocationPtr>;
 
+bool is_restarting(const AllocationRow& row) {
+    return !row.terminal() && row.body.restart_wish() != 0;
+}
+
 // Of `count` rows that are alike to the job; its number.
 std::uint64_t use_job(Derived& derived, const AllocationRow& like, std::uint64_t count) {
     const JobKey key = job_of(like);
@@ -33,6 +37,7 @@ std::uint64_t use_job(Derived& derived, const AllocationRow& like, std::uint64_t
     JobInUse job = before != nullptr ? *before : JobInUse{++derived.job_numbers, 0, 0};
     job.stored += count;
     if (!like.terminal()) job.live += count;
+    if (is_restarting(like)) job.restarting += count;
     derived.jobs_in_use.put(key, job);
     return job.number;
 }
@@ -47,6 +52,7 @@ void leave_job(Derived& derived, const AllocationRow& row) {
     JobInUse job = *derived.jobs_in_use.find(key);
     --job.stored;
     if (!row.terminal()) --job.live;
+    if (is_restarting(row)) --job.restarting;
     derived.allocations_by_job.erase({job.number, row.id});
     if (job.stored == 0)
         derived.jobs_in_use.erase(key);
@@ -56,7 +62,8 @@ void leave_job(Derived& derived, const AllocationRow& row) {
 
 bool same_for_its_job(const AllocationRow& before, const AllocationRow& now) {
     return before.terminal() == now.terminal() && before.body.job_id() == now.body.job_id() &&
-           before.body.namespace_() == now.body.namespace_();
+           before.body.namespace_() == now.body.namespace_() &&
+           is_restarting(before) == is_restarting(now);
 }
 
 // Below whom it belongs to, where there is one: many have no deployment.

@@ -62,6 +62,8 @@ struct JobInUse {
     std::uint64_t number{};
     std::uint64_t stored{};
     std::uint64_t live{};  // of these, not terminal
+    // Of the live ones, those that request or hold a restart slot.
+    std::uint64_t restarting{};
 };
 
 // What a scheduler asks of every node, side by side: it walks over these, and opens the message of

@@ -56,6 +56,8 @@ inline constexpr std::array check_forms{
     CheckForm{"releases", Class::safety},
     CheckForm{"report-order", Class::safety},
     CheckForm{"rolling-restart", Class::safety},
+    CheckForm{"disruption-budget", Class::safety},
+    CheckForm{"replacement-version", Class::safety},
     CheckForm{"setup", Class::safety},
     CheckForm{"state-machine-safety", Class::safety},
     CheckForm{"summary", Class::safety},
