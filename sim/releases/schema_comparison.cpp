@@ -10,6 +10,7 @@
 #include "engine/host/host.pb.h"
 #include "engine/raft/raft.pb.h"
 #include "engine/schema/client_state.pb.h"
+#include "engine/schema/csi_protocol.pb.h"
 #include "engine/schema/diff.pb.h"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/membership.pb.h"
@@ -17,6 +18,7 @@
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/schema/snapshot.pb.h"
 #include "engine/schema/stream.pb.h"
+#include "engine/schema/view.pb.h"
 #include "engine/state/features.hpp"
 
 namespace drover::sim {
@@ -125,7 +127,8 @@ Schema current_schema() {
           schema::PeerEnvelope::descriptor(), schema::ClientAgentRecord::descriptor(),
           schema::ServerCard::descriptor(), schema::StateMeta::descriptor(),
           schema::LogStreamOpening::descriptor(), schema::JobDiff::descriptor(),
-          schema::PeriodicLaunch::descriptor()}) {
+          schema::PeriodicLaunch::descriptor(), csi::Empty::descriptor(),
+          schema::Cause::descriptor()}) {
         add_with_imports(*root->file(), added, all);
     }
     return all;

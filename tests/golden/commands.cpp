@@ -4,6 +4,7 @@
 #include <string>
 
 #include "agent/config/release.hpp"
+#include "engine/schema/host_volumes.hpp"
 #include "engine/schema/placement_batch.hpp"
 #include "engine/schema/placement_scores.hpp"
 #include "engine/schema/services.hpp"
@@ -246,12 +247,10 @@ void add_variables(std::vector<schema::Entry>& log) {
     }
 }
 
-void add_services(std::vector<schema::Entry>& log) {
-    schema::Job job = make_job();
-    job.set_id("shop");
-    schema::Service& service = *job.mutable_task_groups(0)->add_services();
-    service.set_name("api");
-    service.set_provider("nomad");
+// Registers the job and places one allocation of it on the first node.
+schema::Allocation& add_placed_job(std::vector<schema::Entry>& log, schema::Job job,
+                                   const std::string& name, std::uint8_t id) {
+    job.set_id(name);
     *log.emplace_back().mutable_register_job()->mutable_job() = job;
     schema::Plan& plan = *log.emplace_back().mutable_apply_plan()->mutable_plan();
     *plan.mutable_job() = job;
@@ -259,9 +258,18 @@ void add_services(std::vector<schema::Entry>& log) {
     placed.set_node_id(id_of(1).raw());
     schema::Allocation& allocation = *placed.add_allocations();
     allocation = make_allocation();
-    allocation.set_id(id_of(0x50).raw());
-    allocation.set_job_id("shop");
-    allocation.set_name("shop.front[0]");
+    allocation.set_id(id_of(id).raw());
+    allocation.set_job_id(name);
+    allocation.set_name(name + ".front[0]");
+    return allocation;
+}
+
+void add_services(std::vector<schema::Entry>& log) {
+    schema::Job job = make_job();
+    schema::Service& service = *job.mutable_task_groups(0)->add_services();
+    service.set_name("api");
+    service.set_provider("nomad");
+    add_placed_job(log, job, "shop", 0x50);
     schema::Allocation& report =
         *log.emplace_back().mutable_update_allocations()->add_with_known_tasks();
     report.set_id(id_of(0x50).raw());
@@ -294,6 +302,90 @@ void add_third(std::vector<schema::Entry>& log) {
     schema::DepartureNote& note = *log.emplace_back().mutable_note_departure();
     note.set_raft_id(1);
     note.set_departure(schema::LEFT);
+}
+
+void add_host_volume(std::vector<schema::Entry>& log) {
+    schema::Node& node = *log.emplace_back().mutable_register_node()->mutable_node();
+    node = make_node(1, "node-1");
+    schema::StringPair& plugin = *node.add_attributes();
+    plugin.set_key(schema::volume_plugin_attribute("mkdir"));
+    plugin.set_value("1");
+    schema::HostVolumeChange& change = *log.emplace_back().mutable_change_host_volume();
+    change.set_operation_id(id_of(0x60).raw());
+    change.add_candidates(id_of(1).raw());
+    schema::HostVolume& volume = *change.mutable_create();
+    volume.set_id(id_of(0x61).raw());
+    volume.set_namespace_("default");
+    volume.set_name("cache");
+    volume.set_plugin_id("mkdir");
+}
+
+void add_csi_volume(std::vector<schema::Entry>& log) {
+    schema::Job job = make_job();
+    auto& config = *job.mutable_task_groups(0)->mutable_tasks(0)->mutable_csi_plugin_config();
+    config.set_id("disks");
+    config.set_type("node");
+    add_placed_job(log, job, "plugin", 0x70);
+    schema::CsiReport& report = *log.emplace_back().mutable_change_csi()->mutable_report();
+    report.set_node_id(id_of(1).raw());
+    report.set_replaces_plugins(true);
+    schema::CsiInfo& plugin = *report.add_plugins();
+    plugin.set_plugin_id("disks");
+    plugin.set_alloc_id(id_of(0x70).raw());
+    plugin.set_healthy(true);
+    plugin.mutable_node_info()->set_id("machine-1");
+    schema::CsiOperation& operation = *log.emplace_back().mutable_change_csi()->mutable_start();
+    operation.set_id(id_of(0x71).raw());
+    operation.mutable_request()->set_kind(schema::CsiRequest::REGISTER);
+    schema::CsiVolume& volume = *operation.mutable_request()->mutable_volume();
+    volume.set_namespace_("default");
+    volume.set_id("data");
+    volume.set_plugin_id("disks");
+}
+
+// Adds a running allocation that claims both volumes, and restarts its job.
+void add_volume_user(std::vector<schema::Entry>& log) {
+    schema::Allocation& user = add_placed_job(log, make_job(), "db", 0x80);
+    auto& shared = *user.mutable_allocated_resources()->mutable_shared();
+    schema::VolumeBinding& host = *shared.add_volumes();
+    host.set_volume_id(id_of(0x61).raw());
+    host.set_is_sticky(true);
+    host.set_claim_id(id_of(0x81).raw());
+    schema::VolumeBinding& csi = *shared.add_volumes();
+    csi.set_volume_id(id_of(0x71).raw());
+    csi.mutable_csi()->set_volume_id("data");
+    csi.mutable_csi()->set_plugin_id("disks");
+    csi.mutable_csi()->mutable_usage()->set_access_mode("single-node-writer");
+    csi.mutable_csi()->mutable_usage()->set_writes(true);
+    schema::Allocation& report =
+        *log.emplace_back().mutable_update_allocations()->add_with_known_tasks();
+    report.set_id(id_of(0x80).raw());
+    report.set_client_status("running");
+    report.set_report_sequence(7);
+    schema::JobRestart& restart = *log.emplace_back().mutable_restart_job();
+    restart.set_namespace_("default");
+    restart.set_job_id("db");
+}
+
+// Release 0.4.0: entries of feature level 4.
+void add_fourth(std::vector<schema::Entry>& log) {
+    *log.emplace_back().mutable_register_server()->mutable_server() = make_server(4);
+    log.emplace_back().mutable_change_feature_level()->set_level(4);
+    add_host_volume(log);
+    add_csi_volume(log);
+    add_volume_user(log);
+    schema::RootKey& key = *log.emplace_back().mutable_change_root_key()->mutable_add();
+    key.set_id(id_of(0x41).raw());
+    key.set_algorithm("aes256-gcm");
+    key.set_material("wrapped");
+    schema::RootKey& older = *log.emplace_back().mutable_change_root_key()->mutable_rewrap();
+    older.set_id(id_of(0x40).raw());
+    older.set_material("wrapped again");
+    schema::RegionChange& change = *log.emplace_back().mutable_change_region();
+    change.mutable_region()->set_name("global");
+    change.mutable_region()->set_cluster_id(id_of(0x90).raw());
+    change.mutable_region()->mutable_authority()->set_region("europe");
+    change.mutable_rows()->add_namespaces()->set_name("replicated");
 }
 
 }  // namespace
@@ -339,6 +431,7 @@ std::vector<schema::Entry> make_commands() {
     add_first(log);
     add_second(log);
     add_third(log);
+    add_fourth(log);
     for (schema::Entry& entry : log) {
         entry.set_type(static_cast<std::uint32_t>(entry.body_case()));
         entry.set_level(state::level_of_contents(entry));
