@@ -46,6 +46,10 @@ bool contains(const std::vector<std::int32_t>& ports, std::int32_t port) {
     return std::find(ports.begin(), ports.end(), port) != ports.end();
 }
 
+bool is_same_family(const std::string& one, const std::string& other) {
+    return (one.find(':') == one.npos) == (other.find(':') == other.npos);
+}
+
 }  // namespace
 
 std::vector<std::int32_t> parse_port_list(std::string_view list) {
@@ -118,6 +122,25 @@ bool NodePorts::is_free(const std::string& ip, std::int32_t port) const {
     return of_ip == taken_.end() || !of_ip->second.contains(port);
 }
 
+// Most tasks listen on all addresses, so a port on one address is taken on the others of its host
+// network. Only a named network with several addresses of one family has the port once on each.
+bool NodePorts::can_offer(const Address& address, std::int32_t port) const {
+    const auto blocks = [&](const Address& other) {
+        if (other.alias != address.alias || is_free(other.ip, port)) return false;
+        if (!is_default(address.alias) && is_same_family(address.ip, other.ip)) return false;
+        return !belongs_elsewhere(other);
+    };
+    return is_free(address.ip, port) && std::ranges::none_of(addresses_, blocks);
+}
+
+// An address may be in several host networks. Its ports count for those that prefer it.
+bool NodePorts::belongs_elsewhere(const Address& address) const {
+    const auto prefers_it = [&](const Address& member) {
+        return addresses_of(member.alias).front()->ip == address.ip;
+    };
+    return !prefers_it(address) && std::ranges::any_of(addresses_, prefers_it);
+}
+
 template <class Visit>
 void NodePorts::each_port(const schema::AllocatedResources& resources, Visit visit) const {
     for (const auto& port : resources.shared().ports()) {
@@ -184,7 +207,7 @@ Result<NodePorts::Offer> NodePorts::offer_static(const schema::NetworkResource& 
         const bool shared = port.ignore_collision();
         const auto usable = [&](const Address* address) {
             return shared ||
-                   (is_free(address->ip, port.value()) &&
+                   (can_offer(*address, port.value()) &&
                     std::none_of(offer.begin(), offer.end(), [&](const auto& given) {
                         return given.value() == port.value() && given.host_ip() == address->ip;
                     }));
@@ -207,12 +230,12 @@ Result<void> NodePorts::offers_static(const schema::NetworkResource& ask) const 
     return {};
 }
 
-std::int32_t NodePorts::pick_dynamic(const std::string& ip, Prng& prng,
+std::int32_t NodePorts::pick_dynamic(const Address& address, Prng& prng,
                                      const std::vector<std::int32_t>& offered) const {
     if (dynamic_max_ <= dynamic_min_) return 0;
     const auto width = static_cast<std::uint64_t>(dynamic_max_ - dynamic_min_);
     const auto usable = [&](std::int32_t port) {
-        return is_free(ip, port) && !contains(offered, port);
+        return can_offer(address, port) && !contains(offered, port);
     };
     for (int draw = 0; draw < draws_max; ++draw) {
         const auto port = dynamic_min_ + static_cast<std::int32_t>(prng.below(width));
@@ -236,7 +259,7 @@ Result<std::vector<schema::PortMapping>> NodePorts::offer(const schema::NetworkR
     for (const auto& port : ask.dynamic_ports()) {
         std::int32_t value = 0;
         for (const Address* address : addresses_of(port.host_network())) {
-            value = pick_dynamic(address->ip, prng, offered);
+            value = pick_dynamic(*address, prng, offered);
             if (value == 0) continue;
             offer.push_back(mapping(port.label(), value, port.to(), address->ip, false));
             break;

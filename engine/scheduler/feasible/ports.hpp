@@ -60,9 +60,11 @@ private:
     void each_port(const schema::AllocatedResources& resources, Visit visit) const;
     void reserve(const std::string& ip, std::string_view list);
     [[nodiscard]] bool is_free(const std::string& ip, std::int32_t port) const;
+    [[nodiscard]] bool can_offer(const Address& address, std::int32_t port) const;
+    [[nodiscard]] bool belongs_elsewhere(const Address& address) const;
     [[nodiscard]] std::vector<const Address*> addresses_of(const std::string& host_network) const;
     [[nodiscard]] Result<Offer> offer_static(const schema::NetworkResource& ask) const;
-    [[nodiscard]] std::int32_t pick_dynamic(const std::string& ip, Prng& prng,
+    [[nodiscard]] std::int32_t pick_dynamic(const Address& address, Prng& prng,
                                             const std::vector<std::int32_t>& offered) const;
 
     std::vector<Address> addresses_;

@@ -118,6 +118,47 @@ TEST(Ports, of_one_network_are_taken_on_its_first_address_that_is_free) {
     EXPECT_TRUE(ports.offer(ask, prng)) << "it does not mind who else is there";
 }
 
+schema::AllocatedResources holding_on(const std::string& ip, int value) {
+    schema::PortMapping port;
+    port.set_host_ip(ip);
+    port.set_value(value);
+    return holding({port});
+}
+
+TEST(Ports, on_one_address_are_taken_on_the_others_of_their_network) {
+    for (const auto& [network, second] :
+         {std::pair{"default", "fd00::1"}, {"default", "10.0.0.2"}, {"public", "fd00::1"}}) {
+        auto node = make_node(1);
+        add_address(node, network, "10.0.0.1");
+        add_address(node, network, second);
+        node.mutable_node_resources()->set_min_dynamic_port(80);
+        node.mutable_node_resources()->set_max_dynamic_port(81);
+        schema::NetworkResource fixed, any;
+        ask_static(fixed, 80, network);
+        any.add_dynamic_ports()->set_host_network(network);
+        Prng prng{1};
+        for (const auto& [held, other] : {std::pair{"10.0.0.1", second}, {second, "10.0.0.1"}}) {
+            NodePorts ports{node};
+            ports.add(holding_on(held, 80));
+            EXPECT_FALSE(ports.offers_static(fixed)) << network << " " << held;
+            EXPECT_FALSE(ports.offer(any, prng)) << network << " " << held;
+            EXPECT_TRUE(ports.add(holding_on(other, 80))) << "what an earlier release placed stays";
+        }
+    }
+}
+
+TEST(Ports, of_a_network_for_ipv6_leave_the_default_network_its_own) {
+    auto node = make_node(1);
+    add_address(node, "default", "10.0.0.1");
+    add_address(node, "default", "fd00::1");
+    add_address(node, "six", "fd00::1");
+    NodePorts ports{node};
+    ports.add(holding_on("fd00::1", 80));
+    schema::NetworkResource ask;
+    ask_static(ask, 80);
+    EXPECT_TRUE(ports.offers_static(ask));
+}
+
 TEST(Ports, that_one_group_asks_for_twice_are_given_on_two_addresses_or_not_at_all) {
     schema::NetworkResource ask;
     ask_static(ask, 80);
