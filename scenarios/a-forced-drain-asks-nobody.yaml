@@ -1,5 +1,6 @@
 # A node is emptied at once, whatever its jobs allow: the service moves as a whole, and batch tasks are
-# stopped for good. The leader dies at that moment, and its successor leaves nothing behind.
+# stopped and find no other node.
+# The leader dies at that moment, and its successor leaves nothing behind.
 format: sim/1
 name: a-forced-drain-asks-nobody
 

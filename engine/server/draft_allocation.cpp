@@ -118,15 +118,25 @@ void keep_newer_tasks(schema::Allocation& report, const state::AllocationRow& ro
     report.mutable_task_states()->Assign(stored.begin(), stored.end());
 }
 
+// A drain marks sysbatch work as `alloc stop` does, but it leaves the node ineligible.
+bool was_drained(const state::StateView& view, const state::AllocationRow& row) {
+    const auto transition = row.body.desired_transition();
+    if (row.job->type() == "batch") return transition.migrate_disable_placement();
+    return transition.migrate() && view.node(row.node_id)->scheduling_eligibility() == "ineligible";
+}
+
 // "complete" would count as done. Agents before 0.4.0 report it after stop_on_client_after, and
-// any agent does after a stop that a restored snapshot does not contain.
-void fail_interrupted_work(schema::Allocation& report, const state::AllocationRow& row) {
+// any agent does after a drain, or a stop that a restored snapshot does not contain.
+void fail_interrupted_work(const state::StateView& view, schema::Allocation& report,
+                           const state::AllocationRow& row) {
     const bool runs_to_completion = row.job->type() == "batch" || row.job->type() == "sysbatch";
     if (!runs_to_completion || report.client_status() != "complete") return;
-    if (row.server_terminal() || row.client_status == state::ClientStatus::complete) return;
     if (!schema::has_interrupted_task(report.task_states())) return;
-    report.set_client_status("failed");
-    report.set_client_description("Tasks were stopped before they had finished");
+    const bool by_drain = was_drained(view, row);
+    report.set_client_description(by_drain ? "A drain stopped the tasks before they had finished"
+                                           : "Tasks were stopped before they had finished");
+    if (row.client_status == state::ClientStatus::complete) return;
+    if (by_drain || !row.server_terminal()) report.set_client_status("failed");
 }
 
 // The report as it goes to the log; none where it has no effect. `timed_out` makes an agent that
@@ -142,7 +152,7 @@ Result<std::optional<schema::Allocation>> checked_report(const DraftContext& con
                                          " is outdated: the servers have a later one; pull the "
                                          "node's allocations and report again");
     }
-    fail_interrupted_work(report, row);
+    fail_interrupted_work(context.view, report, row);
     if (state::has_final_status(row) && report.client_status() != row.body.client_status()) {
         return std::nullopt;
     }

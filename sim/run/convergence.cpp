@@ -154,11 +154,11 @@ Halt halt_of(const state::DeploymentPtr& deployment) {
     return halt;
 }
 
-// It has failed as often as its job bears, or it is batch work that a drain has cut short.
+// It has failed as often as its job bears.
 bool was_given_up(const state::AllocationRow& row) {
-    if (row.body.desired_transition().migrate_disable_placement())
-        return row.client_terminal() && row.client_status != state::ClientStatus::complete;
-    if (row.client_status != state::ClientStatus::failed || row.server_terminal()) return false;
+    if (row.client_status != state::ClientStatus::failed) return false;
+    if (row.server_terminal() && !row.body.desired_transition().migrate_disable_placement())
+        return false;
     const auto& policy = row.job->task_groups(0).reschedule_policy();
     return !policy.unlimited() && row.body.next_allocation().empty() &&
            row.body.reschedule_tracker().events_size() >= policy.attempts();

@@ -6,6 +6,7 @@
 #include "engine/cron/schedule.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
+#include "engine/schema/disconnect.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
@@ -58,9 +59,12 @@ bool awaits_operator(const schema::Deployment& deployment) {
 
 // The allocation has ended, and the job's own rules say that nothing replaces it.
 bool is_final(const state::AllocationRow& row) {
-    if (row.job->type() == "sysbatch" || row.body.desired_transition().migrate_disable_placement())
-        return true;
+    if (row.job->type() == "sysbatch") return true;
     if (row.client_status == ClientStatus::complete) return row.job->type() == "batch";
+    // Drained work that must not be replaced waits for its node's report.
+    if (row.client_status == ClientStatus::lost &&
+        row.body.desired_transition().migrate_disable_placement())
+        return !schema::replaces_unknown(*group_named(*row.job, row.body.task_group()));
     if (row.client_status != ClientStatus::failed) return false;
     if (row.job->type() == "system") return false;
     const auto& policy = group_named(*row.job, row.body.task_group())->reschedule_policy();
@@ -166,7 +170,8 @@ private:
         });
     }
 
-    // A drain does not replace batch work. A later evaluation may run it for a newer version.
+    // Drained batch work may have no reschedule attempt left. A later evaluation may run it for a
+    // newer version.
     [[nodiscard]] bool has_drained_older_work() const {
         return job_.type() == "batch" && std::ranges::any_of(rows_, [&](const auto& row) {
                    return row->body.desired_transition().migrate() &&

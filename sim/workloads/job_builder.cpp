@@ -132,6 +132,8 @@ void fill_policies(schema::Job& job, const JobLoad& load) {
         restart->set_interval(Duration{std::chrono::minutes{1}}.count());
         restart->set_mode("fail");
     }
+    if (load.type == "batch" && !load.reschedules)
+        group.mutable_reschedule_policy()->set_attempts(0);
     if (load.type != "service" && load.type != "system") return;
     schema::UpdateStrategy* update = job.mutable_update();
     update->set_max_parallel(static_cast<std::int32_t>(load.max_parallel));

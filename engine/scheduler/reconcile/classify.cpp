@@ -23,10 +23,11 @@ using state::DesiredStatus;
 constexpr Duration reschedule_window = std::chrono::seconds{1};
 
 AllocationSet Classes::* class_of_stopped(const state::AllocationRow& row) {
-    // A batch allocation that was drained keeps its slot: it is not to run again.
+    // A batch allocation that was drained keeps its slot until it is rescheduled or lost.
     // One that was preempted before the drain has passed the slot to its replacement.
+    const bool is_lost = row.client_status == ClientStatus::lost && replaced_on_disconnect(row);
     const bool keeps_slot = row.body.desired_transition().migrate_disable_placement() &&
-                            row.body.next_allocation().empty();
+                            row.body.next_allocation().empty() && !is_lost;
     return keeps_slot ? &Classes::untainted : &Classes::ignore;
 }
 
@@ -56,7 +57,12 @@ AllocationSet Classes::* class_of(const state::AllocationRow& row, const Tainted
     if (reconnect && failed && row.desired_status == DesiredStatus::run) {
         return &Classes::reconnecting;
     }
-    if (row.server_terminal() && !reconnect) return class_of_stopped(row);
+    // A node that is down will not report whether the drain has interrupted this batch work.
+    if (is_cut_off(row, tainted) && row.body.desired_transition().migrate_disable_placement() &&
+        row.body.next_allocation().empty() && replaced_on_disconnect(row)) {
+        return &Classes::lost;
+    }
+    if (row.server_terminal() && (!reconnect || failed_in_drain(row))) return class_of_stopped(row);
     if (row.terminal() && !reconnect) {
         return is_canary(row) && should_migrate(row) ? &Classes::migrate : &Classes::untainted;
     }
@@ -85,6 +91,7 @@ AllocationSet Classes::* class_of(const state::AllocationRow& row, const Tainted
 enum class Filter : std::uint8_t { keep, drop, consider };
 
 Filter filter_batch(const state::AllocationRow& row) {
+    if (failed_in_drain(row)) return Filter::consider;
     const auto transition = row.body.desired_transition();
     if (transition.migrate_disable_placement()) {
         SOMETIMES("scheduler.drained_batch_not_replaced");

@@ -89,7 +89,8 @@ std::optional<RescheduleTime> next_reschedule_from(const state::AllocationRow& r
 }
 
 std::optional<RescheduleTime> next_reschedule(const state::AllocationRow& row) {
-    if (row.desired_status == state::DesiredStatus::stop && !last_reschedule_failed(row)) {
+    if (row.desired_status == state::DesiredStatus::stop && !last_reschedule_failed(row) &&
+        !failed_in_drain(row)) {
         return std::nullopt;
     }
     // A batch allocation that somebody asked to be placed anew need not have failed.
@@ -100,6 +101,11 @@ std::optional<RescheduleTime> next_reschedule(const state::AllocationRow& row) {
         return std::nullopt;
     }
     return next_reschedule_from(row, fail_time_of(row));
+}
+
+bool failed_in_drain(const state::AllocationRow& row) {
+    return row.client_status == state::ClientStatus::failed &&
+           row.body.desired_transition().migrate_disable_placement();
 }
 
 bool last_reschedule_failed(const state::AllocationRow& row) {

@@ -45,4 +45,8 @@ struct RescheduleTime {
 // Since when it is unknown, by its own record of states; none where it is not.
 [[nodiscard]] std::optional<WallTime> last_unknown(const state::AllocationRow& row);
 
+// Batch work that a drain's deadline has ended. Its reschedule policy applies although it is
+// stopped.
+[[nodiscard]] bool failed_in_drain(const state::AllocationRow& row);
+
 }  // namespace drover::scheduler

@@ -49,6 +49,10 @@ Bucket expected(const Case& one) {
     const bool usable = one.node == "fine" || one.node == "initializing" || one.node == "draining";
     const std::pair<bool, Bucket> rules[]{
         {returns && !stopped && one.client == "failed", &Classes::reconnecting},
+        {one.keeps_slot && one.replaced && !ended && (one.node == "down" || one.node == "gone"),
+         &Classes::lost},
+        {stopped && one.keeps_slot && one.replaced && one.client == "lost", &Classes::ignore},
+        {stopped && one.keeps_slot && one.client == "failed", &Classes::untainted},
         {stopped && !returns && one.keeps_slot, &Classes::untainted},
         {stopped && !returns, &Classes::ignore},
         {ended && !returns && one.canary && one.migrates, &Classes::migrate},

@@ -408,7 +408,7 @@ TEST(Batch, only_what_did_not_complete_is_run_again) {
     harness.run(make_job("sum", 3, "batch"));
     harness.run_all("sum");
     harness.report(harness.named("sum", "sum.web[0]"), "complete");
-    // Its drain ended with this one unfinished, and nobody wants it run elsewhere.
+    // Its drain ended with this one unfinished, and its node is lost before it reports the end.
     harness.transition(harness.named("sum", "sum.web[1]"), [](auto& one) {
         one.set_migrate(true);
         one.set_migrate_disable_placement(true);
@@ -417,8 +417,8 @@ TEST(Batch, only_what_did_not_complete_is_run_again) {
     harness.add(make_node(2));
     harness.set_status(1, "down");
     harness.evaluate("sum", "batch");
-    EXPECT_EQ(names(harness.live("sum")), (std::set<std::string>{"sum.web[2]"}));
-    EXPECT_EQ(harness.live("sum").size(), 1U);
+    EXPECT_EQ(names(harness.live("sum")), (std::set<std::string>{"sum.web[1]", "sum.web[2]"}));
+    EXPECT_EQ(harness.live("sum").size(), 2U);
 }
 
 TEST(Batch, a_new_version_runs_again) {
