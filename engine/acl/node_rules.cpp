@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/acl/rules.hpp"
+#include "engine/state/group_index.hpp"
 
 namespace drover::acl {
 namespace {
@@ -61,7 +62,8 @@ private:
             case Query::kNode:
                 return is_itself(query.node()) || inherits_from_node(state::to_uuid(query.node()));
             case Query::kAllocation:
-                return (stored_ && holds(query.allocation())) || inherits(query.allocation());
+                return (stored_ && holds(query.allocation())) || inherits(query.allocation()) ||
+                       has_data_for(query.allocation());
             case Query::kCheckAccess:
                 return query.check_access().need() == "take-data" &&
                        inherits(query.check_access().allocation_id());
@@ -89,6 +91,17 @@ private:
                std::ranges::any_of(access_.view.allocations_on(own_), [&](const auto& replacement) {
                    return replacement->body.previous_allocation() == allocation;
                });
+    }
+
+    // The node keeps an ephemeral disk until it sees that the replacement has fetched it.
+    [[nodiscard]] bool has_data_for(const std::string& replacement) const {
+        const auto row = access_.view.allocation(state::to_uuid(replacement));
+        if (!stored_ || !row || row->client_status != state::ClientStatus::pending) return false;
+        const auto before =
+            access_.view.allocation(state::to_uuid(row->body.previous_allocation()));
+        const auto* const group = state::indexed_group(row->job, row->body.task_group());
+        return before && before->node_id == own_ && group != nullptr &&
+               group->ephemeral_disk().migrate();
     }
 
     [[nodiscard]] bool inherits_from_node(const Uuid& node) const {

@@ -142,6 +142,11 @@ void Client::Core::update(AllocationRunner& runner, const schema::Allocation& al
 }
 
 void Client::Core::add(const schema::Allocation& allocation, SharedJobPtr job, Turn& turn) {
+    if (const auto result = finished_.report_for(allocation, job, turn.wall)) {
+        const Uuid id = *Uuid::from_raw(allocation.id());
+        refused_.insert(id);
+        return reports_.offer(id, *result, turn.now);
+    }
     if (const std::string problem = disk_problem();
         !problem.empty() && allocation.desired_status() == "run") {
         return refuse(allocation, problem, turn);

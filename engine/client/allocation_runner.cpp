@@ -259,8 +259,7 @@ void AllocationRunner::settle(bool clear, Turn& turn) {
         // What was never set up has nothing to clean up after.
         if (ground_ != Ground::built && ground_ != Ground::renewing) kill_poststop_ = true;
     }
-    const auto limit = run_limit();
-    if (limit && turn.wall >= *limit && !ran_too_long_ && !all_tasks_dead()) {
+    if (const auto end = end_of_run(); end && turn.now >= *end) {
         SOMETIMES("client.run_limit_exceeded");
         ran_too_long_ = true;
         kill_poststop_ = true;
@@ -509,17 +508,18 @@ void AllocationRunner::dismantle(Turn& turn) {
     gone_ = true;
 }
 
-std::optional<WallTime> AllocationRunner::run_limit() const {
-    const auto& group = assignment_.group();
-    if (!assignment_.runs_to_completion() || group.max_run_duration() <= 0) return std::nullopt;
-    const std::int64_t created = std::max<std::int64_t>(assignment_.allocation()->create_time(), 0);
-    if (group.max_run_duration() > INT64_MAX - created) return std::nullopt;
-    return WallTime{created + group.max_run_duration()};
+// max_run_duration is elapsed time since the first start of a task, so waits do not count.
+std::optional<Instant> AllocationRunner::end_of_run() const {
+    std::optional<Instant> began;
+    for (const auto& [name, task] : tasks_) began = earlier(began, task.first_start());
+    if (!began || ran_too_long_ || all_tasks_dead()) return std::nullopt;
+    const Duration limit{assignment_.group().max_run_duration()};
+    return limit > Duration{} ? std::optional{after(*began, limit)} : std::nullopt;
 }
 
 std::optional<Instant> AllocationRunner::deadline() const {
     if (gone_) return std::nullopt;
-    std::optional<Instant> next;
+    std::optional<Instant> next = end_of_run();
     if (ground_ != Ground::renewing && !awaits_volumes_) {
         for (const auto& [name, task] : tasks_) next = earlier(next, task.deadline());
     }
@@ -533,13 +533,7 @@ std::optional<Instant> AllocationRunner::deadline() const {
 }
 
 bool AllocationRunner::is_bounded() const {
-    return run_limit() || schema::stop_on_client_after(assignment_.group());
-}
-
-std::optional<Instant> AllocationRunner::end_of_run(Instant now, WallTime wall) const {
-    const auto limit = run_limit();
-    if (gone_ || !limit || ran_too_long_ || all_tasks_dead()) return std::nullopt;
-    return after(now, std::max(*limit - wall, Duration{}));
+    return schema::stop_on_client_after(assignment_.group()).has_value();
 }
 
 bool AllocationRunner::take_news() {

@@ -103,9 +103,8 @@ public:
     void settle(bool clear, Turn& turn);
     // Changes only when something happens to it.
     [[nodiscard]] std::optional<Instant> deadline() const;
-    // Where its group bounds how long it may run, or be out of reach of servers.
+    // Where its group bounds how long it may be out of reach of servers.
     [[nodiscard]] bool is_bounded() const;
-    [[nodiscard]] std::optional<Instant> end_of_run(Instant now, WallTime wall) const;
 
     [[nodiscard]] const Assignment& assignment() const { return assignment_; }
     [[nodiscard]] bool all_tasks_dead() const;
@@ -156,7 +155,7 @@ private:
     [[nodiscard]] Result<TaskRunner*> find_running(const std::string& task);
     [[nodiscard]] std::vector<TaskFacts> facts() const;
     [[nodiscard]] bool any_process() const;
-    [[nodiscard]] std::optional<WallTime> run_limit() const;
+    [[nodiscard]] std::optional<Instant> end_of_run() const;
     void ask_for_ground(Turn& turn);
     void end_network(Turn& turn);
     StateWriteId save(Turn& turn);

@@ -45,11 +45,11 @@ Client::Core::Core(std::shared_ptr<const Config> config,
                    const records::Stored& stored, Instant now, Prng prng)
     : config_{std::move(config)},
       prng_{prng},
-      now_{now},
       stored_contact_{agent_record_in(durable).last_contact_ns()},
       journal_{durable},
       registration_{now},
       ownership_{agent_record_in(durable)},
+      finished_{agent_record_in(durable)},
       levels_{stored.format > records::format_without_jobs},
       watch_{now},
       reports_{now},
@@ -79,8 +79,6 @@ AllocationRunner& Client::Core::restore_runner(const records::StoredAllocation& 
 
 void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& inputs,
                         std::vector<Effect>& effects) {
-    now_ = now;
-    wall_ = wall;
     for (const auto& input : inputs) {
         if (const auto* changed = std::get_if<NodeChanged>(&input)) take_over(*changed);
     }
@@ -110,6 +108,7 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     }
     data_moves_.advance(registration_.registered(), post_, turn);
     tell_of_data_moves(turn);
+    if (handovers_.advance(post_, turn)) bound_ended(turn);
     if (config_->runs_setup_steps) identity_.advance(turn);
     collect_requested(turn);
     touch_due(turn);
@@ -118,6 +117,7 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     settle(turn);
     probe_due(turn);
     settle(turn);
+    if (finished_.take_change()) store_agent(turn);
     answer_garbage_requests(turn);
     volumes_.advance(post_, turn);
     advance_plugins(had_lease, turn);
@@ -150,6 +150,7 @@ void Client::Core::store_agent(Turn& turn) {
     agent.set_node_id(config_->node->id());
     agent.set_last_contact_ns(stored_contact_.value());
     ownership_.store(agent);
+    finished_.store(agent);
     csi_.mounts().store(agent);
     csi_.mounts().stored_by(journal_.put(
         records::agent_key(), std::make_shared<const std::string>(agent.SerializeAsString())));
@@ -194,6 +195,7 @@ std::optional<Instant> Client::Core::next_deadline() const {
         next = earlier(next, reports_.deadline(*config_));
     }
     next = earlier(next, data_moves_.deadline(registration_.registered()));
+    next = earlier(next, handovers_.deadline());
     next = earlier(next, deadlines_.next());
     next = earlier(next, probes_.next());
     next = earlier(next, identity_.deadline());
@@ -203,7 +205,6 @@ std::optional<Instant> Client::Core::next_deadline() const {
     if (!garbage_requests_.empty()) next = earlier(next, garbage_requests_.front().deadline);
     for (const Uuid& id : bounded_) {
         const AllocationRunner& runner = runners_.at(id);
-        next = earlier(next, runner.end_of_run(now_, wall_));
         next = earlier(next, reach_limit(runner));
     }
     return next;
@@ -258,6 +259,7 @@ void Client::Core::on(const ResponseReceived& news, Turn& turn) {
         return;
     }
     if (data_moves_.on(news, turn) || volumes_.on(news, turn)) return;
+    if (handovers_.on(news, turn)) return;
     if (csi_.on_report_ended(news.ticket, !news.response->has_failure(), turn)) return;
     switch (watch_.on(news, turn)) {
         case AllocationWatch::Outcome::list:
@@ -295,6 +297,7 @@ void Client::Core::on(const ResponseReceived& news, Turn& turn) {
 void Client::Core::on(const RequestFailed& news, Turn& turn) {
     if (registration_.on(news, turn) || watch_.on(news, turn) || levels_.on(news, turn)) return;
     if (data_moves_.on(news, turn) || volumes_.on(news, turn)) return;
+    if (handovers_.on(news, turn)) return;
     if (csi_.on_report_ended(news.ticket, false, turn)) return;
     reports_.on(news, turn);
 }
@@ -442,8 +445,6 @@ void Client::Core::touch_due(Turn& turn) {
             runner.stop_out_of_reach(turn);
             touched_.insert(id);
         }
-        const auto due = runner.end_of_run(turn.now, turn.wall);
-        if (due && turn.now >= *due) touched_.insert(id);
     }
 }
 
@@ -531,11 +532,14 @@ void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
         if (runner->second.take_news()) {
             reports_.offer(runner->first, runner->second.report(), turn.now);
         }
+        handovers_.observe(runner->second, turn);
         runner->second.rest_if_idle();
         return;
     }
     if (listed_.contains(runner->first)) collected_.insert(runner->first);
     data_moves_.forget(runner->first, turn);
+    handovers_.forget(runner->first);
+    finished_.remember(runner->second);
     reports_.withdraw(runner->first);
     volumes_.remove_user(runner->first);
     jobs_.release(runner->second.assignment().job(), turn);

@@ -13,9 +13,11 @@
 #include "engine/client/allocation_watch.hpp"
 #include "engine/client/client.hpp"
 #include "engine/client/csi.hpp"
+#include "engine/client/data_handovers.hpp"
 #include "engine/client/data_migrations.hpp"
 #include "engine/client/deadlines.hpp"
 #include "engine/client/feature_level_watch.hpp"
+#include "engine/client/finished_work.hpp"
 #include "engine/client/host_volumes.hpp"
 #include "engine/client/job_store.hpp"
 #include "engine/client/node_identity.hpp"
@@ -140,8 +142,6 @@ private:
 
     std::shared_ptr<const Config> config_;
     Prng prng_;
-    Instant now_;
-    WallTime wall_;
     bool begun_{};
     WallTime stored_contact_;  // 0 while no live allocation has stop_on_client_after
 
@@ -149,10 +149,12 @@ private:
     Post post_;
     NodeRegistration registration_;
     Ownership ownership_;
+    FinishedWork finished_;
     FeatureLevelWatch levels_;
     AllocationWatch watch_;
     ReportBatch reports_;
     DataMigrations data_moves_;
+    DataHandovers handovers_;
     Cleanups cleanups_;
     NodeIdentity identity_;
     HostVolumes volumes_;
@@ -165,8 +167,8 @@ private:
     std::size_t starting_bytes_{};
     Deadlines deadlines_;     // of the runners themselves
     Deadlines probes_;        // of their checks
-    std::set<Uuid> bounded_;  // runners that are to end also by the clock, or for want of servers
-    std::set<Uuid> refused_;  // told to have failed; never tried again
+    std::set<Uuid> bounded_;  // runners that are to end for want of servers
+    std::set<Uuid> refused_;  // told to have ended; never tried again
     std::set<Uuid> listed_;   // what the servers have for this node
     // Removed since the last list. The next list may predate their end, and must not start them.
     std::set<Uuid> collected_;

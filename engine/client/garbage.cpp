@@ -38,7 +38,7 @@ std::vector<Uuid> Client::Core::ended() const {
     std::map<Uuid, std::int64_t> candidates;
     for (const auto& [id, runner] : runners_) {
         if (!runner.all_tasks_dead() || runner.is_removed() || runner.is_orphaned()) continue;
-        if (reports_.is_told(id))
+        if (reports_.is_told(id) && !handovers_.holds(id))
             candidates.emplace_hint(candidates.end(), id, runner.finished_at());
     }
     for (const auto& [id, runner] : runners_) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/base/duration.hpp"
+#include "engine/client/data_handovers.hpp"
 #include "engine/schema/failure.hpp"
 #include "engine/schema/request.pb.h"
 
@@ -20,6 +21,22 @@ bool is_stopping(const schema::Allocation& allocation) {
            (allocation.desired_status() != "run" || allocation.desired_transition().migrate());
 }
 
+std::vector<Uuid> replacements_with_data(const schema::AllocationList& list) {
+    std::vector<Uuid> replacements;
+    for (const schema::Allocation& allocation : list.allocations()) {
+        const auto migrates = [&](const schema::Job& job) {
+            return job.namespace_() == allocation.namespace_() && job.id() == allocation.job_id() &&
+                   std::ranges::any_of(job.task_groups(), [&](const schema::TaskGroup& group) {
+                       return group.name() == allocation.task_group() &&
+                              group.ephemeral_disk().migrate();
+                   });
+        };
+        const auto next = Uuid::from_raw(allocation.next_allocation());
+        if (next && std::ranges::any_of(list.jobs(), migrates)) replacements.push_back(*next);
+    }
+    return replacements;
+}
+
 }  // namespace
 
 schema::Request SelfDrain::request() const {
@@ -27,6 +44,8 @@ schema::Request SelfDrain::request() const {
     request.set_namespace_("*");
     if (phase_ == Phase::draining) request.mutable_query()->set_node(node_.raw());
     if (phase_ == Phase::stopping) request.mutable_query()->set_node_allocations(node_.raw());
+    if (phase_ == Phase::migrating)
+        request.mutable_query()->set_allocation(replacements_.back().raw());
     if (phase_ != Phase::starting) return request;
     auto& update = *request.mutable_update_node_drain();
     update.set_node_id(node_.raw());
@@ -42,8 +61,12 @@ schema::Request SelfDrain::request() const {
 // tasks have stopped.
 Duration SelfDrain::answered(Instant now, const schema::Response* response) {
     if (response == nullptr) return retry(now, {Errc::timed_out, "no server answers"});
-    if (response->has_failure()) return retry(now, error_in(*response));
-    if (phase_ == Phase::starting) {
+    if (phase_ == Phase::migrating) {
+        if (replacement_awaits_data(*response).value_or(true)) return retry(now, {});
+        replacements_.pop_back();
+    } else if (response->has_failure()) {
+        return retry(now, error_in(*response));
+    } else if (phase_ == Phase::starting) {
         phase_ = Phase::draining;
         since_ = now;
     } else if (phase_ == Phase::draining) {
@@ -52,8 +75,10 @@ Duration SelfDrain::answered(Instant now, const schema::Response* response) {
     } else {
         if (std::ranges::any_of(response->allocations().allocations(), is_stopping))
             return retry(now, {});
-        outcome_.emplace();
+        replacements_ = replacements_with_data(response->allocations());
+        phase_ = Phase::migrating;
     }
+    if (phase_ == Phase::migrating && replacements_.empty()) outcome_.emplace();
     return {};
 }
 
@@ -66,7 +91,7 @@ Duration SelfDrain::retry(Instant now, const Error& error) {
         outcome_.emplace(fail(Errc::timed_out, "the drain did not finish within its deadline of " +
                                                    duration_text(deadline)));
     }
-    if (has_started()) phase_ = Phase::draining;
+    if (phase_ == Phase::stopping) phase_ = Phase::draining;
     return outcome_ ? Duration{} : drain_poll_interval;
 }
 

@@ -1,9 +1,11 @@
 // Drains a node's own allocations before its agent leaves (`client.drain_on_shutdown`). The node
 // only requests the drain and polls until it is complete; the servers decide what moves and when.
+// The agent also stays until the replacements have fetched their ephemeral disks from it.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
@@ -35,12 +37,12 @@ public:
     // `response` is null after a timeout. Returns the pause before the next request.
     [[nodiscard]] Duration answered(Instant now, const schema::Response* response);
     [[nodiscard]] bool has_started() const { return phase_ != Phase::starting; }
-    // An error means that no server accepted the drain, or that tasks still ran five seconds after
-    // the deadline.
+    // An error means that no server accepted the drain, or that tasks still ran or data was still
+    // being migrated five seconds after the deadline.
     [[nodiscard]] const std::optional<Result<void>>& outcome() const { return outcome_; }
 
 private:
-    enum class Phase : std::uint8_t { starting, draining, stopping };
+    enum class Phase : std::uint8_t { starting, draining, stopping, migrating };
 
     [[nodiscard]] Duration retry(Instant now, const Error& error);
 
@@ -48,6 +50,7 @@ private:
     ShutdownDrain settings_;
     Phase phase_ = Phase::starting;
     Instant since_;  // the first request, and then the start of the drain
+    std::vector<Uuid> replacements_;  // they may still fetch data from this node
     std::optional<Result<void>> outcome_;
 };
 

@@ -85,6 +85,10 @@ TaskRunner::TaskRunner(const Assignment& assignment, std::string name, const Rec
         handle_attempt_ = record.handle_attempt();
     }
     if (record.has_network()) network_ = std::make_shared<schema::DriverNetwork>(record.network());
+    // The monotonic clock outlives the agent. A reboot resets it, which can only shorten the time
+    // that has passed since the start.
+    if (record.has_first_start_ns())
+        first_start_ = std::min(now, Instant{Duration{record.first_start_ns()}});
     restart_asked_ = stage_ == Record::STARTED && events::awaits_restart(state());
     setup_failed_ = stage_ == Record::STARTED && events::awaits_failure(state());
     if (setup_failed_) kill_ = ShutdownDelay::skip;
@@ -118,6 +122,9 @@ bool TaskRunner::finished() const {
 }
 
 void TaskRunner::recover(const Assignment& assignment, Turn& turn) {
+    // Releases before 0.5.0 stored only the wall time of the latest start.
+    if (!first_start_ && assignment.runs_to_completion() && state().started_at() > 0)
+        first_start_ = turn.now - std::max(turn.wall - WallTime{state().started_at()}, Duration{});
     if (stage_ == Record::STARTED && handle_) {
         phase_ = Recovering{};
         RecoverTask asked{key(), *handle_, assignment.task(name_)};
@@ -213,6 +220,7 @@ void TaskRunner::on(const TaskStarted& news, const Assignment& assignment, Turn&
     phase_ = Running{};
     edit().set_state("running");
     edit().set_started_at(turn.wall.value());
+    if (!first_start_ && assignment.runs_to_completion()) first_start_ = turn.now;
     events::append(edit(), events::started(), turn.wall, turn.config.task_events_max);
     save(Record::STARTED, turn);
     if (early_exit) {
@@ -555,6 +563,7 @@ StateWriteId TaskRunner::save(Record::Stage stage, Turn& turn) {
     Record record;
     record.set_stage(stage);
     record.set_attempt(attempt_);
+    if (first_start_) record.set_first_start_ns(first_start_->time_since_epoch().count());
     if (handle_) {
         record.set_driver(handle_->driver);
         record.set_handle(handle_->opaque);

@@ -40,6 +40,8 @@ public:
     // Grows with every change of the state.
     [[nodiscard]] std::uint64_t revision() const { return revision_; }
     [[nodiscard]] std::uint64_t attempt() const { return attempt_; }
+    // Only batch tasks have it, once a process of theirs has run.
+    [[nodiscard]] std::optional<Instant> first_start() const { return first_start_; }
     // Between an asked-for start and its reported end.
     [[nodiscard]] bool process_expected() const;
     [[nodiscard]] bool is_dead() const { return is<Dead>(); }
@@ -191,6 +193,7 @@ private:
     bool leader_;
 
     std::uint64_t attempt_{};
+    std::optional<Instant> first_start_;
     // Of the latest attempt from Running on; of the one before while the latest is being started.
     std::optional<TaskHandle> handle_;
     std::optional<std::uint64_t> handle_attempt_;

@@ -22,11 +22,17 @@ void CompletionChecker::check(World& world, const state::StateView& view,
     }
     for (const Uuid& id : changed) {
         const auto row = view.allocation(id);
-        if (!row || row->client_status != state::ClientStatus::complete) continue;
+        if (!row || (row->job->type() != "batch" && row->job->type() != "sysbatch")) continue;
+        const Duration limit{group_named(*row->job, row->body.task_group())->max_run_duration()};
+        if (limit > Duration{} && (!limits_.contains(id) || limit < limits_.at(id)))
+            limits_[id] = limit;
+        if (row->client_status != state::ClientStatus::complete) continue;
         if (row->server_terminal() || row->body.create_index() <= checked_after_) continue;
-        if (row->job->type() != "batch" && row->job->type() != "sysbatch") continue;
-        if (world.nodes[nodes_.at(row->node_id)].has_exited_with_zero(id)) continue;
-        if (group_named(*row->job, row->body.task_group())->max_run_duration() > 0) continue;
+        const NodeProcess& node = world.nodes[nodes_.at(row->node_id)];
+        if (node.has_exited_with_zero(id)) continue;
+        const bool is_imported = row->body.create_index() <= world.imported_index();
+        if (limits_.contains(id) && (is_imported || node.has_run_for(world, id, limits_.at(id))))
+            continue;
         world.fail("complete", "allocation " + id.text() + " (" + std::string{row->body.name()} +
                                    ") is complete, but its task has never exited with 0");
     }

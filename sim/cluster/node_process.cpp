@@ -21,6 +21,7 @@ namespace {
 constexpr Duration directory_time = std::chrono::milliseconds{1};
 constexpr std::uint32_t gc_disk_percent = 80;   // the agent's default
 constexpr std::uint32_t completions_level = 4;  // of the first release that has them
+constexpr std::uint32_t elapsed_run_limit_level = 5;
 
 }  // namespace
 
@@ -74,6 +75,7 @@ Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
                                        prng_.stream("agent", agent_incarnation_))
             .map([](client::Client engine) { return Engine{std::move(engine)}; });
     }
+    if (level_of_release(release_) < elapsed_run_limit_level) had_wall_run_limits_ = true;
     const auto table = Releases::all().find(release_);
     if (!table) return tl::unexpected{table.error()};
     return ReleasedClient::create(**table, config, durable, now,

@@ -112,6 +112,9 @@ public:
     [[nodiscard]] bool has_exited_with_zero(const Uuid& allocation) const {
         return exited_with_zero_.contains(allocation);
     }
+    // Whether the allocation's first task started at least this long ago. Releases before 0.5.0
+    // count from the allocation's creation, so it is always true once the node has run one.
+    [[nodiscard]] bool has_run_for(const World& world, const Uuid& allocation, Duration time) const;
     [[nodiscard]] bool reports_services() const;  // its release has the catalogue
     // What the agent knew when it sent the latest report that the servers have taken.
     struct Confirmed {
@@ -289,6 +292,8 @@ private:
     std::map<client::TaskKey, Instant> destroyed_at_;
     std::set<client::TaskKey> failed_starts_;
     std::set<Uuid> exited_with_zero_;
+    std::map<Uuid, Instant> first_starts_;  // by the machine's monotonic clock
+    bool had_wall_run_limits_{};
     std::uint64_t next_task_{1};
     std::size_t running_{0};
     std::map<std::string, Instant> images_;  // by job, and when each is there

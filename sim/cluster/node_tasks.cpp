@@ -152,6 +152,7 @@ void NodeProcess::task_starts(World& world, const Order& order) {
         ++next_task_;
         ++running_;
         has_run_.insert(key.allocation);
+        first_starts_.try_emplace(key.allocation, world.now(world.endpoint_of_node(number_)));
         task->second.definition = order.task;
         world.census.add_tasks(task->second.job, 1);
         task->second.ready_at = world.now() + order.ready_after;
@@ -175,6 +176,12 @@ void NodeProcess::task_starts(World& world, const Order& order) {
     }
     tell(world, client::TaskStarted{key, {order.driver, handle_text(key)}});
     if (!task->second.running) tell(world, client::TaskExited{key, task->second.status});
+}
+
+bool NodeProcess::has_run_for(const World& world, const Uuid& allocation, Duration time) const {
+    const auto start = first_starts_.find(allocation);
+    const Instant now = world.now(world.endpoint_of_node(number_));
+    return had_wall_run_limits_ || (start != first_starts_.end() && now - start->second >= time);
 }
 
 std::optional<std::pair<Duration, int>> NodeProcess::own_end(World& world, const Order& order) {

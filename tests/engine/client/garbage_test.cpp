@@ -45,6 +45,48 @@ TEST(Garbage, the_limit_of_ended_allocations_holds_once_their_end_is_reported) {
     EXPECT_EQ(host.directories, (std::set<Uuid>{id_of(3), id_of(4), id_of(5)}));
 }
 
+// Ends an allocation with data to migrate, on a node that keeps no ended allocations.
+class GarbageWithData : public testing::Test {
+protected:
+    void SetUp() override {
+        host.config.ended_max = 0;
+        host.restart_agent();
+        JobSpec spec;
+        spec.migrate = spec.sticky = true;
+        host.place_and_run(1, spec);
+        host.want_stopped(1);
+        stopped = host.placed.at(id_of(1));
+        host.publish();
+    }
+    bool has_data_after(Duration time) {
+        host.advance(time);
+        return host.directories.contains(id_of(1));
+    }
+
+    ScriptedHost host;
+    schema::Allocation& stopped = host.elsewhere[id_of(1)];  // as the servers show it
+};
+
+TEST_F(GarbageWithData, goes_at_once_if_no_replacement_will_come) {
+    EXPECT_FALSE(has_data_after(seconds{2}));
+}
+
+TEST_F(GarbageWithData, waits_ten_minutes_for_a_replacement_to_be_placed) {
+    stopped.mutable_desired_transition()->set_migrate(true);
+    EXPECT_TRUE(has_data_after(minutes{9}));
+    EXPECT_FALSE(has_data_after(minutes{2}));
+}
+
+TEST_F(GarbageWithData, stays_until_the_replacement_builds_its_directory) {
+    stopped.set_next_allocation(id_of(2).raw());
+    schema::Allocation& replacement = host.elsewhere[id_of(2)];
+    replacement.set_desired_status("run");
+    replacement.set_client_status("pending");
+    EXPECT_TRUE(has_data_after(minutes{12}));
+    replacement.add_task_states()->add_events()->set_type("Task Setup");
+    EXPECT_FALSE(has_data_after(seconds{2}));
+}
+
 TEST(Garbage, sticky_data_stays_until_the_replacement_takes_it) {
     JobSpec spec;
     spec.sticky = true;

@@ -50,6 +50,32 @@ TEST(SelfDrain, gives_up_five_seconds_after_its_deadline) {
     EXPECT_EQ(outcome.error().message, "the drain did not finish within its deadline of 20s");
 }
 
+// The node's only allocation has ended, and its replacement is pending for 40 s.
+auto migrating_cluster(bool has_data) {
+    return [has_data](const schema::Request& request, Duration passed) {
+        schema::Response response;
+        if (request.query().has_node_allocations()) {
+            schema::AllocationList& list = *response.mutable_allocations();
+            list.add_allocations()->set_next_allocation(std::string(16, 'n'));
+            list.add_jobs()->add_task_groups()->mutable_ephemeral_disk()->set_migrate(has_data);
+        } else if (request.query().has_allocation()) {
+            schema::Allocation& replacement = *response.mutable_allocation();
+            replacement.set_desired_status("run");
+            replacement.set_client_status(passed < seconds{40} ? "pending" : "running");
+        }
+        return response;
+    };
+}
+
+TEST(SelfDrain, stays_until_its_data_has_been_fetched_or_the_deadline_passes) {
+    SelfDrain with_data{{}, {}, {}};
+    EXPECT_EQ(run_drain(with_data, migrating_cluster(true)), seconds{40});
+    SelfDrain without_data{{}, {}, {}};
+    EXPECT_EQ(run_drain(without_data, migrating_cluster(false)), seconds{0});
+    SelfDrain hurried{{}, {}, {.deadline = seconds{20}}};
+    EXPECT_EQ(run_drain(hurried, migrating_cluster(true)), seconds{26});
+}
+
 TEST(SelfDrain, outlasts_an_election_but_not_an_outage) {
     for (const Duration outage : {seconds{8}, seconds{60}}) {
         SelfDrain drain{{}, {}, {}};
