@@ -27,7 +27,7 @@ load:
   - job: {id: upgrade-probe-work, pool: upgrade-probe, priority: 1, type: batch, at: 6s, every: 9s}
 check: {imported_tasks: keep-running}
 )";
-// A rolling restart needs the new level, so the servers must refuse it until they have finalized.
+// The new level changes rolling restarts, so both releases must agree on them until it is reached.
 constexpr const char* probe_steps = R"(
 - {id: accept-probes, at: 3s, do: accept-jobs}
 - {id: probe, at: 12s, every: 4s, do: restart-job, job: upgrade-probe-api, optional: true}
