@@ -14,6 +14,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/state/budget_waits.hpp"
 #include "engine/state/future_times.hpp"
 #include "engine/state/group_index.hpp"
 
@@ -218,8 +219,9 @@ bool was_looked_at(const state::StateView& view, const state::JobKey& job, std::
     return false;
 }
 
-bool has_news(const state::StateView& view, const state::JobKey& job, const Rows& rows) {
-    std::uint64_t newest = 0;
+bool has_news(const state::StateView& view, const state::JobKey& job, const Rows& rows,
+              std::uint64_t budget_allowed_at) {
+    std::uint64_t newest = budget_allowed_at;
     for (const state::AllocationPtr& row : rows) {
         if (is_healthy(*row))
             newest = std::max(newest, row->body.deployment_status().modify_index());
@@ -284,6 +286,9 @@ void Deployments::changed(const state::Changes& changes) {
         if (!row->body.deployment_id().empty()) {
             dirty_.insert(state::to_uuid(row->body.deployment_id()));
         }
+        if (updating_.empty()) continue;
+        const auto update = updating_.find(state::job_of(*row));
+        if (update != updating_.end()) dirty_.insert(update->second);
     }
 }
 
@@ -325,6 +330,8 @@ std::vector<EntryPtr> Deployments::work(const state::StateView& applied, Moment 
         const state::DeploymentPtr deployment = applied.deployment(id);
         look_again(id, std::nullopt);
         if (!deployment || !is_active(*deployment)) {
+            const auto update = updating_.find(watches_[id].job);
+            if (update != updating_.end() && update->second == id) updating_.erase(update);
             watches_.erase(id);
             continue;
         }
@@ -347,6 +354,22 @@ std::vector<EntryPtr> Deployments::work(const state::StateView& applied, Moment 
         }
     }
     return entries;
+}
+
+// While a deployment waits for a drain or a restart, each step of these counts as its progress.
+void Deployments::note_awaited(const schema::Deployment& deployment, const Rows& users,
+                               Watch& watch, Instant now) {
+    std::vector<std::string> awaited;
+    for (const state::AllocationPtr& row : users) {
+        awaited.emplace_back(row->body.name());
+        if (row->job->type() == "system") awaited.back() += row->node_id.raw();
+    }
+    if (std::exchange(watch.awaited, awaited) == awaited) return;
+    SOMETIMES("control.deployment_awaits_budget");
+    for (const auto& group : deployment.task_groups()) {
+        const Instant until = saturating_add(now, Duration{group.progress_deadline()});
+        watch.extended_until = std::max(watch.extended_until, until);
+    }
 }
 
 // A deadline that a wrong clock has put far into the future passes once this leader has seen no
@@ -379,10 +402,19 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
     const Rows rows = view.allocations_by_deployment(id);
     const RowsByGroup groups = by_group(rows);
     const bool paused = deployment.status() == "paused" || deployment.status() == "pending";
+    state::UpdateWaits waits;
+    if (job->version() > 0 && job->version() == deployment.job_version()) {
+        watch.job = key;
+        updating_[key] = id;
+        waits = state::update_waits(view, job, deployment);
+        note_awaited(deployment, waits.users, watch, moment.now);
+    }
     Verdict verdict;
     if (const auto deadline = progress_deadline(deployment, groups); deadline && !paused) {
         if (const auto due = progress_due(deployment, *deadline, watch, moment)) {
             look_again(id, due);
+        } else if (watch.extended_until > moment.now) {
+            look_again(id, watch.extended_until);
         } else {
             watch.deadline_was_hit = true;  // also where all is well and a promotion is awaited
             SOMETIMES("control.progress_deadline_passes");
@@ -408,7 +440,7 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
         SOMETIMES("control.canaries_promote_themselves");
         return promotion(deployment, *job, mint);
     }
-    if (has_news(view, key, rows)) return next_batch(deployment, *job, mint);
+    if (has_news(view, key, rows, waits.allowed_at)) return next_batch(deployment, *job, mint);
     return nullptr;
 }
 

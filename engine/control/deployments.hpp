@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "engine/control/lanes.hpp"
@@ -33,13 +34,19 @@ public:
 
 private:
     struct Watch {
+        state::JobKey job;
         std::optional<Instant> look_again;
         bool in_flight = false;
         bool deadline_was_hit = false;  // from then on every failure is put down to the deadline
         std::optional<Instant> rests_until;
         std::pair<WallTime, std::int64_t> progress{};  // its deadline and its healthy allocations
         Instant progress_seen{};                       // when these last changed
+        std::vector<std::string> awaited;  // the instances whose drain or restart it waits for
+        Instant extended_until{};          // the progress deadline does not pass before this
     };
+    static void note_awaited(const schema::Deployment& deployment,
+                             const std::vector<state::AllocationPtr>& users, Watch& watch,
+                             Instant now);
     // None: the progress deadline has passed.
     [[nodiscard]] static std::optional<Instant> progress_due(const schema::Deployment& deployment,
                                                              WallTime deadline, Watch& watch,
@@ -53,6 +60,9 @@ private:
     std::map<Uuid, Watch> watches_;
     std::map<Uuid, Uuid> flights_;  // deployments, by the requests that are under way for them
     std::set<Uuid> dirty_;
+    // The deployments of jobs that had an earlier version. Any allocation of the job may free the
+    // disruption budget for them.
+    std::map<state::JobKey, Uuid> updating_;
     std::set<std::pair<Instant, Uuid>> timers_;
 };
 

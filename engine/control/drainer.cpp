@@ -13,6 +13,7 @@
 #include "engine/schema/csi_rules.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/disruption_budget.hpp"
 #include "engine/state/future_times.hpp"
 
 namespace drover::control {
@@ -99,13 +100,24 @@ void mark_by_group(const state::StateView& view, const state::JobKey& key, const
     const state::JobPtr job = view.job(key);
     if (!job || job->stop()) return;  // all of it is stopped anyway
     Leaving judged = judged_by_group(view, key, marks);
+    state::DisruptionBudget budget{view, job, state::Disruption::drain};
+    for (const state::AllocationPtr& row : view.allocations_of(key)) {
+        if (marks.contains(row->id) && !row->terminal()) budget.force(row);  // at a deadline
+    }
     for (const auto& group : job->task_groups()) {
         const auto here = leaving.find(group.name());
         if (here == leaving.end() || !group.has_migrate()) continue;
         std::int64_t left = may_go(group, judged[group.name()]);
-        for (const state::AllocationPtr& row : here->second) {
+        std::vector<state::AllocationPtr> rows = here->second;
+        budget.sort(rows);
+        for (const state::AllocationPtr& row : rows) {
             if (is_marked(*row) || marks.contains(row->id)) continue;
-            if (left-- <= 0) break;
+            if (left <= 0) break;
+            if (!row->terminal() && !budget.take(row)) {
+                SOMETIMES("control.drain_awaits_budget");
+                continue;
+            }
+            --left;
             mark(marks, row);
         }
     }
@@ -243,17 +255,17 @@ std::set<Uuid> Drainer::overdue_nodes(const state::StateView& view, Moment momen
     return overdue;
 }
 
-std::vector<EntryPtr> Drainer::work(const state::StateView& applied, Moment moment, Prng& prng) {
+std::vector<EntryPtr> Drainer::work(const state::StateView& future, Moment moment, Prng& prng) {
     std::vector<EntryPtr> entries;
     if (!next_round_ || *next_round_ > moment.now || !in_flight_.empty()) return entries;
     next_round_.reset();
     const DrainRound round =
-        decide_drain(applied, nodes_, moment.wall, overdue_nodes(applied, moment));
+        decide_drain(future, nodes_, moment.wall, overdue_nodes(future, moment));
     const Mint mint{moment.wall, prng};
     if (round.marks.empty()) {
         for (const auto& emptied : round.emptied) entries.push_back(completion(emptied, mint));
     } else {
-        entries = transitions(applied, round, mint);
+        entries = transitions(future, round, mint);
         // A drain is over once the marks are written, and not because they were on their way:
         // whatever one that got lost was about would stay for ever.
         if (!round.emptied.empty()) look_at(moment.now);

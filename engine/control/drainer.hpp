@@ -24,8 +24,9 @@ public:
     void applied(const Uuid& request);
     void refused(const Uuid& request, Instant now);
     // A round is due a second after the first change since the last one, and at deadlines. While
-    // what was proposed is on its way there is none: it would be marked twice.
-    [[nodiscard]] std::vector<EntryPtr> work(const state::StateView& applied, Moment moment,
+    // what was proposed is on its way there is none: it would be marked twice. `future` must
+    // include every proposed entry, because these may use the disruption budget.
+    [[nodiscard]] std::vector<EntryPtr> work(const state::StateView& future, Moment moment,
                                              Prng& prng);
     [[nodiscard]] std::optional<Instant> next_deadline() const;
     [[nodiscard]] bool watches(const Uuid& node) const { return nodes_.contains(node); }

@@ -206,6 +206,9 @@ private:
     // While a rollout rests, only what was there before is placed anew: this one tells that it was.
     [[nodiscard]] bool is_owed(const state::AllocationRow& row) const {
         if (row.job->type() != "service" || !scheduler::is_missed(row)) return false;
+        // Until its replacement has a place, it also names the version and uses the budget.
+        if (row.server_terminal() && !view_.waiting_evaluations_of(state::job_of(row)).empty())
+            return true;
         const auto deployment = view_.latest_deployment(state::job_of(row));
         return deployment && deployment->status() != "successful" &&
                deployment->status() != "cancelled";

@@ -231,13 +231,16 @@ Duration Leader::heard_of(const Uuid& node, Instant now) { return heartbeats_.he
 Orders Leader::work(const state::StateView& applied, Moment moment) {
     lanes_.pass_time(moment.now);
     broker_.pass_time(moment.now);
+    // The drainer goes first, so that its entries are applied to exactly the state that it saw.
+    if (const auto due = drainer_.next_deadline(); due && *due <= moment.now) {
+        for (EntryPtr& entry : drainer_.work(future_.view(applied), moment, prng_)) {
+            outbox_.push_back(std::move(entry));
+        }
+    }
     expire_heartbeats(applied, moment);
     close_evaluations(moment, applied);
     do_rounds(applied, moment);
     for (EntryPtr& entry : deployments_.work(applied, moment, prng_)) {
-        outbox_.push_back(std::move(entry));
-    }
-    for (EntryPtr& entry : drainer_.work(applied, moment, prng_)) {
         outbox_.push_back(std::move(entry));
     }
     for (EntryPtr& entry : periodic_.work(applied, moment, prng_)) {

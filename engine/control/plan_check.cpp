@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/sometimes.hpp"
+#include "engine/control/rollout_check.hpp"
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/schema/allocation.pb.h"
@@ -132,6 +133,11 @@ bool no_allocations(const Groups& groups) {
 
 CheckedPlan check_plan(const state::StateView& view, schema::Plan plan, std::uint64_t planned_at) {
     CheckedPlan checked;
+    if (is_rollout_overtaken(view, plan, planned_at)) {
+        SOMETIMES("control.rollout_step_overtaken");
+        checked.overtaken = true;
+        return checked;
+    }
     checked.overtaken = leave_finished_work(view, plan, planned_at);
     std::set<Uuid> refused;
     for (auto& [node, reason] : scheduler::refusals(view, plan)) {

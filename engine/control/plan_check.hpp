@@ -21,7 +21,7 @@ struct CheckedPlan {
         std::string reason;
     };
     std::vector<Refusal> refusals;
-    bool overtaken = false;  // batch work that it would do again was done meanwhile
+    bool overtaken = false;  // its batch work was done meanwhile, or its rollout must now wait
 
     // All of it may be committed.
     [[nodiscard]] bool complete() const { return refusals.empty() && !overtaken; }

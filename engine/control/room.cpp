@@ -33,16 +33,24 @@ std::map<std::string, std::int64_t> failed_groups(const state::StateView& view,
     return failed;
 }
 
-// While canaries wait for their promotion, what was lost of the versions before is placed anew as
-// it was: the least of all that may be wanted.
-state::Usage least_ask(const state::StateView& view, const schema::Job& job,
-                       const schema::TaskGroup& group) {
-    state::Usage least = scheduler::ask_of(group);
-    const state::JobKey key = state::key_of(job);
+// Until a rollout has succeeded, a replacement may keep an earlier version.
+std::vector<state::JobPtr> kept_versions(const state::StateView& view, const state::JobKey& key) {
     const auto deployment = view.latest_deployment(key);
-    const auto* state = deployment ? scheduler::find_state(*deployment, group.name()) : nullptr;
-    if (state == nullptr || !scheduler::awaits_promotion(*state)) return least;
-    for (const state::JobPtr& version : view.job_versions(key)) {
+    if (!deployment || deployment->status() == "successful" || deployment->job_version() == 0)
+        return {};
+    std::vector<state::JobPtr> versions;
+    for (const state::JobPtr& version : view.job_versions(key)) versions.push_back(version);
+    constexpr auto last = std::numeric_limits<std::uint64_t>::max();
+    const auto& in_use = view.tables().of<state::AllocationJobs>();
+    for (const auto& one : in_use.between({key, 0, 0}, {key, last, last}))
+        versions.push_back(one.job);
+    return versions;
+}
+
+// The least of all that may be wanted.
+state::Usage least_ask(const std::vector<state::JobPtr>& versions, const schema::TaskGroup& group) {
+    state::Usage least = scheduler::ask_of(group);
+    for (const state::JobPtr& version : versions) {
         if (const auto* before = state::indexed_group(version, group.name())) {
             lower(least, scheduler::ask_of(*before));
         }
@@ -63,11 +71,12 @@ std::vector<Ask> asks_of(const state::StateView& view, const schema::Evaluation&
     const auto job = view.job({evaluation.namespace_(), evaluation.job_id()});
     if (!job || job->stop()) return {};
     const auto failed = failed_groups(view, evaluation);
+    const auto versions = kept_versions(view, state::key_of(*job));
     std::vector<Ask> asks;
     for (const auto& group : job->task_groups()) {
         const auto found = failed.find(group.name());
         if (found == failed.end()) continue;
-        asks.push_back({least_ask(view, *job, group), std::max<std::int64_t>(found->second, 1)});
+        asks.push_back({least_ask(versions, group), std::max<std::int64_t>(found->second, 1)});
     }
     return asks;
 }

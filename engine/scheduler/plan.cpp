@@ -102,6 +102,10 @@ ReconcileInputs Run::reconcile_inputs() {
             UpdateDecisions{view_, evaluation_, inputs.allocations, shapes_, inputs_.wall}.decide();
         note_awaited_clients(inputs);
         note_looks(inputs);
+        if (!inputs.allocations.empty()) inputs.versions = {view_, job_};
+        const auto stops = [](const auto& one) { return one.second == Update::destructive; };
+        if (std::ranges::any_of(inputs.updates, stops))
+            inputs.budget = {view_, job_, state::Disruption::update};
     }
     return inputs;
 }

@@ -4,6 +4,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/state/apply.hpp"
 #include "engine/state/apply_csi.hpp"
+#include "engine/state/features.hpp"
 #include "engine/state/group_index.hpp"
 #include "engine/state/view.hpp"
 
@@ -97,6 +98,13 @@ schema::JobSummary* Context::edit_summary(const JobKey& key) {
 
 void Context::finish() {
     for (const auto& [volume, nodes] : csi_) settle_csi_volume(*this, volume, nodes);
+    if (tables().feature_level >= holders_level) {
+        // Any change of a job or its allocations may free its disruption budget.
+        for (const JobKey& key : touched_) {
+            const JobInUse* const in_use = tables().derived.jobs_in_use.find(key);
+            if (in_use != nullptr && in_use->restarting > 0) turns_.insert(key);
+        }
+    }
     for (const JobKey& key : turns_) grant_turns(*this, key);
     for (auto& [id, row] : deployments_) {
         touched_.insert(JobKey{row.namespace_(), row.job_id()});

@@ -8,6 +8,7 @@
 #include "engine/state/children.hpp"
 #include "engine/state/group_index.hpp"
 #include "engine/views/allocation_causes.hpp"
+#include "engine/views/budget_causes.hpp"
 #include "engine/views/deployment_causes.hpp"
 #include "engine/views/words.hpp"
 
@@ -53,6 +54,7 @@ public:
         if (!job_->stop()) {
             examine_failures();
             examine_evaluations();
+            add_budget_causes(result_.causes, view_, job_, rows);
             if (auto cause = deployment_cause(view_, job_)) result_.causes.add(std::move(*cause));
         }
         add_totals();

@@ -56,12 +56,29 @@ bool awaits_retry(const schema::TaskState& task) {
            task.events().rbegin()->start_delay() > 0;
 }
 
+// A migrated allocation uses the disruption budget until another one of its name is placed.
+bool lacks_replacement(const state::StateView& view, const state::AllocationRow& row) {
+    if (!row.body.desired_transition().migrate() || !row.body.next_allocation().empty() ||
+        runs_on_every_node(*row.job))
+        return false;
+    bool is_replaced = false;
+    for (const auto& other : view.allocations_of(state::job_of(row))) {
+        is_replaced |= !other->terminal() && other->body.name() == row.body.name() &&
+                       !other->body.deployment_status().canary();
+    }
+    return !is_replaced;
+}
+
 // A rolling restart stops at an allocation that stays broken. A job file's policies may allow that.
 bool halts_rolling_restart(const World& world, const state::StateView& view,
                            const schema::Job& job) {
     if (!world.scenario.has_job_files) return false;
     for (const auto& row : view.allocations_of(state::key_of(job))) {
+        if (lacks_replacement(view, *row)) return true;
         if (row->server_terminal()) continue;
+        const auto health = row->body.deployment_status();
+        if (!row->body.deployment_id().empty() && health.has_healthy() && !health.healthy())
+            return true;
         if (!row->body.previous_allocation().empty() && !row->body.deployment_status().healthy())
             return true;
         if (row->client_status == state::ClientStatus::failed ||

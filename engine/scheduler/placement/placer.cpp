@@ -130,44 +130,11 @@ std::string Placer::next_id() {
 }
 
 Placer::Source Placer::source_of(const Placement& placement) const {
+    if (placement.kept_version) return {placement.kept_version, {}};
     Source source{inputs_.job, {}};
     if (wanted_.current && is_active(*wanted_.current))
         source.deployment_id = wanted_.current->id();
-    if (!placement.downgrade) return source;
-
-    // The newest version that has proved itself keeps what is not a canary running.
-    const auto key = state::key_of(*inputs_.job);
-    const schema::Deployment* proven = nullptr;
-    for (const auto& deployment : inputs_.view.deployments_of(key)) {
-        const auto* state = find_state(*deployment, placement.group);
-        if (state == nullptr || (state->desired_canaries() != 0 && !state->promoted())) continue;
-        if (deployment->job_create_index() != inputs_.job->create_index()) continue;
-        if (proven == nullptr || deployment->job_version() > proven->job_version()) {
-            proven = deployment.get();
-        }
-    }
-    if (proven != nullptr) {
-        SOMETIMES("scheduler.proven_version_placed");
-        auto job = inputs_.view.job_version(key, proven->job_version());
-        if (job != nullptr) return {std::move(job), proven->id()};
-    }
-    if (auto before = version_before(placement)) return {std::move(before), {}};
     return source;
-}
-
-// Where no deployment tells, since it was collected or there never was one: the newest version that
-// was stable, or else what it was before. Null where it is of this version.
-state::JobPtr Placer::version_before(const Placement& placement) const {
-    state::JobPtr stable;
-    for (const auto& version : inputs_.view.job_versions(state::key_of(*inputs_.job))) {
-        const bool older = version->create_index() == inputs_.job->create_index() &&
-                           version->version() < inputs_.job->version();
-        if (!older || !version->stable()) continue;
-        if (stable == nullptr || version->version() > stable->version()) stable = version;
-    }
-    if (stable != nullptr || placement.previous == nullptr) return stable;
-    const auto& own = placement.previous->job;
-    return own != nullptr && own->version() < inputs_.job->version() ? own : nullptr;
 }
 
 bool Placer::may_rank(const GroupShape& shape) {
@@ -262,8 +229,7 @@ bool Placer::place(const Placement& placement) {
     if (placement.destructive) {
         const auto& previous = placement.previous;
         const bool lost = is_cut_off(*previous, tainted_nodes(inputs_.view, {previous}));
-        writer_.stop(
-            {previous, "alloc is being updated due to job update", lost ? "lost" : "", {}});
+        writer_.stop({previous, stopped_for_update, lost ? "lost" : "", {}});
     } else if (placement.reschedule && !may_come_back(placement.previous, *source.job)) {
         writer_.stop({placement.previous, "alloc was rescheduled because it failed", {}, {}});
     }

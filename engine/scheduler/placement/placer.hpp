@@ -82,7 +82,6 @@ private:
     void refuse(const Placement& placement);
     void add_exhausted(schema::AllocMetric& metrics, const GroupShape& shape);
     [[nodiscard]] Source source_of(const Placement& placement) const;
-    [[nodiscard]] state::JobPtr version_before(const Placement& placement) const;
     [[nodiscard]] Ranking* ranking_of(const state::JobPtr& job, const Placement& placement);
     [[nodiscard]] Wish wish_of(const Placement& placement, const Source& source) const;
     [[nodiscard]] bool may_come_back(const state::AllocationPtr& previous,

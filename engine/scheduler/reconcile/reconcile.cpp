@@ -115,6 +115,22 @@ void join_rollout(const JobRun& run, schema::Deployment& created) {
     created.set_status_description("Deployment is pending, waiting for peer region");
 }
 
+// Until its region's turn, a group that the new version shrinks or removes keeps its earlier count,
+// so that all its allocations are still replaced. The result may be null.
+const schema::TaskGroup* group_in_force(JobRun& run, const std::string& name) {
+    const auto* group = state::indexed_group(run.inputs.job, name);
+    if (!run.awaits_turn || !run.result.current || run.result.create) return group;
+    state::JobPtr running;
+    for (const auto& row : run.rows_by_group[name]) {
+        if (row->terminal() && !is_missed(*row)) continue;
+        const state::JobPtr kept = run.versions.kept(*row, RolloutState::halted);
+        if (kept && (!running || kept->version() > running->version())) running = kept;
+    }
+    const auto* earlier = state::indexed_group(running, name);
+    if (earlier == nullptr) return group;
+    return group == nullptr || earlier->count() > group->count() ? earlier : group;
+}
+
 }  // namespace
 
 std::vector<state::AllocationPtr> in_name_order(const AllocationSet& set) {
@@ -196,7 +212,7 @@ Reconciliation reconcile(const ReconcileInputs& inputs, Prng& prng) {
     for (const auto& [name, set] : groups) {
         result.desired[name].set_group(name);
         auto considered = relevant(set, inputs.batch);
-        const auto* group = state::indexed_group(inputs.job, name);
+        const auto* group = group_in_force(run, name);
         if (group == nullptr || (group->has_count() && group->count() <= 0)) {
             if (!run.awaits_turn) run.stop_all(name, considered);
             continue;

@@ -12,7 +12,9 @@
 #include "engine/base/prng.hpp"
 #include "engine/scheduler/reconcile/classify.hpp"
 #include "engine/scheduler/reconcile/deployment.hpp"
+#include "engine/scheduler/reconcile/replacement_versions.hpp"
 #include "engine/schema/evaluation.pb.h"
+#include "engine/state/disruption_budget.hpp"
 
 namespace drover::scheduler {
 
@@ -37,7 +39,11 @@ struct ReconcileInputs {
     Uuid evaluation_id;
     std::int32_t priority{};
     WallTime now;
+    state::DisruptionBudget budget;  // for updates
+    ReplacementVersions versions;
 };
+
+inline constexpr const char* stopped_for_update = "alloc is being updated due to job update";
 
 struct Stop {
     state::AllocationPtr allocation;
@@ -53,9 +59,7 @@ struct Placement {
     bool canary = false;
     bool reschedule = false;   // the previous one failed: its tracker goes on
     bool destructive = false;  // the previous one is stopped where this one finds a place
-    // Placed for the version before, as long as the canaries of this one are not promoted.
-    bool downgrade = false;
-    std::uint64_t min_job_version = 0;
+    state::JobPtr kept_version;  // null: it gets the current version
 };
 
 // An allocation that stays, of which the servers note something.

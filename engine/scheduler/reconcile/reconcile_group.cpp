@@ -96,13 +96,16 @@ bool GroupRun::run() {
     placed_ = place.size();
     if (ready) {
         place_all(std::move(place));
-        replace_updated();
-        replace_duplicates();
     } else {
         place_what_a_halted_deployment_allows(std::move(place));
         desired_.set_ignore(desired_.ignore() + destructive_.size());
     }
     migrate();
+    choose_versions(!ready);
+    if (ready) {
+        replace_updated();
+        replace_duplicates();
+    }
     create_deployment();
     for (auto& one : placements_) job_.result.place.push_back(std::move(one));
     return is_complete();
@@ -397,17 +400,27 @@ void GroupRun::decide_updates() {
 
 void GroupRun::require_canaries() {
     const auto wanted = static_cast<std::size_t>(std::max(group_.update().canary(), 0));
+    AllocationSet outdated = wanted > 0 ? destructive_ : AllocationSet{};
+    for (const auto& [id, row] : classes_.migrate) {
+        const auto update = job_.inputs.updates.find(id);
+        if (update != job_.inputs.updates.end() && update->second == Update::destructive)
+            outdated.emplace(id, row);
+    }
     // Once a rollout has begun with canaries it needs them until their promotion, also while
     // everything of the version before is on its way to another node. One that began without them,
     // since nothing else ran, is not put on trial by somebody who comes back.
     requires_canaries_ = has_update(group_) && canaries_.size() < wanted && !state_.promoted() &&
-                         (canarying() || (!existing_ && !destructive_.empty()));
+                         (canarying() || (!existing_ && !outdated.empty()));
     if (!requires_canaries_) return;
     state_.set_desired_canaries(static_cast<std::int32_t>(wanted));
     if (job_.paused || job_.failed || awaits_clients()) return;
     NameSet taken, replaced;
     for (const auto& [id, row] : canaries_) taken.emplace(row->body.name());
-    for (const auto& [id, row] : destructive_) replaced.emplace(row->body.name());
+    for (const auto& [id, row] : outdated) replaced.emplace(row->body.name());
+    // Its replacement will have this version too, so a canary could not take over from it.
+    for (const auto& [index, row] : forgotten()) {
+        if (of_this_version(*row)) taken.emplace(row->body.name());
+    }
     const std::size_t missing = wanted - canaries_.size();
     desired_.set_canary(missing);
     SOMETIMES("scheduler.canaries_placed");
@@ -422,6 +435,11 @@ void GroupRun::require_canaries() {
 
 std::size_t GroupRun::update_limit() const {
     if (!has_update(group_) || (destructive_.empty() && classes_.migrate.empty())) return count_;
+    return free_steps();
+}
+
+// How many more allocations the rollout may have that are not healthy yet.
+std::size_t GroupRun::free_steps() const {
     const auto most = static_cast<std::size_t>(group_.update().max_parallel());
     if (!job_.result.current || job_.result.create) return most;
     if (job_.paused || job_.failed || canarying()) return 0;
@@ -445,8 +463,6 @@ Placement GroupRun::replacement_of(const state::AllocationPtr& allocation) const
     placement.previous = allocation;
     // Only a rollout that still waits for its canaries has any.
     placement.canary = canarying() && trials_.contains(allocation->id);
-    placement.downgrade = canarying() && !placement.canary;
-    placement.min_job_version = allocation->body.job_version();
     return placement;
 }
 
@@ -482,7 +498,6 @@ std::vector<Placement> GroupRun::missing_placements() {
         Placement placement;
         placement.group = name_;
         placement.name = std::move(name);
-        placement.downgrade = canarying();
         place.push_back(std::move(placement));
     }
     return place;

@@ -36,17 +36,45 @@ void GroupRun::place_what_a_halted_deployment_allows(std::vector<Placement> plac
     }
 }
 
+// A replacement gets the new version only if the rollout can take it as one of its steps.
+void GroupRun::choose_versions(bool is_halted) {
+    const auto& current = job_.result.current;
+    const bool is_paced = has_update(group_) && (!current || is_active(*current));
+    if (job_.inputs.batch || placements_.empty() || (!is_halted && !is_paced)) return;
+    const RolloutState rollout = is_halted ? RolloutState::halted : RolloutState::busy;
+    std::size_t steps = is_halted ? 0 : free_steps();
+    for (Placement& one : placements_) {
+        if (one.previous != nullptr && !one.canary) {
+            one.kept_version = job_.versions.kept(*one.previous, rollout);
+            if (!destructive_.empty()) job_.budget.force(one.previous);
+        }
+        if (one.kept_version == nullptr && steps > 0) --steps;
+    }
+    for (Placement& one : placements_) {
+        if (one.kept_version == nullptr) continue;
+        replaces_outdated_ = true;
+        if (!existing_ && classes_.migrate.contains(one.previous->id))
+            state_.set_desired_total(state_.desired_total() + 1);
+        if (steps == 0) continue;
+        --steps;
+        one.kept_version = nullptr;
+    }
+    if (!destructive_.empty()) limit_ = std::min(limit_, steps);
+}
+
 void GroupRun::replace_updated() {
-    const std::size_t replaced = std::min(destructive_.size(), limit_);
-    limit_ -= replaced;
-    desired_.set_destructive_update(replaced);
-    desired_.set_ignore(desired_.ignore() + destructive_.size() - replaced);
-    const auto turns = in_name_order(destructive_);
-    for (std::size_t i = 0; i < replaced; ++i) {
-        Placement placement = replacement_of(turns[i]);
+    auto turns = in_name_order(destructive_);
+    job_.budget.sort(turns);
+    std::size_t replaced = 0;
+    for (; replaced < std::min(turns.size(), limit_); ++replaced) {
+        if (!job_.budget.take(turns[replaced])) break;
+        Placement placement = replacement_of(turns[replaced]);
         placement.destructive = true;
         job_.result.destructive.push_back(std::move(placement));
     }
+    limit_ -= replaced;
+    desired_.set_destructive_update(replaced);
+    desired_.set_ignore(desired_.ignore() + destructive_.size() - replaced);
 }
 
 // Each duplicate is replaced by an allocation with an unused name.
@@ -77,7 +105,7 @@ void GroupRun::create_deployment() {
     auto& result = job_.result;
     if (job_.inputs.batch || existing_ || !has_update(group_) || state_.desired_total() == 0)
         return;
-    const bool updating = !destructive_.empty() || !in_place_.empty();
+    const bool updating = !destructive_.empty() || !in_place_.empty() || replaces_outdated_;
     const bool had_running = std::any_of(all_.begin(), all_.end(), [&](const auto& entry) {
         return of_this_version(*entry.second);
     });

@@ -25,6 +25,8 @@ struct JobRun {
     bool awaits_turn = false;  // of a multiregion rollout: the new version changes nothing yet
     // All allocations of the inputs, in their order.
     std::map<std::string, std::vector<state::AllocationPtr>> rows_by_group{};
+    state::DisruptionBudget budget = inputs.budget;
+    ReplacementVersions versions = inputs.versions;
 
     void stop(const AllocationSet& set, const char* description, const char* client_status = "");
     // Stops what was classified, as it is right for a group that is gone.
@@ -64,6 +66,8 @@ private:
     void decide_updates();
     void require_canaries();
     [[nodiscard]] std::size_t update_limit() const;
+    [[nodiscard]] std::size_t free_steps() const;
+    void choose_versions(bool is_halted);
     [[nodiscard]] std::vector<Placement> missing_placements();
     [[nodiscard]] std::map<std::uint64_t, state::AllocationPtr> forgotten() const;
     [[nodiscard]] Placement replacement_of(const state::AllocationPtr& allocation) const;
@@ -103,6 +107,7 @@ private:
 
     schema::DeploymentState state_;
     bool existing_ = false;  // the current deployment knows the group
+    bool replaces_outdated_ = false;  // an allocation of an earlier version has ended or migrates
     bool requires_canaries_ = false;
 };
 

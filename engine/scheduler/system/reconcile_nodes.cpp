@@ -167,8 +167,9 @@ bool NodeRun::is_done(const state::AllocationRow& ended) const {
 // A failure frees room and so wakes blocked evaluations, which would replace it in a loop. Such an
 // evaluation replaces only an allocation that is older than the wait for its node.
 bool NodeRun::leaves_failure(const state::AllocationRow& ended) const {
-    if (inputs_.waits_since.empty() || ended.client_status != ClientStatus::failed ||
-        ended.body.job_version() != inputs_.job->version())
+    const bool is_outdated = ended.body.job_version() != inputs_.job->version() &&
+                             ended.body.create_index() < inputs_.job->job_modify_index();
+    if (inputs_.waits_since.empty() || ended.client_status != ClientStatus::failed || is_outdated)
         return false;
     const auto wait = inputs_.waits_since.find(ended.node_id);
     return wait == inputs_.waits_since.end() || ended.body.create_index() >= wait->second;

@@ -171,13 +171,12 @@ bool SystemRun::place(const NodePlacement& placement, const Source& source) {
     auto& explanation = explanations_[placement.group];
     explanation.evaluate(node);
     const bool replaces = placement.previous && replacing_.contains(placement.previous->id);
-    constexpr const char* updated = "alloc is being updated due to job update";
     // A replacement may use what it replaces.
     if (replaces) fleet_.stop(*placement.previous);
     if (!filtered(placement, shape, node).empty()) {
         SOMETIMES("scheduler.system_node_filtered");
         // The new version has no business on this node, and the old one is over.
-        if (replaces) writer_.stop({placement.previous, updated, {}, {}});
+        if (replaces) writer_.stop({placement.previous, stopped_for_update, {}, {}});
         // A higher feature level wakes the blocked evaluation.
         if (shape.asks_cores() && !shape.cores_are_given) block(placement.node);
         return true;
@@ -195,7 +194,7 @@ bool SystemRun::place(const NodePlacement& placement, const Source& source) {
         exhausted(placement, shape, dimension);
         return false;
     }
-    if (replaces) writer_.stop({placement.previous, updated, {}, {}});
+    if (replaces) writer_.stop({placement.previous, stopped_for_update, {}, {}});
     write(placement, source, number, given, victims);
     explanation.place();
     return true;
@@ -305,7 +304,7 @@ schema::SchedulerOutput SystemRun::run() {
     }
     write_stops(inputs, result);
     look_at_outdated(result);
-    for (const auto& placement : result.place) place(placement, source_of(placement.group));
+    for (const auto& placement : result.place) fill(placement);
     update(result);
     if (budget_.is_spent()) return failed_plan(evaluation_, inputs_.wall, budget_.failure());
     finish(result);

@@ -133,6 +133,10 @@ bool SystemRollout::is_on_trial(const std::string& name) const {
     return current_ && group != nullptr && awaits_promotion(group->state);
 }
 
+bool SystemRollout::is_halted(const std::string& name) const {
+    return is_on_trial(name) || (current_ && paces(name) && current_->status() != "running");
+}
+
 void SystemRollout::replaced(const std::string& name) {
     if (const auto at = groups_.find(name); at != groups_.end()) ++at->second.replaced;
 }

@@ -44,6 +44,9 @@ public:
     // The version is on trial, or its trial failed: nodes without any get the version before.
     [[nodiscard]] bool is_on_trial(const std::string& group) const;
 
+    // It is on trial, paused or has failed.
+    [[nodiscard]] bool is_halted(const std::string& group) const;
+
     void replaced(const std::string& group);
     void placed_canary(const std::string& group);
     // One more allocation that is, or is to be, of this version.

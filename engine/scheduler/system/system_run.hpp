@@ -67,7 +67,9 @@ private:
     [[nodiscard]] NodeInputs node_inputs();
     void write_stops(const NodeInputs& inputs, NodeReconciliation& result);
     void look_at_outdated(const NodeReconciliation& result);
-    [[nodiscard]] Source source_of(const std::string& group);
+    void fill(const NodePlacement& placement);
+    [[nodiscard]] state::JobPtr kept_version(const NodePlacement& placement);
+    [[nodiscard]] Source source_of(state::JobPtr version, const std::string& group);
     [[nodiscard]] state::JobPtr version_before(const std::string& group) const;
     void update(NodeReconciliation& result);
     void replace(const state::AllocationPtr& row, schema::DesiredUpdates& desired);
@@ -75,6 +77,7 @@ private:
                                                             const GroupShape& shape) const;
     void update_in_place(schema::Allocation copy);
     [[nodiscard]] bool may_replace(const std::string& group);
+    void hold_back(const std::string& group);
     void count_recent_replacements();
     // False: the node has no room, and keeps what it has.
     bool place(const NodePlacement& placement, const Source& source);
@@ -118,7 +121,9 @@ private:
     std::optional<SystemRollout> rollout_;
     std::vector<Outdated> outdated_;
     std::map<std::string, GroupShape, std::less<>> shapes_;
-    std::map<std::string, GroupShape> shapes_before_;  // while this version is on trial
+    std::map<std::pair<std::uint64_t, std::string>, GroupShape> shapes_before_;  // version, group
+    state::DisruptionBudget disruptions_;
+    ReplacementVersions versions_;
     std::map<std::string, NodeExplanation> explanations_;
     std::map<std::string, std::int64_t> replaced_;  // by group, within its stagger
     std::set<Uuid> replacing_;                      // stopped for a new version on its own node

@@ -8,6 +8,7 @@
 #include "engine/scheduler/system/system_run.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/group_index.hpp"
 
 namespace drover::scheduler {
 
@@ -21,25 +22,51 @@ void SystemRun::look_at_outdated(const NodeReconciliation& result) {
         outdated_.push_back(std::move(one));
     }
     if (rollout_) rollout_->begin(is_stopped());
+    if (!is_running()) return;
+    versions_ = {view_, job_};
+    if (!outdated_.empty()) disruptions_ = {view_, job_, state::Disruption::update};
 }
 
-// While a version is on trial, a node that has none of the job gets the version before.
-Source SystemRun::source_of(const std::string& group) {
-    Source source{job_, &shapes_.at(group), false};
-    if (!rollout_ || !rollout_->is_on_trial(group)) return source;
-    state::JobPtr before = version_before(group);
-    // One that can be told of the new version would be, at once.
-    if (before == nullptr || !needs_replacement(before, job_, group)) return source;
-    auto known = shapes_before_.find(group);
-    if (known == shapes_before_.end()) {
-        for (const auto& one : before->task_groups()) {
-            if (one.name() != group) continue;
-            known = shapes_before_.emplace(group, shape_of(before, one, inputs_)).first;
-            find_volumes(known->second, view_, {});
-        }
+// Places the job on a node that lacks it. The replacement of an earlier version gets the new one
+// only if the rollout can take it as one of its steps.
+void SystemRun::fill(const NodePlacement& placement) {
+    const std::string& group = placement.group;
+    const state::JobPtr kept = kept_version(placement);
+    const bool is_step = kept && rollout_ && rollout_->may_replace(group);
+    const auto placed_before = explanations_[group].placed();
+    place(placement, source_of(is_step ? nullptr : kept, group));
+    if (kept && !is_step && rollout_ && !rollout_->is_on_trial(group)) rollout_->count(group);
+    if (explanations_[group].placed() == placed_before) return;
+    if (is_step && rollout_) rollout_->replaced(group);
+    if (placement.previous) disruptions_.force(placement.previous);
+}
+
+// Returns null for the current version.
+state::JobPtr SystemRun::kept_version(const NodePlacement& placement) {
+    const std::string& group = placement.group;
+    if (!rollout_ || !rollout_->paces(group)) return nullptr;
+    const bool is_halted = rollout_->is_halted(group);
+    if (placement.previous) {
+        auto kept = versions_.kept(*placement.previous,
+                                   is_halted ? RolloutState::halted : RolloutState::busy);
+        if (kept || !rollout_->is_on_trial(group)) return kept;
     }
-    return known == shapes_before_.end() ? source
-                                         : Source{std::move(before), &known->second, false};
+    // A new node gets the version before, and so does a node whose canary has ended.
+    state::JobPtr before = is_halted ? version_before(group) : nullptr;
+    // One that can be told of the new version would be, at once.
+    return before != nullptr && needs_replacement(before, job_, group) ? before : nullptr;
+}
+
+Source SystemRun::source_of(state::JobPtr version, const std::string& group) {
+    const schema::TaskGroup* const spec = state::indexed_group(version, group);
+    if (spec == nullptr) return {job_, &shapes_.at(group), false};
+    const std::pair key{version->version(), group};
+    auto known = shapes_before_.find(key);
+    if (known == shapes_before_.end()) {
+        known = shapes_before_.emplace(key, shape_of(version, *spec, inputs_)).first;
+        find_volumes(known->second, view_, {});
+    }
+    return {std::move(version), &known->second, false};
 }
 
 // The newest one that still runs somewhere, or else the newest that has proved itself.
@@ -64,21 +91,28 @@ state::JobPtr SystemRun::version_before(const std::string& group) const {
 // replacement does not count: it would keep the others from theirs.
 void SystemRun::update(NodeReconciliation& result) {
     count_recent_replacements();
+    std::vector<state::AllocationPtr> destructive;
     for (auto& one : outdated_) {
         auto& desired = result.desired[std::string{one.row->body.task_group()}];
         if (one.updated) {
             update_in_place(std::move(*one.updated));
             desired.set_in_place_update(desired.in_place_update() + 1);
         } else {
-            replace(one.row, desired);
+            destructive.push_back(one.row);
         }
     }
+    disruptions_.sort(destructive);
+    for (const auto& row : destructive)
+        replace(row, result.desired[std::string{row->body.task_group()}]);
 }
 
 void SystemRun::replace(const state::AllocationPtr& row, schema::DesiredUpdates& desired) {
     const std::string group{row->body.task_group()};
     const bool canary = rollout_ && rollout_->wants_canary(group);
-    if (!canary && !may_replace(group)) {
+    const bool has_budget = disruptions_.allows(*row);
+    // Without a deployment, nothing else would evaluate the job when the budget is free again.
+    if (!has_budget && !(rollout_ && rollout_->paces(group))) hold_back(group);
+    if (!has_budget || (!canary && !may_replace(group))) {
         if (rollout_) rollout_->count(group);
         desired.set_ignore(desired.ignore() + 1);
         return;
@@ -89,6 +123,7 @@ void SystemRun::replace(const state::AllocationPtr& row, schema::DesiredUpdates&
         desired.set_ignore(desired.ignore() + 1);
         return;
     }
+    disruptions_.force(row);
     desired.set_destructive_update(desired.destructive_update() + 1);
     if (canary) {
         desired.set_canary(desired.canary() + 1);
@@ -120,9 +155,13 @@ bool SystemRun::may_replace(const std::string& name) {
     if (!has_update(group)) return true;
     if (rollout_ && rollout_->paces(name)) return rollout_->may_replace(name);
     if (replaced_[name] < group.update().max_parallel()) return true;
-    stagger_ = std::max(stagger_, Duration{group.update().stagger()});
-    held_back_ = true;
+    hold_back(name);
     return false;
+}
+
+void SystemRun::hold_back(const std::string& group) {
+    stagger_ = std::max(stagger_, Duration{shapes_.at(group).group->update().stagger()});
+    held_back_ = true;
 }
 
 // None where its node would not take it as it is now.

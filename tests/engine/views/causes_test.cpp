@@ -36,6 +36,19 @@ protected:
         world_.must(entry);
     }
 
+    // Drains the node, and marks one of its allocations for migration.
+    void drain_beginning_with(std::uint32_t number) {
+        schema::Entry entry;
+        auto& drain = *entry.mutable_change_node_drain();
+        drain.set_node_id(state::testing::node_id(1).raw());
+        drain.mutable_strategy();
+        world_.must(entry);
+        auto& one = *entry.mutable_transition_allocations()->add_transitions();
+        one.set_allocation_id(state::testing::allocation_id(number).raw());
+        one.mutable_transition()->set_migrate(true);
+        world_.must(entry);
+    }
+
     static schema::TaskEvent exit_with(int code) {
         schema::TaskEvent event;
         event.set_type("Terminated");
@@ -57,6 +70,12 @@ TEST_F(Causes, AHealthyJobHasNone) {
     start(2);
     EXPECT_EQ(texts(), Texts{});
     EXPECT_EQ(job_state(), "running");
+}
+
+TEST_F(Causes, ADrainNamesTheInstanceThatUsesTheBudget) {
+    start(2);
+    drain_beginning_with(1);
+    EXPECT_EQ(texts(), Texts{"a drain waits for the disruption budget: shop.web[0] is migrating"});
 }
 
 TEST_F(Causes, EqualFailuresAreFoldedAndNameTheNextTry) {
