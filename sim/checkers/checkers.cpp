@@ -52,6 +52,7 @@ void Checkers::server_stepped(World& world, const ServerProcess& server,
     if (unchanged) return;
     if (world.scenario.checks.digest) state_.server_stepped(world, server);
     placement_.server_stepped(world, server);
+    job_changes_.server_stepped(world, server);
     variable_keys_.server_stepped(world, server);
     if (&server == world.most_advanced()) rolling_restarts_.follow_failures(server.view());
 }
@@ -64,6 +65,7 @@ void Checkers::log_written(World& world, const ServerProcess& server, const raft
         if (!fault.empty()) world.fail("election-safety", name(server) + fault);
     }
     check_entry_levels(world, server, write);
+    job_changes_.log_written(server, write);
     placement_.log_written(write);
 }
 

@@ -14,6 +14,7 @@
 #include "sim/checkers/blocked_evaluations.hpp"
 #include "sim/checkers/causes.hpp"
 #include "sim/checkers/durability_checker.hpp"
+#include "sim/checkers/job_changes.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/placement_checker.hpp"
 #include "sim/checkers/protocol.hpp"
@@ -79,6 +80,7 @@ private:
     TaskOrderChecker task_order_;
     DrainChecker drains_;
     RollingRestartChecker rolling_restarts_;
+    JobChangeChecker job_changes_;
     CauseChecker causes_;
     LivenessChecker liveness_;
     BlockedEvaluationChecker blocked_;

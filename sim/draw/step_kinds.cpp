@@ -120,6 +120,23 @@ constexpr StepKind step_table[]{
      "fail-vault, outage: down, for: <5..15>s + register-job, job: <@job><70% + kill, target: "
      "nodes>"},
     {20, "consul", "fail-consul, outage: <down|flaky>, for: <5..30>s + register-job, job: <@job>"},
+    // These requests compete for a group's disruption budget.
+    {14, "!finite,current",
+     "restart-job, job: <@job> <+|+|&> <register-job, job: <@job>|drain, target: <@holder>, for: "
+     "<@time>><20% & cancel-restart, job: <@job>>"},
+    {14, "!finite,current",
+     "<register-job, job: <@job>|drain, target: <@holder>, for: <@time>> <+|+|&> "
+     "<restart-job|restart-job|change-templates|register-job>, job: <@job>"},
+    {30, "service,current,!canary",
+     "scale-job, job: <@job>, count: <3|4> ~ register-job, job: <@job> + <restart-job, job: "
+     "<@job>|drain, target: 'holder(alloc=<@job>[2])', for: <@time>>"},
+    {20, "service,current",
+     "scale-job, job: <@job>, count: <3|4> ~ restart-job, job: <@job> + drain, target: "
+     "'holder(alloc=<@job>[<1|2>])', for: <@time>"},
+    // These faults call for replacements while a rollout is under way or halted.
+    {14, "!finite,level 2",
+     "register-job, job: <@job><60% + <fail|pause>-deployment, job: <@job>> <+|&> <exit-tasks, "
+     "target: nodes, code: 1|drain, target: <@node>, deadline: 0s, for: <@time>>"},
     // These requests change the cluster while a plan is being computed.
     {30, "crowded",
      "stop-job, job: <@job>, purge: true + make-ineligible, target: node(1) & "

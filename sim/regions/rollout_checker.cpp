@@ -72,10 +72,8 @@ void check_rollouts(const Wan& wan, const RegionHistory& history, const Simulate
             !history.unblocked_jobs.contains(job->id()))
             violate("has succeeded before all regions are complete");
         if (deployment->status() != "pending") continue;
-        for (const auto& row :
-             region.latest.allocations_by_deployment(state::to_uuid(deployment->id()))) {
-            if (row->body.previous_allocation().empty()) violate("is placed before its turn");
-        }
+        if (!region.latest.allocations_by_deployment(state::to_uuid(deployment->id())).empty())
+            violate("is placed before its turn");
     }
 }
 

@@ -1,0 +1,46 @@
+// Compares each service and system job before and after a server has applied entries, and passes
+// the difference to the checks `disruption-budget` and `replacement-version`.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "engine/server/boundary.hpp"
+#include "engine/state/view.hpp"
+
+namespace drover::sim {
+
+class ServerProcess;
+class World;
+
+struct JobSnapshot {
+    state::JobPtr job;
+    state::DeploymentPtr deployment;         // the latest one
+    std::vector<state::AllocationPtr> rows;  // sorted by ID
+
+    // Returns null if the job had no such allocation.
+    [[nodiscard]] const state::AllocationRow* find(const Uuid& id) const;
+};
+
+// Both snapshots have the same version of the job. Several entries may lie between them.
+struct JobChange {
+    const state::StateView& view;  // the state of `after`
+    const JobSnapshot& before;
+    const JobSnapshot& after;
+    std::uint32_t level{};  // the feature level of `before`
+};
+
+class JobChangeChecker {
+public:
+    void log_written(const ServerProcess& server, const raft::WriteLog& write);
+    void server_stepped(World& world, const ServerProcess& server);
+
+private:
+    std::map<state::JobKey, JobSnapshot> jobs_;
+    std::uint64_t checked_index_{};
+    std::uint64_t other_release_index_{};  // an earlier release may have decided entries up to here
+    std::uint32_t level_{};
+};
+
+}  // namespace drover::sim
