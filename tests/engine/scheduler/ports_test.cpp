@@ -245,9 +245,9 @@ TEST(Ports, are_never_given_twice_whoever_comes_and_goes_in_whatever_order) {
             if (prng.chance(2, 3)) ask_static(ask, number).set_ignore_collision(shared);
             if (prng.chance(2, 3)) ask.add_dynamic_ports()->set_label("any");
             const auto offer = ports.offer(ask, prng);
-            const bool possible = ask.reserved_ports().empty() || shared ||
-                                  twin.is_free("10.0.0.1", number) ||
-                                  twin.is_free("10.0.0.2", number);
+            const bool possible =
+                ask.reserved_ports().empty() || shared ||
+                (twin.is_free("10.0.0.1", number) && twin.is_free("10.0.0.2", number));
             if (ask.dynamic_ports().empty()) {
                 ASSERT_EQ(offer.has_value(), possible);
             }
