@@ -3,7 +3,7 @@
 
 #include <algorithm>
 #include <set>
-#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "engine/scheduler/reconcile/reconcile.hpp"
@@ -13,12 +13,35 @@
 namespace drover::control {
 namespace {
 
-bool overdraws_budget(const state::StateView& view, std::vector<state::AllocationPtr> updated) {
-    const state::JobPtr job = updated.empty() ? nullptr : view.job(state::job_of(*updated.front()));
+struct PlannedStops {
+    std::set<Uuid> for_update, others;
+    std::vector<state::AllocationPtr> updated;   // these need the budget
+    std::vector<state::AllocationPtr> replaced;  // these have ended or must leave anyway
+};
+
+PlannedStops stops_of(const schema::Plan& plan) {
+    PlannedStops stops;
+    for (const schema::NodeAllocations& node : plan.stops()) {
+        for (const schema::Allocation& one : node.allocations()) {
+            const bool is_update = one.desired_description() == scheduler::stopped_for_update;
+            (is_update ? stops.for_update : stops.others).insert(state::to_uuid(one.id()));
+        }
+    }
+    return stops;
+}
+
+bool overdraws_budget(const state::StateView& view, PlannedStops stops) {
+    if (stops.updated.empty()) return false;
+    const state::JobPtr job = view.job(state::job_of(*stops.updated.front()));
     if (!job) return false;
-    state::DisruptionBudget budget{view, job, state::Disruption::update};
-    budget.sort(updated);
-    return !std::ranges::all_of(updated, [&](const auto& row) { return budget.take(row); });
+    // The scheduler stops a failed allocation only after it has computed the budget.
+    for (const state::AllocationPtr& row : stops.replaced) {
+        if (row->terminal()) stops.others.erase(row->id);
+    }
+    state::DisruptionBudget budget{view, job, state::Disruption::update, stops.others};
+    for (const state::AllocationPtr& row : stops.replaced) budget.force(row);
+    budget.sort(stops.updated);
+    return !std::ranges::all_of(stops.updated, [&](const auto& row) { return budget.take(row); });
 }
 
 bool was_halted(const state::DeploymentPtr& deployment, std::uint64_t planned_at) {
@@ -30,27 +53,21 @@ bool was_halted(const state::DeploymentPtr& deployment, std::uint64_t planned_at
 
 bool is_rollout_overtaken(const state::StateView& view, const schema::Plan& plan,
                           std::uint64_t planned_at) {
-    std::set<std::string_view> stopped;
-    for (const schema::NodeAllocations& node : plan.stops()) {
-        for (const schema::Allocation& one : node.allocations()) {
-            if (one.desired_description() == scheduler::stopped_for_update)
-                stopped.insert(one.id());
-        }
-    }
-    std::vector<state::AllocationPtr> updated;
+    PlannedStops stops = stops_of(plan);
     for (const schema::NodeAllocations& node : plan.placements()) {
         for (const schema::Allocation& one : node.allocations()) {
             if (one.previous_allocation().empty() || one.create_index() != 0) continue;
             const auto previous = view.allocation(state::to_uuid(one.previous_allocation()));
-            if (!previous || previous->body.job_version() == one.job_version()) continue;
-            if (was_halted(view.deployment(state::to_uuid(one.deployment_id())), planned_at))
-                return true;
             // A duplicate gets another name, and the holder of its old name keeps serving.
-            if (stopped.contains(one.previous_allocation()) && previous->body.name() == one.name())
-                updated.push_back(previous);
+            if (!previous || previous->body.name() != one.name()) continue;
+            if (previous->body.job_version() != one.job_version() &&
+                was_halted(view.deployment(state::to_uuid(one.deployment_id())), planned_at))
+                return true;
+            (stops.for_update.contains(previous->id) ? stops.updated : stops.replaced)
+                .push_back(previous);
         }
     }
-    return overdraws_budget(view, std::move(updated));
+    return overdraws_budget(view, std::move(stops));
 }
 
 }  // namespace drover::control

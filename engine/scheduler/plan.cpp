@@ -63,6 +63,7 @@ public:
 private:
     [[nodiscard]] ReconcileInputs reconcile_inputs();
     void note_awaited_clients(ReconcileInputs& inputs) const;
+    [[nodiscard]] Reconciliation reconcile_within_budget(ReconcileInputs& inputs);
     void note_looks(ReconcileInputs& inputs) const;
     void write_stops(const ReconcileInputs& inputs, Reconciliation& result);
     void write_updates(const Reconciliation& result);
@@ -103,9 +104,6 @@ ReconcileInputs Run::reconcile_inputs() {
         note_awaited_clients(inputs);
         note_looks(inputs);
         if (!inputs.allocations.empty()) inputs.versions = {view_, job_};
-        const auto stops = [](const auto& one) { return one.second == Update::destructive; };
-        if (std::ranges::any_of(inputs.updates, stops))
-            inputs.budget = {view_, job_, state::Disruption::update};
     }
     return inputs;
 }
@@ -142,6 +140,24 @@ void Run::note_looks(ReconcileInputs& inputs) const {
         const bool will_come = one->status() == "pending" && one->id() != evaluation_.id();
         if (will_come && at > inputs.now) inputs.looks.add(at);
     }
+}
+
+// Allocations that are stopped anyway use no budget, and only a first run tells which these are.
+Reconciliation Run::reconcile_within_budget(ReconcileInputs& inputs) {
+    auto result = reconcile(inputs, ids_);
+    if (result.destructive.empty() || inputs.batch) return result;
+    std::set<Uuid> stopped;
+    for (const Stop& stop : result.stops) stopped.insert(stop.allocation->id);
+    inputs.budget = {view_, job_, state::Disruption::update, stopped};
+    // The first run's choice stands if nothing is out of service, which is the usual case.
+    const auto is_free = [&](const Placement& one) { return !inputs.budget.user(one.group); };
+    const auto serves = [&](const auto& one) {
+        return one.second != Update::destructive || !view_.allocation(one.first)->terminal();
+    };
+    if (result.place.empty() && std::ranges::all_of(result.destructive, is_free) &&
+        std::ranges::all_of(inputs.updates, serves))
+        return result;
+    return reconcile(inputs, ids_);
 }
 
 void Run::write_stops(const ReconcileInputs& inputs, Reconciliation& result) {
@@ -251,8 +267,8 @@ void Run::finish(Reconciliation& result) {
 
 schema::SchedulerOutput Run::run() {
     *output_.mutable_evaluation() = writer_.completed(view_);
-    const auto inputs = reconcile_inputs();
-    auto result = reconcile(inputs, ids_);
+    auto inputs = reconcile_inputs();
+    auto result = reconcile_within_budget(inputs);
     write_stops(inputs, result);
     write_updates(result);
     place(result);

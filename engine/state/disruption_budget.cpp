@@ -52,14 +52,15 @@ bool holds_restart_slot(const AllocationRow& row) {
     return row.body.restart_wish() != 0 && row.body.restart_wish() == row.body.restart_granted();
 }
 
-DisruptionBudget::DisruptionBudget(const StateView& view, JobPtr job, Disruption kind)
+DisruptionBudget::DisruptionBudget(const StateView& view, JobPtr job, Disruption kind,
+                                   const std::set<Uuid>& stopped)
     : job_{std::move(job)}, kind_{kind}, is_system_{job_->type() == "system"} {
     // At feature level 1, a system job has no deployments, and only its stagger paces an update.
     if (is_system_ ? view.feature_level() < 2 : job_->type() != "service") return;
     std::map<InstanceId, AllocationPtr> ended;  // the newest one of each instance
     for (const AllocationPtr& row : view.allocations_of(key_of(*job_))) {
         if (row->body.job_create_index() != job_->create_index()) continue;
-        if (row->terminal()) {
+        if (row->terminal() || stopped.contains(row->id)) {
             if (!row->body.next_allocation().empty() || is_extra(*row)) continue;
             AllocationPtr& newest = ended[id_of(*row)];
             if (!newest || newest->body.create_index() < row->body.create_index()) newest = row;
@@ -70,7 +71,7 @@ DisruptionBudget::DisruptionBudget(const StateView& view, JobPtr job, Disruption
         }
     }
     for (const auto& [id, row] : ended) {
-        if (leaves_gap(*row)) add_gap(row);
+        if (leaves_gap(*row, row->server_terminal() || stopped.contains(row->id))) add_gap(row);
     }
 }
 
@@ -101,9 +102,9 @@ bool DisruptionBudget::is_extra(const AllocationRow& row) const {
 }
 
 // Whether a disruption has ended the allocation, which has no replacement.
-bool DisruptionBudget::leaves_gap(const AllocationRow& row) const {
+bool DisruptionBudget::leaves_gap(const AllocationRow& row, bool is_stopped) const {
     if (row.body.desired_transition().migrate()) return !is_system_;
-    if (row.server_terminal() || row.client_status != ClientStatus::failed) return false;
+    if (is_stopped || row.client_status != ClientStatus::failed) return false;
     // The failures of an earlier version must not hold up the version that may repair them.
     if (kind_ == Disruption::update && row.body.job_version() != job_->version()) return false;
     if (holds_restart_slot(row)) return true;
@@ -163,7 +164,7 @@ bool DisruptionBudget::take(const AllocationPtr& row) {
 }
 
 void DisruptionBudget::force(const AllocationPtr& row) {
-    if (!is_extra(*row) || find(*row) != nullptr) lower(row, Availability::down);
+    if (job_ && (!is_extra(*row) || find(*row) != nullptr)) lower(row, Availability::down);
 }
 
 int DisruptionBudget::cost(const AllocationRow& row) const {

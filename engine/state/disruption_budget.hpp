@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string_view>
 #include <tuple>
 #include <vector>
@@ -34,8 +35,10 @@ class DisruptionBudget {
 public:
     // Allows everything.
     DisruptionBudget() = default;
-    // Reads all allocations of the job, which must be its current version.
-    DisruptionBudget(const StateView& view, JobPtr job, Disruption kind);
+    // Reads all allocations of the job, which must be its current version. The allocations in
+    // `stopped` count as ended, because the caller's plan stops them for other reasons.
+    DisruptionBudget(const StateView& view, JobPtr job, Disruption kind,
+                     const std::set<Uuid>& stopped = {});
 
     // An instance that is already out of service may always be stopped, which lets a repair pass.
     [[nodiscard]] bool allows(const AllocationRow& row) const;
@@ -67,7 +70,7 @@ private:
     [[nodiscard]] static Availability availability_of(const StateView& view,
                                                       const AllocationRow& row);
     [[nodiscard]] bool is_extra(const AllocationRow& row) const;
-    [[nodiscard]] bool leaves_gap(const AllocationRow& row) const;
+    [[nodiscard]] bool leaves_gap(const AllocationRow& row, bool is_stopped) const;
     [[nodiscard]] InstanceId id_of(const AllocationRow& row) const;
     [[nodiscard]] const Instance* find(const AllocationRow& row) const;
     void add_gap(const AllocationPtr& row);

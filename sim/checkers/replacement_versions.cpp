@@ -71,6 +71,8 @@ void check_replacement_versions(World& world, const JobChange& change) {
         const std::int32_t parallel = group_named(job, group)->update().max_parallel();
         const std::string status = rollout_status(change.after, group);
         if (parallel == 0 || status != rollout_status(change.before, group)) continue;
+        // A halted rollout still updates in place, and a system allocation stays on its node.
+        if (runs_on_every_node(job) && environment_of(*row) == environment_of(*previous)) continue;
         const auto violate = [&](const std::string& why) {
             world.fail("replacement-version",
                        "version " + std::to_string(job.version()) + " replaces version " +

@@ -105,8 +105,10 @@ DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases)
     draw.define("server keys", server_keys(cluster));
     const bool is_crowded = cluster.traits.contains("crowded");
     draw.define("lanes", is_crowded ? "nodes_per_lane: 1" : "<25%nodes_per_lane: 1>");
-    draw.define("plan time", is_crowded ? "scheduler: {plan: uniform(1ms..2s)}"
-                                        : "<45%scheduler: {plan: uniform(1ms..<100..2000>ms)}>");
+    const bool plans_slowly = is_crowded || draw.percent(15);
+    if (plans_slowly) cluster.traits.insert("slow plans");
+    draw.define("plan time", plans_slowly ? "scheduler: {plan: uniform(1ms..2s)}"
+                                          : "<45%scheduler: {plan: uniform(1ms..<100..2000>ms)}>");
     draw.define("acl", cluster.traits.contains("acl") ? "acl: true" : "");
     draw.define("key rotation",
                 cluster.traits.contains("variable-writer") ? "<30%key_rotation: <20..60>s>" : "");

@@ -127,10 +127,11 @@ constexpr StepKind step_table[]{
     {14, "!finite,current",
      "<register-job, job: <@job>|drain, target: <@holder>, for: <@time>> <+|+|&> "
      "<restart-job|restart-job|change-templates|register-job>, job: <@job>"},
-    {30, "service,current,!canary",
+    {150, "service,current,!canary,slow plans",
      "scale-job, job: <@job>, count: <3|4> ~ register-job, job: <@job> + <restart-job, job: "
      "<@job>|drain, target: 'holder(alloc=<@job>[2])', for: <@time>>"},
-    {20, "service,current",
+    {100, "system,current,slow plans", "register-job, job: <@job> + restart-job, job: <@job>"},
+    {30, "service,current",
      "scale-job, job: <@job>, count: <3|4> ~ restart-job, job: <@job> + drain, target: "
      "'holder(alloc=<@job>[<1|2>])', for: <@time>"},
     // These faults call for replacements while a rollout is under way or halted.

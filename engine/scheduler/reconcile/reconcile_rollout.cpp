@@ -46,7 +46,6 @@ void GroupRun::choose_versions(bool is_halted) {
     for (Placement& one : placements_) {
         if (one.previous != nullptr && !one.canary) {
             one.kept_version = job_.versions.kept(*one.previous, rollout);
-            if (!destructive_.empty()) job_.budget.force(one.previous);
         }
         if (one.kept_version == nullptr && steps > 0) --steps;
     }
@@ -63,6 +62,9 @@ void GroupRun::choose_versions(bool is_halted) {
 }
 
 void GroupRun::replace_updated() {
+    for (const Placement& one : placements_) {
+        if (one.previous != nullptr) job_.budget.force(one.previous);
+    }
     auto turns = in_name_order(destructive_);
     job_.budget.sort(turns);
     std::size_t replaced = 0;

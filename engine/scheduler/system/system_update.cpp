@@ -24,7 +24,10 @@ void SystemRun::look_at_outdated(const NodeReconciliation& result) {
     if (rollout_) rollout_->begin(is_stopped());
     if (!is_running()) return;
     versions_ = {view_, job_};
-    if (!outdated_.empty()) disruptions_ = {view_, job_, state::Disruption::update};
+    if (outdated_.empty()) return;
+    std::set<Uuid> stopped;
+    for (const Stop& stop : result.stops) stopped.insert(stop.allocation->id);
+    disruptions_ = {view_, job_, state::Disruption::update, stopped};
 }
 
 // Places the job on a node that lacks it. The replacement of an earlier version gets the new one
@@ -49,6 +52,10 @@ state::JobPtr SystemRun::kept_version(const NodePlacement& placement) {
     if (placement.previous) {
         auto kept = versions_.kept(*placement.previous,
                                    is_halted ? RolloutState::halted : RolloutState::busy);
+        // Even a halted rollout would update it in place at once.
+        if (kept && is_halted && !needs_replacement(kept, job_, group) &&
+            updated(*placement.previous, shapes_.at(group)))
+            return nullptr;
         if (kept || !rollout_->is_on_trial(group)) return kept;
     }
     // A new node gets the version before, and so does a node whose canary has ended.
