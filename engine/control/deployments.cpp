@@ -402,11 +402,12 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
     const Rows rows = view.allocations_by_deployment(id);
     const RowsByGroup groups = by_group(rows);
     const bool paused = deployment.status() == "paused" || deployment.status() == "pending";
-    state::UpdateWaits waits;
     if (job->version() > 0 && job->version() == deployment.job_version()) {
         watch.job = key;
         updating_[key] = id;
-        waits = state::update_waits(view, job, deployment);
+        const state::UpdateWaits waits = state::update_waits(view, job, deployment);
+        if (std::exchange(watch.budget_use, waits.use) != waits.use || watch.budget_allowed_at == 0)
+            watch.budget_allowed_at = waits.allowed_at;
         note_awaited(deployment, waits.users, watch, moment.now);
     }
     Verdict verdict;
@@ -440,7 +441,7 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
         SOMETIMES("control.canaries_promote_themselves");
         return promotion(deployment, *job, mint);
     }
-    if (has_news(view, key, rows, waits.allowed_at)) return next_batch(deployment, *job, mint);
+    if (has_news(view, key, rows, watch.budget_allowed_at)) return next_batch(deployment, *job, mint);
     return nullptr;
 }
 

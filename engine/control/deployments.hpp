@@ -43,6 +43,8 @@ private:
         Instant progress_seen{};                       // when these last changed
         std::vector<std::string> awaited;  // the instances whose drain or restart it waits for
         Instant extended_until{};          // the progress deadline does not pass before this
+        std::pair<std::uint64_t, std::int64_t> budget_use{};  // see state::UpdateWaits
+        std::uint64_t budget_allowed_at{};                    // as of the last change of that use
     };
     static void note_awaited(const schema::Deployment& deployment,
                              const std::vector<state::AllocationPtr>& users, Watch& watch,

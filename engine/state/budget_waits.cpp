@@ -34,6 +34,10 @@ UpdateWaits update_waits(const StateView& view, const JobPtr& job,
     if (outdated.empty()) return {};
     const DisruptionBudget budget{view, job, Disruption::update};
     UpdateWaits waits;
+    for (const AllocationPtr& row : view.allocations_of(key_of(*job))) {
+        waits.use.first = std::max(waits.use.first, row->body.alloc_modify_index());
+        if (!row->terminal()) waits.use.second += 1 + budget.cost(*row);
+    }
     for (const auto& [group, rows] : outdated) {
         if (std::ranges::any_of(rows, [&](const auto* row) { return budget.allows(*row); })) {
             waits.allowed_at = changed_at;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "engine/state/types.hpp"
@@ -15,6 +16,9 @@ struct UpdateWaits {
     std::vector<AllocationPtr> users;
     // If the budget allows another step, the index of the latest change to an allocation. Else 0.
     std::uint64_t allowed_at{};
+    // The index of the servers' latest order, and the sum of the budget's costs. A report that
+    // changes neither of them has freed no budget.
+    std::pair<std::uint64_t, std::int64_t> use{};
 };
 
 // `job` must be the current version.

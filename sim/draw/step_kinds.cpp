@@ -130,6 +130,9 @@ constexpr StepKind step_table[]{
     {150, "service,current,!canary,slow plans",
      "scale-job, job: <@job>, count: <3|4> ~ register-job, job: <@job> + <restart-job, job: "
      "<@job>|drain, target: 'holder(alloc=<@job>[2])', for: <@time>>"},
+    {250, "service,level 2,!canary,slow plans",
+     "scale-job, job: <@job>, count: 4 ~ register-job, job: <@job> + drain, target: "
+     "'holder(alloc=<@job>[<1|3>])', deadline: 0s, for: <1..9>s"},
     {100, "system,current,slow plans", "register-job, job: <@job> + restart-job, job: <@job>"},
     {30, "service,current",
      "scale-job, job: <@job>, count: <3|4> ~ restart-job, job: <@job> + drain, target: "
