@@ -132,9 +132,10 @@ bool GroupRun::is_complete() const {
     // A group that awaited its clients has missed the deployment, so no evaluation would follow
     // when its placements are healthy.
     const bool has_missed_it = !existing_ && has_update(group_);
-    const bool idle = destructive_.empty() && in_place_.empty() &&
-                      (placed_ == 0 || has_missed_it) && !awaits_clients() &&
-                      classes_.migrate.empty() && reschedule_now_.empty() &&
+    const bool places = placed_ > 0 || !classes_.migrate.empty() || !reschedule_now_.empty();
+    const bool idle = destructive_.empty() && in_place_.empty() && (!places || has_missed_it) &&
+                      !awaits_clients() &&
+
                       reschedule_later_.empty() && !requires_canaries_;
     if (!idle || !job_.result.current) return false;
     if (!existing_) return true;
