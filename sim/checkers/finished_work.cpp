@@ -1,5 +1,7 @@
 #include "sim/checkers/finished_work.hpp"
 
+#include <utility>
+
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "sim/cluster/job_revision.hpp"
@@ -24,6 +26,9 @@ bool is_unchanged_since(const state::StateView& view, const schema::Job& job,
 
 void FinishedWorkChecker::check(World& world, const state::StateView& view,
                                 const std::vector<Uuid>& changed) {
+    // The servers may place work again whose result a restored snapshot lacks.
+    const std::uint64_t restored = view.table_index(state::Table::restoration_pieces);
+    if (std::exchange(restore_index_, restored) != restored) done_.clear();
     for (const Uuid& id : changed) {
         const auto row = view.allocation(id);
         if (!row || row->job->type() != "batch") continue;

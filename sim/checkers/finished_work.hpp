@@ -28,6 +28,7 @@ private:
         std::uint64_t version;
     };
     std::map<Work, Completion> done_;
+    std::uint64_t restore_index_{};
 };
 
 }  // namespace drover::sim

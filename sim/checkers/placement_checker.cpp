@@ -156,7 +156,6 @@ const PlacementChecker::Needed& PlacementChecker::needed(const World& world) {
     for (const JobLoad& load : world.scenario.jobs) {
         any.devices = any.devices || load.devices > 0;
         any.cores = any.cores || load.cores > 0;
-        any.alone = any.alone || (load.disconnect && load.disconnect->stop_on_client_after);
     }
     // These two checks know only the simulator's own hardware.
     if (world.scenario.cluster.state) any.devices = any.cores = false;
@@ -386,72 +385,9 @@ void PlacementChecker::check_preemption(World& world, const state::StateView& vi
                                  std::to_string(by->job->priority()));
 }
 
-namespace {
-
-bool was_stopped_before_loss(const state::AllocationRow& lost, const schema::Allocation& next) {
-    if (next.create_index() < lost.body.alloc_modify_index()) return true;
-    const bool had_to_go = lost.body.desired_transition().migrate() ||
-                           lost.body.job_version() != next.job_version() ||
-                           lost.body.job_create_index() != next.job_create_index() ||
-                           !lost.body.unpack().preempted_by_allocation().empty();
-    return had_to_go && lost.body.followup_eval_id().empty();
-}
-
-// No agent can keep the limit while it is down or paused, or while its task does not end.
-bool is_hindered_from_stopping(const World& world, const NodeProcess& node, const Uuid& id) {
-    constexpr Duration reaction = std::chrono::seconds{6};
-    const auto number = static_cast<std::size_t>(&node - world.nodes.data());
-    if (!world.hardware[world.endpoint_of_node(number)].clock.is_exact()) return true;
-    if (!node.agent_runs() || world.now() <= node.resumes_at()) return true;
-    if (!world.scenario.has_job_files) return false;
-    const auto stops = [&](const auto& one) { return one.id == id && one.stopping; };
-    return world.now() < node.agent_started_at() + reaction ||
-           std::ranges::any_of(node.allocations(), stops);
-}
-
-// A replacement waits for a time of day, so a leader whose clock jumps ahead places it early.
-bool has_wrong_server_clock(const World& world) {
-    return std::ranges::any_of(world.servers, [&](const ServerProcess& one) {
-        return !world.hardware[one.number()].clock.is_exact();
-    });
-}
-
-}  // namespace
-
-// Clients out of reach stop these by themselves: whatever runs in their place comes after that.
-void PlacementChecker::check_alone(World& world, const schema::Allocation& allocation) {
-    const ServerProcess* const server = needed(world).alone ? world.most_advanced() : nullptr;
-    if (server == nullptr) return;
-    for (const auto& node : world.nodes) {
-        for (const auto& task : node.running_tasks()) {
-            if (task.key.allocation.raw() == allocation.id()) continue;
-            const auto other = server->view().allocation(task.key.allocation);
-            // What is replaced in order may overlap for as long as it takes to stop.
-            if (!other || other->client_status != state::ClientStatus::lost) continue;
-            if (other->body.name() != allocation.name()) continue;
-            if (was_stopped_before_loss(*other, allocation)) continue;
-            if (runs_on_every_node(*other->job)) continue;  // one name on each node
-            const auto* const group = group_named(*other->job, allocation.task_group());
-            if (group == nullptr || group->disconnect().stop_on_client_after() == 0) continue;
-            if (other->body.job_version() != allocation.job_version() &&
-                (allocation.deployment_status().canary() || is_canary(server->view(), *other)))
-                continue;  // a canary runs beside the allocation of its name
-            const state::NodePtr stored = server->view().node(node.id());
-            if (!stored || stored->create_index() > other->body.create_index())
-                continue;  // an operator has purged the node, which declares it dead
-            if (is_hindered_from_stopping(world, node, task.key.allocation)) continue;
-            if (has_wrong_server_clock(world)) continue;
-            world.fail("alone", "a task of " + allocation.name() +
-                                    " was started while another one of " +
-                                    "that name still runs on node " + node.id().text());
-        }
-    }
-}
-
 void PlacementChecker::task_started(World& world, const NodeProcess& node,
                                     const schema::Allocation& allocation,
                                     const client::TaskKey& key) {
-    check_alone(world, allocation);
     const auto other = node.other_attempt_at(key);
     if (!other) return;
     world.fail("one-process", "task \"" + key.task + "\" of " + allocation.name() +

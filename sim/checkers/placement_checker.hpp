@@ -2,7 +2,7 @@
 // more than it has, give a device or a core to two, or one that is not to be had, or choose a node
 // that the job refuses; and what a node agent must never do: run two processes of one task at a
 // time. One whose client is out of reach may have a replacement beside it, until it has been
-// taken back; where clients are to stop it by themselves, never.
+// taken back. MachineResources and SingleInstances judge what the machines make of this.
 #pragma once
 
 #include <cstdint>
@@ -59,7 +59,6 @@ private:
                      const PlacementLedger::Clash& clash) const;
     static void check_return(World& world, const state::StateView& view,
                              const state::AllocationRow& row);
-    void check_alone(World& world, const schema::Allocation& allocation);
     void check_capacity(World& world, const state::StateView& view, const Uuid& node) const;
     void check_devices(World& world, const state::StateView& view, const Uuid& node);
     void check_cores(World& world, const state::StateView& view, const Uuid& node);
@@ -69,7 +68,7 @@ private:
                                  const state::AllocationRow& evicted);
     // Which checks have anything to judge in this scenario; the others cost time in a large one.
     struct Needed {
-        bool devices{}, cores{}, alone{};
+        bool devices{}, cores{};
     };
     const Needed& needed(const World& world);
 

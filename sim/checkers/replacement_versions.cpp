@@ -28,12 +28,28 @@ std::string rollout_status(const JobSnapshot& snapshot, std::string_view group) 
 }
 
 // The simulator makes a version that needs new tasks by changing their environment.
-std::string environment_of(const state::AllocationRow& row) {
+std::string environment_of(const schema::TaskGroup& group) {
     std::string text;
-    for (const schema::Task& task : group_named(*row.job, row.body.task_group())->tasks()) {
+    for (const schema::Task& task : group.tasks()) {
         for (const auto& pair : task.env()) text += pair.SerializeAsString();
     }
     return text;
+}
+
+std::string environment_of(const state::AllocationRow& row) {
+    return environment_of(*group_named(*row.job, row.body.task_group()));
+}
+
+// Whether the replacement has the tasks of its predecessor, or of a later, successful rollout.
+bool has_proven_tasks(const JobChange& change, const state::AllocationRow& row,
+                      const state::AllocationRow& previous) {
+    for (const state::JobPtr& version : change.view.job_versions(state::job_of(row))) {
+        const schema::TaskGroup* const group = group_named(*version, row.body.task_group());
+        if (group != nullptr && version->stable() && version->version() > previous.job->version() &&
+            environment_of(*group) == environment_of(row))
+            return true;
+    }
+    return environment_of(row) == environment_of(previous);
 }
 
 bool was_stopped_or_stable_since(const JobChange& change, const state::AllocationRow& row) {
@@ -72,7 +88,7 @@ void check_replacement_versions(World& world, const JobChange& change) {
         const std::string status = rollout_status(change.after, group);
         if (parallel == 0 || status != rollout_status(change.before, group)) continue;
         // A halted rollout still updates in place, and a system allocation stays on its node.
-        if (runs_on_every_node(job) && environment_of(*row) == environment_of(*previous)) continue;
+        if (runs_on_every_node(job) && has_proven_tasks(change, *row, *previous)) continue;
         const auto violate = [&](const std::string& why) {
             world.fail("replacement-version",
                        "version " + std::to_string(job.version()) + " replaces version " +

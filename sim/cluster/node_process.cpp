@@ -280,7 +280,7 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
               [&](client::StartTask& one) {
                   finish_setup(world, one);
                   volumes_.check_start(world, *this, one);
-                  world.part<SimulatedStorage>().check_start(world, *this, one);
+                  world.notify(&Observer::start_requested, *this, one);
                   if (!crashes_on(world, one)) start_task(world, one);
               },
               [&](client::RunSetupStep& one) { run_setup_step(world, one); },

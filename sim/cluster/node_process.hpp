@@ -85,6 +85,10 @@ public:
     [[nodiscard]] Instant agent_started_at() const { return agent_started_at_; }
     // The end of the agent's latest pause, which may lie in the future.
     [[nodiscard]] Instant resumes_at() const { return resumes_at_; }
+    [[nodiscard]] Instant container_runtime_back_at() const { return engine_away_until_; }
+    // Of the running agent or of the next one. It is empty for today's release.
+    [[nodiscard]] const std::string& release() const { return release_; }
+    [[nodiscard]] std::uint32_t number() const { return number_; }
     [[nodiscard]] bool lost() const { return lost_; }
     [[nodiscard]] const std::string& pool() const { return pool_; }
     [[nodiscard]] const std::string& datacenter() const;

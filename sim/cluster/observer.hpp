@@ -50,6 +50,9 @@ public:
     // Runs when all servers have been replaced by empty ones, before the new servers start.
     virtual void servers_replaced(World& /*world*/) {}
     virtual void write_acknowledged(World& /*world*/, const schema::Response& /*response*/) {}
+    // Runs when an agent asks its driver for a start. The process may begin much later, or never.
+    virtual void start_requested(World& /*world*/, const NodeProcess& /*node*/,
+                                 const client::StartTask& /*start*/) {}
     virtual void task_started(World& /*world*/, const NodeProcess& /*node*/,
                               const schema::Allocation& /*allocation*/,
                               const client::TaskKey& /*key*/) {}

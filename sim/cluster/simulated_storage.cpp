@@ -29,6 +29,10 @@ std::pair<Uuid, Uuid> ids_in_target(const std::string& path) {
 
 bool is_local(const schema::CsiInfo& plugin) { return plugin.plugin_id().starts_with("local"); }
 
+bool cuts_access(std::string_view plugin) {
+    return !plugin.starts_with("lax") && !plugin.starts_with("forgetful");
+}
+
 std::string abilities_response(std::initializer_list<int> types) {
     csi::Capabilities all;
     for (const int type : types) all.add_all()->mutable_code()->set_type(type);
@@ -46,7 +50,12 @@ std::optional<std::string> describe_plugin(const std::string& method,
     if (method == "NodeGetCapabilities")
         return abilities_response(
             {Ability::NODE_EXPAND, attaches ? Ability::STAGE : Ability::STATS});
-    if (method == "Probe" || method == "GetPluginInfo") return "";
+    if (method == "Probe") return "";
+    if (method == "GetPluginInfo") {
+        csi::PluginInfo info;
+        info.set_name(plugin.provider());
+        return info.SerializeAsString();
+    }
     if (method != "NodeGetInfo") return std::nullopt;
     csi::NodeInfo info;
     info.set_node_id(plugin.node_info().id());
@@ -61,10 +70,13 @@ schema::CsiInfo first_plugin_info(const state::StateView& view, const std::strin
                                   const Uuid& node) {
     schema::CsiInfo info;
     info.set_plugin_id(id);
+    // The simulated disks behave like those of this provider.
+    info.set_provider(id.starts_with("lax") ? "csi.example.com" : "ebs.csi.aws.com");
     info.mutable_controller_info()->set_supports_attach_detach(!id.starts_with("files"));
     for (const auto& row : view.tables().of<state::CsiNodes>().all()) {
         for (const schema::CsiInfo& one : row->plugins()) {
             if (one.plugin_id() != id || !one.healthy()) continue;
+            if (!one.provider().empty()) info.set_provider(one.provider());
             if (one.has_controller_info()) *info.mutable_controller_info() = one.controller_info();
             if (one.has_node_info() && (row->id() == node.raw() || !info.has_node_info()))
                 *info.mutable_node_info() = one.node_info();
@@ -88,7 +100,9 @@ void check_fenced(World& world, const state::StateView& view, const NodeProcess&
         return row && !row->terminal();
     };
     for (const auto& attachment : state::attachments_on(view.tables(), lost.id())) {
-        if (attachment->needs_attach() &&
+        const auto volume =
+            view.find<state::CsiVolumes>(state::CsiAttachments::key(*attachment).first);
+        if (attachment->needs_attach() && cuts_access(volume->plugin_id()) &&
             std::ranges::any_of(attachment->claims(), schema::is_held) &&
             std::ranges::none_of(attachment->claims(), may_run))
             world.fail("volumes", "volume " + attachment->volume_id() + " waits for the lost " +
@@ -103,7 +117,20 @@ bool has_lost_its_plugin(const state::StateView& view, const schema::CsiAttachme
     return state::csi_plugins(view)[volume->plugin_id()].allocations.empty();
 }
 
+// The servers cannot detach a volume that was created after the restored snapshot.
+bool was_dropped_by_restore(const state::StateView& view, const std::string& external_id) {
+    for (const auto& volume : view.tables().of<state::CsiVolumes>().all()) {
+        if (volume->external_id() == external_id) return false;
+    }
+    return view.table_index(state::Table::restoration_pieces) > 1;
+}
+
 }  // namespace
+
+bool SimulatedStorage::Disk::is_mounted_on(const Uuid& node) const {
+    return staged.contains(node) ||
+           std::ranges::any_of(mounts, [&](const auto& one) { return one.second.node == node; });
+}
 
 void SimulatedStorage::set_faults(bool are_on) {
     has_faults_ = are_on;
@@ -199,7 +226,7 @@ GrpcStatus SimulatedStorage::change(const Call& call, Disk& disk) {
         require(disk.attached.size() == 1 || mode.starts_with("multi"),
                 "is attached to another node");
     } else if (call.method == "ControllerUnpublishVolume") {
-        detach(call, disk);
+        return detach(call, disk);
     } else if (call.method == "DeleteVolume") {
         require(disk.attached.empty(), "is attached");
         call.world.marks.add("volume.deleted");
@@ -224,23 +251,27 @@ GrpcStatus SimulatedStorage::change(const Call& call, Disk& disk) {
     return {};
 }
 
-void SimulatedStorage::detach(const Call& call, Disk& disk) {
+GrpcStatus SimulatedStorage::detach(const Call& call, Disk& disk) {
     const Uuid node = Uuid::from_text(parsed_call<csi::ControllerUnpublish>(call.request).node_id())
                           .value_or(Uuid{});
-    if (disk.attached.erase(node) == 0 || !disk.staged.contains(node)) return;
+    GrpcStatus status;
+    if (disk.plugin.starts_with("forgetful")) status = {GrpcCode::not_found, "no such node"};
+    if (disk.attached.erase(node) == 0 || !disk.staged.contains(node)) return status;
     const state::StateView view = call.world.most_advanced()->view();
     if (!lost_nodes_.contains(node) &&
         state::healthy_plugin(view.tables(), node, disk.plugin, state::CsiRole::node) != nullptr)
         call.world.fail("volumes", "a volume is detached from the healthy node " + node.text() +
                                        ", where it is staged");
+    if (!cuts_access(disk.plugin)) return status;
     call.world.marks.add("volume.fenced");
     for (auto& [allocation, mount] : disk.mounts)
         mount.is_fenced = mount.is_fenced || mount.node == node;
+    return {};
 }
 
 // The modes come from the job, so that a wrong claim cannot hide a second writer.
-void SimulatedStorage::check_start(World& world, const NodeProcess& node,
-                                   const client::StartTask& start) {
+void SimulatedStorage::start_requested(World& world, const NodeProcess& node,
+                                       const client::StartTask& start) {
     for (const auto& binding : start.allocation->allocated_resources().shared().volumes()) {
         if (!is_strict_ || !binding.has_csi()) continue;
         const std::string starts = start.allocation->name() + " starts on " + node.name() +
@@ -248,23 +279,40 @@ void SimulatedStorage::check_start(World& world, const NodeProcess& node,
         auto& mounts = disks_[disk_by_uid_[binding.volume_id()]].mounts;
         if (!mounts.contains(start.key.allocation))
             return world.fail("volumes", starts + ", which is not published");
-        const auto requests = start.job->group(start.allocation->task_group())
-                                  .value_or(schema::TaskGroup{})
-                                  .volumes();
+        const schema::TaskGroup group =
+            start.job->group(start.allocation->task_group()).value_or(schema::TaskGroup{});
         const auto request =
-            std::ranges::find(requests, binding.request(), &schema::VolumeRequest::name);
+            std::ranges::find(group.volumes(), binding.request(), &schema::VolumeRequest::name);
         Mount& own = mounts.at(start.key.allocation);
         own.writes = !request->read_only();
         own.wants_to_write_alone = !request->access_mode().ends_with("multi-writer");
-        for (const auto& [id, other] : mounts) {
-            const bool is_rival = id != start.key.allocation && own.writes && other.writes &&
-                                  !own.is_fenced && !other.is_fenced &&
-                                  (own.wants_to_write_alone || other.wants_to_write_alone);
-            if (is_rival &&
-                std::ranges::find(world.nodes, other.node, &NodeProcess::id)->runs_task_of(id))
-                world.fail("volumes", starts + " beside the writer " + id.text());
-        }
+        own.self_stop = SelfStop::of(group);
         world.marks.add("volume.mounted");
+    }
+}
+
+void SimulatedStorage::task_started(World& world, const NodeProcess&, const schema::Allocation&,
+                                    const client::TaskKey&) {
+    check_writers(world);
+}
+
+void SimulatedStorage::check_writers(World& world) const {
+    for (const auto& [name, disk] : disks_) {
+        std::vector<std::string> writers;
+        bool wants_one = false;
+        for (const auto& [id, mount] : disk.mounts) {
+            const NodeProcess& node = world.node_with_id(mount.node);
+            if (!mount.writes || mount.is_fenced || !node.runs_task_of(id)) continue;
+            // With stop_on_client_after, the job's author relies on the agent instead of a fence.
+            if (lost_nodes_.contains(mount.node) && mount.self_stop &&
+                mount.self_stop->is_prevented(world, node))
+                continue;
+            writers.push_back(id.text() + " on " + node.name());
+            wants_one = wants_one || mount.wants_to_write_alone;
+        }
+        if (wants_one && writers.size() > 1)
+            world.fail("volumes",
+                       "volume " + name + " has two writers: " + writers[0] + " and " + writers[1]);
     }
 }
 
@@ -285,13 +333,14 @@ void SimulatedStorage::server_stepped(World&, const ServerProcess& server,
 }
 
 void SimulatedStorage::poll(World& world) {
+    check_writers(world);
     if (!is_strict_ || world.most_advanced() == nullptr) return;
     const state::StateView view = world.most_advanced()->view();
     for (const NodeProcess& node : world.nodes) {
         const state::NodePtr row = view.node(node.id());
-        const bool has_staged = std::ranges::any_of(
-            disks_, [&](const auto& one) { return one.second.staged.contains(node.id()); });
-        if (!has_staged && state::attachments_on(view.tables(), node.id()).empty())
+        const bool has_mounted = std::ranges::any_of(
+            disks_, [&](const auto& one) { return one.second.is_mounted_on(node.id()); });
+        if (!has_mounted && state::attachments_on(view.tables(), node.id()).empty())
             lost_nodes_.erase(node.id());
         if (row && row->status() != "down") continue;
         lost_nodes_.insert(node.id());
@@ -319,13 +368,10 @@ std::string SimulatedStorage::leftovers(const NodeProcess& node,
     }
     for (const auto& [id, disk] : disks_) {
         if (claimed.contains(id)) continue;
-        const bool is_mounted = disk.staged.contains(node.id()) ||
-                                std::ranges::any_of(disk.mounts, [&](const auto& one) {
-                                    return one.second.node == node.id();
-                                });
         const bool can_unmount = state::healthy_plugin(view.tables(), node.id(), disk.plugin,
                                                        state::CsiRole::node) != nullptr;
-        if (disk.attached.contains(node.id()) || (is_mounted && can_unmount))
+        if ((disk.attached.contains(node.id()) && !was_dropped_by_restore(view, id)) ||
+            (disk.is_mounted_on(node.id()) && can_unmount))
             return "volume " + id + " stays on " + node.name() + " without a claim";
     }
     return {};

@@ -2,6 +2,7 @@
 // "volumes" judges what happens to it: the order of the calls, and which tasks can write at the
 // same time. A plugin whose ID starts with "files" neither attaches nor stages, so it cannot fence
 // a node. One whose ID starts with "local" serves only the volumes that were created on its node.
+// With "lax" a detach does not end a node's access, and with "forgetful" it finds nothing.
 #pragma once
 
 #include <map>
@@ -11,6 +12,7 @@
 #include "engine/schema/csi.pb.h"
 #include "engine/state/view.hpp"
 #include "sim/cluster/observer.hpp"
+#include "sim/cluster/self_stop.hpp"
 
 namespace drover::sim {
 
@@ -22,7 +24,10 @@ public:
     // first time, because an imported cluster has volumes that this storage has never seen.
     void set_faults(bool are_on);
     void call(World& world, NodeProcess& node, const client::CallCsiPlugin& call);
-    void check_start(World& world, const NodeProcess& node, const client::StartTask& start);
+    void start_requested(World& world, const NodeProcess& node,
+                         const client::StartTask& start) override;
+    void task_started(World& world, const NodeProcess& node, const schema::Allocation& allocation,
+                      const client::TaskKey& key) override;
     void reboot(const Uuid& node);
     void server_stepped(World& world, const ServerProcess& server,
                         const std::vector<server::Effect>& effects) override;
@@ -35,11 +40,14 @@ private:
     struct Mount {
         Uuid node;
         bool is_fenced{}, writes{}, wants_to_write_alone{};
+        std::optional<SelfStop> self_stop{};
     };
     struct Disk {
         std::string plugin;
         std::set<Uuid> attached, staged;
         std::map<Uuid, Mount> mounts;  // by allocation
+
+        [[nodiscard]] bool is_mounted_on(const Uuid& node) const;
     };
     struct Call {
         World& world;
@@ -52,7 +60,8 @@ private:
     [[nodiscard]] const schema::CsiInfo* plugin_of(World& world, const client::TaskKey& task);
     [[nodiscard]] client::CsiCallEnded serve(const Call& call);
     [[nodiscard]] GrpcStatus change(const Call& call, Disk& disk);
-    void detach(const Call& call, Disk& disk);
+    [[nodiscard]] GrpcStatus detach(const Call& call, Disk& disk);
+    void check_writers(World& world) const;
 
     Prng prng_;
     bool has_faults_{}, is_strict_{};

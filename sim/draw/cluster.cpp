@@ -39,7 +39,7 @@ world:
   <10%step: <1..10>ms>
   tasks:
     start: uniform(5ms..<50..4000>ms)
-    <30%stop: uniform(0s..<1..8>s)>
+    <70%stop: uniform(0s..<<1..8>|<8..90>>s)>
     <25%destroy: uniform(0s..<1..6>s)>
     <20%render: uniform(0s..<1..4>s)>
     <15%pull: uniform(0s..<1..10>s)>
@@ -67,6 +67,11 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
     if (cluster.servers > 1) cluster.traits.insert("peers");
     if (cluster.level > 1) cluster.traits.insert("level 2");
     add("crowded", 15);  // its jobs compete for capacity
+    // A restore undoes acknowledged writes on purpose, which the clients below would report.
+    if (cluster.level == state::newest_level && add("restores", 8)) {
+        cluster.traits.insert("current");
+        return;
+    }
     add("cas-register", 15);
     add("watcher", 10);
     add("operator", 12);

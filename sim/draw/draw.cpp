@@ -55,8 +55,9 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     };
     DrawnCluster cluster = draw_cluster(drawer("cluster"), swarm.swarm.releases);
     if (Drawer storage = drawer("storage");
-        cluster.traits.contains("current") && storage.percent(12))
-        cluster.traits.insert(storage.text("<volume|csi>-operator"));
+        cluster.traits.contains("current") &&
+        storage.percent(cluster.traits.contains("restores") ? 50 : 18))
+        cluster.traits.insert(storage.text("<volume|csi|csi>-operator"));
     const std::vector<DrawnJob> jobs = draw_jobs(drawer("jobs"), cluster);
 
     std::string text = "format: sim/1\nname: " + schema::print_json(swarm.name) +

@@ -108,6 +108,9 @@ constexpr JobFeature feature_table[]{
     {"poststop", 8, "", Scope::group,
      "task 'cleanup' {;<@helper>;lifecycle {;hook = 'poststop';};}"},
     {"second task", 12, "", Scope::group, "task 'worker' {;<@helper>;}"},
+    {"slow stages", 30, "stops alone,!second task", Scope::group,
+     "task 'front' {;<@helper>;leader = true;kill_timeout = '30s';};task 'store' {;<@helper>;"
+     "kill_timeout = '30s';lifecycle {;hook = 'prestart';sidecar = true;};}"},
     {"leader", 50, "second task", Scope::task, "leader = true"},
     {"kill", 15, "", Scope::task, "kill_timeout = '<1..15>s';kill_signal = 'SIGTERM'"},
     {"task delay", 10, "", Scope::task, "shutdown_delay = '<1..8>s'"},

@@ -69,17 +69,16 @@ std::string draw_csi_jobs(Drawer draw) {
         "};}";
     constexpr std::string_view writer =
         "job 'writer' {;update {;min_healthy_time = '1s';};group 'main' {;<@restart>;"
+        "<40%disconnect {;stop_on_client_after = '<20..60>s';}>;"
         "volume 'db' {;type = 'csi';source = 'db';attachment_mode = 'file-system';"
         "access_mode = 'single-node-writer';};task 'app' {;<@helper>;};};}";
     define_job_blocks(draw);
     draw.define("restart",
                 "restart {;attempts = 10;delay = '1s';interval = '30s';mode = 'delay';}");
     const std::string start = "  - job:\n" + indented("may_wait: true;hcl: |", 6);
-    // Without fencing, a purge of a node that is only cut off would rightly allow a second writer.
-    const bool can_fence = draw.percent(75);
-    draw.define("plugin", can_fence ? "disks" : "files");
+    draw.define("plugin", "<disks|disks|files|lax|forgetful>");
     const std::string yaml = start + indented(draw.text(plugin), 8);
-    return can_fence ? yaml + start + indented(draw.text(writer), 8) : yaml;
+    return yaml + start + indented(draw.text(writer), 8);
 }
 
 }  // namespace drover::sim

@@ -100,6 +100,31 @@ constexpr StepKind step_table[]{
     {30, "stops alone",
      "partition, target: <@holder>, for: <100..160>s ~ kill, target: nodes ~ kill, target: nodes ~ "
      "kill, target: nodes"},
+    {25, "stops alone,current",
+     "partition, target: <@holder>, for: <130..240>s + <drain, target: <@holder>, for: 60s|"
+     "stop-allocations, target: <@holder>|register-job, job: <@job>>"},
+    {25, "stops alone,current,!cas-register",
+     "partition, target: <@holder>, for: <130..240>s ~ <stop-job, job: <@job>, purge: "
+     "<true|false>|jump-clock, target: servers, by: 10m, for: 60s> ~ collect-garbage + "
+     "register-job, job: <@job>, in_place: true"},
+    {30, "stops alone,current",
+     "partition, target: <@holder>, for: 240s + suspend, target: <@holder>, for: <120..180>s"},
+    {8, "stops alone,current",
+     "crash, target: <@holder>, restart: <60..240>s ~ fence-node, target: nodes ~ fence-node, "
+     "target: nodes"},
+    {80, "csi-operator",
+     "<partition, target: <@writer>, for|kill, target: <@writer>, restart>: <60..200>s<60% + "
+     "<drain, for: 60s|stop-allocations>, target: <@writer>>"},
+    {40, "csi-operator,!peers",
+     "partition, target: <@writer>, for: <60..200>s + purge-node, target: <@writer>"},
+    // The snapshot lacks a replacement that runs by the time of the restore.
+    {40, "restores,service",
+     "save-snapshot + stop-allocations, target: <@holder> ~ collect-allocations, target: nodes + "
+     "restore-snapshot"},
+    {80, "restores,csi-operator",
+     "save-snapshot + drain, target: <@writer>, ignore_system: true, for: 10s ~ restore-snapshot"},
+    {15, "administrator,current",
+     "partition, target: <@node>, for: <60..200>s ~ purge-node, target: <@node>"},
     {6, "disconnect",
      "partition, target: <@holder>, for: <60..240>s & kill, target: nodes & kill, target: nodes"},
     {4, "",

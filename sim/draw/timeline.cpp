@@ -124,6 +124,7 @@ std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
                           const std::vector<DrawnJob>& jobs) {
     draw.define("machine", "<<@server>|<@node>>");
     draw.define("holder", "'holder(alloc=<@job>[0])'");
+    draw.define("writer", "'holder(alloc=writer[0])'");
     draw.define("short", "<100..8000>ms");
     draw.define("medium", "<2..50>s");
     draw.define("long", "<16..240>s");

@@ -15,6 +15,7 @@
 #include "sim/workloads/drains.hpp"
 #include "sim/workloads/job_builder.hpp"
 #include "sim/workloads/members.hpp"
+#include "sim/workloads/node_operator.hpp"
 #include "sim/workloads/rollouts.hpp"
 #include "sim/workloads/variables.hpp"
 #include "sim/workloads/workload.hpp"
@@ -448,7 +449,7 @@ void Faults::perform_on_node(World& world, const Step& step, const Target& targe
             world.nodes[node].move(world);
             break;
         default:
-            break;
+            affected = send_node_request(world, world.nodes[node], step.verb).value_or(affected);
     }
     rounds_.finish_target(target.round, affected);
 }

@@ -71,7 +71,7 @@ constexpr std::pair<std::string_view, std::string_view> allowed_fields[]{
     {"CsiAttachment", "namespace volume_id node_id controller_id"},
     {"CsiClaim", "alloc_id alloc_name"},
     {"CsiNode", "id"},
-    {"CsiInfo", "plugin_id alloc_id task controller_info"},
+    {"CsiInfo", "plugin_id alloc_id task provider controller_info"},
     {"CsiNodeInfo", "accessible_topology"},
     {"VolumeBinding", "request volume_id"},
     {"HostNetworkInfo", "name reserved_ports"},

@@ -38,6 +38,7 @@ Instant MachineClock::fires_at(Instant deadline, Instant truth) const {
 
 void MachineClock::jump(Duration by) {
     is_exact_ = false;
+    stepped_back_ = std::min(stepped_back_ + std::max(-by, Duration{}), clock_offset_max);
     offset_ = std::clamp(offset_ + by, -10 * clock_offset_max, 10 * clock_offset_max);
 }
 
@@ -64,7 +65,7 @@ void MachineClock::wake(Instant truth) {
 void MachineClock::synchronize(Instant truth) {
     if (is_exact_) return;
     add_drift(truth, -ppm_);
-    offset_ = -earlier_drift_;
+    jump(-earlier_drift_ - offset_);
 }
 
 }  // namespace drover::sim

@@ -24,6 +24,8 @@ public:
     [[nodiscard]] Instant fires_at(Instant deadline, Instant truth) const;
     // The clock has shown the true time during the whole run.
     [[nodiscard]] bool is_exact() const { return is_exact_; }
+    // The sum of all backward steps of the wall clock.
+    [[nodiscard]] Duration stepped_back() const { return stepped_back_; }
 
     // Steps the wall clock. The monotonic clock is not affected.
     void jump(Duration by);
@@ -42,7 +44,7 @@ private:
     [[nodiscard]] std::int64_t bounded_ppm() const;
 
     bool is_exact_{true};
-    Duration offset_{};
+    Duration offset_{}, stepped_back_{};
     Duration slept_{};  // once the current suspension has ended
     Instant sleeps_until_{};
     std::int64_t ppm_{};

@@ -2,6 +2,8 @@
 #include "sim/run/assembly.hpp"
 
 #include "sim/checkers/checkers.hpp"
+#include "sim/checkers/machine_resources.hpp"
+#include "sim/checkers/single_instances.hpp"
 #include "sim/cluster/simulated_storage.hpp"
 #include "sim/faults/disk_faults.hpp"
 #include "sim/faults/faults.hpp"
@@ -48,6 +50,8 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(VolumeOperators{scenario, root});
     parts.add(SimulatedStorage{root});
     parts.add(CsiOperators{scenario, root});
+    parts.add(MachineResources{});
+    parts.add(SingleInstances{});
     // The narrator reads whole tables, which would take too long in a large world.
     if (trace.is_written() && !scenario.large) parts.add(Narrator{write_note_to_trace});
     if (add_parts) add_parts(parts);

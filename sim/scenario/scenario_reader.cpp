@@ -494,6 +494,18 @@ void read_cluster_sections(Section& section, Scenario& scenario, const ImportedS
     inside(section, "check", [&](Section& check) { read_checks(check, scenario.checks); });
 }
 
+// A file that was written for an earlier release leaves out the level that was its default. An
+// upgrade to that level must not turn into a downgrade.
+void start_below_upgrades(Scenario& scenario) {
+    auto& cluster = scenario.cluster;
+    if (cluster.level != 0 || !cluster.release.empty() || cluster.state) return;
+    for (const Step& step : scenario.timeline) {
+        const std::uint32_t start = cluster.level != 0 ? cluster.level : state::newest_level;
+        if (step.verb == Verb::upgrade && step.level.value_or(start) < start)
+            cluster.level = step.level.value_or(start);
+    }
+}
+
 Scenario read_document(const YAML::Node& document, const std::string& file,
                        const ImportedStatePtr& state) {
     Section section{document, "scenario"};
@@ -521,6 +533,7 @@ Scenario read_document(const YAML::Node& document, const std::string& file,
     };
     read_regions(section, scenario, {read_region, read_job});
     section.finish();
+    start_below_upgrades(scenario);
     if (!scenario.regions) check_references(scenario);
     return scenario;
 }

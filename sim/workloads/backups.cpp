@@ -38,13 +38,17 @@ void Backups::perform(World& world, Verb verb) {
 void Backups::save(World& world) {
     schema::Request request;
     request.mutable_query()->mutable_snapshot();
+    ++saves_in_progress_;
     send_to_leader(world, request, [](World& later, const server::ResponsePtr& response) {
         later.part<Backups>().saved_ = response;
+        --later.part<Backups>().saves_in_progress_;
         later.marks.add("cluster.saved");
     });
 }
 
 void Backups::restore(World& world) {
+    if (saves_in_progress_ != 0)
+        return world.after(retry, [](World& later) { later.part<Backups>().restore(later); });
     if (!saved_) return world.fail("timeline", "restore-snapshot comes before any save-snapshot");
     schema::Request request;
     request.mutable_restore_snapshot()->set_file(saved_->snapshot_file());
@@ -81,6 +85,13 @@ void Backups::note_allocations(const World& world) {
     for (const NodeProcess& node : world.nodes) {
         for (const auto& task : node.running_tasks()) unowned_.insert(task.key.allocation);
     }
+}
+
+void Backups::step_performed(World& world, const Step& step, std::optional<std::uint32_t> machine) {
+    if (step.verb != Verb::collect_allocations || !machine) return;
+    const NodeProcess& node = world.nodes[*machine - world.servers.size()];
+    if (!node.agent_runs()) return;
+    for (const client::AllocationSummary& one : node.allocations()) unowned_.erase(one.id);
 }
 
 void Backups::allocation_files_deleted(World& world, const Uuid& allocation) {

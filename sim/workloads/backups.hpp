@@ -21,6 +21,9 @@ public:
 
     // Fails the run if the current cluster state has never contained the allocation.
     void allocation_files_deleted(World& world, const Uuid& allocation) override;
+    // An operator may remove such files.
+    void step_performed(World& world, const Step& step,
+                        std::optional<std::uint32_t> machine) override;
 
 private:
     // Both functions retry until a leader reports success.
@@ -32,6 +35,7 @@ private:
     void restored(World& world);
 
     server::ResponsePtr saved_;
+    std::uint32_t saves_in_progress_{};
     std::uint64_t generation_{};
     std::set<Uuid> unowned_;
 };

@@ -27,12 +27,10 @@ TEST(Draw, EveryVerbIsDrawnOrHasAReason) {
     const std::set<std::string_view> excused{
         // Another verb, or the key `for`, does the same.
         "lose", "heal", "release", "add-server", "crash-at",
-        // The drawn client `administrator` sends these requests.
-        "restart-job", "cancel-restart",
         // These faults do not end by themselves.
         "pause-evaluations", "resume-evaluations", "reject-jobs", "accept-jobs", "poison-job",
         // These lose acknowledged writes on purpose. swarm-of-disasters.yaml has them.
-        "replace-servers", "restore-snapshot", "abandon-cluster",
+        "replace-servers", "abandon-cluster",
         // It needs the feature level of a future release.
         "rehearse"};
     const Scenario swarm = everything();
