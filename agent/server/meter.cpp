@@ -44,6 +44,7 @@ constexpr RequestNames names_of_writes[]{
     {schema::Request::kUpdateNodeEligibility, "node.write", "client.update_eligibility"},
     {schema::Request::kUpdateNodeDrain, "node.write", "client.update_drain"},
     {schema::Request::kUpdateAllocations, "node.write", "client.update_alloc"},
+    {schema::Request::kFenceNode, "node.write", "client.fence"},
     {schema::Request::kPurgeNode, "node.write", "client.deregister"},
     {schema::Request::kEvaluateNode, "node.write", "client.evaluate"},
     {schema::Request::kUpdateDeployment, "deployment.write", ""},

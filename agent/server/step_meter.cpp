@@ -30,6 +30,7 @@ constexpr EntryName names_of_entries[]{
     {schema::Entry::kChangeHostVolume, "change_host_volume"},
     {schema::Entry::kChangeCsi, "change_csi"},
     {schema::Entry::kChangeRegion, "change_region"},
+    {schema::Entry::kFenceNode, "fence_node"},
     {schema::Entry::kPurgeNode, "batch_deregister_node"},
     {schema::Entry::kUpsertEvaluations, "update_eval"},
     {schema::Entry::kApplyPlan, "apply_plan_results"},

@@ -1,8 +1,10 @@
 // Reconciles the node's allocations with the list that the servers send.
 #include <tuple>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/client/core.hpp"
 #include "engine/client/quarantine.hpp"
+#include "engine/schema/disconnect.hpp"
 
 namespace drover::client {
 namespace {
@@ -51,6 +53,17 @@ bool is_changed(const schema::Allocation& allocation, const AllocationRunner& ru
            (allocation.desired_status() == "run") != known.wants_run();
 }
 
+schema::Allocation report_on(const schema::Allocation& allocation, const char* client_status) {
+    schema::Allocation report;
+    report.set_id(allocation.id());
+    report.set_namespace_(allocation.namespace_());
+    report.set_node_id(allocation.node_id());
+    report.set_job_id(allocation.job_id());
+    report.set_task_group(allocation.task_group());
+    report.set_client_status(client_status);
+    return report;
+}
+
 }  // namespace
 
 void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn) {
@@ -75,6 +88,8 @@ void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn)
 void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     ListedJobs jobs{list, jobs_};
     if (list.has_origin()) ownership_.learn(list.origin());
+    // A delta does not say what a restore has dropped, and that must stop before anything starts.
+    if (list.changes_only() && ownership_.state_replaced()) return watch_.forget_index();
     volumes_.take_list(list);
     csi_.take_work(list.csi(), turn);
     if (!list.changes_only()) listed_.clear();
@@ -86,12 +101,14 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     // Stop unlisted allocations first, so that their replacements find free resources.
     if (!list.changes_only()) drop_unlisted(list, turn);
     // The delta does not match the allocations that this agent knows, so request a complete list.
-    if (list.changes_only() && (listed_.size() != list.total() || ownership_.state_replaced()))
-        watch_.forget_index();
+    if (list.changes_only() && listed_.size() != list.total()) watch_.forget_index();
     for (const auto& [id, allocation] : received) {
         const auto known = runners_.find(id);
         if (known == runners_.end()) continue;
         const CrashScope scope{*config_, id};
+        // A restore wants it again while it is being removed, so a later list must add it.
+        if (known->second.is_removed() && !is_terminal_client_status(allocation->client_status()))
+            watch_.forget_index();
         if (known->second.is_orphaned()) touch(id)->adopt(turn);
         // Most allocations are unchanged, so compare indexes before copying an allocation.
         if (allocation->alloc_modify_index() < known->second.assignment().modify_index())
@@ -105,6 +122,8 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     }
     for (const auto& [id, allocation] : received) {
         if (runners_.contains(id) || refused_.contains(id)) continue;
+        if (allocation->client_status() == "lost")
+            report_as_absent(*allocation, jobs.of(*allocation), turn);
         // The servers know that this allocation has ended, and the node holds nothing of it.
         if (is_terminal_client_status(allocation->client_status())) continue;
         if (collected_.contains(id)) {
@@ -118,6 +137,8 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     for (const Uuid& id : touched_) {
         if (runners_.contains(id)) csi_.mounts().observe(runners_.at(id));
     }
+    gate_.take_list(list, runners_);
+    if (!list.changes_only()) confirmation_.take_list(list, csi_.mounts());
     bound_ended(turn);
     for (const auto& [id, allocation] : received) {
         const CrashScope scope{*config_, id};
@@ -160,6 +181,8 @@ void Client::Core::add(const schema::Allocation& allocation, SharedJobPtr job, T
         return;
     }
     const Uuid id = assignment->id();
+    // After a restore, a request may still wait for the removal of its earlier files.
+    for (GarbageRequest& request : garbage_requests_) std::erase(request.allocations, id);
     jobs_.hold(assignment->job(), turn);
     volumes_.add_user(id, allocation);
     csi_.add_allocation(*assignment, *config_);
@@ -169,17 +192,33 @@ void Client::Core::add(const schema::Allocation& allocation, SharedJobPtr job, T
     touched_.insert(id);
 }
 
+// With stop_on_client_after, the replacement of a lost allocation waits for this node's report. The
+// status stays "lost", because "complete" would count as finished work.
+void Client::Core::report_as_absent(const schema::Allocation& allocation, const SharedJobPtr& job,
+                                    Turn& turn) {
+    const auto group = job ? job->group(allocation.task_group()) : std::nullopt;
+    if (!group || !schema::stop_on_client_after(*group) || allocation.desired_transition().fenced())
+        return;
+    SOMETIMES("client.lost_allocation_absent");
+    std::map<std::string, schema::TaskState> tasks;
+    for (const schema::Task& task : group->tasks()) tasks[task.name()].set_task(task.name());
+    for (const schema::TaskState& task : allocation.task_states()) tasks[task.task()] = task;
+    schema::Allocation report = report_on(allocation, "lost");
+    for (auto& [name, task] : tasks) {
+        task.set_state("dead");
+        task.set_failed(true);
+        *report.add_task_states() = std::move(task);
+    }
+    const Uuid id = *Uuid::from_raw(allocation.id());
+    refused_.insert(id);
+    reports_.offer(id, report, turn.now);
+}
+
 void Client::Core::refuse(const schema::Allocation& allocation, const std::string& reason,
                           Turn& turn) {
     turn.report(Severity::error, "allocation " + allocation.name() + " refused: " + reason);
     const auto id = Uuid::from_raw(allocation.id());
-    schema::Allocation failure;
-    failure.set_id(allocation.id());
-    failure.set_namespace_(allocation.namespace_());
-    failure.set_node_id(allocation.node_id());
-    failure.set_job_id(allocation.job_id());
-    failure.set_task_group(allocation.task_group());
-    failure.set_client_status("failed");
+    schema::Allocation failure = report_on(allocation, "failed");
     failure.set_client_description("Failed to add the allocation to its node: " + reason);
     refused_.insert(*id);
     reports_.offer(*id, failure, turn.now);

@@ -12,6 +12,10 @@ Result<TaskRunner*> AllocationRunner::find_running(const std::string& task) {
         return fail(Errc::conflict, "allocation " + assignment_.id().text() +
                                         " is not running: it has ended, or is being stopped");
     }
+    return find_task(task);
+}
+
+Result<TaskRunner*> AllocationRunner::find_task(const std::string& task) {
     if (task.empty()) return nullptr;
     const auto found = tasks_.find(task);
     if (found != tasks_.end()) return &found->second;
@@ -57,7 +61,8 @@ Result<void> AllocationRunner::change_hours(const HoursAsked& request, Turn& tur
 }
 
 Result<SignalTasks> AllocationRunner::signal(const SignalAsked& request, Turn& turn) {
-    const auto named = find_running(request.task);
+    // A signal is the operator's way to end a stop that takes too long.
+    const auto named = all_tasks_dead() ? find_running(request.task) : find_task(request.task);
     if (!named) return tl::unexpected{named.error()};
     SignalTasks effect{request.ask, request.signal, {}};
     for (auto& [name, task] : tasks_) {

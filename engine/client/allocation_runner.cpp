@@ -82,6 +82,7 @@ AllocationRunner::AllocationRunner(Assignment assignment, const records::StoredA
 void AllocationRunner::recover(Turn& turn) {
     for (auto& [name, task] : tasks_) task.recover(assignment_, turn);
     if (orphaned_ || is_quarantined()) return resume_set_aside(turn);
+    doubt_record(turn);
     if (!assignment_.wants_run()) begin_stop(turn);
     if (ground_ != Ground::built || all_tasks_dead() || !has_own_network(assignment_)) return;
     ground_ = Ground::renewing;
@@ -93,6 +94,7 @@ bool AllocationRunner::servers_reached(const std::string& client_status, Turn& t
     // A server that holds the allocation for ended may have replaced it: what was lost stays down.
     const bool wanted = !stopping_ && !is_terminal_client_status(client_status);
     bool changed = std::exchange(awaits_servers_until_, std::nullopt).has_value();
+    if (std::exchange(may_have_ended_until_, std::nullopt)) changed = true;
     // This agent told the servers that the allocation had ended, and could not write that to its
     // own disk. The replacement may run by now.
     const bool was_over = client_status == "failed" || client_status == "complete";
@@ -162,6 +164,7 @@ void AllocationRunner::begin_stop(Turn& turn) {
 void AllocationRunner::remove(Turn& turn) {
     if (removed_) return;
     removed_ = true;
+    may_have_ended_until_.reset();
     stopping_ = true;
     kill_at_ = turn.now;
     kill_poststop_ = true;
@@ -333,7 +336,8 @@ void AllocationRunner::end_network(Turn& turn) {
 }
 
 bool AllocationRunner::is_ending() const {
-    return all_tasks_dead() ? !network_ended_ && has_own_network(assignment_) : stopping_;
+    if (all_tasks_dead()) return !network_ended_ && has_own_network(assignment_);
+    return stopping_ || killing_ || client_status_ == "failed";
 }
 
 // Every change of one task may concern the others, so everything is looked at until nothing moves.
@@ -345,14 +349,16 @@ void AllocationRunner::settle_tasks(Turn& turn) {
         if (!killing_) choose_kill(before, turn);
         if (killing_) drive_kill(before, turn);
         advance_lifecycle();
+        if (doubts_its_record(turn)) return;
         // Not even what an earlier life of the agent may have started goes on before its network is
         // known to be there.
         if (ground_ == Ground::renewing) return;
-        if (awaits_volumes_ && ground_ == Ground::built && !all_tasks_dead()) return;
+        // A stop must find a process whose start was never confirmed, also without servers.
+        if (awaits_volumes_ && !killing_ && ground_ == Ground::built && !all_tasks_dead()) return;
         const bool may_be_replaced = awaits_servers_until_ && !stopping_;
         for (auto& [name, task] : tasks_) {
             const bool admitted = ground_ == Ground::built && !restarting_all_ &&
-                                  !may_be_replaced && !awaits_registration() &&
+                                  !may_be_replaced && !awaits_registration() && !awaits_volumes_ &&
                                   lifecycle_.admits(task.facts().kind) &&
                                   (!(killing_ || stopping_) || is_poststop(task.facts()));
             task.advance(admitted, assignment_, turn);
@@ -520,7 +526,8 @@ std::optional<Instant> AllocationRunner::end_of_run() const {
 std::optional<Instant> AllocationRunner::deadline() const {
     if (gone_) return std::nullopt;
     std::optional<Instant> next = end_of_run();
-    if (ground_ != Ground::renewing && !awaits_volumes_) {
+    next = earlier(next, may_have_ended_until_);
+    if (ground_ != Ground::renewing && (!awaits_volumes_ || killing_) && !may_have_ended_until_) {
         for (const auto& [name, task] : tasks_) next = earlier(next, task.deadline());
     }
     if (stopping_ && !killing_ && !holds_stop_) next = earlier(next, kill_at_);

@@ -45,6 +45,10 @@ public:
     // Called after a restart. Where that `limit` is near or over, running tasks get a short grace,
     // and no task starts before the servers have listed the allocation.
     void await_servers(Instant limit, WallTime last_contact, Turn& turn);
+    // The same after a suspension of the machine. A grace period that has begun is not extended.
+    void await_servers_until(Instant end) {
+        if (!awaits_servers_until_) awaits_servers_until_ = end;
+    }
     [[nodiscard]] std::optional<Instant> awaits_servers_until() const {
         return awaits_servers_until_;
     }
@@ -108,7 +112,8 @@ public:
 
     [[nodiscard]] const Assignment& assignment() const { return assignment_; }
     [[nodiscard]] bool all_tasks_dead() const;
-    // Its tasks are being stopped, or the removal of its network has not been requested yet.
+    // Its tasks are being stopped, it has failed, or the removal of its network has
+    // not been requested yet.
     [[nodiscard]] bool is_ending() const;
     // It goes on when a write is answered or a cleanup has ended, or when another allocation has
     // ended for good.
@@ -153,6 +158,7 @@ private:
     };
 
     [[nodiscard]] Result<TaskRunner*> find_running(const std::string& task);
+    [[nodiscard]] Result<TaskRunner*> find_task(const std::string& task);
     [[nodiscard]] std::vector<TaskFacts> facts() const;
     [[nodiscard]] bool any_process() const;
     [[nodiscard]] std::optional<Instant> end_of_run() const;
@@ -161,6 +167,8 @@ private:
     StateWriteId save(Turn& turn);
     void prepare(bool clear, Turn& turn);
     void begin_stop(Turn& turn);
+    void doubt_record(const Turn& turn);
+    [[nodiscard]] bool doubts_its_record(const Turn& turn);
     void repeat_failure(Turn& turn);
     void choose_kill(const std::vector<TaskFacts>& tasks, Turn& turn);
     void end_tasks(schema::TaskEvent event, Turn& turn);
@@ -203,6 +211,7 @@ private:
     bool ran_too_long_{};
     bool is_forgotten_end_{};  // the servers know that it has ended, and our disk does not
     std::optional<Instant> awaits_servers_until_;
+    std::optional<Instant> may_have_ended_until_;  // see doubts_its_record()
     bool disk_use_noted_{};
     bool orphaned_{};
     bool awaits_volumes_{};

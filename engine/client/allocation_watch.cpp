@@ -4,6 +4,7 @@
 #include <string>
 
 #include "engine/client/instants.hpp"
+#include "engine/client/start_gate.hpp"
 #include "engine/schema/node.pb.h"
 
 namespace drover::client {
@@ -14,7 +15,7 @@ constexpr Duration grace = std::chrono::seconds{10};
 
 }  // namespace
 
-void AllocationWatch::advance(Post& post, Turn& turn) {
+void AllocationWatch::advance(const StartGate& gate, Post& post, Turn& turn) {
     const auto* resting = std::get_if<Resting>(&phase_);
     if (resting == nullptr || turn.now < resting->next_at) return;
     schema::Request request;
@@ -23,12 +24,18 @@ void AllocationWatch::advance(Post& post, Turn& turn) {
     query->set_wait_ns(turn.config.pull_wait.count());
     query->mutable_node_work()->set_node_id(turn.config.node->id());
     query->mutable_node_work()->set_known_index(known_);
-    phase_ = Asking{post.send(std::move(request), turn.config.pull_wait + grace, turn), turn.now};
+    gate.add_waits(*query->mutable_node_work());
+    const bool has_waits = !query->node_work().waits().empty();
+    phase_ = Asking{post.send(std::move(request), turn.config.pull_wait + grace, turn), turn.now,
+                    has_waits};
 }
 
 // It ignores the answer to its earlier question when that comes.
 void AllocationWatch::ask_anew(Instant now) {
-    if (index_ == 0) return;
+    if (index_ != 0) start_over(now);
+}
+
+void AllocationWatch::start_over(Instant now) {
     forget_index();
     phase_ = Resting{now};
 }
@@ -52,7 +59,7 @@ AllocationWatch::Outcome AllocationWatch::on(const ResponseReceived& news, Turn&
         return Outcome::nothing_new;
     }
     failures_ = 0;
-    const bool no_news = response.index() <= index_ && index_ != 0;
+    const bool no_news = response.index() <= index_ && index_ != 0 && !asking->has_waits;
     // An answer without news that came before its time must not make us ask in circles.
     const bool hasty =
         turn.now - asking->since < turn.config.pull_wait / 2 || turn.config.pull_wait <= Duration{};

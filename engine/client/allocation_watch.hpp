@@ -11,6 +11,8 @@
 
 namespace drover::client {
 
+class StartGate;
+
 class AllocationWatch {
 public:
     enum class Outcome : std::uint8_t {
@@ -28,9 +30,11 @@ public:
     void forget_index() { index_ = known_ = 0; }
     // The whole list once more, now, if there was one: something here depends on what it says.
     void ask_anew(Instant now);
+    // The same in any case: an answer that is on its way may be very old.
+    void start_over(Instant now);
     [[nodiscard]] std::uint64_t index() const { return index_; }
 
-    void advance(Post& post, Turn& turn);
+    void advance(const StartGate& gate, Post& post, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline() const;
 
     Outcome on(const ResponseReceived& news, Turn& turn);
@@ -43,6 +47,7 @@ private:
     struct Asking {
         Ticket ticket;
         Instant since;
+        bool has_waits;  // their end is news, although it does not raise the index
     };
 
     void failed(const std::string& reason, Turn& turn);

@@ -105,7 +105,8 @@ void Assignment::set_network(const schema::AllocNetworkStatus& status) {
 }
 
 bool Assignment::skips_shutdown_delay() const {
-    return allocation()->desired_transition().no_shutdown_delay();
+    const schema::DesiredTransition& transition = allocation()->desired_transition();
+    return transition.no_shutdown_delay() || transition.fenced();
 }
 
 bool Assignment::runs_to_completion() const {

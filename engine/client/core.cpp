@@ -14,6 +14,11 @@
 namespace drover::client {
 namespace {
 
+// No input tells of a suspension, so a node with stop_on_client_after reads its clocks this often.
+constexpr Duration suspension_check_interval = std::chrono::seconds{2};
+// A step of the wall clock looks the same, so the servers get the time for one round trip.
+constexpr Duration suspension_grace = std::chrono::seconds{2};
+
 tl::unexpected<Error> not_here(const Uuid& allocation) {
     return fail(Errc::not_found, "this node does not run allocation " + allocation.text());
 }
@@ -93,6 +98,7 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
               jobs_apart_,
               registration_.catalog_epoch()};
     if (!begun_) begin(turn);
+    watch_for_suspension(turn);
     const bool had_lease = registration_.has_lease(turn);
     const auto take = [&](const auto& news) {
         const CrashScope scope{*config_, allocation_in(news)};
@@ -103,7 +109,7 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     registration_.advance(registered() ? NodeRegistration::Facts{} : registration_facts(), post_,
                           turn);
     if (registration_.registered()) {
-        watch_.advance(post_, turn);
+        watch_.advance(gate_, post_, turn);
         levels_.advance(post_, turn);
     }
     data_moves_.advance(registration_.registered(), post_, turn);
@@ -121,6 +127,8 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     answer_garbage_requests(turn);
     volumes_.advance(post_, turn);
     advance_plugins(had_lease, turn);
+    if (auto fields = confirmation_.advance(gate_.held(), csi_.mounts()))
+        registration_.confirm_restore(std::move(*fields), now);
     if (registration_.registered()) reports_.advance(post_, turn);
     store_last_contact(turn);
     journal_.flush(effects);
@@ -202,6 +210,7 @@ std::optional<Instant> Client::Core::next_deadline() const {
     next = earlier(next, volumes_.deadline());
     next = earlier(next, csi_.deadline());
     next = earlier(next, plugins_.deadline());
+    if (stored_contact_ != WallTime{}) next = earlier(next, next_suspension_check_);
     if (!garbage_requests_.empty()) next = earlier(next, garbage_requests_.front().deadline);
     for (const Uuid& id : bounded_) {
         const AllocationRunner& runner = runners_.at(id);
@@ -349,6 +358,7 @@ void Client::Core::on(const IdentityFetchFailed& input, Turn& turn) {
 // Allocations that wait for a cleanup are among those that await the disk.
 void Client::Core::on(const NetworkEnded& input, Turn&) {
     cleanups_.on(input);
+    touched_.insert(input.allocation);
     touched_.insert(awaiting_disk_.begin(), awaiting_disk_.end());
 }
 void Client::Core::on(const GroundDestroyed& input, Turn&) {
@@ -453,8 +463,22 @@ std::optional<Instant> Client::Core::reach_limit(const AllocationRunner& runner)
     if (runner.is_stopping() || runner.all_tasks_dead()) return std::nullopt;
     const auto limit = schema::stop_on_client_after(runner.assignment().group());
     if (!limit) return std::nullopt;
-    const Instant due = registration_.unheard_for(*limit);
-    return std::max(due, runner.awaits_servers_until().value_or(due));
+    // A heartbeat does not end the grace period: only a list says whether it was replaced.
+    return runner.awaits_servers_until().value_or(
+        std::max(registration_.unheard_for(*limit), heartbeat_awaited_until_));
+}
+
+void Client::Core::watch_for_suspension(Turn& turn) {
+    next_suspension_check_ = after(turn.now, suspension_check_interval);
+    if (stored_contact_ == WallTime{} || !registration_.count_suspension(turn)) return;
+    watch_.start_over(turn.now);
+    const Instant grace_end = after(turn.now, suspension_grace);
+    for (const Uuid& id : bounded_) {
+        AllocationRunner& runner = runners_.at(id);
+        if (reach_limit(runner).value_or(grace_end) < grace_end)
+            runner.await_servers_until(grace_end);
+    }
+    heartbeat_awaited_until_ = grace_end;
 }
 
 // It costs a write for each heartbeat, so only a node that needs it stores it.
@@ -468,24 +492,16 @@ void Client::Core::store_last_contact(Turn& turn) {
     if (std::exchange(stored_contact_, contact) != contact) store_agent(turn);
 }
 
-// An allocation that replaces another on the same node waits until that one has ended, and has
-// released its network.
-bool Client::Core::is_clear(const AllocationRunner& runner) const {
+// The directory of the previous allocation may hold data for this one, so its removal must not be
+// half done.
+bool Client::Core::is_clear(AllocationRunner& runner, Turn& turn) {
+    if (!gate_.admits(runner, turn)) return false;
     if (runner.may_have_files()) return true;
-    if (volumes_.has_other_writer(runner.assignment().id())) return false;
-    if (cleanups_.in_progress(runner.assignment().id())) return false;
-    const auto blocks = [this](const std::string& raw) {
-        const auto id = Uuid::from_raw(raw);
-        if (!id) return false;
-        const auto found = runners_.find(*id);
-        return cleanups_.in_progress(*id) || (found != runners_.end() && found->second.is_ending());
-    };
-    const auto& allocation = *runner.assignment().allocation();
-    if (blocks(allocation.previous_allocation())) return false;
-    for (const auto& preempted : allocation.preempted_allocations()) {
-        if (blocks(preempted)) return false;
-    }
-    return true;
+    const Assignment& assignment = runner.assignment();
+    const auto previous = Uuid::from_raw(assignment.allocation()->previous_allocation());
+    if (volumes_.has_other_writer(assignment.id())) return false;
+    return !cleanups_.in_progress(assignment.id()) &&
+           !(previous && cleanups_.in_progress(*previous));
 }
 
 // What is on this node is moved when its directories are built.
@@ -507,13 +523,34 @@ void Client::Core::tell_of_data_moves(Turn& turn) {
     }
 }
 
+// The report of an end lets a successor start, so the end must be on disk first. After a crash, the
+// agent would otherwise start the tasks again. A failed disk must not hold up the report.
+void Client::Core::offer_report(AllocationRunner& runner, const Turn& turn) {
+    const Uuid& id = runner.assignment().id();
+    if (!runner.take_news() && !unstored_ends_.contains(id)) return;
+    if (is_terminal_client_status(runner.client_status()) && !journal_.failure()) {
+        const StateWriteId write =
+            unstored_ends_.try_emplace(id, journal_.latest_write()).first->second;
+        if (!journal_.is_durable(write)) {
+            awaiting_disk_.insert(id);
+            if (runner.has_offer()) reports_.offer_services(id, runner.report(), turn.now);
+            return;
+        }
+    }
+    unstored_ends_.erase(id);
+    reports_.offer(id, runner.report(), turn.now);
+}
+
 void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
     const CrashScope scope{*config_, runner->first};
     const bool has_data = has_its_data(runner->second, turn);
+    csi_.mounts().hold_back(runner->first, !runner->second.may_have_files() &&
+                                               gate_.awaits_other_node(runner->first));
     Result<bool> has_volumes = csi_.before_settling(runner->second, turn);
     if (has_volumes.value_or(false)) has_volumes = volumes_.is_available(runner->first);
     runner->second.follow_volumes(has_volumes, turn);
-    runner->second.settle(has_data && is_clear(runner->second), turn);
+    runner->second.settle(is_clear(runner->second, turn) && has_data, turn);
+    gate_.held().observe(runner->second, cleanups_);
     volumes_.set_active(runner->first, runner->second.may_run_tasks());
     csi_.after_settling(runner->second, turn);
     deadlines_.set(runner->first, runner->second.deadline());
@@ -529,9 +566,7 @@ void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
         if (runner->second.is_bounded()) bounded_.insert(runner->first);
         if (runner->second.awaits_disk()) awaiting_disk_.insert(runner->first);
         if (runner->second.awaits_registration()) awaiting_registration_.insert(runner->first);
-        if (runner->second.take_news()) {
-            reports_.offer(runner->first, runner->second.report(), turn.now);
-        }
+        offer_report(runner->second, turn);
         handovers_.observe(runner->second, turn);
         runner->second.rest_if_idle();
         return;
@@ -541,12 +576,19 @@ void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
     handovers_.forget(runner->first);
     finished_.remember(runner->second);
     reports_.withdraw(runner->first);
+    unstored_ends_.erase(runner->first);
     volumes_.remove_user(runner->first);
     jobs_.release(runner->second.assignment().job(), turn);
     runners_.erase(runner);
 }
 
 void Client::Core::settle(Turn& turn) {
+    // The gate must know every holder before it admits an allocation.
+    for (const Uuid& id : touched_) {
+        const auto found = runners_.find(id);
+        if (found != runners_.end()) gate_.held().observe(found->second, cleanups_);
+    }
+    gate_.wake(touched_);
     for (const auto& id : std::exchange(touched_, {})) {
         const auto found = runners_.find(id);
         if (found != runners_.end()) settle_one(found, turn);

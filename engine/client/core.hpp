@@ -25,6 +25,8 @@
 #include "engine/client/ownership.hpp"
 #include "engine/client/plugin_supervisor.hpp"
 #include "engine/client/report_batch.hpp"
+#include "engine/client/restore_confirmation.hpp"
+#include "engine/client/start_gate.hpp"
 
 namespace drover::client {
 
@@ -126,17 +128,24 @@ private:
     void store_agent(Turn& turn);
     void store_jobs_apart(Turn& turn);
     void refuse(const schema::Allocation& allocation, const std::string& reason, Turn& turn);
+    void report_as_absent(const schema::Allocation& allocation, const SharedJobPtr& job,
+                          Turn& turn);
 
     [[nodiscard]] AllocationRunner* touch(const Uuid& id);
-    [[nodiscard]] bool is_clear(const AllocationRunner& runner) const;
+    [[nodiscard]] bool is_clear(AllocationRunner& runner, Turn& turn);
     [[nodiscard]] bool has_its_data(const AllocationRunner& runner, Turn& turn);
     void tell_of_data_moves(Turn& turn);
     [[nodiscard]] std::optional<Instant> reach_limit(const AllocationRunner& runner) const;
+    void watch_for_suspension(Turn& turn);
     void store_last_contact(Turn& turn);
     void touch_due(Turn& turn);
     void touch_all();
     void touch_offers();
     void probe_due(Turn& turn);
+    void offer_report(AllocationRunner& runner, const Turn& turn);
+    [[nodiscard]] bool is_reported(const Uuid& id) const {
+        return reports_.is_told(id) && !unstored_ends_.contains(id);
+    }
     void settle(Turn& turn);
     void settle_one(Runners::iterator runner, Turn& turn);
 
@@ -144,6 +153,8 @@ private:
     Prng prng_;
     bool begun_{};
     WallTime stored_contact_;  // 0 while no live allocation has stop_on_client_after
+    Instant next_suspension_check_;
+    Instant heartbeat_awaited_until_ = Instant::min();  // after a suspension
 
     StateJournal journal_;
     Post post_;
@@ -156,6 +167,8 @@ private:
     DataMigrations data_moves_;
     DataHandovers handovers_;
     Cleanups cleanups_;
+    StartGate gate_;
+    RestoreConfirmation confirmation_;
     NodeIdentity identity_;
     HostVolumes volumes_;
     Csi csi_;
@@ -172,6 +185,7 @@ private:
     std::set<Uuid> listed_;   // what the servers have for this node
     // Removed since the last list. The next list may predate their end, and must not start them.
     std::set<Uuid> collected_;
+    std::map<Uuid, StateWriteId> unstored_ends_;  // their reports wait for these writes
     std::set<Uuid> awaiting_disk_;
     std::set<Uuid> awaiting_registration_;  // of their groups' services
     std::set<Uuid> orphaned_, quarantined_;  // runners, as of when each was last settled

@@ -282,7 +282,10 @@ CallCsiPlugin controller_call(const schema::CsiVolume& volume,
 // Plugins answer a detachment with NotFound if the volume or the machine no longer exists.
 GrpcStatus read_result(const schema::CsiAttachment& attachment, const CsiCallEnded& ended,
                        schema::CsiResult& result) {
-    if (attachment.state() == schema::CsiAttachment::DETACHING) return gone_or(ended.status);
+    if (attachment.state() == schema::CsiAttachment::DETACHING) {
+        result.set_found_nothing(ended.status.code == GrpcCode::not_found);
+        return gone_or(ended.status);
+    }
     csi::ControllerPublishResponse response;
     GrpcStatus status = parse_response(ended, response);
     *result.mutable_publish_context() = response.publish_context();

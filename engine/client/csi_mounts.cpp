@@ -102,7 +102,7 @@ Result<bool> CsiMounts::is_available(AllocationRunner& runner, Turn& turn) {
     if (runner.is_stopping() && !runner.may_have_files()) return false;
     User& user = found->second;
     user.is_served = true;
-    bool waits_for_rival = false;
+    bool waits_for_rival = user.is_held_back;
     std::string delay;
     for (const auto& [volume, name] : user.volumes) {
         const std::string title = "CSI volume " + drover::quoted(name) + ": ";
@@ -128,6 +128,23 @@ Result<bool> CsiMounts::is_available(AllocationRunner& runner, Turn& turn) {
     if (turn.now < *user.fails_at) return false;
     return fail(Errc::timed_out,
                 "the CSI volumes were not mounted within 10 minutes. " + user.last_event);
+}
+
+void CsiMounts::hold_back(const Uuid& allocation, bool is_held_back) {
+    const auto user = users_.find(allocation);
+    if (user != users_.end()) user->second.is_held_back = is_held_back;
+}
+
+std::vector<Uuid> CsiMounts::unclaimed() const {
+    std::vector<Uuid> volumes;
+    for (const auto& [volume, mount] : mounts_) {
+        const auto listed = listed_.find(volume);
+        const bool is_claimed =
+            listed != listed_.end() &&
+            std::ranges::any_of(listed->second.attachment.claims(), schema::is_held);
+        if (!is_claimed && !mount.is_stuck) volumes.push_back(volume);
+    }
+    return volumes;
 }
 
 void CsiMounts::wake(std::set<Uuid>& allocations) {
@@ -239,7 +256,7 @@ void CsiMounts::advance(const CsiPlugins& plugins, CsiStep& step) {
     for (const auto& [id, user] : users_) {
         if (user.fails_at) (void)step.is_due(*user.fails_at);
         for (const auto& [volume, name] : user.volumes) {
-            if (!user.is_served && may_mount(volume, id)) record(volume, id);
+            if (!user.is_served && !user.is_held_back && may_mount(volume, id)) record(volume, id);
         }
     }
     for (auto& [volume, mount] : mounts_) advance(volume, mount, plugins.node(mount.plugin), step);

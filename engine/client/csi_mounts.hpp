@@ -32,6 +32,10 @@ public:
     void advance(const CsiPlugins& plugins, CsiStep& step);
     void add_to_report(schema::CsiReport& report) const;
 
+    // Nothing is mounted for the allocation while this is set.
+    void hold_back(const Uuid& allocation, bool is_held_back);
+    // The volumes that are mounted without any claim, except those that the node cannot unmount.
+    [[nodiscard]] std::vector<Uuid> unclaimed() const;
     [[nodiscard]] bool empty() const { return mounts_.empty() && users_.empty(); }
     // Whether a volume of the plugin is about to leave this node. With `counts_all`, every one is.
     [[nodiscard]] bool has_leaving_volume(const std::string& plugin, bool counts_all) const;
@@ -62,7 +66,7 @@ private:
     // An allocation with CSI volumes that has not ended.
     struct User {
         std::map<Uuid, std::string> volumes{};  // their IDs, by UID
-        bool is_stopping{}, is_served{};
+        bool is_stopping{}, is_served{}, is_held_back{};
         std::optional<Instant> fails_at{};
         std::string last_event{};
     };

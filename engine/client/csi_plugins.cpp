@@ -5,6 +5,7 @@
 
 #include "engine/client/csi_paths.hpp"
 #include "engine/client/instants.hpp"
+#include "engine/schema/csi_fencing.hpp"
 #include "engine/schema/csi_protocol.pb.h"
 
 namespace drover::client {
@@ -94,8 +95,13 @@ GrpcStatus CsiPlugins::Plugin::read(const CsiCallEnded& ended) {
     }
     csi::Capabilities abilities;
     if (GrpcStatus status = parse_response(ended, abilities); !status.ok()) return status;
-    if (stage == Stage::controller_abilities)
-        read_abilities(abilities, *info.mutable_controller_info());
+    if (stage == Stage::controller_abilities) {
+        schema::CsiControllerInfo& controller = *info.mutable_controller_info();
+        read_abilities(abilities, controller);
+        controller.set_detach_fences(
+            controller.supports_attach_detach() &&
+            detach_fences.value_or(schema::is_known_to_fence(info.provider())));
+    }
     if (stage == Stage::node_abilities) read_abilities(abilities, *info.mutable_node_info());
     if (stage != Stage::services) return {};
     info.set_requires_controller_plugin(lists(abilities, Ability::CONTROLLER));
@@ -130,8 +136,9 @@ void CsiPlugins::add(const Assignment& assignment, const Config& config) {
         endpoint.info.set_task(task.name());
         if (block.type() != "node") endpoint.info.mutable_controller_info();
         if (block.type() != "controller") endpoint.info.mutable_node_info();
-        plugins_[{assignment.id(), task.name()}] = {std::move(endpoint),
-                                                    Duration{block.health_timeout()}};
+        plugins_[{assignment.id(), task.name()}] = {
+            std::move(endpoint), Duration{block.health_timeout()},
+            block.has_detach_fences() ? std::optional{block.detach_fences()} : std::nullopt};
     }
 }
 

@@ -45,6 +45,7 @@ private:
     struct Plugin {
         CsiEndpoint endpoint;  // its attempt is 0 while the task does not run
         Duration health_timeout{};
+        std::optional<bool> detach_fences{};  // as the csi_plugin block says
         std::optional<Instant> healthy_by{};
         Stage stage{};
         CsiCaller caller{};

@@ -38,7 +38,7 @@ std::vector<Uuid> Client::Core::ended() const {
     std::map<Uuid, std::int64_t> candidates;
     for (const auto& [id, runner] : runners_) {
         if (!runner.all_tasks_dead() || runner.is_removed() || runner.is_orphaned()) continue;
-        if (reports_.is_told(id) && !handovers_.holds(id))
+        if (is_reported(id) && !handovers_.holds(id))
             candidates.emplace_hint(candidates.end(), id, runner.finished_at());
     }
     for (const auto& [id, runner] : runners_) {
@@ -116,7 +116,7 @@ void Client::Core::on(const GarbageAsked& event, Turn& turn) {
 
 // Servers that do not know of an allocation's end would have this node run it again.
 bool Client::Core::may_collect(const AllocationRunner& runner) const {
-    return runner.is_orphaned() || reports_.is_told(runner.assignment().id());
+    return runner.is_orphaned() || is_reported(runner.assignment().id());
 }
 
 void Client::Core::collect_requested(Turn& turn) {

@@ -83,6 +83,25 @@ void NodeRegistration::resume(WallTime stored_contact, const Turn& turn) {
     last_success_ = saturating_sub(turn.now, turn.wall - last_contact_);
 }
 
+bool NodeRegistration::count_suspension(const Turn& turn) {
+    const Duration gap = (turn.wall - last_contact_) - (turn.now - last_success_);
+    if (gap < seconds{1}) return false;
+    SOMETIMES("client.suspension_noticed");
+    last_success_ = saturating_sub(last_success_, gap);
+    beat_soon(turn.now);
+    return true;
+}
+
+void NodeRegistration::confirm_restore(schema::UpdateNodeStatusRequest fields, Instant now) {
+    confirmation_ = std::move(fields);
+    if (confirmation_.confirmed_restore() != 0) beat_soon(now);
+}
+
+// The answer to a heartbeat in flight is then ignored.
+void NodeRegistration::beat_soon(Instant now) {
+    if (registered()) phase_ = Resting{now};
+}
+
 bool NodeRegistration::awaits(Ticket ticket) const {
     const auto* registering = std::get_if<Registering>(&phase_);
     const auto* beating = std::get_if<Beating>(&phase_);
@@ -109,8 +128,11 @@ void NodeRegistration::reports_taken(Instant now) {
 void NodeRegistration::beat(Post& post, Turn& turn) {
     schema::Request request;
     auto* status = request.mutable_update_node_status();
+    *status = confirmation_;
+    status->set_confirmed_restore(confirmation_.confirmed_restore());  // present even if it is 0
     status->set_node_id(turn.config.node->id());
     status->set_status("ready");
+    sent_at_ = turn.now;
     phase_ = Beating{post.send(std::move(request), heartbeat_timeout, turn)};
 }
 
@@ -131,6 +153,7 @@ void NodeRegistration::advance(const Facts& facts, Post& post, Turn& turn) {
     if (has_owner_) *request.mutable_register_node()->mutable_owner() = *facts.owner;
     // A node that the servers have known runs out of time like one that beats.
     const Duration timeout = ever_beaten_ || facts.is_urgent ? heartbeat_timeout : request_timeout;
+    sent_at_ = turn.now;
     phase_ = Registering{post.send(std::move(request), timeout, turn)};
 }
 
@@ -173,8 +196,9 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
         return true;
     }
     failures_ = 0;
-    last_success_ = turn.now;
-    last_contact_ = turn.wall;
+    // An agent that was paused may read an answer long after the servers gave it.
+    last_success_ = std::min(turn.now, after(sent_at_, heartbeat_timeout));
+    last_contact_ = turn.wall + (last_success_ - turn.now);
     known_index_ = std::max<std::uint64_t>(response.index(), 1);
     if (was_registering) {
         turn.report(Severity::info, "node registered");
@@ -190,7 +214,7 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
     reports_wanted_ = !ready_ && !std::exchange(hurried_, false);
     ttl_ = std::max(Duration{response.node_written().heartbeat_ttl_ns()}, least_ttl);
     // A little early, so that the heartbeats of a fleet that started together drift apart.
-    phase_ = Resting{after(turn.now, ttl_ - turn.prng.between(Duration{}, ttl_ / 16))};
+    phase_ = Resting{after(last_success_, ttl_ - turn.prng.between(Duration{}, ttl_ / 16))};
     return true;
 }
 

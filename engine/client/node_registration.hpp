@@ -36,6 +36,11 @@ public:
     // Without one (0), the time without servers counts from now.
     void resume(WallTime stored_contact, const Turn& turn);
     [[nodiscard]] WallTime last_contact() const { return last_contact_; }
+    // The monotonic clock stands still while a machine is suspended. If the wall clock has run
+    // ahead of it, that time counts as time without servers, and the result is true.
+    [[nodiscard]] bool count_suspension(const Turn& turn);
+    // Every later heartbeat carries these fields.
+    void confirm_restore(schema::UpdateNodeStatusRequest fields, Instant now);
 
     // As the last answer to a heartbeat told it; see NodeWritten.
     [[nodiscard]] std::uint64_t catalog_epoch() const { return catalog_epoch_; }
@@ -73,6 +78,7 @@ private:
     };
 
     [[nodiscard]] bool awaits(Ticket ticket) const;
+    void beat_soon(Instant now);
     void beat(Post& post, Turn& turn);
     void registration_failed(const std::string& reason, Turn& turn);
     void rejected(std::string why, Turn& turn);
@@ -87,6 +93,8 @@ private:
     std::string rejection_;
     Instant last_success_;
     WallTime last_contact_;          // the same moment, for the disk
+    Instant sent_at_;                // of the request in flight
+    schema::UpdateNodeStatusRequest confirmation_;
     std::uint64_t known_index_ = 1;  // of the log, from the latest answer
     Duration ttl_{};
     std::uint64_t catalog_epoch_{};

@@ -88,6 +88,14 @@ void ReportBatch::offer(const Uuid& id, const schema::Allocation& report, Instan
     queue(id, slot);
 }
 
+void ReportBatch::offer_services(const Uuid& id, const schema::Allocation& report, Instant now) {
+    const auto slot = slots_.find(id);
+    if (slot == slots_.end() || !slot->second.latest || !report.has_service_report()) return;
+    schema::Allocation latest = slot->second.latest->message();
+    *latest.mutable_service_report() = report.service_report();
+    offer(id, latest, now);
+}
+
 void ReportBatch::withdraw(const Uuid& id) {
     slots_.erase(id);
     queue(id, {});
@@ -99,7 +107,10 @@ bool ReportBatch::is_told(const Uuid& id) const {
 }
 
 void ReportBatch::count_anew() {
-    for (auto& [id, slot] : slots_) slot.acknowledged_index = 0;
+    for (auto& [id, slot] : slots_) {
+        slot.acknowledged_index = 0;
+        slot.contradicted.clear();
+    }
 }
 
 void ReportBatch::registered_at(std::uint64_t index) {

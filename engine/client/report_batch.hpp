@@ -30,6 +30,8 @@ public:
     explicit ReportBatch(Instant now) : pace_{now} {}
 
     void offer(const Uuid& id, const schema::Allocation& report, Instant now);
+    // Changes only the services of the latest report.
+    void offer_services(const Uuid& id, const schema::Allocation& report, Instant now);
     void withdraw(const Uuid& id);
     // The servers have acknowledged its latest report.
     [[nodiscard]] bool is_told(const Uuid& id) const;

@@ -49,7 +49,7 @@ private:
     Uuid node_;
     ShutdownDrain settings_;
     Phase phase_ = Phase::starting;
-    Instant since_;  // the first request, and then the start of the drain
+    Instant since_;                   // the first request, and then the start of the drain
     std::vector<Uuid> replacements_;  // they may still fetch data from this node
     std::optional<Result<void>> outcome_;
 };

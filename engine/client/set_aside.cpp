@@ -21,6 +21,7 @@ std::string title_of(const Assignment& assignment) {
 // The tasks are marked failed, not complete, so that servers that list the allocation replace it.
 void AllocationRunner::fail_all(const std::string& reason, Turn& turn) {
     stopping_ = kill_poststop_ = skips_delays_ = true;
+    may_have_ended_until_.reset();
     kill_at_ = turn.now;
     for (auto& [name, task] : tasks_) task.fail_setup(reason, assignment_, turn);
 }

@@ -26,6 +26,10 @@ public:
     StateWriteId put(const std::string& key, StoredBytes value);
     void erase(const std::string& key);
 
+    // The write with which everything that was put so far is durable.
+    [[nodiscard]] StateWriteId latest_write() const {
+        return collected_.empty() ? in_flight_.value_or(completed_) : collecting_;
+    }
     [[nodiscard]] bool is_durable(StateWriteId write) const { return write <= completed_; }
     [[nodiscard]] const std::optional<std::string>& failure() const { return failure_; }
 

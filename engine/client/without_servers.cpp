@@ -1,4 +1,5 @@
-// Enforces stop_on_client_after while the node cannot reach any server.
+// What an allocation does while the node has not heard from any server: it enforces
+// stop_on_client_after, and after a restart of the agent it delays starts.
 #include <algorithm>
 
 #include "engine/base/sometimes.hpp"
@@ -39,6 +40,22 @@ void AllocationRunner::await_servers(Instant limit, WallTime last_contact, Turn&
     }
 }
 
+// An agent whose disk has failed reports an end without storing it, and a successor then starts. So
+// a restarted agent starts no task before the servers list the allocation, or a running task shows
+// that it has not ended. After the heartbeat timeout, the servers have given the node up anyway.
+void AllocationRunner::doubt_record(const Turn& turn) {
+    constexpr Duration heartbeat_timeout = std::chrono::seconds{30};
+    if (may_run_tasks()) may_have_ended_until_ = after(turn.now, heartbeat_timeout);
+}
+
+bool AllocationRunner::doubts_its_record(const Turn& turn) {
+    if (!may_have_ended_until_) return false;
+    const auto runs = [](const auto& task) { return task.second.is_running(); };
+    if (turn.now >= *may_have_ended_until_ || all_tasks_dead() || std::ranges::any_of(tasks_, runs))
+        may_have_ended_until_.reset();
+    return may_have_ended_until_.has_value();
+}
+
 void AllocationRunner::stop_out_of_reach(Turn& turn) {
     const auto limit = schema::stop_on_client_after(assignment_.group());
     if (stopping_ || !limit) return;
@@ -55,6 +72,7 @@ void AllocationRunner::stop_out_of_reach(Turn& turn) {
         }
     }
     stopping_ = true;
+    may_have_ended_until_.reset();
     // Skip shutdown delays: without servers, the services cannot be deregistered anyway.
     skips_delays_ = true;
     kill_at_ = turn.now;

@@ -441,7 +441,8 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
         SOMETIMES("control.canaries_promote_themselves");
         return promotion(deployment, *job, mint);
     }
-    if (has_news(view, key, rows, watch.budget_allowed_at)) return next_batch(deployment, *job, mint);
+    if (has_news(view, key, rows, watch.budget_allowed_at))
+        return next_batch(deployment, *job, mint);
     return nullptr;
 }
 

@@ -22,6 +22,7 @@
 #include "engine/state/csi.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/group_index.hpp"
+#include "engine/state/holding.hpp"
 #include "engine/state/purged_job.hpp"
 #include "engine/state/restart_turns.hpp"
 
@@ -54,9 +55,18 @@ const schema::ReschedulePolicy* reschedule_policy_of(const state::AllocationRow&
                                                               : nullptr;
 }
 
-bool may_be_forgotten(const state::AllocationRow& row, const schema::Job* job, Duration age,
-                      WallTime wall) {
-    if (!row.terminal() || !is_old(row.body.modify_time(), age, wall)) return false;
+// Its row is the evidence that others wait for.
+bool is_holder(const state::StateView& view, const state::AllocationRow& row) {
+    if (state::may_still_run(view.tables(), row)) return true;
+    for (const auto& attachment : state::attachments_on(view.tables(), row.node_id)) {
+        if (schema::claim_of(*attachment, row.id.raw()) != nullptr) return true;
+    }
+    return false;
+}
+
+bool may_be_forgotten(const state::StateView& view, const state::AllocationRow& row,
+                      const schema::Job* job, Duration age, WallTime wall) {
+    if (is_holder(view, row) || !is_old(row.body.modify_time(), age, wall)) return false;
     if (row.client_status == state::ClientStatus::running) return false;
     if (job_is_over(job) || row.server_terminal() || state::is_of_purged_job(row, *job))
         return true;
@@ -169,7 +179,7 @@ private:
         const auto rows = view_.allocations_by_evaluation(state::to_uuid(one.id()));
         count(rows.size());
         return std::all_of(rows.begin(), rows.end(), [&](const auto& row) {
-            return may_be_forgotten(*row, &job, ages_.job, wall_);
+            return may_be_forgotten(view_, *row, &job, ages_.job, wall_);
         });
     }
 
@@ -188,7 +198,7 @@ private:
         for (const auto& row : rows) {
             const bool counts = (may_run_again && is_work_of(*row, job)) ||
                                 (!job_is_over(job.get()) && is_needed(*row, *job));
-            if (!counts && may_be_forgotten(*row, job.get(), age, wall_)) {
+            if (!counts && may_be_forgotten(view_, *row, job.get(), age, wall_)) {
                 reaping_.add_allocation_ids(row->id.raw());
             } else {
                 all = false;
@@ -200,7 +210,17 @@ private:
 
     [[nodiscard]] bool is_needed(const state::AllocationRow& row, const schema::Job& job) {
         if (!row.terminal() || state::is_of_purged_job(row, job)) return false;
-        return is_owed(row) || turns_.contains(row);
+        return has_awaited_data(row) || is_owed(row) || turns_.contains(row);
+    }
+
+    // Its node deletes the files with the row, so the row stays until the replacement has started.
+    [[nodiscard]] bool has_awaited_data(const state::AllocationRow& row) const {
+        const auto* const group = state::indexed_group(row.job, row.body.task_group());
+        if (group == nullptr || !group->ephemeral_disk().migrate()) return false;
+        if (const auto next = view_.allocation(state::to_uuid(row.body.next_allocation())))
+            return !next->terminal() && next->client_status == state::ClientStatus::pending;
+        constexpr Duration placement_wait = std::chrono::minutes{10};
+        return scheduler::is_missed(row) && !is_old(row.body.modify_time(), placement_wait, wall_);
     }
 
     // While a rollout rests, only what was there before is placed anew: this one tells that it was.
@@ -250,13 +270,16 @@ private:
     void node(const schema::Node& node) {
         const std::int64_t since = node.status_updated_at() * 1'000'000'000;
         if (node.status() != "down" || !is_old(since, ages_.node, wall_)) return;
-        // Its removal ends its claims, although it may only be cut off and still write. So not even
-        // a forced collection is early.
+        // At level 4 its removal ends its claims, although it may only be cut off and still write.
+        // So not even a forced collection is early.
         constexpr Duration claims_kept = std::chrono::hours{24};
         if (!state::attachments_on(view_.tables(), state::to_uuid(node.id())).empty() &&
             !is_old(since, claims_kept, wall_))
             return;
-        if (all_terminal(view_.allocations_on(state::to_uuid(node.id())))) {
+        const auto may_run = [&](const auto& row) {
+            return state::may_still_run(view_.tables(), *row);
+        };
+        if (std::ranges::none_of(view_.allocations_on(state::to_uuid(node.id())), may_run)) {
             SOMETIMES("control.node_collected");
             reaping_.add_node_ids(node.id());
         }
@@ -296,7 +319,7 @@ bool is_dispensable(const state::StateView& view, const schema::Evaluation& eval
     if (job_is_over(job.get())) return true;
     const auto rows = view.allocations_by_evaluation(state::to_uuid(evaluation.id()));
     return std::all_of(rows.begin(), rows.end(), [&](const auto& row) {
-        return may_be_forgotten(*row, job.get(), Duration::zero(), wall);
+        return may_be_forgotten(view, *row, job.get(), Duration::zero(), wall);
     });
 }
 

@@ -24,12 +24,20 @@ void Heartbeats::take_over(const Uuid& node, Instant now) {
     set(node, saturating_add(now, config_.heartbeat_failover_ttl));
 }
 
-Duration Heartbeats::heard_of(const Uuid& node, Instant now) {
+Duration Heartbeats::least_ttl() const {
     const auto nodes = static_cast<std::int64_t>(timers_.size());
     const auto rate =
         static_cast<std::int64_t>(std::max<std::uint64_t>(config_.heartbeat_rate_max, 1));
-    const Duration least =
-        std::max<Duration>(config_.heartbeat_ttl_min, std::chrono::seconds{1} * nodes / rate);
+    return std::max<Duration>(config_.heartbeat_ttl_min, std::chrono::seconds{1} * nodes / rate);
+}
+
+Instant Heartbeats::latest_expiry(Instant now) const {
+    const Duration ttl = saturating_add(least_ttl(), least_ttl());
+    return saturating_add(now, saturating_add(ttl, config_.heartbeat_grace));
+}
+
+Duration Heartbeats::heard_of(const Uuid& node, Instant now) {
+    const Duration least = least_ttl();
     const Duration ttl = least + prng_.between(Duration{0}, least);
     set(node, saturating_add(now, saturating_add(ttl, config_.heartbeat_grace)));
     return ttl;

@@ -24,6 +24,8 @@ public:
     void take_over(const Uuid& node, Instant now);
     // Returns the time to live that the node is told; its timer runs a grace longer.
     Duration heard_of(const Uuid& node, Instant now);
+    // The latest time at which the timer of a node that is heard of now could expire.
+    [[nodiscard]] Instant latest_expiry(Instant now) const;
     void forget(const Uuid& node);
     // Whose time is up; their timers are gone.
     [[nodiscard]] std::vector<Uuid> expired(Instant now);
@@ -36,6 +38,7 @@ public:
 
 private:
     void set(const Uuid& node, Instant at);
+    [[nodiscard]] Duration least_ttl() const;
 
     Config config_;
     Prng prng_;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/saturating.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/control/closing.hpp"
 #include "engine/control/node_changes.hpp"
@@ -53,6 +54,7 @@ Leader::Leader(const Config& config, state::StateConfig state_config, Prng prng,
       future_{state_config},
       broker_{config},
       heartbeats_{config, prng.stream("heartbeats")},
+      fences_{config},
       lanes_{config},
       refusals_{config},
       periodic_{config.zones},
@@ -69,6 +71,7 @@ void Leader::take_over(const state::StateView& applied, Moment moment) {
     for (const state::NodePtr& node : applied.nodes()) {
         if (node->status() != "down") heartbeats_.take_over(state::to_uuid(node->id()), moment.now);
     }
+    fences_.take_over(applied, moment.now, heartbeats_.latest_expiry(moment.now));
     deployments_.take_over(applied);
     drainer_.take_over(applied);
     periodic_.take_over(applied, moment);
@@ -134,6 +137,12 @@ void Leader::applied(std::uint64_t index, const schema::Entry& entry,
         }
     }
     observe_nodes(result.changes, moment);
+    // The answer to a registration counts as contact for the node, even if it stays down.
+    if (entry.has_register_node()) {
+        fences_.extend_lease(state::to_uuid(entry.register_node().node().id()),
+                             heartbeats_.latest_expiry(moment.now));
+    }
+    fences_.changed(entry, result.changes, moment.now);
     observe_capacity(index, entry, result.changes, after, moment);
     enqueue(blocked_.take_woken(after), moment);
     deployments_.changed(result.changes);
@@ -226,7 +235,11 @@ void Leader::take_in_plan(const Computed& computed, const state::StateView& appl
     }
 }
 
-Duration Leader::heard_of(const Uuid& node, Instant now) { return heartbeats_.heard_of(node, now); }
+Duration Leader::heard_of(const Uuid& node, Instant now) {
+    const Duration ttl = heartbeats_.heard_of(node, now);
+    fences_.extend_lease(node, saturating_add(now, saturating_add(ttl, config_.heartbeat_grace)));
+    return ttl;
+}
 
 Orders Leader::work(const state::StateView& applied, Moment moment) {
     lanes_.pass_time(moment.now);
@@ -241,6 +254,9 @@ Orders Leader::work(const state::StateView& applied, Moment moment) {
     close_evaluations(moment, applied);
     do_rounds(applied, moment);
     for (EntryPtr& entry : deployments_.work(applied, moment, prng_)) {
+        outbox_.push_back(std::move(entry));
+    }
+    for (EntryPtr& entry : fences_.work(applied, moment.now, {moment.wall, prng_})) {
         outbox_.push_back(std::move(entry));
     }
     for (EntryPtr& entry : periodic_.work(applied, moment, prng_)) {
@@ -335,6 +351,7 @@ std::optional<Instant> Leader::next_deadline() const {
     next = earlier(next, broker_.next_deadline());
     next = earlier(next, lanes_.next_deadline());
     next = earlier(next, heartbeats_.next_deadline());
+    next = earlier(next, fences_.next_deadline());
     next = earlier(next, drainer_.next_deadline());
     next = earlier(next, periodic_.next_deadline());
     next = earlier(next, garbage_.next_deadline());

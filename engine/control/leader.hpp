@@ -17,6 +17,7 @@
 #include "engine/control/deployments.hpp"
 #include "engine/control/doings.hpp"
 #include "engine/control/drainer.hpp"
+#include "engine/control/fences.hpp"
 #include "engine/control/future.hpp"
 #include "engine/control/garbage.hpp"
 #include "engine/control/heartbeats.hpp"
@@ -116,6 +117,7 @@ private:
     Broker broker_;
     BlockedEvaluations blocked_;
     Heartbeats heartbeats_;
+    Fences fences_;
     Lanes lanes_;
     Refusals refusals_;
     Deployments deployments_;

@@ -10,6 +10,7 @@
 #include "engine/state/children.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/future_times.hpp"
+#include "engine/state/holding.hpp"
 
 namespace drover::control {
 namespace {
@@ -59,6 +60,12 @@ void fill_launch(schema::JobRegistration& registration, const schema::Job& paren
 }
 
 bool has_running_launch(const state::StateView& view, const schema::Job& parent) {
+    // A launch that was stopped or purged is dead before its tasks have ended.
+    for (const state::AllocationPtr& row : state::ending_allocations(view.tables())) {
+        if (row->job->parent_id() == parent.id() && row->job->namespace_() == parent.namespace_() &&
+            state::may_still_run(view.tables(), *row))
+            return true;
+    }
     const auto children = state::children_of(view.tables(), state::key_of(parent));
     return std::any_of(children.begin(), children.end(),
                        [](const state::JobPtr& child) { return child->status() != "dead"; });

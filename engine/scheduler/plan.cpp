@@ -10,10 +10,10 @@
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/scheduler/reconcile/updates.hpp"
 #include "engine/scheduler/system/system_plan.hpp"
-#include "engine/schema/disconnect.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/state/features.hpp"
+#include "engine/state/holding.hpp"
 #include "engine/state/scheduler_configuration.hpp"
 
 namespace drover::scheduler {
@@ -108,18 +108,13 @@ ReconcileInputs Run::reconcile_inputs() {
     return inputs;
 }
 
-// What was lost was given the time to be stopped by its client, and that is not over.
+// What was lost was given the time to be stopped by its client, and that is not over. A wrong clock
+// may end this delay early. The replacement then waits on its node (state/start_waits.hpp).
 void Run::note_awaited_clients(ReconcileInputs& inputs) const {
     for (const auto& row : inputs.allocations) {
-        // A node that can send but not receive reports its lost allocations as running again.
-        const bool is_reported_again = row->server_terminal() && !row->client_terminal();
-        if (row->client_status != state::ClientStatus::lost && !is_reported_again) continue;
-        const auto* group = group_of(*row);
-        if (group == nullptr || !schema::stop_on_client_after(*group)) continue;
-        if (row->body.followup_eval_id().empty()) continue;
+        if (!state::needs_fence(*row)) continue;
         const auto follow_up = view_.evaluation(state::to_uuid(row->body.followup_eval_id()));
-        if (is_reported_again && follow_up && follow_up->triggered_by() != "alloc-failure")
-            continue;
+        if (follow_up && follow_up->triggered_by() != "alloc-failure") continue;
         const bool waits = follow_up != nullptr && follow_up->status() == "pending" &&
                            follow_up->id() != evaluation_.id() &&
                            WallTime{follow_up->wait_until()} > inputs_.wall;

@@ -14,6 +14,9 @@ class TaskGroup;
 [[nodiscard]] Duration lost_after(const TaskGroup& group);
 // Without any server for that long, a client stops them by itself.
 [[nodiscard]] std::optional<Duration> stop_on_client_after(const TaskGroup& group);
+// With stop_on_client_after: after so long without a heartbeat, the node has ended all tasks but
+// the poststop ones. The leader, the other main tasks and the sidecars stop in turn.
+[[nodiscard]] std::optional<Duration> time_to_stop_alone(const TaskGroup& group);
 // Others run in their place while they are unknown.
 [[nodiscard]] bool replaces_unknown(const TaskGroup& group);
 

@@ -59,6 +59,9 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_node_status(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_node_eligibility(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_purge_node(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_fence_node(const DraftContext& context);
+// The entry is null unless this heartbeat confirms a restore.
+[[nodiscard]] Draft draft_restore_confirmation(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_evaluate_node(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_change_autopilot(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_node_drain(const DraftContext& context);

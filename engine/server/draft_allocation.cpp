@@ -15,6 +15,7 @@
 #include "engine/server/draft.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/group_index.hpp"
+#include "engine/state/holding.hpp"
 #include "engine/state/packed_allocation.hpp"
 #include "engine/state/report_order.hpp"
 
@@ -44,9 +45,14 @@ const char* trigger_of(const state::StateView& view, const state::AllocationRow&
     if (returned) return "reconnect";
     const schema::TaskGroup* group = state::indexed_group(job, row.body.task_group());
     if (group == nullptr) return nullptr;
-    // A service has no end of its own: its client has stopped this one for want of servers.
-    const bool is_missed =
-        update.client_status() == "complete" && job->type() == "service" && !row.server_terminal();
+    // Its replacement need not wait for stop_on_client_after any longer.
+    if (state::needs_fence(row) && !row.body.followup_eval_id().empty()) return "alloc-failure";
+    // Its node never had it, and a restore has made it desired again.
+    if (update.client_status() == "lost" && !row.terminal()) return "alloc-failure";
+    // A service has no end of its own: its client has stopped this one for want of servers, or on
+    // an order that a restore has undone.
+    const bool is_missed = update.client_status() == "complete" &&
+                           !job->type().ends_with("batch") && !row.server_terminal();
     // A group without a main task does end by itself, and each replacement would end at once too.
     if (is_missed && !std::ranges::all_of(group->tasks(), &schema::Task::has_lifecycle))
         return "alloc-failure";

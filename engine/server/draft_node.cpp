@@ -251,7 +251,10 @@ Result<Draft> draft_node_status(const DraftContext& context) {
         return Draft{sealed(std::move(entry))};
     }
     const std::string status = control::granted_status(context.view, *node, request.status());
-    if (status == node->status()) return draft_disk_event(context, *node);
+    if (status == node->status()) {
+        const Draft confirmation = draft_restore_confirmation(context);
+        return confirmation.entry ? confirmation : draft_disk_event(context, *node);
+    }
     auto entry = entry_for(context);
     auto& body = *entry->mutable_change_node_status();
     body.set_node_id(node->id());

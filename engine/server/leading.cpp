@@ -73,10 +73,12 @@ void Server::Core::follow_role(Step& step) {
 
 void Server::Core::take_up_leaders_work(Step& step) {
     const raft::Term term = raft_.term();
+    // A restore begins the leader's work again in the same term, and must not repeat its short IDs.
+    const std::uint64_t restore = view().table_index(state::Table::restoration_pieces) - 1;
+    const Prng prng = prng_.stream("leader", term.value() + (restore << 32U));
     leadership_ = Leadership{
         term,
-        {config_.control, state_.config(), prng_.stream("leader", term.value()), view(),
-         step.moment()},
+        {config_.control, state_.config(), prng, view(), step.moment()},
         {{config_.control.autopilot, config_.raft.heartbeat_interval(), step.now}, step.now},
         step.now,
         {config_.acl, view(), step.now},

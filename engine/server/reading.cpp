@@ -11,6 +11,7 @@
 #include "engine/server/job_dry_run.hpp"
 #include "engine/server/routing.hpp"
 #include "engine/state/query/query.hpp"
+#include "engine/state/start_waits.hpp"
 
 namespace drover::server {
 namespace {
@@ -111,7 +112,8 @@ void Server::Core::finish_read(Step& step, RequestKey key) {
     // than what it knows only where it said that it does not mind.
     const bool holds_too_much = query.has_node_work() && index < query.min_index() &&
                                 pending.request->consistency() != schema::STALE;
-    if (query.min_index() == 0 || index > query.min_index() || holds_too_much) {
+    if (query.min_index() == 0 || index > query.min_index() || holds_too_much ||
+        state::has_changed_wait(view(), query.node_work())) {
         return answer_query(step, key);
     }
     park(step, key);

@@ -74,6 +74,11 @@ constexpr std::array writes{
           [](const AppliedWrite& written) {
               fill_node_response(written, written.entry.purge_node().evaluations());
           }},
+    Write{Request::kFenceNode, draft_fence_node,
+          [](const AppliedWrite& written) {
+              fill_node_response(written, written.entry.fence_node().allocations().evaluations());
+              fill_node_response(written, written.entry.transition_allocations().evaluations());
+          }},
     Write{Request::kEvaluateNode, draft_evaluate_node,
           [](const AppliedWrite& written) {
               fill_node_response(written, written.entry.upsert_evaluations().evaluations());

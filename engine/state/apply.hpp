@@ -155,6 +155,9 @@ bool count_in_deployment(Context& context, const AllocationRow& now, const Alloc
 void count_placed_in_deployment(Context& context, const AllocationRow& like, std::size_t count);
 [[nodiscard]] bool deployment_terminal(const schema::Deployment& row);
 
+// A restore changes nothing on the nodes. This adds to the restored tables what the nodes may still
+// hold, as far as the tables `before` the restore know it.
+void keep_holders(Context& context, const Tables& before, const Tables& snapshot);
 // The pieces of a snapshot that nobody brings to an end.
 void forget_restoration(Context& context);
 
@@ -193,6 +196,7 @@ void forget_restoration(Context& context);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::RootKeyChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::ServiceRemoval& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::NodePurge& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::NodeFence& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::JobRestart& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::RegionChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::HostVolumeChange& body);

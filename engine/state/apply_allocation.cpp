@@ -240,6 +240,8 @@ void merge_transition(Context& context, const Uuid& id, const schema::DesiredTra
         .set(Allocation::kModifyTimeFieldNumber, static_cast<std::uint64_t>(context.wall_ns));
     context.write.put_allocation(
         make_allocation_row(change.applied_to(before->body), before->usage, before->job));
+    if (news.fenced() && context.tables().feature_level >= holders_level)
+        review_csi_claims(context, *before);
 }
 
 Result<void> apply_body(Context& context, const schema::AllocationClientUpdate& body) {

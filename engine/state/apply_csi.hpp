@@ -38,6 +38,7 @@ void wake_csi_node(Context& context, const std::string& node_id);
 [[nodiscard]] Result<void> start_csi_operation(Context& context, schema::CsiOperation operation);
 void finish_csi_operation(Context& context, schema::CsiOperation operation,
                           const schema::CsiResult& result);
+void detach_by_force(Context& context, const schema::CsiVolume& volume, const Uuid& node);
 // Moves the operations of a controller that is no longer healthy to another one.
 void reassign_csi_operations(Context& context, const Uuid& node);
 

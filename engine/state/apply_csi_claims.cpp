@@ -2,8 +2,11 @@
 // released when the node has unmounted the volume or a controller has cut the node off.
 #include <algorithm>
 
-#include "engine/schema/disconnect.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/state/apply_csi.hpp"
+#include "engine/state/features.hpp"
+#include "engine/state/holding.hpp"
+#include "engine/state/start_waits.hpp"
 
 namespace drover::state {
 namespace {
@@ -31,6 +34,7 @@ void enter_state(CsiAttachment& attachment, CsiAttachment::State state) {
     attachment.clear_controller_error();
     attachment.clear_node_error();
     attachment.clear_is_stuck();
+    attachment.clear_fence();
     if (state != CsiAttachment::DETACHED) return;
     attachment.clear_publish_context();
     drop_released_claims(attachment);
@@ -136,28 +140,41 @@ private:
         });
     }
 
-    // With stop_on_client_after, the scheduler replaces an allocation only after its agent has had
-    // the time to stop it.
-    [[nodiscard]] bool may_still_write_alone(const CsiClaim& claim) const {
-        if (!is_exclusive_writer(claim)) return false;
-        const AllocationPtr row = context_.allocation(to_uuid(claim.alloc_id()));
-        if (!row || row->body.next_allocation().empty()) return true;
-        return std::ranges::none_of(row->job->task_groups(), [&](const schema::TaskGroup& group) {
-            return group.name() == row->body.task_group() && schema::stop_on_client_after(group);
+    // Below holders_level, servers must decide as release 0.4.0 does. It takes any detach, the
+    // node's removal, and a successor under stop_on_client_after as proof of the writer's end.
+    [[nodiscard]] bool has_ended_at_level_4(const CsiAttachment& attachment,
+                                            const AllocationPtr& row) const {
+        return attachment.needs_attach() || !context_.node(to_uuid(attachment.node_id())) ||
+               (row && !row->body.next_allocation().empty() && time_to_stop_alone(*row));
+    }
+
+    [[nodiscard]] bool may_have_writer(const CsiAttachment& attachment) const {
+        return std::ranges::any_of(attachment.claims(), [&](const CsiClaim& claim) {
+            if (!is_exclusive_writer(claim)) return false;
+            const AllocationPtr row = context_.allocation(to_uuid(claim.alloc_id()));
+            if (context_.tables().feature_level < holders_level)
+                return !has_ended_at_level_4(attachment, row);
+            return !row || may_still_write(*row);
         });
     }
 
+    // Without a healthy controller the answer is open, and apply_attachment_report() decides.
+    [[nodiscard]] bool may_fence(const CsiAttachment& attachment) {
+        return attachment.needs_attach() && attachment.fence() != CsiAttachment::FENCE_FAILED &&
+               (controller().node_id.empty() || controller().info.detach_fences());
+    }
+
     // A node that is down may only be out of reach, with its tasks still writing.
-    void fence_if_lost(CsiAttachment& attachment) const {
+    void fence_if_lost(CsiAttachment& attachment) {
         const Uuid node = to_uuid(attachment.node_id());
         const bool is_lost = (is_down(node) || attachment.is_stuck()) &&
                              has_claim_in(attachment, CsiClaim::ENDING) &&
                              !has_claim_in(attachment, CsiClaim::GRANTED);
-        const bool is_safe = attachment.needs_attach() || !context_.node(node) ||
-                             std::ranges::none_of(attachment.claims(), [&](const CsiClaim& one) {
-                                 return may_still_write_alone(one);
-                             });
-        if (is_lost && is_safe) return revoke_claims(attachment);
+        if (is_lost && !may_have_writer(attachment)) return revoke_claims(attachment);
+        if (is_lost && may_fence(attachment)) {
+            revoke_claims(attachment);
+            return attachment.set_fence(CsiAttachment::FENCING);
+        }
         const std::string remedy =
             "the plugin cannot fence that node; when it is off, run `drover volume detach " +
             volume_->id() + " " + node.text().substr(0, 8) + "`";
@@ -178,7 +195,9 @@ private:
 
     [[nodiscard]] std::string obstacle_on_node(const CsiAttachment& attachment,
                                                const CsiClaim& claim) const {
-        if (attachment.state() == CsiAttachment::DETACHING) return "its detachment from this node";
+        if (attachment.state() == CsiAttachment::DETACHING ||
+            attachment.fence() == CsiAttachment::FENCE_FAILED)
+            return "its detachment from this node";
         if (!schema::can_share(attachment, claim.usage()))
             return "the allocations that use it on this node in another mode";
         const auto change = pending_change(context_.tables(), key_);
@@ -198,7 +217,9 @@ private:
         const std::string obstacle = rival != nullptr
                                          ? describe_claim(tables, *rival->attachment, *rival->claim)
                                          : obstacle_on_node(attachment, claim);
-        if (obstacle.empty() && plugin != nullptr) {
+        if (unconfirmed_ && schema::conflict(claim.usage(), claim.usage(), false)) {
+            claim.set_waits_for(wait_reason(*unconfirmed_));
+        } else if (obstacle.empty() && plugin != nullptr) {
             claim.set_state(CsiClaim::GRANTED);
             claim.clear_waits_for();
             if (attachment.state() == CsiAttachment::DETACHED)
@@ -227,7 +248,29 @@ private:
     CsiVolumes::Pointer volume_;
     JobKey key_;
     std::optional<CsiController> controller_;
+    UnconfirmedNodes::Pointer unconfirmed_ = node_with_unknown_volumes(context_.tables());
 };
+
+// NotFound fences nothing: the plugin may have lost its own record, while the node writes on.
+bool has_fenced(const Context& context, const CsiAttachment& attachment,
+                const schema::CsiResult& result) {
+    const auto volume =
+        borrowed_view(context.tables()).find<CsiVolumes>(CsiAttachments::key(attachment).first);
+    const schema::CsiInfo* const plugin =
+        volume ? healthy_plugin(context.tables(), to_uuid(attachment.controller_id()),
+                                volume->plugin_id(), CsiRole::controller)
+               : nullptr;
+    return plugin != nullptr && plugin->controller_info().detach_fences() &&
+           !result.found_nothing();
+}
+
+void hold_claims_again(CsiAttachment& attachment) {
+    for (CsiClaim& claim : *attachment.mutable_claims()) {
+        if (claim.state() == CsiClaim::RELEASED) claim.set_state(CsiClaim::ENDING);
+    }
+    enter_state(attachment, CsiAttachment::ATTACHED);
+    attachment.set_fence(CsiAttachment::FENCE_FAILED);
+}
 
 }  // namespace
 
@@ -251,7 +294,7 @@ void revoke_claims(CsiAttachment& attachment) {
         claim.set_state(CsiClaim::RELEASED);
         claim.clear_waits_for();
     }
-    if (attachment.state() == CsiAttachment::DETACHING) return;
+    if (attachment.state() == CsiAttachment::DETACHING) return attachment.clear_fence();
     enter_state(attachment,
                 attachment.needs_attach() ? CsiAttachment::DETACHING : CsiAttachment::DETACHED);
 }
@@ -321,13 +364,17 @@ void apply_attachment_report(Context& context, const Uuid& node,
         stored->assigned_index() != report.assigned_index())
         return;
     CsiAttachment attachment = *stored;
-    if (report.result().error().empty()) {
+    if (!report.result().error().empty()) {
+        attachment.set_controller_error(report.result().error());
+    } else if (attachment.fence() == CsiAttachment::FENCING &&
+               !has_fenced(context, attachment, report.result())) {
+        SOMETIMES("state.detach_does_not_fence");
+        hold_claims_again(attachment);
+    } else {
         *attachment.mutable_publish_context() = report.result().publish_context();
         enter_state(attachment, attachment.state() == CsiAttachment::ATTACHING
                                     ? CsiAttachment::ATTACHED
                                     : CsiAttachment::DETACHED);
-    } else {
-        attachment.set_controller_error(report.result().error());
     }
     put_attachment(context, std::move(attachment));
     context.touch_csi(key);

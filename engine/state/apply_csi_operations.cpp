@@ -83,26 +83,6 @@ void erase_csi_volume(Context& context, const JobKey& key) {
     context.write.erase<CsiVolumes>(key);
 }
 
-// The provider may hold an attachment that the state lacks, for example after a snapshot was
-// restored.
-void detach_by_force(Context& context, const schema::CsiVolume& volume, const Uuid& node) {
-    const auto stored =
-        borrowed_view(context.tables()).find<CsiAttachments>({CsiVolumes::key(volume), node});
-    schema::CsiAttachment attachment = stored ? *stored : schema::CsiAttachment{};
-    if (attachment.state() == schema::CsiAttachment::DETACHED) {
-        const schema::CsiInfo* const plugin =
-            healthy_plugin(context.tables(), node, volume.plugin_id(), CsiRole::node);
-        if (plugin == nullptr || !volume.needs_attach()) return;
-        attachment.set_namespace_(volume.namespace_());
-        attachment.set_volume_id(volume.id());
-        attachment.set_node_id(node.raw());
-        attachment.set_external_node_id(plugin->node_info().id());
-        attachment.set_needs_attach(true);
-    }
-    revoke_claims(attachment);
-    put_attachment(context, std::move(attachment));
-}
-
 Result<void> commit_csi_operation(Context& context, const schema::CsiOperation& operation) {
     const schema::CsiRequest& request = operation.request();
     switch (request.kind()) {
@@ -123,6 +103,26 @@ Result<void> commit_csi_operation(Context& context, const schema::CsiOperation& 
 }
 
 }  // namespace
+
+// The provider may hold an attachment that the state lacks, for example after a snapshot was
+// restored.
+void detach_by_force(Context& context, const schema::CsiVolume& volume, const Uuid& node) {
+    const auto stored =
+        borrowed_view(context.tables()).find<CsiAttachments>({CsiVolumes::key(volume), node});
+    schema::CsiAttachment attachment = stored ? *stored : schema::CsiAttachment{};
+    if (attachment.state() == schema::CsiAttachment::DETACHED) {
+        const schema::CsiInfo* const plugin =
+            healthy_plugin(context.tables(), node, volume.plugin_id(), CsiRole::node);
+        if (plugin == nullptr || !volume.needs_attach()) return;
+        attachment.set_namespace_(volume.namespace_());
+        attachment.set_volume_id(volume.id());
+        attachment.set_node_id(node.raw());
+        attachment.set_external_node_id(plugin->node_info().id());
+        attachment.set_needs_attach(true);
+    }
+    revoke_claims(attachment);
+    put_attachment(context, std::move(attachment));
+}
 
 Result<void> start_csi_operation(Context& context, schema::CsiOperation operation) {
     if (auto checked = check_id("an operation", operation.id()); !checked) return checked;

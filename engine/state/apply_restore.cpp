@@ -72,10 +72,11 @@ AllocationPtr restored(const AllocationRow& row, const JobPtr& job, std::uint64_
 }
 
 // Who the servers are is a fact of this cluster, and what the file holds of another restoration was
-// never finished.
+// never finished. keep_holders() decides which nodes are unconfirmed.
 template <class Kind>
-constexpr bool is_restored =
-    !std::is_same_v<Kind, Servers> && !std::is_same_v<Kind, RestorationPieces>;
+constexpr bool is_restored = !std::is_same_v<Kind, Servers> &&
+                             !std::is_same_v<Kind, RestorationPieces> &&
+                             !std::is_same_v<Kind, UnconfirmedNodes>;
 
 void copy_rows(const Tables& from, TableWriter& write, std::uint32_t level) {
     const std::uint64_t index = write.index();
@@ -208,6 +209,11 @@ Result<void> State::restore(std::uint64_t index, const schema::StateRestoration&
     const std::uint32_t level = effective_level(tables_.feature_level);
     if (level >= names_level && effective_level(file->tables_.feature_level) < names_level) {
         adopt_names(write);
+    }
+    if (level >= holders_level) {
+        Context context{write, schema::Entry{}, config_};
+        keep_holders(context, tables_, file->tables_);
+        context.finish();
     }
     // Also of tables that are empty now: whoever waits for a change of one has seen it. But a
     // snapshot must not name tables that the cluster's level has not.

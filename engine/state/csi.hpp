@@ -44,8 +44,8 @@ struct CsiController {
 
 // Whether the claim is held, writes, and excludes an equal claim on another node.
 [[nodiscard]] bool is_exclusive_writer(const schema::CsiClaim& claim);
-// Fails if the node is in contact and has an exclusive writer that no controller could fence. A
-// purge would end that claim while the task still writes.
+// Fails if the node is in contact and has an exclusive writer that no controller could fence. At
+// level 4 a purge would end that claim while the task still writes.
 [[nodiscard]] Result<void> check_purge_of_csi_node(const Tables& tables, const Uuid& node);
 
 struct CsiPluginSummary {

@@ -8,6 +8,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/state/apply.hpp"
+#include "engine/state/holding.hpp"
 #include "engine/state/node_work.hpp"
 #include "engine/state/state.hpp"
 #include "engine/state/writer.hpp"
@@ -119,11 +120,23 @@ void note_work(WorkByNode& work, const AllocationRow* before, const AllocationRo
     edit_work(work, now->node_id, [&](NodeWork& one) { one.changed(now->id, changed, comes); });
 }
 
+void note_ending(Derived& derived, const AllocationRow* before, const AllocationRow* now) {
+    if (before != nullptr && is_ending(*before)) {
+        derived.ending_by_name.erase({name_hash(*before), before->id});
+        if (is_stopping(*before)) free_node(derived.stopping_by_node, *before);
+    }
+    if (now != nullptr && is_ending(*now)) {
+        derived.ending_by_name.put({name_hash(*now), now->id}, Present{});
+        if (is_stopping(*now)) use_node(derived.stopping_by_node, now->node_id, now->usage);
+    }
+}
+
 }  // namespace
 
 void index_allocation(Derived& derived, const AllocationRow* before, const AllocationRow* now,
                       std::uint64_t index) {
     note_work(derived.work_by_node, before, now, index);
+    note_ending(derived, before, now);
     auto evaluation = [](const AllocationRow& row) { return to_uuid(row.body.eval_id()); };
     auto deployment = [](const AllocationRow& row) { return to_uuid(row.body.deployment_id()); };
     move_owner(derived.allocations_by_evaluation, before, now, evaluation);
@@ -146,6 +159,7 @@ void index_placed_together(Derived& derived, const Rows& rows, std::uint64_t ind
     const Uuid deployment = to_uuid(first.body.deployment_id());
     for (const AllocationPtr& row : rows) {
         derived.allocations_by_job.put({job, row->id}, Present{});
+        if (row->terminal()) note_ending(derived, nullptr, row.get());
         if (evaluation != Uuid{}) {
             derived.allocations_by_evaluation.put({evaluation, row->id}, Present{});
         }

@@ -38,6 +38,8 @@ Result<void> dispatch_later_levels(Context& context, const schema::Entry& entry)
             return apply_body(context, entry.change_host_volume());
         case Body::kChangeCsi:
             return apply_body(context, entry.change_csi());
+        case Body::kFenceNode:
+            return apply_body(context, entry.fence_node());
         case Body::kChangeRegion:
             return apply_body(context, entry.change_region());
         default:

@@ -7,6 +7,7 @@
 #include "engine/schema/disk_problem.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/resource_amounts.hpp"
 #include "engine/state/row_hash.hpp"
 
 namespace drover::state {
@@ -28,33 +29,11 @@ ClientStatus client_status_of(std::string_view text) {
     return ClientStatus::pending;
 }
 
-const schema::AllocTaskLifecycle* lifecycle_of(const schema::AllocatedResources& resources,
-                                               const std::string& task) {
-    for (const schema::TaskLifecyclePair& pair : resources.task_lifecycles()) {
-        if (pair.key() == task && pair.has_value() && !pair.value().hook().empty()) {
-            return &pair.value();
-        }
-    }
-    return nullptr;
-}
-
-void raise_to(Usage& usage, const Usage& other) {
-    usage.cpu_mhz = std::max(usage.cpu_mhz, other.cpu_mhz);
-    usage.memory_mb = std::max(usage.memory_mb, other.memory_mb);
-    usage.memory_max_mb = std::max(usage.memory_max_mb, other.memory_max_mb);
-}
-
 }  // namespace
 
 Capacity capacity_of(const schema::Node& node) {
-    const auto& total = node.node_resources();
-    const auto& reserved = node.reserved_resources();
-    const auto without = [](std::int64_t amount, std::uint64_t kept) {
-        return amount - static_cast<std::int64_t>(kept);
-    };
-    return {without(total.cpu().cpu_shares(), reserved.cpu().cpu_shares()),
-            without(total.memory().memory_mb(), reserved.memory().memory_mb()),
-            without(total.disk().disk_mb(), reserved.disk().disk_mb()), node.node_max_allocs()};
+    const schema::ResourceAmounts amounts = schema::allocatable_amounts(node);
+    return {amounts.cpu_mhz, amounts.memory_mb, amounts.disk_mb, node.node_max_allocs()};
 }
 
 bool ready_for_placement(const schema::Node& node) {
@@ -62,40 +41,9 @@ bool ready_for_placement(const schema::Node& node) {
            node.scheduling_eligibility() != "ineligible" && schema::disk_problem(node).empty();
 }
 
-// Tasks that run before the main ones and end, those beside them, and those after them never hold
-// their resources at the same time: the largest of the three sums counts. A task with cores of its
-// own keeps them throughout, so its share of the CPU is always added.
 Usage usage_of(const schema::Allocation& allocation) {
-    const schema::AllocatedResources& resources = allocation.allocated_resources();
-    Usage main;
-    Usage before;
-    Usage after;
-    std::int64_t pinned_cpu = 0;
-    for (const schema::AllocatedTaskResources& task : resources.tasks()) {
-        Usage one{
-            .cpu_mhz = task.cpu().cpu_shares(),
-            .memory_mb = task.memory().memory_mb(),
-            .memory_max_mb = std::max(task.memory().memory_mb(), task.memory().memory_max_mb())};
-        if (task.cpu().reserved_cores_size() > 0) {
-            pinned_cpu += one.cpu_mhz;
-            one.cpu_mhz = 0;
-        }
-        const schema::AllocTaskLifecycle* lifecycle = lifecycle_of(resources, task.task());
-        if (lifecycle == nullptr || lifecycle->hook() == "poststart") {
-            main += one;
-        } else if (lifecycle->hook() == "poststop") {
-            after += one;
-        } else {
-            before += one;
-            if (lifecycle->sidecar()) main += one;
-        }
-    }
-    raise_to(main, before);
-    raise_to(main, after);
-    main.cpu_mhz += pinned_cpu;
-    main.disk_mb = resources.shared().disk_mb();
-    main.allocations = 1;
-    return main;
+    const schema::ResourceAmounts peak = schema::peak_amounts(allocation.allocated_resources());
+    return {peak.cpu_mhz, peak.memory_mb, peak.memory_max_mb, peak.disk_mb, 1};
 }
 
 AllocationPtr make_allocation_row(PackedAllocation body, const Usage& usage, JobPtr job) {

@@ -7,6 +7,8 @@
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/state/csi.hpp"
+#include "engine/state/holding.hpp"
+#include "engine/state/start_waits.hpp"
 #include "engine/views/words.hpp"
 
 namespace drover::views {
@@ -78,7 +80,8 @@ Cause of_failed(const state::StateView& view, const state::AllocationRow& row) {
         cause = make_cause(Cause::FAILING, Cause::TASK_FAILED,
                            description.empty() ? "failed" : description);
     }
-    if (!row.body.next_allocation().empty() || row.server_terminal()) return *cause;
+    const bool is_stopped = row.server_terminal() && !scheduler::failed_in_drain(row);
+    if (!row.body.next_allocation().empty() || is_stopped) return *cause;
     const auto follow_up = view.evaluation(state::to_uuid(row.body.followup_eval_id()));
     if (follow_up && follow_up->status() == "pending") {
         cause->set_retry_at(follow_up->wait_until());
@@ -142,6 +145,15 @@ std::optional<Cause> of_csi_claims(const state::StateView& view, const state::Al
     return std::nullopt;
 }
 
+std::optional<Cause> of_start_wait(const state::StateView& view, const state::AllocationRow& row) {
+    const auto wait =
+        row.client_status == ClientStatus::pending ? state::start_wait(view, row) : std::nullopt;
+    if (!wait) return std::nullopt;
+    const bool is_away = state::is_away(view.tables(), state::to_uuid(wait->holder_node_id()));
+    return make_cause(is_away ? Cause::WAITING : Cause::UPDATING, Cause::TASK_BLOCKED,
+                      wait->reason());
+}
+
 std::optional<Cause> of_live(const state::AllocationRow& row) {
     if (row.body.restart_wish() == 0 && !may_have_pending_task(row)) return std::nullopt;
     std::optional<Cause> worst;
@@ -177,7 +189,8 @@ std::optional<Cause> allocation_cause(const state::StateView& view,
     } else if (row.client_status == ClientStatus::unknown) {
         cause = make_cause(Cause::WAITING, Cause::NODE_DOWN, "waits for a disconnected node");
     } else if (!row.terminal()) {
-        cause = of_csi_claims(view, row);
+        cause = of_start_wait(view, row);
+        if (!cause) cause = of_csi_claims(view, row);
         if (!cause) cause = of_live(row);
     }
     if (!cause) return std::nullopt;

@@ -7,6 +7,8 @@
 #include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/state/children.hpp"
 #include "engine/state/group_index.hpp"
+#include "engine/state/holding.hpp"
+#include "engine/state/start_waits.hpp"
 #include "engine/views/allocation_causes.hpp"
 #include "engine/views/budget_causes.hpp"
 #include "engine/views/deployment_causes.hpp"
@@ -64,8 +66,12 @@ public:
 
 private:
     void examine(const state::AllocationRow& row) {
-        if (row.server_terminal() || job_->stop()) {
+        const bool was_cut_short = is_finite_ && row.client_status == ClientStatus::failed &&
+                                   row.body.desired_transition().migrate();
+        if ((row.server_terminal() && !was_cut_short) || job_->stop()) {
             if (!row.client_terminal() && row.client_status != ClientStatus::unknown) ++stopping_;
+            if (row.client_status == ClientStatus::lost && state::needs_fence(row))
+                unfenced_ = &row;
             return;
         }
         if (row.client_terminal() && (row.job->create_index() != job_->create_index() ||
@@ -232,6 +238,12 @@ private:
             result_.outdated += group.outdated();
             missing += std::max<std::int64_t>(group.desired() - placed(group), 0);
         }
+        if (missing != 0 && unfenced_ != nullptr && next_evaluation_ != 0) {
+            Cause cause =
+                make_cause(Cause::WAITING, Cause::NODE_DOWN, state::wait_reason(view_, *unfenced_));
+            cause.set_retry_at(next_evaluation_);
+            result_.causes.add(std::move(cause), {unfenced_->node_id});
+        }
         if (missing == 0 || !result_.causes.empty()) return;
         const auto* const last =
             latest_evaluation([](const auto& one) { return one.status() != "pending"; });
@@ -255,6 +267,7 @@ private:
     const bool is_finite_ = job_->type().ends_with("batch");
     Diagnosis result_;
     std::vector<const state::AllocationRow*> failures_;  // without a replacement
+    const state::AllocationRow* unfenced_{};             // a lost one that delays its replacement
     std::int64_t starting_{}, stopping_{}, restarting_{};
     std::int64_t next_evaluation_{};  // when the first delayed evaluation is due
 };

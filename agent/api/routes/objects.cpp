@@ -76,10 +76,12 @@ void update_drain(const ExchangePtr& exchange, const std::string& raw) {
     exchange->ask(std::move(request), answer_node_change);
 }
 
-void order_for_node(const ExchangePtr& exchange, const std::string& node, bool purges) {
+void order_for_node(const ExchangePtr& exchange, const std::string& node, std::string_view order) {
     auto request = exchange->envelope();
-    if (purges) {
+    if (order == "purge") {
         request->set_purge_node(node);
+    } else if (order == "fence") {
+        request->set_fence_node(node);
     } else {
         request->set_evaluate_node(node);
     }
@@ -182,8 +184,9 @@ void route_node(const ExchangePtr& exchange, const Rest& rest) {
         return update_eligibility(exchange, *raw);
     if (rest.size() == 2 && rest[1] == "drain" && exchange->is_write())
         return update_drain(exchange, *raw);
-    const bool is_order = rest.size() == 2 && (rest[1] == "purge" || rest[1] == "evaluate");
-    if (is_order && exchange->is_write()) return order_for_node(exchange, *raw, rest[1] == "purge");
+    const bool is_order =
+        rest.size() == 2 && (rest[1] == "purge" || rest[1] == "fence" || rest[1] == "evaluate");
+    if (is_order && exchange->is_write()) return order_for_node(exchange, *raw, rest[1]);
     const bool known = rest.size() == 1 || is_order ||
                        (rest.size() == 2 && (rest[1] == "allocations" || rest[1] == "eligibility" ||
                                              rest[1] == "drain"));

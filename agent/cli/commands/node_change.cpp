@@ -12,6 +12,7 @@
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/uuid.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 
 namespace drover::agent::cli {
@@ -240,6 +241,20 @@ int node_eligibility(const Invocation& invocation) {
     return 0;
 }
 
+// A purged node can still be waited for, so a full ID is not looked up.
+int node_fence(const Invocation& invocation) {
+    std::string id = invocation.arguments()[0];
+    if (!Uuid::from_text(id)) {
+        const auto node = find_by_prefix(invocation, "/v1/nodes", "/v1/node/", "node", id);
+        if (!node) return 1;
+        id = text(*node, "ID");
+    }
+    const auto done = invocation.api->put("/v1/node/" + id + "/fence", JsonValue::Object{});
+    if (!done) return report_error("Error fencing the node: " + done.error().message);
+    std::cout << "Node \"" << id << "\" is fenced: its lost allocations count as ended\n";
+    return 0;
+}
+
 int node_gc(const Invocation& invocation) {
     const auto node = find_node(invocation);
     if (!node) return 1;
@@ -292,6 +307,15 @@ std::vector<Command> node_change_commands() {
                    this_node_flag},
          .arguments = {0, 1},
          .run = node_eligibility},
+        {.names = {"node fence"},
+         .usage = "[options] <node>",
+         .summary = "Declare that a node's machine is off, and end the waits for it",
+         .help = "Replacements wait for an unreachable node if their group has "
+                 "stop_on_client_after or an exclusive CSI volume, or after a restore. This "
+                 "command lets them start at once. Switch the machine off first: if it still runs, "
+                 "two copies run and may write to one volume. Name a purged node by its full ID.",
+         .arguments = {1, 1},
+         .run = node_fence},
         {.names = {"node abandon-cluster"},
          .usage = "[options]",
          .summary = "Let a node whose cluster is lost join a new cluster",

@@ -174,6 +174,7 @@ std::string misfit(const state::StateView& view, const schema::Node& node,
     std::set<Uuid> gone = leaving;
     for (const auto* allocation : arriving) gone.insert(state::to_uuid(allocation->id()));
 
+    // A stopping allocation does not count: its node makes a successor wait (state/holding.hpp).
     // The sum that the state keeps, less what goes: a full node is not counted over for each plan.
     state::Usage used = view.usage(node_id);
     used += batched.usage;

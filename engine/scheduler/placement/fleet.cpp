@@ -6,6 +6,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/schema/csi_rules.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/state/holding.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -23,7 +24,11 @@ std::uint32_t mixed(std::uint32_t x) {
 
 Fleet::Fleet(const state::StateView& view, const state::JobKey& job, std::uint64_t order,
              NodePart part)
-    : view_{view}, facts_table_{view.node_facts()}, usage_table_{view.usages()}, job_{job} {
+    : view_{view},
+      facts_table_{view.node_facts()},
+      usage_table_{view.usages()},
+      stopping_table_{view.tables().derived.stopping_by_node},
+      job_{job} {
     const std::size_t known = facts_table_.size();
     facts_.reserve(known);
     ids_.reserve(known);
@@ -43,9 +48,38 @@ Fleet::Fleet(const state::StateView& view, const state::JobKey& job, std::uint64
         const bool in_use = usage != last_usage && usage.key() == at.key();
         add_node(at.key(), *at, in_use ? *usage : state::Usage{});
     }
+    const auto stopping = stopping_table_.all();
+    for (auto at = stopping.begin(); at != stopping.end(); ++at) {
+        if (const std::uint32_t number = find(at.key()); number != elsewhere)
+            change_used(number) += *at;
+    }
     Prng ties = Prng{order}.stream("ties");
     for (auto& key : tie_keys_) key = static_cast<std::uint32_t>(ties.next());
     note_live_allocations();
+}
+
+state::Usage Fleet::stored_usage(const Uuid& id) const {
+    state::Usage sum;
+    for (const auto* const table : {&usage_table_, &stopping_table_}) {
+        if (const state::Usage* const usage = table->find(id)) sum += *usage;
+    }
+    return sum;
+}
+
+bool Fleet::release_stopping() {
+    if (!std::exchange(counts_stopping_, false)) return false;
+    const std::size_t events_before = events_.size();
+    const auto stopping = stopping_table_.all();
+    for (auto at = stopping.begin(); at != stopping.end(); ++at) {
+        const std::uint32_t number = find(at.key());
+        if (number == elsewhere) continue;
+        change_used(number) -= *at;
+        // A successor may have the same ports or devices, so they are counted again.
+        if (known_ports(number) != nullptr) ports_[number].reset();
+        units_.erase(number);
+        events_.push_back({number, node(number), {}, 0});
+    }
+    return events_.size() != events_before;
 }
 
 void Fleet::note_live_allocations() {
@@ -72,17 +106,18 @@ bool Fleet::can_go_on_with(const state::StateView& view) const {
 void Fleet::go_on_with(const state::StateView& view, const state::JobKey& job) {
     view_ = view;
     take_back();
-    state::UsageByNode::visit_changes(
-        usage_table_, view_.usages(),
-        [this](const Uuid& id, const state::Usage*, const state::Usage* now) {
-            const std::uint32_t number = find(id);
-            if (number == elsewhere) return;
-            const state::Usage used = now == nullptr ? state::Usage{} : *now;
-            if (used == used_[number]) return;
-            change_used(number) = used;
-            events_.push_back({number, nullptr, {}, 0});
-        });
-    usage_table_ = view_.usages();
+    const auto take_over = [this](const Uuid& id, const state::Usage*, const state::Usage*) {
+        const std::uint32_t number = find(id);
+        if (number == elsewhere) return;
+        const state::Usage used = stored_usage(id);
+        if (used == used_[number]) return;
+        change_used(number) = used;
+        events_.push_back({number, nullptr, {}, 0});
+    };
+    const auto usages = std::exchange(usage_table_, view_.usages());
+    const auto stopping = std::exchange(stopping_table_, view_.tables().derived.stopping_by_node);
+    state::UsageByNode::visit_changes(usages, usage_table_, take_over);
+    state::UsageByNode::visit_changes(stopping, stopping_table_, take_over);
     job_ = job;
     first_event_ = events_.size();
     note_live_allocations();
@@ -96,12 +131,12 @@ void Fleet::take_back() {
     placed_.clear();
     copies_.clear();
     stopped_.clear();
+    counts_stopping_ = true;
     const std::size_t end = events_.size();
     for (std::size_t i = first_event_; i < end; ++i) {
         const std::uint32_t number = events_[i].node;
         if (number == elsewhere) continue;
-        const state::Usage* before = usage_table_.find(ids_[number]);
-        change_used(number) = before == nullptr ? state::Usage{} : *before;
+        change_used(number) = stored_usage(ids_[number]);
         events_.push_back({number, nullptr, events_[i].group, -events_[i].delta});
     }
 }
@@ -171,7 +206,8 @@ const NodeUnits& Fleet::units(std::uint32_t number) {
 template <class Known>
 void Fleet::count_names(std::uint32_t number, Known& known) const {
     for (const auto& row : view_.allocations_on(ids_[number])) {
-        if (row->terminal() || stopped_.contains(row->id)) continue;
+        const bool holds = !row->terminal() || (counts_stopping_ && state::is_stopping(*row));
+        if (!holds || stopped_.contains(row->id)) continue;
         known.add(row->body.allocated_resources());
     }
     const auto placed = placed_.find(number);

@@ -103,6 +103,10 @@ public:
     void evict(const state::AllocationRow& row);
     void undo_evict(const state::AllocationRow& row);
     [[nodiscard]] bool is_stopped(const Uuid& id) const { return stopped_.contains(id); }
+    // Stopping allocations count as holders until this is called. For the rest of the run their
+    // resources may then go to new allocations, which wait on their nodes. Returns whether that has
+    // freed anything.
+    bool release_stopping();
     // A new one was placed.
     void place(std::uint32_t number, const std::string& group, const state::Usage& usage,
                const schema::AllocatedResources& resources);
@@ -125,6 +129,7 @@ private:
         return used_[number];
     }
     [[nodiscard]] std::uint32_t note(const state::AllocationRow& row, int delta);
+    [[nodiscard]] state::Usage stored_usage(const Uuid& id) const;
     void note_live_allocations();
     void take_back();
     template <class Known>
@@ -139,7 +144,8 @@ private:
     state::StateView view_;
     // Of the last view: what the next is compared with.
     state::FactsByNode facts_table_;
-    state::UsageByNode usage_table_;
+    state::UsageByNode usage_table_, stopping_table_;
+    bool counts_stopping_ = true;
     state::JobKey job_;
     std::vector<const state::NodeFacts*> facts_;  // in the view
     std::vector<Uuid> ids_;                       // ascending

@@ -219,7 +219,13 @@ bool Placer::place(const Placement& placement) {
     // A replacement may use the room of what it replaces.
     if (placement.destructive) fleet_.stop(*placement.previous);
     const Wish wish = wish_of(placement, source);
+    // A node where it can start at once comes first, unless it has data on another one.
+    if (wish.preferred) fleet_.release_stopping();
     auto choice = ranking->choose(wish, ports_);
+    if (!choice && fleet_.release_stopping()) {
+        SOMETIMES("scheduler.placed_behind_stopping");
+        choice = ranking->choose(wish, ports_);
+    }
     if (!choice && inputs_.plan.preemption && inputs_.plan.nodes.is_all())
         choice = make_room(*ranking, wish);
     if (!choice) {

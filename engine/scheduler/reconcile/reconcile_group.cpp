@@ -8,12 +8,10 @@
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
-#include "engine/schema/disconnect.hpp"
+#include "engine/state/holding.hpp"
 
 namespace drover::scheduler {
 namespace {
-
-constexpr Duration stop_grace_min = std::chrono::seconds{5};
 
 AllocationSet chosen(const AllocationSet& from, const schema::DeploymentState* state) {
     AllocationSet set;
@@ -256,16 +254,14 @@ void GroupRun::take_out_lost_canaries() {
 
 // Groups that let a cut-off client stop its tasks by itself are given the time to do so.
 void GroupRun::wait_for_stopping_clients() {
-    const auto stop_after = schema::stop_on_client_after(group_);
-    if (!stop_after) return;
-    Duration grace = stop_grace_min;
-    for (const auto& task : group_.tasks()) grace = std::max(grace, Duration{task.kill_timeout()});
     for (const auto& [id, row] : classes_.lost) {
+        const auto wait = state::time_to_stop_alone(*row);
+        if (!wait) continue;
         WallTime since = job_.inputs.now;
         for (const auto& state : row->body.alloc_states()) {
             if (state.value() == "lost") since = WallTime{state.time()};
         }
-        const WallTime over = since + *stop_after + grace;
+        const WallTime over = since + *wait;
         if (over > job_.inputs.now) {
             SOMETIMES("scheduler.replacement_awaits_client_stop");
             lost_later_.push_back({row, over});

@@ -53,6 +53,7 @@ public:
           ports_{Prng{inputs.seed}.stream("ports")},
           writer_{evaluation, inputs.wall},
           fleet_{view, key_, inputs.order} {
+        fleet_.release_stopping();  // it has no other node to choose
         if (job_ != nullptr) preemption_.emplace(view_, fleet_, *job_);
         if (inputs.system_rollouts && evaluation.type() == "system") {
             rollout_.emplace(SystemRollout::Inputs{view_, key_, is_running() ? job_ : nullptr,

@@ -48,6 +48,7 @@ std::string_view event_type_of(const schema::Entry& entry) {
             return "AllocationUpdated";
         case Entry::kTransitionAllocations:
         case Entry::kRestartJob:
+        case Entry::kFenceNode:
             return "AllocationUpdateDesiredStatus";
         case Entry::kChangeDeployment:
             return type_of_deployment_change(entry.change_deployment());

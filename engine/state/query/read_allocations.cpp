@@ -12,6 +12,7 @@
 #include "engine/state/query/listing.hpp"
 #include "engine/state/query/read.hpp"
 #include "engine/state/query/shown_csi.hpp"
+#include "engine/state/start_waits.hpp"
 
 namespace drover::state {
 namespace {
@@ -157,6 +158,41 @@ void list_work(const ReadContext& context) {
     context.response.mutable_allocations()->set_total(work->total());
 }
 
+void list_work_and_waits(const ReadContext& context) {
+    list_work(context);
+    if (context.response.has_failure()) return;
+    const schema::NodeWork& query = context.query.node_work();
+    const Uuid node = to_uuid(query.node_id());
+    const Tables& tables = context.view.tables();
+    if (tables.derived.ending_by_name.empty() && tables.of<UnconfirmedNodes>().empty()) return;
+    schema::AllocationList& list = *context.response.mutable_allocations();
+    if (const auto unconfirmed = context.view.find<UnconfirmedNodes>(node))
+        list.set_unconfirmed_restore(unconfirmed->restore_index());
+    std::set<Uuid> ids;
+    for (const auto& one : list.allocations()) ids.insert(to_uuid(one.id()));
+    for (const auto& one : query.waits()) ids.insert(to_uuid(one.allocation_id()));
+    for (const Uuid& id : ids) {
+        const AllocationPtr row = context.view.allocation(id);
+        if (!row || row->node_id != node) continue;
+        if (auto wait = start_wait(context.view, *row)) *list.add_waits() = std::move(*wait);
+    }
+}
+
+std::vector<WatchKey> work_keys(const ReadRequest& question) {
+    const Uuid node = to_uuid(question.query.node_work().node_id());
+    std::vector keys{watch_by(Table::allocations, WatchScope::work, node),
+                     watch_by(Table::host_volumes, WatchScope::node, node),
+                     watch_row(Table::csi_nodes, node)};
+    for (const schema::StartWait& wait : question.query.node_work().waits()) {
+        const Uuid holder_node = to_uuid(wait.holder_node_id());
+        keys.push_back(watch_row(Table::nodes, holder_node));
+        keys.push_back(wait.holder_id().empty()
+                           ? watch_row(Table::unconfirmed_nodes, holder_node)
+                           : watch_row(Table::allocations, to_uuid(wait.holder_id())));
+    }
+    return keys;
+}
+
 constexpr std::array reads{
     Read{Query::kListAllocations, list_all, index_of_all<Table::allocations>,
          any_of<Table::allocations>, rows_of<schema::Allocation>},
@@ -210,7 +246,7 @@ constexpr std::array reads{
                               to_uuid(question.query.deployment_allocations()))};
          }},
     // Only server-side changes raise this index, so a client's own reports do not wake its watch.
-    Read{Query::kNodeWork, list_work,
+    Read{Query::kNodeWork, list_work_and_waits,
          [](const StateView& view, const ReadRequest& question) -> IndexSource {
              const Uuid node = to_uuid(question.query.node_work().node_id());
              const NodeWork* const work = view.work_of(node);
@@ -219,14 +255,11 @@ constexpr std::array reads{
                  index = std::max(index, volume->modify_index());
              if (const auto csi = view.find<CsiNodes>(node))
                  index = std::max(index, csi->work_index());
+             if (const auto unconfirmed = view.find<UnconfirmedNodes>(node))
+                 index = std::max(index, unconfirmed->restore_index());
              return {index};
          },
-         [](const ReadRequest& question) -> std::vector<WatchKey> {
-             const Uuid node = to_uuid(question.query.node_work().node_id());
-             return {watch_by(Table::allocations, WatchScope::work, node),
-                     watch_by(Table::host_volumes, WatchScope::node, node),
-                     watch_row(Table::csi_nodes, node)};
-         }},
+         work_keys},
 };
 
 }  // namespace

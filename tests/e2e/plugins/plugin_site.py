@@ -52,7 +52,7 @@ class PluginSite(Site):
         config: dict[str, Any] = {"command": f"{HERE}/strict_csi_plugin", "args": ["${node.unique.name}"]}
         if driver == "docker":
             config |= {"image": IMAGE, "cap_add": ["sys_admin"], "security_opt": ["apparmor=unconfined"], "network_mode": "none", "volumes": [*HOST_PYTHON, f"{HERE}:{HERE}:ro", f"{STORAGE}:{STORAGE}"]}
-        task = {"Driver": driver, "Config": config, "CSIPluginConfig": {"ID": "strict", "Type": type}}
+        task = {"Driver": driver, "Config": config, "CSIPluginConfig": {"ID": "strict", "Type": type, "DetachFences": True}}
         is_controller = type == "controller"
         assert self.run_task(type, task, "service" if is_controller else "system").status == 200
         wait_for(lambda: self.server.api("plugin/csi/strict")["ControllersHealthy" if is_controller else "NodesHealthy"], 1 if is_controller else len(self.nodes))

@@ -240,7 +240,7 @@ private:
 
 TEST(AgentChaos, never_breaks_a_rule_and_ends_well) {
     int starts = 0, recoveries = 0;
-    for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+    for (std::uint64_t seed = 1; seed <= 500; ++seed) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Chaos chaos{seed};
         chaos.run(static_cast<int>(75 + seed % 600));

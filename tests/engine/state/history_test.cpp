@@ -34,6 +34,9 @@ std::vector<std::string> dump(const Tree& tree, auto text) {
 
 std::string key_text(const OwnedKey<Uuid>& key) { return key.owner.text() + key.id.text(); }
 std::string key_text(const OwnedKey<JobKey>& key) { return key.owner.id + key.id.text(); }
+std::string key_text(const OwnedKey<std::uint64_t>& key) {
+    return std::to_string(key.owner) + key.id.text();
+}
 std::string key_text(const DeploymentPlace& key) {
     return key.owner.id + " " + std::to_string(key.create_index) + key.id.text();
 }
@@ -84,6 +87,8 @@ std::vector<std::vector<std::string>> dump(const Derived& derived) {
             dump(derived.deployments_by_job, keys_and_bodies),
             dump(derived.active_deployments, keys),
             dump(derived.usage_by_node, usage),
+            dump(derived.stopping_by_node, usage),
+            dump(derived.ending_by_name, keys),
             dump(derived.node_facts, facts),
             dump(derived.scaling_policies, policies)};
 }

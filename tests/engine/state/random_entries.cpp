@@ -232,6 +232,17 @@ void scale(Dice& dice, schema::JobRegistration& registration) {
     registration.mutable_scaling()->mutable_event()->set_count(group.count());
 }
 
+schema::Entry random_fence(Dice& dice) {
+    schema::Entry entry;
+    schema::NodeFence& fence = *entry.mutable_fence_node();
+    fence.set_node_id(node_id(dice.below(3)).raw());
+    fence.set_evidence(static_cast<schema::NodeFence::Evidence>(dice.below(3)));
+    auto& one = *fence.mutable_allocations()->add_transitions();
+    one.set_allocation_id(allocation_id(dice.below(12)).raw());
+    one.mutable_transition()->set_fenced(true);
+    return entry;
+}
+
 }  // namespace
 
 schema::Entry random_name(Dice& dice) {
@@ -441,6 +452,7 @@ schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
             entry.mutable_purge_node()->set_node_id(node_id(dice.below(3)).raw());
             return entry;
         case 20:
+            if (dice.below(2) == 0) return random_fence(dice);
             entry.mutable_change_autopilot()->set_enforce_index(dice.below(2) == 0);
             return entry;
         case 21:

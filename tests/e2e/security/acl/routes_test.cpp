@@ -168,7 +168,8 @@ std::vector<WalkedRoute> all_routes(const AclCluster& cluster) {
         "/v1/event/stream?topic=Job", "/v1/operator/autopilot/configuration",
         "/v1/operator/autopilot/health"});
     add("PUT", Open::never, {
-        "/v1/operator/autopilot/configuration", node + "/purge", node + "/evaluate"});
+        "/v1/operator/autopilot/configuration", node + "/purge", node + "/fence",
+        node + "/evaluate"});
     add("GET", Open::with_names, {"/v1/metrics"});
     routes.push_back({"POST", "/v1/client/metadata" + of_node, R"({"Meta":{"a":"b"}})"});
     add("GET", Open::to_valid_tokens, {
