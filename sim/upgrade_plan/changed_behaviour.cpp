@@ -2,7 +2,11 @@
 #include "sim/upgrade_plan/changed_behaviour.hpp"
 
 #include <algorithm>
+#include <set>
 
+#include "engine/schema/csi.pb.h"
+#include "engine/schema/csi_fencing.hpp"
+#include "engine/schema/disconnect.hpp"
 #include "engine/schema/job.pb.h"
 
 namespace drover::sim {
@@ -23,7 +27,28 @@ bool has_static_port(const schema::NetworkResource& network) {
     return !network.reserved_ports().empty();
 }
 
+// Any task may be slow to stop, but only these settings let a stop take more than a few seconds.
+bool may_stop_slowly(const TaskInJob& in) {
+    return in.group.shutdown_delay() > 0 || in.task.shutdown_delay() > 0 ||
+           Duration{in.task.kill_timeout()} > std::chrono::seconds{5} ||
+           in.task.lifecycle().hook() == "poststop";
+}
+
 constexpr TaskRule task_rules[]{
+    {[](auto& in) { return in.job.type() == "service" && in.group.count() == 1; },
+     "A replacement on another node waits until the old instance has ended, so a drain or an "
+     "update interrupts the service for that time."},
+    {may_stop_slowly,
+     "Its replacements, and other jobs that need its ports, devices or memory, wait until a "
+     "stopping allocation has ended."},
+    {[](auto& in) { return schema::stop_on_client_after(in.group).has_value(); },
+     "Every replacement of a cut-off allocation waits for stop_on_client_after and all stages of "
+     "the stop. `drover node fence` ends the wait."},
+    {[](auto& in) {
+         return in.job.type() == "system" || (in.job.type() == "service" && in.group.count() > 1);
+     },
+     "Deployments, drains and rolling restarts wait for one disruption budget. While a rollout is "
+     "halted, a replacement keeps its version."},
     {[](auto& in) { return in.job.type().ends_with("batch"); },
      "Work that a drain's deadline stops is failed, and runs again by its reschedule policy."},
     {[](auto& in) { return in.group.max_run_duration() > 0; },
@@ -49,6 +74,28 @@ std::vector<std::string> jobs_where(const state::StateView& view, Matches matche
     return names;
 }
 
+// Returns the volumes that may have an exclusive writer, and whose plugin is not known to fence.
+std::vector<std::string> unfenced_volumes(const state::StateView& view) {
+    std::set<std::string> fencing;
+    for (const auto& node : view.tables().of<state::CsiNodes>().all()) {
+        for (const schema::CsiInfo& one : node->plugins()) {
+            if (one.controller_info().detach_fences() || schema::is_known_to_fence(one.provider()))
+                fencing.insert(one.plugin_id());
+        }
+    }
+    const auto is_exclusive = [](const schema::CsiCapability& one) {
+        return one.access_mode().ends_with("writer") &&
+               one.access_mode() != "multi-node-multi-writer";
+    };
+    std::vector<std::string> names;
+    for (const auto& volume : view.tables().of<state::CsiVolumes>().all()) {
+        if (!fencing.contains(volume->plugin_id()) &&
+            std::ranges::any_of(volume->requested_capabilities(), is_exclusive))
+            names.push_back(volume->namespace_() + "/" + volume->id());
+    }
+    return names;
+}
+
 }  // namespace
 
 std::vector<ChangedBehaviour> changed_behaviour(const state::StateView& view) {
@@ -63,6 +110,10 @@ std::vector<ChangedBehaviour> changed_behaviour(const state::StateView& view) {
         };
         all.push_back({"job", jobs_where(view, has_such_task), rule.change});
     }
+    all.push_back({"volume", unfenced_volumes(view),
+                   "Its plugin is not known to fence, so after finalizing, the writer of a lost "
+                   "node is replaced only after `drover node fence`. Set csi_plugin.detach_fences "
+                   "if a detach ends a running node's access."});
     for (const auto& [key, change] : changed_keys)
         all.push_back({"configuration key", {key}, change});
     std::erase_if(all, [](const auto& one) { return one.names.empty(); });

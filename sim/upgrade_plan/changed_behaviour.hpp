@@ -9,7 +9,7 @@
 namespace drover::sim {
 
 struct ChangedBehaviour {
-    std::string kind;  // job, policy, auth method or configuration key
+    std::string kind;  // job, volume or configuration key
     std::vector<std::string> names;
     std::string change;
 };
