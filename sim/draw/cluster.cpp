@@ -1,5 +1,6 @@
 // Draws the sections `cluster` and `world`. See sections.hpp.
 #include <algorithm>
+#include <utility>
 
 #include "engine/state/features.hpp"
 #include "sim/draw/sections.hpp"
@@ -39,7 +40,7 @@ world:
   <10%step: <1..10>ms>
   tasks:
     start: uniform(5ms..<50..4000>ms)
-    <70%stop: uniform(0s..<<1..8>|<8..90>>s)>
+    <@stop time>
     <25%destroy: uniform(0s..<1..6>s)>
     <20%render: uniform(0s..<1..4>s)>
     <15%pull: uniform(0s..<1..10>s)>
@@ -96,9 +97,10 @@ std::string server_keys(const DrawnCluster& cluster) {
 
 }  // namespace
 
-DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases) {
+DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases, Traits traits) {
     constexpr std::array server_counts{1U, 1U, 1U, 3U, 3U, 3U, 3U, 3U, 5U};
     DrawnCluster cluster;
+    cluster.traits = std::move(traits);
     cluster.servers = draw.one_of(server_counts);
     const std::uint64_t large = draw.number(1, 3);
     cluster.nodes = large + draw.number(1, 2);
@@ -114,6 +116,9 @@ DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases)
     if (plans_slowly) cluster.traits.insert("slow plans");
     draw.define("plan time", plans_slowly ? "scheduler: {plan: uniform(1ms..2s)}"
                                           : "<45%scheduler: {plan: uniform(1ms..<100..2000>ms)}>");
+    draw.define("stop time", cluster.traits.contains("singleton")
+                                 ? "stop: uniform(<0|25>s..<30..90>s)"
+                                 : "<70%stop: uniform(0s..<<1..8>|<8..90>>s)>");
     draw.define("acl", cluster.traits.contains("acl") ? "acl: true" : "");
     draw.define("key rotation",
                 cluster.traits.contains("variable-writer") ? "<30%key_rotation: <20..60>s>" : "");

@@ -53,10 +53,12 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     const auto in_seconds = [](Duration time) {
         return std::to_string(std::chrono::ceil<std::chrono::seconds>(time).count()) + "s";
     };
-    DrawnCluster cluster = draw_cluster(drawer("cluster"), swarm.swarm.releases);
+    const bool has_singleton = drawer("singleton").percent(25);
+    DrawnCluster cluster = draw_cluster(drawer("cluster"), swarm.swarm.releases,
+                                        has_singleton ? Traits{"singleton"} : Traits{});
     if (Drawer storage = drawer("storage");
         cluster.traits.contains("current") &&
-        storage.percent(cluster.traits.contains("restores") ? 50 : 18))
+        storage.percent(cluster.traits.contains("restores") ? 50 : 30))
         cluster.traits.insert(storage.text("<volume|csi|csi>-operator"));
     const std::vector<DrawnJob> jobs = draw_jobs(drawer("jobs"), cluster);
 
@@ -68,6 +70,7 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     text += cluster.yaml + "\nload:\n";
     for (const DrawnJob& job : jobs) text += job.yaml;
     if (cluster.traits.contains("csi-operator")) text += draw_csi_jobs(drawer("csi jobs"));
+    if (has_singleton) text += draw_singleton(drawer("singleton job"));
     for (const auto& [kind, keys] : client_patterns) {
         if (cluster.traits.contains(kind))
             text +=

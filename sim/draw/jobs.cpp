@@ -76,9 +76,21 @@ std::string draw_csi_jobs(Drawer draw) {
     draw.define("restart",
                 "restart {;attempts = 10;delay = '1s';interval = '30s';mode = 'delay';}");
     const std::string start = "  - job:\n" + indented("may_wait: true;hcl: |", 6);
-    draw.define("plugin", "<disks|disks|files|lax|forgetful>");
+    draw.define("plugin", "<files|disks|disks|lax|lax|forgetful|forgetful>");
     const std::string yaml = start + indented(draw.text(plugin), 8);
     return yaml + start + indented(draw.text(writer), 8);
+}
+
+std::string draw_singleton(Drawer draw) {
+    constexpr std::string_view job =
+        "job 'single' {;group 'main' {;disconnect {;stop_on_client_after = '<60..100>s';};"
+        "reschedule {;attempts = 0;unlimited = true;<@backoff>;};update {;<@update>;};"
+        "task 'app' {;<@helper>;};<40%task 'front' {;<@slow>;leader = true;};task 'work' "
+        "{;<@slow>;};"
+        "task 'store' {;<@slow>;lifecycle {;hook = 'prestart';sidecar = true;};}>;};}";
+    define_job_blocks(draw);
+    draw.define("slow", "<@helper>;kill_timeout = '30s'");
+    return "  - job:\n" + indented("may_wait: true;hcl: |", 6) + indented(draw.text(job), 8);
 }
 
 }  // namespace drover::sim

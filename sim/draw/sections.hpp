@@ -29,10 +29,14 @@ struct DrawnJob {
     std::string yaml;  // one item of `load`
 };
 
-[[nodiscard]] DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases);
+// `traits` are those that the caller has already drawn.
+[[nodiscard]] DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases,
+                                        Traits traits);
 [[nodiscard]] std::vector<DrawnJob> draw_jobs(Drawer draw, const DrawnCluster& cluster);
 // Returns items of `load`: a CSI plugin, and mostly a volume's only writer. No step changes them.
 [[nodiscard]] std::string draw_csi_jobs(Drawer draw);
+// Returns an item of `load`: a job that must never run twice. Only a handover changes it.
+[[nodiscard]] std::string draw_singleton(Drawer draw);
 // Returns the sections `timeline` and `phases`.
 [[nodiscard]] std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
                                         const std::vector<DrawnJob>& jobs);

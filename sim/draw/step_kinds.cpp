@@ -179,8 +179,29 @@ constexpr StepKind step_table[]{
      "register-job, job: <@job>, in_place: <true|false> + exit-tasks, target: nodes, code: 0"},
 };
 
+constexpr StepKind handover_table[]{
+    {1, "singleton,current,!cas-register",
+     "partition, target: <@single>, for: 200s ~ stop-job, job: single, purge: true ~ "
+     "collect-garbage ~ collect-garbage + register-job, job: single"},
+    {1, "singleton,current,!cas-register",
+     "partition, target: <@single>, for: 200s ~ collect-garbage ~ collect-garbage ~ jump-clock, "
+     "target: servers, by: 10m, for: 60s"},
+    {1, "singleton,current",
+     "partition, target: <@single>, for: 240s + suspend, target: <@single>, for: <120..170>s"},
+    {2, "csi-operator",
+     "<partition, target: <@writer>, for|kill, target: <@writer>, restart>: <90..150>s"},
+    {6, "restores,singleton",
+     "save-snapshot + drain, target: <@single>, for: 120s ~ collect-garbage ~ collect-garbage ~ "
+     "restore-snapshot"},
+    {12, "restores,csi-operator",
+     "save-snapshot + drain, target: <@writer>, ignore_system: true, for: 90s ~ collect-garbage ~ "
+     "restore-snapshot"},
+};
+
 }  // namespace
 
 std::span<const StepKind> step_kinds() { return step_table; }
+
+std::span<const StepKind> handover_kinds() { return handover_table; }
 
 }  // namespace drover::sim

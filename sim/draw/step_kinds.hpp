@@ -18,5 +18,7 @@ struct StepKind {
 };
 
 [[nodiscard]] std::span<const StepKind> step_kinds();
+// These steps take something exclusive from its holder. They need only traits of the cluster.
+[[nodiscard]] std::span<const StepKind> handover_kinds();
 
 }  // namespace drover::sim

@@ -13,6 +13,15 @@ namespace {
 
 constexpr std::uint64_t last_registration_ms = 20'000;
 
+// Returns each kind that fits `traits` as often as its weight says.
+std::vector<const StepKind*> weighted_kinds(std::span<const StepKind> kinds, const Traits& traits) {
+    std::vector<const StepKind*> weighted;
+    for (const StepKind& kind : kinds) {
+        if (meets(traits, kind.needs)) weighted.insert(weighted.end(), kind.weight, &kind);
+    }
+    return weighted;
+}
+
 // One chaos phase. Rare bugs need several faults on the same object at nearly the same time, so a
 // round uses only a few kinds of steps, and aims most of them at one server, node and job.
 class RoundDrawer {
@@ -29,12 +38,19 @@ public:
         if (round == 1 && draw.percent(75)) now_ms_ = draw.number(8'000, 25'000);
     }
 
+    // A handover takes minutes and shows an overlap only if both copies can run. It therefore gets
+    // a head start on the other steps, unless they are to hit the cluster while it forms.
+    void add_handover() {
+        const auto weighted = weighted_kinds(handover_kinds(), cluster_.traits);
+        if (weighted.empty() || now_ms_ == 0) return;
+        now_ms_ += last_registration_ms;
+        add(draw_.one_of(weighted)->pattern);
+        now_ms_ += draw_.number(0, 120'000);
+    }
+
     void add_steps() {
-        std::vector<const StepKind*> weighted, chosen;
-        for (const StepKind& kind : step_kinds()) {
-            if (meets(focus_.traits, kind.needs))
-                weighted.insert(weighted.end(), kind.weight, &kind);
-        }
+        const auto weighted = weighted_kinds(step_kinds(), focus_.traits);
+        std::vector<const StepKind*> chosen;
         for (auto left = draw_.number(2, 7); left > 0; --left)
             chosen.push_back(draw_.one_of(weighted));
         for (auto left = draw_.number(4, 12); left > 0; --left) {
@@ -125,6 +141,7 @@ std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
     draw.define("machine", "<<@server>|<@node>>");
     draw.define("holder", "'holder(alloc=<@job>[0])'");
     draw.define("writer", "'holder(alloc=writer[0])'");
+    draw.define("single", "'holder(alloc=single[0])'");
     draw.define("short", "<100..8000>ms");
     draw.define("medium", "<2..50>s");
     draw.define("long", "<16..240>s");
@@ -136,6 +153,7 @@ std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
         cluster.traits.contains("upgrade") ? draw.number(1, rounds) : 0;
     for (std::uint64_t number = 1; number <= rounds; ++number) {
         RoundDrawer round{draw, cluster, jobs, number};
+        if (number == 1) round.add_handover();
         round.add_steps();
         if (number == upgrade_round) round.add_upgrade();
         timeline += round.steps();
