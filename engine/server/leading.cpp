@@ -63,7 +63,8 @@ void Server::Core::follow_role(Step& step) {
     if (leadership_ && (!raft_.leads() || raft_.term() != leadership_->term)) drop_leaders_work();
     // The leader predicts the state from its own proposals. Entries that were proposed behind a
     // restore are not among them, so they must be applied first.
-    if (!leadership_ && raft_.leads() && raft::Index{view().applied_index()} == raft_.last_index() &&
+    if (!leadership_ && raft_.leads() &&
+        raft::Index{view().applied_index()} == raft_.last_index() &&
         raft_.term_at(raft::Index{view().applied_index()}) == raft_.term()) {
         take_up_leaders_work(step);
     }
