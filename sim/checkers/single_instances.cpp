@@ -111,6 +111,7 @@ void SingleInstances::server_stepped(World& world, const ServerProcess& server,
         earlier_release_until_ = view.applied_index();
     if (view.table_index(state::Table::nodes) <= nodes_index_) return;
     nodes_index_ = view.table_index(state::Table::nodes);
+    // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): the copy freezes the tables.
     const state::StateView frozen = view;
     state::FactsByNode::visit_changes(
         nodes_, frozen.node_facts(),
