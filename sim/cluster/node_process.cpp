@@ -312,10 +312,13 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
 
 void NodeProcess::send_request(World& world, const client::SendRequest& effect) {
     const bool has_owner = effect.request->register_node().has_owner();
+    const auto known = known_with(*effect.request);
+    // A restore may revive an allocation, and this report then registers its services again.
+    if (known) confirmed_.not_ended.insert(known->not_ended.begin(), known->not_ended.end());
     link_.ask(
         world, effect.request,
-        [number = number_, ticket = effect.ticket, known = known_with(*effect.request), has_owner](
-            World& later, const Answer& answer) {
+        [number = number_, ticket = effect.ticket, known, has_owner](World& later,
+                                                                     const Answer& answer) {
             NodeProcess& node = later.nodes[number];
             if (answer.response) {
                 const auto code = static_cast<Errc>(answer.response->failure().code());
