@@ -26,12 +26,16 @@ client::VolumePluginEnded NodeVolumes::end_call(World& world, const NodeProcess&
                                                 const client::RunVolumePlugin& call) {
     const schema::HostVolume& volume = *call.volume;
     const Uuid id = state::to_uuid(volume.id());
-    // A detached volume fails more often, so that some allocations give up on it.
+    // A detached volume fails more often, so that some allocations give up on it. A series of
+    // failures outlasts the agent's whole backoff, and ends before a rest demands convergence.
+    constexpr int failures_in_a_row_max = 16;
     if (!is_repaired_ && volume.plugin_id() == "flaky" &&
-        prng_.chance(detached_.contains(id) ? 3 : 1, 4)) {
+        prng_.chance(detached_.contains(id) ? 3 : 1, 4) &&
+        ++failures_[id] <= failures_in_a_row_max) {
         world.marks.add("volume.plugin_failed");
         return {.volume = id, .error = "the simulated plugin has failed"};
     }
+    failures_.erase(id);
     if (!call.deletes) {
         if (existing_.insert(id).second) world.marks.add("volume.created");
         if (detached_.erase(id) != 0) world.marks.add("volume.restored");

@@ -40,6 +40,7 @@ private:
     Prng prng_;
     bool is_repaired_{};
     std::set<Uuid> existing_, detached_, deleted_;
+    std::map<Uuid, int> failures_;
     std::map<Uuid, std::map<Uuid, Use>> uses_;  // by volume and allocation
 };
 
