@@ -47,7 +47,7 @@ private:
     struct Asking {
         Ticket ticket;
         Instant since;
-        bool has_waits;  // their end is news, although it does not raise the index
+        bool has_waits;  // their end is a change, although it does not raise the index
     };
 
     void failed(const std::string& reason, Turn& turn);

@@ -181,7 +181,7 @@ private:
     Deadlines deadlines_;     // of the runners themselves
     Deadlines probes_;        // of their checks
     std::set<Uuid> bounded_;  // runners that are to end for want of servers
-    std::set<Uuid> refused_;  // told to have ended; never tried again
+    std::set<Uuid> refused_;  // reported as ended, and never retried
     std::set<Uuid> listed_;   // what the servers have for this node
     // Removed since the last list. The next list may predate their end, and must not start them.
     std::set<Uuid> collected_;

@@ -76,7 +76,7 @@ public:
             if (std::ssize(names) < group_.count() && names.insert(name).second) out_.insert(name);
         }
         if (std::ssize(out_) <= limit_) return;
-        std::string text = stopped_ + " is told to stop although max_parallel is " +
+        std::string text = stopped_ + " is stopped although max_parallel is " +
                            std::to_string(limit_) + ", and these are out of service:";
         out_.erase(stopped_);
         for (const std::string& name : out_) text += " " + name;
