@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string>
 
-#include "agent/cli/hcl_layout.hpp"
+#include "agent/cli/files/hcl_layout.hpp"
 #include "engine/base/ensure.hpp"
 
 namespace {

@@ -8,8 +8,8 @@
 #include <string_view>
 
 #include "engine/base/ensure.hpp"
-#include "engine/schema/decoding.hpp"
 #include "engine/schema/entry.pb.h"
+#include "engine/schema/wire/decoding.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace drover::schema;

@@ -8,7 +8,7 @@
 #include "engine/base/base64.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -128,7 +128,7 @@ std::string general_setting(const Flags& flags, std::string_view flag) {
 }
 
 // Only a job that an earlier release stored can have a longer name than a header holds. Servers
-// find it by the beginning of its id (engine/server/long_job_ids.hpp).
+// find it by the beginning of its id (engine/server/writes/long_job_ids.hpp).
 std::string segment(const std::string& text) {
     constexpr std::size_t bytes_max = 16'000;
     return percent_encoded(cut_text(text, bytes_max));

@@ -8,10 +8,10 @@
 #include <iostream>
 
 #include "agent/cli/complete.hpp"
-#include "agent/cli/go_template.hpp"
 #include "agent/cli/help.hpp"
 #include "agent/cli/input_text.hpp"
-#include "agent/cli/output.hpp"
+#include "agent/cli/text/go_template.hpp"
+#include "agent/cli/text/output.hpp"
 #include "agent/cli/unsupported_commands.hpp"
 #include "agent/cli/web_ui.hpp"
 #include "agent/config/release.hpp"

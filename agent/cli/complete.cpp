@@ -6,8 +6,8 @@
 
 #include "agent/cli/api_client.hpp"
 #include "agent/cli/command.hpp"
-#include "agent/cli/output.hpp"
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/output.hpp"
+#include "agent/cli/text/text.hpp"
 
 namespace drover::agent::cli {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/text.hpp"
 #include "engine/schema/node.pb.h"
 
 namespace drover::agent::cli {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "agent/cli/first_steps.hpp"
-#include "agent/cli/prose.hpp"
+#include "agent/cli/text/prose.hpp"
 
 namespace drover::agent::cli {
 namespace {

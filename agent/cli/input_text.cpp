@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "engine/base/text.hpp"
-#include "engine/schema/decoding.hpp"
+#include "engine/schema/wire/decoding.hpp"
 
 namespace drover::agent::cli {
 namespace {

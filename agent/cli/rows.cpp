@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <iostream>
 
-#include "agent/cli/output.hpp"
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/output.hpp"
+#include "agent/cli/text/text.hpp"
 
 namespace drover::agent::cli {
 

@@ -5,7 +5,7 @@
 #include <iostream>
 
 #include "agent/cli/browser.hpp"
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/text.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
 #include "io/os/terminal.hpp"

@@ -7,7 +7,7 @@
 #include "drivers/shared/executor/executor_client.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/client/records.hpp"
+#include "engine/client/records/records.hpp"
 
 namespace drover::agent {
 namespace {

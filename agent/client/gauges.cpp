@@ -8,7 +8,7 @@
 #include "drivers/shared/os/kernel_file.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "drivers/shared/os/process.hpp"
-#include "engine/client/records.hpp"
+#include "engine/client/records/records.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/state/types.hpp"
 #include "io/runtime/clock.hpp"

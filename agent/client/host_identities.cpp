@@ -3,7 +3,7 @@
 
 #include "agent/client/client_host.hpp"
 #include "agent/client/prestart.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
 namespace {

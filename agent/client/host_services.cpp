@@ -6,7 +6,7 @@
 #include "agent/client/consul_vault/consul_vault.hpp"
 #include "agent/client/fingerprint/container_runtimes.hpp"
 #include "engine/schema/node.pb.h"
-#include "engine/schema/node_attributes.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 
 namespace drover::agent {
 

@@ -10,7 +10,7 @@
 #include "agent/client/task_dir/crash_log.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
-#include "engine/client/shared_job.hpp"
+#include "engine/client/records/shared_job.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/client_state.pb.h"
 #include "engine/schema/job.pb.h"

@@ -1,7 +1,7 @@
 // See meter.hpp.
 #include "agent/client/meter.hpp"
 
-#include "engine/client/records.hpp"
+#include "engine/client/records/records.hpp"
 #include "engine/schema/request.pb.h"
 #include "io/runtime/clock.hpp"
 

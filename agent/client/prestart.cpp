@@ -10,7 +10,7 @@
 #include "agent/client/volumes/csi_host.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/alloc_dir/task_file.hpp"
-#include "engine/client/shared_job.hpp"
+#include "engine/client/records/shared_job.hpp"
 #include "engine/schema/node.pb.h"
 #include "io/runtime/clock.hpp"
 

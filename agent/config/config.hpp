@@ -20,7 +20,7 @@
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
-#include "engine/client/self_drain.hpp"
+#include "engine/client/handover/self_drain.hpp"
 #include "engine/control/autopilot.hpp"
 
 namespace drover::agent {

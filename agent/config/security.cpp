@@ -2,7 +2,7 @@
 
 #include "agent/config/tls.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent {
 

@@ -9,7 +9,7 @@
 
 #include "agent/crypto/openssl.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent::jwt {
 namespace {

@@ -4,7 +4,7 @@
 #include "agent/daemon/agent_impl.hpp"
 #include "agent/streams/file_streams.hpp"
 #include "agent/streams/node_request.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
 

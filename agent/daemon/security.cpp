@@ -6,7 +6,7 @@
 #include "agent/log/log.hpp"
 #include "agent/server/membership/gossip_rotation.hpp"
 #include "engine/schema/server.pb.h"
-#include "engine/state/global_rows.hpp"
+#include "engine/state/rules/global_rows.hpp"
 
 namespace drover::agent {
 namespace {

@@ -9,7 +9,7 @@
 #include "agent/debug/paced_answer.hpp"
 #include "agent/streams/debug_request.hpp"
 #include "engine/base/duration.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 #include "io/runtime/clock.hpp"
 

@@ -8,7 +8,7 @@
 #include "agent/go_template/groups.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "agent/go_template/values.hpp"
-#include "engine/schema/json_dialect.hpp"
+#include "engine/schema/json/json_dialect.hpp"
 
 namespace drover::agent::go_template {
 namespace {

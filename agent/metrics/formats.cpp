@@ -6,7 +6,7 @@
 #include <charconv>
 #include <cmath>
 
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 
 namespace drover::agent::metrics {

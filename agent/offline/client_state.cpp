@@ -3,7 +3,7 @@
 
 #include "agent/offline/parts.hpp"
 #include "agent/offline/record_check.hpp"
-#include "engine/client/records.hpp"
+#include "engine/client/records/records.hpp"
 #include "engine/schema/json.hpp"
 #include "io/store/store.hpp"
 

@@ -11,12 +11,12 @@
 
 #include "agent/offline/record_check.hpp"
 #include "engine/base/uuid.hpp"
-#include "engine/schema/decoding.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/snapshot.pb.h"
-#include "engine/server/snapshot.hpp"
+#include "engine/schema/wire/decoding.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "engine/state/rows.hpp"
-#include "engine/state/snapshot_records.hpp"
+#include "engine/state/snapshot/snapshot_records.hpp"
 #include "engine/storage/snapshot_file.hpp"
 #include "io/disk/durable_file.hpp"
 

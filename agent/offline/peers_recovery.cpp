@@ -11,7 +11,7 @@
 #include "agent/offline/read_disk.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/server.pb.h"
-#include "engine/server/forced_members.hpp"
+#include "engine/server/members/forced_members.hpp"
 #include "engine/storage/layout.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/whole_file.hpp"

@@ -6,9 +6,9 @@
 #include "agent/offline/parts.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/raft/conf_change.hpp"
-#include "engine/schema/decoding.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/json.hpp"
+#include "engine/schema/wire/decoding.hpp"
 #include "engine/storage/layout.hpp"
 #include "io/store/store.hpp"
 

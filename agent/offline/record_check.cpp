@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "agent/offline/parts.hpp"
-#include "engine/schema/decoding.hpp"
-#include "engine/state/snapshot_records.hpp"
+#include "engine/schema/wire/decoding.hpp"
+#include "engine/state/snapshot/snapshot_records.hpp"
 
 namespace drover::agent::offline {
 

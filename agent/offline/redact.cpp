@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "engine/base/quoted.hpp"
-#include "engine/schema/decoding.hpp"
-#include "engine/schema/field_plan.hpp"
+#include "engine/schema/json/field_plan.hpp"
+#include "engine/schema/wire/decoding.hpp"
 #include "engine/state/kinds.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/storage/snapshot_file.hpp"

@@ -4,7 +4,7 @@
 
 #include "agent/offline/parts.hpp"
 #include "agent/offline/record_check.hpp"
-#include "engine/server/snapshot.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "engine/storage/snapshot_file.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/store/snapshot_files.hpp"

@@ -5,7 +5,7 @@
 
 #include "agent/config/tls.hpp"
 #include "agent/log/log.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/tls/verify_chain.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/schema/request.pb.h"
 #include "io/runtime/clock.hpp"
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "engine/base/match.hpp"
-#include "engine/schema/decoding.hpp"
 #include "engine/schema/request.pb.h"
+#include "engine/schema/wire/decoding.hpp"
 
 namespace drover::agent {
 namespace {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "agent/rpc/ask_server.hpp"
-#include "engine/client/failover.hpp"
+#include "engine/client/node/failover.hpp"
 #include "engine/server/boundary.hpp"
 #include "io/transport/transport.hpp"
 

@@ -8,9 +8,9 @@
 #include "agent/server/server_host.hpp"
 #include "engine/base/match.hpp"
 #include "engine/membership/membership.hpp"
-#include "engine/schema/decoding.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/schema/request.pb.h"
+#include "engine/schema/wire/decoding.hpp"
 #include "engine/server/wire.hpp"
 #include "io/runtime/clock.hpp"
 

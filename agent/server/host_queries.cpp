@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "agent/server/server_host.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/state/query/query_budget.hpp"
 
 namespace drover::agent {

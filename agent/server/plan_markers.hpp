@@ -1,6 +1,6 @@
 // Records on disk which evaluation each scheduling worker is planning, so that the next start knows
 // which plans a crash interrupted. The engine decides what to do about them
-// (engine/server/plan_crashes.hpp). Writing a marker costs one write and no fsync.
+// (engine/server/tracking/plan_crashes.hpp). Writing a marker costs one write and no fsync.
 #pragma once
 
 #include <cstdint>

@@ -6,8 +6,8 @@
 #include "agent/log/log.hpp"
 #include "engine/base/match.hpp"
 #include "engine/regions/status.hpp"
-#include "engine/schema/decoding.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
+#include "engine/schema/wire/decoding.hpp"
 
 namespace drover::agent {
 namespace {

@@ -6,7 +6,7 @@
 #include <deque>
 
 #include "agent/metrics/series_by_labels.hpp"
-#include "engine/control/leader.hpp"
+#include "engine/control/leader/leader.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/server/server.hpp"
 

@@ -10,7 +10,7 @@
 
 #include "agent/streams/migration_token.hpp"
 #include "agent/streams/required_capabilities.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/schema/request.pb.h"
 
 namespace drover::agent {

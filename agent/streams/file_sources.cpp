@@ -6,7 +6,7 @@
 #include "agent/streams/archive_pack.hpp"
 #include "drivers/shared/alloc_dir/alloc_files.hpp"
 #include "drivers/shared/logs/log_reader.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 
 namespace drover::agent {

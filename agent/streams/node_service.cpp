@@ -9,7 +9,7 @@
 #include "agent/streams/inspector.hpp"
 #include "agent/streams/node_request.hpp"
 #include "agent/streams/remote_exec.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "engine/schema/stream.pb.h"
 #include "io/runtime/worker_pool.hpp"
 #include "io/transport/delimited.hpp"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "agent/streams/node_request.pb.h"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "io/runtime/posted.hpp"
 #include "io/transport/delimited.hpp"
 

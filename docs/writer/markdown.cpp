@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <map>
 
-#include "agent/cli/prose.hpp"
+#include "agent/cli/text/prose.hpp"
 #include "docs/writer/formats.hpp"
 #include "docs/writer/text.hpp"
 

@@ -24,7 +24,7 @@ struct Command {
     std::string usage{};                // "[options] <path>"
     std::string summary{};
     std::string topic{};  // the heading to list the command under; may be empty
-    std::string help{};   // paragraphs in the format of agent/cli/prose.hpp
+    std::string help{};   // paragraphs in the format of agent/cli/text/prose.hpp
     std::string exits{};  // describes the exit codes if there are more than 0 and 1
     std::vector<Option> options{};
     bool takes_general_options{};

@@ -9,7 +9,7 @@
 #include "engine/acl/policy/limits.hpp"
 #include "engine/acl/selector.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "engine/state/types.hpp"
 
 namespace drover::acl {

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "engine/acl/rules.hpp"
-#include "engine/state/group_index.hpp"
+#include "engine/state/rules/group_index.hpp"
 
 namespace drover::acl {
 namespace {

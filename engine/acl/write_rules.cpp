@@ -1,7 +1,7 @@
 // Authorizes the writes whose permission depends on their content.
 #include "engine/acl/rules.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/schema/csi_rules.hpp"
+#include "engine/schema/objects/csi_rules.hpp"
 
 namespace drover::acl {
 namespace {

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
-#include "engine/schema/decoding.hpp"
+#include "engine/schema/wire/decoding.hpp"
 
 namespace drover::client {
 

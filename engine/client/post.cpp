@@ -5,8 +5,8 @@
 
 #include "engine/base/result.hpp"
 #include "engine/base/uuid.hpp"
-#include "engine/schema/decoding.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/wire/decoding.hpp"
 
 namespace drover::client {
 

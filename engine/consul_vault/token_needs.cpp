@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "engine/base/quoted.hpp"
-#include "engine/client/shared_job.hpp"
+#include "engine/client/records/shared_job.hpp"
 #include "engine/schema/allocation.pb.h"
-#include "engine/schema/services.hpp"
+#include "engine/schema/objects/services.hpp"
 
 namespace drover::consul_vault {
 namespace {

@@ -8,7 +8,7 @@
 #include "engine/host/server_disk.hpp"
 #include "engine/host/settings.hpp"
 #include "engine/schema/entry.pb.h"
-#include "engine/server/snapshot.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "engine/server/wire.hpp"
 #include "engine/state/query/query.hpp"
 #include "engine/storage/layout.hpp"

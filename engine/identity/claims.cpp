@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "engine/base/quoted.hpp"
-#include "engine/schema/json_members.hpp"
+#include "engine/schema/json/json_members.hpp"
 
 namespace drover::identity {
 namespace {

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "engine/base/quoted.hpp"
-#include "engine/client/assignment.hpp"
 #include "engine/client/client.hpp"
-#include "engine/client/environment.hpp"
-#include "engine/schema/json_members.hpp"
-#include "engine/schema/services.hpp"
+#include "engine/client/records/assignment.hpp"
+#include "engine/client/task/environment.hpp"
+#include "engine/schema/json/json_members.hpp"
+#include "engine/schema/objects/services.hpp"
 
 namespace drover::identity {
 namespace {

@@ -6,7 +6,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/validator.hpp"
-#include "engine/schema/csi_rules.hpp"
+#include "engine/schema/objects/csi_rules.hpp"
 
 namespace drover::jobspec {
 namespace {

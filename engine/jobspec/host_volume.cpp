@@ -5,7 +5,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/validator.hpp"
-#include "engine/schema/host_volumes.hpp"
+#include "engine/schema/objects/host_volumes.hpp"
 
 namespace drover::jobspec {
 namespace {

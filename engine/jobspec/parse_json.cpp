@@ -2,7 +2,7 @@
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/schema/json.hpp"
-#include "engine/schema/json_unknown.hpp"
+#include "engine/schema/json/json_unknown.hpp"
 
 namespace drover::jobspec {
 namespace {

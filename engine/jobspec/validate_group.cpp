@@ -6,7 +6,7 @@
 #include "engine/base/saturating.hpp"
 #include "engine/jobspec/canonicalise.hpp"
 #include "engine/jobspec/validator.hpp"
-#include "engine/schema/restart_delay.hpp"
+#include "engine/schema/objects/restart_delay.hpp"
 
 namespace drover::jobspec {
 namespace {

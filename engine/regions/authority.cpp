@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
-#include "engine/schema/failure.hpp"
 #include "engine/schema/federation.pb.h"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::regions {
 namespace {

@@ -7,7 +7,7 @@
 #include "engine/regions/boundary.hpp"
 #include "engine/regions/directory.hpp"
 #include "engine/schema/request.pb.h"
-#include "engine/state/global_rows.hpp"
+#include "engine/state/rules/global_rows.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::regions {

@@ -6,7 +6,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/schema/federation.pb.h"
 #include "engine/state/features.hpp"
-#include "engine/state/global_rows.hpp"
+#include "engine/state/rules/global_rows.hpp"
 
 namespace drover::regions {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::regions {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/multiregion.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::regions {
 namespace {

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
-#include "engine/state/global_rows.hpp"
-#include "engine/state/names.hpp"
+#include "engine/state/rules/global_rows.hpp"
+#include "engine/state/rules/names.hpp"
 
 namespace drover::regions {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/regions/replication_plan.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::regions {
 namespace {

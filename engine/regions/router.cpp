@@ -3,8 +3,8 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/regions/gateway.hpp"
-#include "engine/schema/failure.hpp"
 #include "engine/schema/federation.pb.h"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::regions {
 namespace {

@@ -13,8 +13,8 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/state/features.hpp"
-#include "engine/state/holding.hpp"
-#include "engine/state/scheduler_configuration.hpp"
+#include "engine/state/rules/holding.hpp"
+#include "engine/state/rules/scheduler_configuration.hpp"
 
 namespace drover::scheduler {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 
 #include "engine/base/quoted.hpp"
-#include "engine/schema/decoding.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/server.pb.h"
+#include "engine/schema/wire/decoding.hpp"
 
 namespace drover::server {
 namespace {

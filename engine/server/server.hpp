@@ -19,7 +19,7 @@
 #include "engine/raft/config.hpp"
 #include "engine/raft/raft.hpp"
 #include "engine/server/boundary.hpp"
-#include "engine/server/snapshot_transfer.hpp"
+#include "engine/server/transfer_limits.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::schema {

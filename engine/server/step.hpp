@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/control/lanes.hpp"
+#include "engine/control/evaluations/lanes.hpp"
 #include "engine/server/boundary.hpp"
 
 namespace drover::server {

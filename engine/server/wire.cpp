@@ -6,8 +6,8 @@
 
 #include "engine/base/match.hpp"
 #include "engine/raft/wire.hpp"
-#include "engine/schema/decoding.hpp"
 #include "engine/schema/peer.pb.h"
+#include "engine/schema/wire/decoding.hpp"
 
 namespace drover::server {
 namespace {

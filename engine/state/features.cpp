@@ -7,8 +7,8 @@
 
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/services.hpp"
 #include "engine/schema/server.pb.h"
-#include "engine/schema/services.hpp"
 #include "engine/state/sealed_secrets.hpp"
 
 namespace drover::state {

@@ -10,7 +10,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/canonical.hpp"
-#include "engine/schema/wire_fields.hpp"
+#include "engine/schema/wire/wire_fields.hpp"
 #include "engine/state/placed_together.hpp"
 
 namespace drover::state {

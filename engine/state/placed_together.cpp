@@ -6,7 +6,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/canonical.hpp"
 #include "engine/schema/entry.pb.h"
-#include "engine/schema/wire_fields.hpp"
+#include "engine/schema/wire/wire_fields.hpp"
 
 namespace drover::state {
 namespace {

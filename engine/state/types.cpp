@@ -4,10 +4,10 @@
 #include <algorithm>
 
 #include "engine/schema/allocation.pb.h"
-#include "engine/schema/disk_problem.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
-#include "engine/schema/resource_amounts.hpp"
+#include "engine/schema/objects/disk_problem.hpp"
+#include "engine/schema/objects/resource_amounts.hpp"
 #include "engine/state/row_hash.hpp"
 
 namespace drover::state {

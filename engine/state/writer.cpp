@@ -5,8 +5,8 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/schema/canonical.hpp"
-#include "engine/schema/csi_rules.hpp"
-#include "engine/schema/host_volumes.hpp"
+#include "engine/schema/objects/csi_rules.hpp"
+#include "engine/schema/objects/host_volumes.hpp"
 #include "engine/state/rows.hpp"
 
 namespace drover::state {

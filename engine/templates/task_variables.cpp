@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
-#include "engine/client/interpolation.hpp"
-#include "engine/client/shared_job.hpp"
+#include "engine/client/records/shared_job.hpp"
+#include "engine/client/task/interpolation.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 

@@ -6,9 +6,9 @@
 #include "engine/base/saturating.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/evaluation.pb.h"
-#include "engine/state/csi.hpp"
-#include "engine/state/holding.hpp"
-#include "engine/state/start_waits.hpp"
+#include "engine/state/rules/csi.hpp"
+#include "engine/state/rules/holding.hpp"
+#include "engine/state/rules/start_waits.hpp"
 #include "engine/views/words.hpp"
 
 namespace drover::views {

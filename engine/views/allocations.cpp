@@ -3,8 +3,8 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
-#include "engine/state/group_index.hpp"
 #include "engine/state/query/read.hpp"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/views/allocation_causes.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/window.hpp"

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "engine/schema/node.pb.h"
-#include "engine/state/budget_waits.hpp"
-#include "engine/state/disruption_budget.hpp"
+#include "engine/state/rules/budget_waits.hpp"
+#include "engine/state/rules/disruption_budget.hpp"
 
 namespace drover::views {
 namespace {

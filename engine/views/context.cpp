@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "engine/state/names.hpp"
+#include "engine/state/rules/names.hpp"
 
 namespace drover::views {
 

@@ -1,7 +1,7 @@
 // See deployment_causes.hpp.
 #include "engine/views/deployment_causes.hpp"
 
-#include "engine/state/group_index.hpp"
+#include "engine/state/rules/group_index.hpp"
 
 namespace drover::views {
 

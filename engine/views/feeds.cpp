@@ -1,7 +1,7 @@
 // See feeds.hpp.
 #include "engine/views/feeds.hpp"
 
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::views {
 namespace {

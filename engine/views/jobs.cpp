@@ -4,7 +4,7 @@
 #include "engine/cron/schedule.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/periodic_launch.pb.h"
-#include "engine/state/children.hpp"
+#include "engine/state/rules/children.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/timeline.hpp"
 #include "engine/views/window.hpp"

@@ -1,7 +1,7 @@
 // Lists what the caller may do, by asking the same Permissions that authorise its requests.
 #include "engine/acl/policy/vocabulary.hpp"
 #include "engine/schema/json.hpp"
-#include "engine/state/names.hpp"
+#include "engine/state/rules/names.hpp"
 #include "engine/views/kinds.hpp"
 
 namespace drover::views {

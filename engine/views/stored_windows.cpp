@@ -1,9 +1,9 @@
 // The windows whose rows are stored objects. Secrets are removed from a row before a filter sees
 // it.
-#include "engine/schema/host_volumes.hpp"
-#include "engine/state/names.hpp"
+#include "engine/schema/objects/host_volumes.hpp"
 #include "engine/state/query/shown_acl.hpp"
 #include "engine/state/query/shown_csi.hpp"
+#include "engine/state/rules/names.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/window.hpp"
 

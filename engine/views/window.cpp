@@ -5,8 +5,8 @@
 #include <span>
 
 #include "engine/base/quoted.hpp"
-#include "engine/schema/field_plan.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/json/field_plan.hpp"
 #include "engine/state/query/filter.hpp"
 #include "engine/views/words.hpp"
 

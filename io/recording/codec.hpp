@@ -8,8 +8,8 @@
 #include <variant>
 
 #include "engine/base/uuid.hpp"
-#include "engine/client/shared_job.hpp"
-#include "engine/schema/decoding.hpp"
+#include "engine/client/records/shared_job.hpp"
+#include "engine/schema/wire/decoding.hpp"
 #include "engine/server/boundary.hpp"
 #include "engine/storage/bytes.hpp"
 

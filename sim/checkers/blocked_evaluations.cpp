@@ -3,14 +3,14 @@
 
 #include <utility>
 
-#include "engine/control/leader.hpp"
+#include "engine/control/leader/leader.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
-#include "engine/state/csi.hpp"
+#include "engine/state/rules/csi.hpp"
 #include "sim/checkers/dry_run.hpp"
-#include "sim/checkers/stored_job.hpp"
+#include "sim/checkers/placement/stored_job.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {

@@ -6,7 +6,7 @@
 
 #include "engine/schema/evaluation.pb.h"
 #include "engine/views/diagnosis.hpp"
-#include "sim/checkers/stored_job.hpp"
+#include "sim/checkers/placement/stored_job.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {

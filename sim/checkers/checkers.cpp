@@ -3,8 +3,8 @@
 #include <string>
 #include <variant>
 
-#include "sim/checkers/durable_votes.hpp"
-#include "sim/checkers/entry_levels.hpp"
+#include "sim/checkers/raft/durable_votes.hpp"
+#include "sim/checkers/raft/entry_levels.hpp"
 #include "sim/checkers/service_catalog.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/import/imported_state.hpp"

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "engine/control/leader.hpp"
+#include "engine/control/leader/leader.hpp"
 #include "engine/cron/schedule.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"

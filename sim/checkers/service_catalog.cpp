@@ -7,9 +7,9 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/task.pb.h"
-#include "engine/state/catalog.hpp"
 #include "engine/state/features.hpp"
-#include "sim/checkers/stored_job.hpp"
+#include "engine/state/rules/catalog.hpp"
+#include "sim/checkers/placement/stored_job.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {

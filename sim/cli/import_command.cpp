@@ -6,7 +6,7 @@
 #include "engine/views/words.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/scenario/imported_cluster.hpp"
+#include "sim/scenario/reader/imported_cluster.hpp"
 
 namespace drover::sim {
 

@@ -2,10 +2,10 @@
 #include "sim/cluster/machines.hpp"
 
 #include "engine/base/release.hpp"
-#include "engine/schema/csi_rules.hpp"
-#include "engine/schema/host_volumes.hpp"
 #include "engine/schema/job.pb.h"
-#include "engine/schema/node_attributes.hpp"
+#include "engine/schema/objects/csi_rules.hpp"
+#include "engine/schema/objects/host_volumes.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/server.pb.h"
 #include "engine/schema/value.pb.h"
 #include "engine/state/features.hpp"

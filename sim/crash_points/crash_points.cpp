@@ -6,7 +6,7 @@
 #include "sim/cluster/world.hpp"
 #include "sim/faults/step_text.hpp"
 #include "sim/kernel/current_run.hpp"
-#include "sim/scenario/timeline_reader.hpp"
+#include "sim/scenario/reader/timeline_reader.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace drover::sim {

@@ -8,8 +8,8 @@
 #include <optional>
 
 #include "engine/schema/server.pb.h"
-#include "sim/cluster/disk.hpp"
 #include "sim/cluster/observer.hpp"
+#include "sim/cluster/servers/disk.hpp"
 
 namespace drover::sim {
 

@@ -12,7 +12,7 @@
 
 #include "engine/base/prng.hpp"
 #include "engine/server/boundary.hpp"
-#include "sim/cluster/network.hpp"
+#include "sim/cluster/network/network.hpp"
 #include "sim/cluster/observer.hpp"
 #include "sim/faults/step_progress.hpp"
 #include "sim/scenario/names.hpp"

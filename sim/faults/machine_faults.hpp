@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "sim/cluster/network.hpp"
+#include "sim/cluster/network/network.hpp"
 #include "sim/cluster/observer.hpp"
 #include "sim/kernel/event_queue.hpp"
 

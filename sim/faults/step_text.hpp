@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "sim/cluster/network.hpp"
+#include "sim/cluster/network/network.hpp"
 
 namespace drover::sim {
 

@@ -4,7 +4,7 @@
 #include "sim/faults/faults.hpp"
 #include "sim/faults/step_text.hpp"
 #include "sim/faults/swarm.hpp"
-#include "sim/scenario/timeline_reader.hpp"
+#include "sim/scenario/reader/timeline_reader.hpp"
 
 namespace drover::sim {
 

@@ -5,8 +5,8 @@
 
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/periodic_launch.pb.h"
-#include "engine/server/snapshot.hpp"
-#include "engine/state/group_index.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/state/writer.hpp"
 #include "sim/import/allowlist.hpp"
 

@@ -7,8 +7,8 @@
 #include "engine/base/quoted.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
-#include "engine/server/snapshot.hpp"
-#include "engine/state/group_index.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/storage/snapshot_file.hpp"
 #include "sim/import/imported_state.hpp"
 

@@ -1,7 +1,7 @@
 // See descriptions.hpp.
 #include "sim/narration/descriptions.hpp"
 
-#include "engine/schema/placement_batch.hpp"
+#include "engine/schema/objects/placement_batch.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {

@@ -3,7 +3,7 @@
 
 #include "engine/base/duration.hpp"
 #include "sim/cluster/world.hpp"
-#include "sim/scenario/timeline_reader.hpp"
+#include "sim/scenario/reader/timeline_reader.hpp"
 
 namespace drover::sim {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "engine/views/diagnosis.hpp"
 #include "io/runtime/clock.hpp"
-#include "sim/checkers/stored_job.hpp"
+#include "sim/checkers/placement/stored_job.hpp"
 #include "sim/real/real_register.hpp"
 #include "sim/real/real_steps.hpp"
 #include "sim/run/assertions.hpp"

@@ -7,7 +7,7 @@
 #include "engine/base/duration.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/server.pb.h"
-#include "engine/server/snapshot.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "sim/scenario/scalars.hpp"
 
 namespace drover::sim {

@@ -5,7 +5,7 @@
 
 #include "engine/regions/directory.hpp"
 #include "engine/schema/federation.pb.h"
-#include "engine/state/global_rows.hpp"
+#include "engine/state/rules/global_rows.hpp"
 #include "sim/regions/gateway_host.hpp"
 #include "sim/regions/region_swarm.hpp"
 #include "sim/regions/rollout_checker.hpp"

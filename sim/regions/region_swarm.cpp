@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "sim/scenario/regions_reader.hpp"
+#include "sim/scenario/reader/regions_reader.hpp"
 
 namespace drover::sim {
 namespace {

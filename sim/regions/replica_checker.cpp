@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "engine/state/global_rows.hpp"
-#include "engine/state/names.hpp"
+#include "engine/state/rules/global_rows.hpp"
+#include "engine/state/rules/names.hpp"
 
 namespace drover::sim {
 namespace {

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "engine/base/match.hpp"
+#include "engine/client/records/shared_job.hpp"
 #include "engine/client/service_instance.hpp"
-#include "engine/client/shared_job.hpp"
 #include "engine/host/settings.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/node.pb.h"

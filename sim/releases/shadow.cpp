@@ -4,7 +4,7 @@
 
 #include "engine/raft/conf_change.hpp"
 #include "engine/schema/entry.pb.h"
-#include "engine/server/snapshot.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 
 namespace drover::sim {
 

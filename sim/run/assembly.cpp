@@ -2,9 +2,9 @@
 #include "sim/run/assembly.hpp"
 
 #include "sim/checkers/checkers.hpp"
-#include "sim/checkers/machine_resources.hpp"
-#include "sim/checkers/single_instances.hpp"
-#include "sim/cluster/simulated_storage.hpp"
+#include "sim/checkers/placement/machine_resources.hpp"
+#include "sim/checkers/placement/single_instances.hpp"
+#include "sim/cluster/external/simulated_storage.hpp"
 #include "sim/faults/disk_faults.hpp"
 #include "sim/faults/faults.hpp"
 #include "sim/faults/machine_faults.hpp"

@@ -5,7 +5,7 @@
 
 #include "sim/draw/draw.hpp"
 #include "sim/run/job_check.hpp"
-#include "sim/scenario/scenario_reader.hpp"
+#include "sim/scenario/reader/scenario_reader.hpp"
 
 namespace drover::sim {
 

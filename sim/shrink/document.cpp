@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/scenario/yaml_document.hpp"
+#include "sim/scenario/reader/yaml_document.hpp"
 
 namespace drover::sim {
 namespace {

@@ -5,10 +5,10 @@
 #include "sim/faults/step_text.hpp"
 #include "sim/faults/swarm.hpp"
 #include "sim/run/run.hpp"
-#include "sim/scenario/job_source.hpp"
+#include "sim/scenario/reader/job_source.hpp"
+#include "sim/scenario/reader/yaml_document.hpp"
 #include "sim/scenario/verbs.hpp"
 #include "sim/scenario/vocabulary.hpp"
-#include "sim/scenario/yaml_document.hpp"
 
 namespace drover::sim {
 namespace {

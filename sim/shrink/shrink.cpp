@@ -6,8 +6,8 @@
 
 #include "sim/kernel/trace.hpp"
 #include "sim/run/job_check.hpp"
+#include "sim/scenario/reader/scenario_reader.hpp"
 #include "sim/scenario/scalars.hpp"
-#include "sim/scenario/scenario_reader.hpp"
 
 namespace drover::sim {
 namespace {

@@ -5,9 +5,9 @@
 #include <set>
 
 #include "engine/schema/csi.pb.h"
-#include "engine/schema/csi_fencing.hpp"
-#include "engine/schema/disconnect.hpp"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/csi_fencing.hpp"
+#include "engine/schema/objects/disconnect.hpp"
 
 namespace drover::sim {
 namespace {

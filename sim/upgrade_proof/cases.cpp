@@ -8,9 +8,9 @@
 #include "engine/state/features.hpp"
 #include "sim/import/imported_state.hpp"
 #include "sim/releases/releases.hpp"
-#include "sim/scenario/job_source.hpp"
-#include "sim/scenario/scenario_reader.hpp"
-#include "sim/scenario/yaml_document.hpp"
+#include "sim/scenario/reader/job_source.hpp"
+#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/scenario/reader/yaml_document.hpp"
 
 namespace drover::sim {
 namespace {

@@ -5,14 +5,14 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/schema/node_attributes.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/request.pb.h"
-#include "engine/server/draft.hpp"
+#include "engine/server/writes/draft.hpp"
 #include "engine/views/words.hpp"
 #include "sim/cluster/machines.hpp"
-#include "sim/scenario/job_source.hpp"
+#include "sim/scenario/reader/job_source.hpp"
+#include "sim/scenario/reader/section.hpp"
 #include "sim/scenario/scalars.hpp"
-#include "sim/scenario/section.hpp"
 #include "sim/scenario/suggestion.hpp"
 
 namespace drover::sim {

@@ -2,11 +2,11 @@
 #include "sim/what_if/what_if.hpp"
 
 #include "engine/schema/request.pb.h"
-#include "engine/state/group_index.hpp"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/views/words.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/run/assembly.hpp"
-#include "sim/scenario/imported_cluster.hpp"
+#include "sim/scenario/reader/imported_cluster.hpp"
 #include "sim/workloads/job_builder.hpp"
 
 namespace drover::sim {

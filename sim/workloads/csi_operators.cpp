@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "engine/schema/request.pb.h"
-#include "engine/state/csi.hpp"
+#include "engine/state/rules/csi.hpp"
+#include "sim/cluster/external/simulated_storage.hpp"
 #include "sim/cluster/machines.hpp"
-#include "sim/cluster/simulated_storage.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/workloads/workload.hpp"
 

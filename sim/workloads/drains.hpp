@@ -6,8 +6,8 @@
 
 #include "engine/base/prng.hpp"
 #include "engine/base/time.hpp"
+#include "sim/cluster/network/requests.hpp"
 #include "sim/cluster/observer.hpp"
-#include "sim/cluster/requests.hpp"
 
 namespace drover::sim {
 

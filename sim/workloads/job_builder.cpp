@@ -7,7 +7,7 @@
 #include "engine/schema/task.pb.h"
 #include "engine/schema/value.pb.h"
 #include "sim/cluster/job_revision.hpp"
-#include "sim/cluster/node_templates.hpp"
+#include "sim/cluster/nodes/node_templates.hpp"
 #include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {

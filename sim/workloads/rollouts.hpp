@@ -7,8 +7,8 @@
 #include <string>
 
 #include "engine/base/prng.hpp"
+#include "sim/cluster/network/requests.hpp"
 #include "sim/cluster/observer.hpp"
-#include "sim/cluster/requests.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/scenario.hpp"
 

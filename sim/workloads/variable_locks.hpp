@@ -11,8 +11,8 @@
 
 #include "engine/base/prng.hpp"
 #include "engine/schema/variable.pb.h"
+#include "sim/cluster/network/requests.hpp"
 #include "sim/cluster/observer.hpp"
-#include "sim/cluster/requests.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace drover::sim {

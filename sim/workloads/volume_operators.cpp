@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "engine/schema/host_volumes.hpp"
-#include "engine/state/host_volumes.hpp"
+#include "engine/schema/objects/host_volumes.hpp"
+#include "engine/state/rules/host_volumes.hpp"
 #include "sim/cluster/machines.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/workloads/workload.hpp"

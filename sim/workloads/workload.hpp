@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "engine/base/prng.hpp"
+#include "sim/cluster/network/requests.hpp"
 #include "sim/cluster/observer.hpp"
-#include "sim/cluster/requests.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/workloads/history.hpp"
 

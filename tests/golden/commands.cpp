@@ -4,10 +4,10 @@
 #include <string>
 
 #include "agent/config/release.hpp"
-#include "engine/schema/host_volumes.hpp"
-#include "engine/schema/placement_batch.hpp"
-#include "engine/schema/placement_scores.hpp"
-#include "engine/schema/services.hpp"
+#include "engine/schema/objects/host_volumes.hpp"
+#include "engine/schema/objects/placement_batch.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
+#include "engine/schema/objects/services.hpp"
 #include "engine/state/features.hpp"
 
 namespace drover::golden {

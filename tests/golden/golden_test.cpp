@@ -9,10 +9,10 @@
 #include <iterator>
 #include <sstream>
 
-#include "engine/client/records.hpp"
+#include "engine/client/records/records.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/server/raft_version.hpp"
-#include "engine/server/snapshot.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "engine/server/wire.hpp"
 #include "engine/storage/layout.hpp"
 #include "engine/storage/recovery.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "sim/run/run.hpp"
-#include "sim/scenario/scenario_reader.hpp"
+#include "sim/scenario/reader/scenario_reader.hpp"
 
 namespace drover::sim {
 namespace {

@@ -9,7 +9,7 @@ namespace drover::tidy {
 namespace {
 
 // `A > B` means that A may include B. Folders of one layer may not include each other. "." stands
-// for the files directly in the parent. docs/architecture.md shows the same layers.
+// for the files directly in the parent. docs/architecture.md shows the outer layers.
 const std::map<std::string, std::string>& layers_by_parent() {
     static const std::map<std::string, std::string> layers{
         {"agent/",
@@ -17,7 +17,8 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "flight_recorder > "
          "config go_template > log crypto job_functions ui/tools package/portable"},
         {"agent/api/", ". > routes > http > json"},
-        {"agent/cli/", "commands > ."},
+        {"agent/cli/", "commands > jobs > allocations files > . > text"},
+        {"agent/cli/commands/", "job node operator > acl alloc var volume > ."},
         {"agent/client/",
          ". > consul_vault plugins > templates identity artifacts fingerprint volumes > task_dir "
          "network "
@@ -34,6 +35,14 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "control acl client jobspec membership storage views > "
          "scheduler state/query > state acl/policy > cron jobspec/hcl raft > schema > base"},
         {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
+        {"engine/client/",
+         "core > handover > volumes > allocation > services > task > node > records > ."},
+        {"engine/control/", "leader > watchers > evaluations keys > ."},
+        {"engine/jobspec/hcl/", "functions > ."},
+        {"engine/schema/", "diff objects > json > wire > ."},
+        {"engine/server/", "core > members > writes > tracking > snapshots > ."},
+        {"engine/state/", "query > apply > snapshot > rules > ."},
+        {"engine/state/query/", "reads > ."},
         {"io/",
          "http transport store address_template recording > tls > net disk curl grpc > runtime "
          "time_zones system_ca archive_names > os"},
@@ -41,6 +50,9 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "cli > what_if upgrade_plan replay real > upgrade_proof shrink timeline crash_points "
          "coverage > run > regions > faults checkers "
          "narration > workloads draw > cluster > kernel > scenario releases > import"},
+        {"sim/checkers/", ". > rollouts > placement raft"},
+        {"sim/cluster/", "nodes servers > external network > ."},
+        {"sim/scenario/", "reader > ."},
     };
     return layers;
 }
@@ -108,7 +120,8 @@ std::vector<std::string> layer_violations(const Includes& sources) {
             violations.push_back(path + " " + std::string{why});
         for (const auto& [parent, layers] : layers_by_parent()) {
             const auto from = position_of(path, parent);
-            if (!from) continue;
+            // The world owns the machines and the network, and they all act on the world.
+            if (!from || path == parent + "world.hpp") continue;
             for (const std::string& header : headers) {
                 const auto to = position_of(without_system(header), parent);
                 if (!to || to->folder == from->folder || to->depth > from->depth) continue;

@@ -20,6 +20,7 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t columns_max = 100;
 constexpr std::size_t file_lines_max = 600;
+constexpr std::size_t folder_files_max = 40;
 constexpr std::size_t function_lines_max = 70;
 
 struct SourceFile {
@@ -90,6 +91,15 @@ TEST(Lint, no_line_is_wider_than_a_hundred_columns) {
 
 TEST(Lint, files_stay_short) {
     for (const auto& file : code()) EXPECT_LE(file.lines.size(), file_lines_max) << file.path;
+}
+
+TEST(Lint, folders_of_the_engine_and_the_simulator_stay_small) {
+    std::map<fs::path, std::size_t> counts;
+    for (const auto& file : code()) {
+        if (file.path.starts_with("engine/") || file.path.starts_with("sim/"))
+            ++counts[fs::path{file.path}.parent_path()];
+    }
+    for (const auto& [folder, count] : counts) EXPECT_LE(count, folder_files_max) << folder;
 }
 
 // A function is what opens with a brace at the end of a line that also closes a parenthesis, and

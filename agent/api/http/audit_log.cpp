@@ -11,7 +11,7 @@
 
 #include "agent/log/rotating_file.hpp"
 #include "engine/acl/policy/glob.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "io/runtime/buffer_bytes.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/runtime/strand.hpp"

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "engine/base/text.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 #include "io/runtime/clock.hpp"
 

@@ -4,7 +4,7 @@
 #include <mutex>
 
 #include "agent/api/http/exchange.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent {
 namespace {

@@ -7,7 +7,7 @@
 #include "agent/streams/required_capabilities.hpp"
 #include "agent/streams/task_requests.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent {
 namespace {

@@ -4,7 +4,7 @@
 #include <mutex>
 
 #include "engine/base/base64.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "io/runtime/background.hpp"
 
 namespace drover::agent {

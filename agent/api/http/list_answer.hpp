@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "agent/api/http/exchange.hpp"
-#include "engine/schema/json_printer.hpp"
+#include "engine/schema/json/json_printer.hpp"
 
 namespace drover::agent {
 

@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "engine/server/restoration.hpp"
+#include "engine/server/snapshots/restoration.hpp"
 #include "engine/storage/snapshot_file.hpp"
 
 namespace drover::agent {

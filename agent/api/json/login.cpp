@@ -11,8 +11,8 @@
 #include "engine/base/duration.hpp"
 #include "engine/base/near.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/schema/field_plan.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/json/field_plan.hpp"
 #include "engine/state/query/shown_acl.hpp"
 
 namespace drover::agent {

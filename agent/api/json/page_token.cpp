@@ -7,7 +7,7 @@
 
 #include "engine/base/base64.hpp"
 #include "engine/base/text.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent {
 namespace {

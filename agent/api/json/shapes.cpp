@@ -6,8 +6,8 @@
 #include "agent/api/json/page_token.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/json.hpp"
-#include "engine/schema/json_printer.hpp"
-#include "engine/state/scaling_policies.hpp"
+#include "engine/schema/json/json_printer.hpp"
+#include "engine/state/rules/scaling_policies.hpp"
 
 namespace drover::agent {
 namespace {

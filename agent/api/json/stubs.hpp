@@ -6,7 +6,7 @@
 #include <string_view>
 #include <tuple>
 
-#include "engine/schema/json_printer.hpp"
+#include "engine/schema/json/json_printer.hpp"
 #include "engine/schema/json_value.hpp"
 #include "engine/schema/request.pb.h"
 

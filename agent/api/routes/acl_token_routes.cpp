@@ -6,8 +6,8 @@
 #include "agent/api/json/acl.hpp"
 #include "agent/api/routes/acl_routes.hpp"
 #include "engine/base/text.hpp"
-#include "engine/schema/body.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/json/body.hpp"
 
 namespace drover::agent {
 

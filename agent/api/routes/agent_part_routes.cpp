@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "agent/api/routes/inspection_routes.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent {
 namespace {

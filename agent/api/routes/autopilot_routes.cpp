@@ -7,7 +7,7 @@
 #include "agent/config/release.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/schema/json.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent {
 namespace {

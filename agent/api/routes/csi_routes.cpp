@@ -8,8 +8,8 @@
 #include "agent/api/json/stubs.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/csi_volume.hpp"
-#include "engine/schema/failure.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
 namespace {

@@ -1,7 +1,7 @@
 // /v1/agent/force-leave: removes a failed server immediately, without waiting for its timeout.
 #include "agent/api/http/agent_operations.hpp"
 #include "agent/api/routes/routes.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
 

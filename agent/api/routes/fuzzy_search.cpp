@@ -5,7 +5,7 @@
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/schema/body.hpp"
+#include "engine/schema/json/body.hpp"
 
 namespace drover::agent {
 namespace {

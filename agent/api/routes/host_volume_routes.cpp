@@ -4,8 +4,8 @@
 #include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/schema/failure.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
 namespace {

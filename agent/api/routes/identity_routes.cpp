@@ -9,7 +9,7 @@
 #include "agent/streams/required_capabilities.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/schema/body.hpp"
+#include "engine/schema/json/body.hpp"
 
 namespace drover::agent {
 

@@ -11,7 +11,7 @@
 #include "engine/base/duration.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "io/runtime/background.hpp"
 
 namespace drover::agent {

@@ -5,9 +5,9 @@
 #include "agent/api/http/number_in.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
-#include "engine/schema/body.hpp"
-#include "engine/schema/diff.hpp"
+#include "engine/schema/diff/diff.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/json/body.hpp"
 
 namespace drover::agent {
 namespace {

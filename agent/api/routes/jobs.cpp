@@ -13,11 +13,11 @@
 #include "engine/jobspec/bounds.hpp"
 #include "engine/jobspec/implied_constraints.hpp"
 #include "engine/jobspec/jobspec.hpp"
-#include "engine/schema/body.hpp"
-#include "engine/schema/diff.hpp"
+#include "engine/schema/diff/diff.hpp"
 #include "engine/schema/json.hpp"
-#include "engine/schema/json_text.hpp"
-#include "engine/state/scaling_policies.hpp"
+#include "engine/schema/json/body.hpp"
+#include "engine/schema/json/json_text.hpp"
+#include "engine/state/rules/scaling_policies.hpp"
 
 namespace drover::agent {
 namespace {

@@ -3,8 +3,8 @@
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/schema/body.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/body.hpp"
+#include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent {
 namespace {

@@ -5,8 +5,8 @@
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/routes.hpp"
-#include "engine/schema/body.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/json/body.hpp"
 
 namespace drover::agent {
 namespace {

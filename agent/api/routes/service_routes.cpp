@@ -5,7 +5,7 @@
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
-#include "engine/schema/services.hpp"
+#include "engine/schema/objects/services.hpp"
 
 namespace drover::agent {
 

@@ -5,8 +5,8 @@
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/jobspec/hcl/digest.hpp"
-#include "engine/jobspec/hcl/text.hpp"
+#include "engine/jobspec/hcl/functions/digest.hpp"
+#include "engine/jobspec/hcl/functions/text.hpp"
 
 namespace drover::agent {
 namespace {

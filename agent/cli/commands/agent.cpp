@@ -11,7 +11,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/first_steps.hpp"
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/text.hpp"
 #include "agent/config/config.hpp"
 #include "agent/config/release.hpp"
 #include "agent/daemon/agent.hpp"

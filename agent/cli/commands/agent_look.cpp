@@ -2,13 +2,13 @@
 #include <algorithm>
 #include <iostream>
 
+#include "agent/cli/allocations/streams.hpp"
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
-#include "agent/cli/go_template.hpp"
-#include "agent/cli/output.hpp"
 #include "agent/cli/rows.hpp"
-#include "agent/cli/streams.hpp"
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/go_template.hpp"
+#include "agent/cli/text/output.hpp"
+#include "agent/cli/text/text.hpp"
 #include "agent/cli/web_ui.hpp"
 #include "engine/base/duration.hpp"
 

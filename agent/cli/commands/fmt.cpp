@@ -9,9 +9,9 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
-#include "agent/cli/hcl_layout.hpp"
-#include "agent/cli/job_file.hpp"
-#include "agent/cli/output.hpp"
+#include "agent/cli/files/hcl_layout.hpp"
+#include "agent/cli/files/job_file.hpp"
+#include "agent/cli/text/output.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"

@@ -4,10 +4,10 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
-#include "agent/cli/job_file.hpp"
+#include "agent/cli/files/job_file.hpp"
+#include "agent/cli/files/specification.hpp"
 #include "agent/cli/rows.hpp"
-#include "agent/cli/specification.hpp"
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/text.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent::cli {

@@ -4,7 +4,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/text.hpp"
 
 namespace drover::agent::cli {
 namespace {

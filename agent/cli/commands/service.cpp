@@ -5,7 +5,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/rows.hpp"
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/text.hpp"
 #include "io/net/address.hpp"
 
 namespace drover::agent::cli {

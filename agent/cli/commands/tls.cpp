@@ -6,7 +6,7 @@
 #include <iostream>
 
 #include "agent/cli/commands/tables.hpp"
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/text.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/whole_file.hpp"

@@ -8,7 +8,7 @@
 
 #include "agent/client/task_dir/put_tree.hpp"
 #include "drivers/shared/os/user.hpp"
-#include "engine/jobspec/hcl/digest.hpp"
+#include "engine/jobspec/hcl/functions/digest.hpp"
 #include "io/os/file_status.hpp"
 
 namespace drover::agent {

@@ -7,7 +7,7 @@
 
 #include "agent/client/checks/script_probes.hpp"
 #include "agent/client/checks/web_probes.hpp"
-#include "engine/client/probe_queue.hpp"
+#include "engine/client/services/probe_queue.hpp"
 #include "io/os/process.hpp"
 #include "io/runtime/clock.hpp"
 

@@ -8,8 +8,8 @@
 #include "agent/client/consul_vault/token_file.hpp"
 #include "agent/rpc/identity_calls.hpp"
 #include "engine/base/match.hpp"
-#include "engine/schema/failure.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent::external {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "agent/client/fingerprint/parallel_probes.hpp"
 #include "engine/schema/node.pb.h"
-#include "engine/schema/node_attributes.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {

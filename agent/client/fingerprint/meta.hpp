@@ -2,7 +2,7 @@
 #pragma once
 
 #include "agent/config/config.hpp"
-#include "engine/client/node_meta.hpp"
+#include "engine/client/node/node_meta.hpp"
 
 namespace drover::agent {
 

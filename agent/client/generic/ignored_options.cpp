@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "engine/client/shared_job.hpp"
+#include "engine/client/records/shared_job.hpp"
 #include "engine/schema/allocation.pb.h"
 
 namespace drover::agent {

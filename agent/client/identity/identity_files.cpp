@@ -7,7 +7,7 @@
 #include "agent/client/task_dir/safe_path.hpp"
 #include "agent/rpc/identity_calls.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/client/task_identities.hpp"
+#include "engine/client/task/task_identities.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {

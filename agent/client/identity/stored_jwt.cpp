@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "engine/base/base64.hpp"
-#include "engine/schema/body.hpp"
+#include "engine/schema/json/body.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/os/file_status.hpp"
 

@@ -1,7 +1,7 @@
 // See task_network.hpp.
 #include "agent/client/network/task_network.hpp"
 
-#include "engine/client/shared_job.hpp"
+#include "engine/client/records/shared_job.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/network.pb.h"

@@ -1,5 +1,5 @@
 // Records which allocation the agent was working on when it crashed. The engine decides whether to
-// quarantine that allocation (engine/client/quarantine.hpp).
+// quarantine that allocation (engine/client/records/quarantine.hpp).
 //
 // A fatal signal is attributed to the allocation of the thread that received it. SIGKILL and power
 // failures record nothing, except for an OOM kill during a memory-intensive operation.

@@ -11,7 +11,7 @@
 #include "agent/go_template/times.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/catalog.pb.h"
-#include "engine/schema/services.hpp"
+#include "engine/schema/objects/services.hpp"
 #include "engine/schema/task.pb.h"
 
 namespace drover::agent::lookups {

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "agent/rpc/identity_calls.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
+#include "engine/schema/objects/services.hpp"
 #include "engine/schema/request.pb.h"
-#include "engine/schema/services.hpp"
 
 namespace drover::agent::lookups {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "drivers/shared/os/posix.hpp"
 #include "engine/schema/job.pb.h"
-#include "engine/schema/json_members.hpp"
+#include "engine/schema/json/json_members.hpp"
 #include "engine/schema/json_value.hpp"
 
 namespace drover::agent {

@@ -13,7 +13,7 @@
 #include "agent/client/templates/template_sources.hpp"
 #include "agent/config/task_files.hpp"
 #include "engine/base/result.hpp"
-#include "engine/client/interpolation.hpp"
+#include "engine/client/task/interpolation.hpp"
 #include "engine/schema/task.pb.h"
 
 namespace drover::agent {

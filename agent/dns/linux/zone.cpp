@@ -6,7 +6,7 @@
 #include <set>
 
 #include "engine/schema/catalog.pb.h"
-#include "engine/schema/services.hpp"
+#include "engine/schema/objects/services.hpp"
 
 namespace drover::agent::dns {
 namespace {

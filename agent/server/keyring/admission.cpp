@@ -8,8 +8,8 @@
 #include "agent/server/keyring/method_secrets.hpp"
 #include "agent/server/keyring/variable_encryption.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/control/key_policy.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/control/keys/key_policy.hpp"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "io/runtime/clock.hpp"
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "agent/crypto/cipher.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent::secrets {
 

@@ -12,7 +12,7 @@
 #include "agent/server/keyring/admission.hpp"
 #include "agent/server/keyring/identity_endpoint.hpp"
 #include "agent/server/keyring/key_work.hpp"
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "io/runtime/worker_pool.hpp"
 

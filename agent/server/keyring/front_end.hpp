@@ -9,7 +9,7 @@
 
 #include "agent/config/config.hpp"
 #include "agent/rpc/ask_server.hpp"
-#include "engine/control/key_rotator.hpp"
+#include "engine/control/keys/key_rotator.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/boundary.hpp"
 #include "io/runtime/engine_thread.hpp"

@@ -11,9 +11,9 @@
 #include "agent/rpc/identity_calls.hpp"
 #include "agent/server/keyring/identity_tokens.hpp"
 #include "engine/base/duration.hpp"
-#include "engine/control/key_policy.hpp"
+#include "engine/control/keys/key_policy.hpp"
 #include "engine/identity/workload.hpp"
-#include "engine/schema/json_members.hpp"
+#include "engine/schema/json/json_members.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::secrets {

@@ -1,9 +1,9 @@
-// Does the cryptography for the engine's key rotator (engine/control/key_rotator.hpp), and sends
-// the resulting write to this server.
+// Does the cryptography for the engine's key rotator (engine/control/keys/key_rotator.hpp), and
+// sends the resulting write to this server.
 #pragma once
 
 #include "agent/server/keyring/keyring.hpp"
-#include "engine/control/key_rotator.hpp"
+#include "engine/control/keys/key_rotator.hpp"
 
 namespace drover::agent::secrets {
 

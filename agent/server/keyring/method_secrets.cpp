@@ -2,7 +2,7 @@
 #include "agent/server/keyring/method_secrets.hpp"
 
 #include "engine/base/quoted.hpp"
-#include "engine/control/key_policy.hpp"
+#include "engine/control/keys/key_policy.hpp"
 
 namespace drover::agent::secrets {
 namespace {

@@ -15,8 +15,8 @@
 #include "engine/base/base64.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
-#include "engine/jobspec/hcl/text.hpp"
-#include "engine/schema/json_members.hpp"
+#include "engine/jobspec/hcl/functions/text.hpp"
+#include "engine/schema/json/json_members.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/whole_file.hpp"
 

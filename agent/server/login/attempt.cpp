@@ -7,8 +7,8 @@
 #include "agent/server/login/verify.hpp"
 #include "engine/acl/binding.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/schema/body.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/json/body.hpp"
 #include "engine/state/types.hpp"
 #include "io/runtime/clock.hpp"
 

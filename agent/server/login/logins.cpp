@@ -12,7 +12,7 @@
 #include "agent/server/keyring/front_end.hpp"
 #include "agent/server/keyring/method_secrets.hpp"
 #include "agent/server/login/attempt.hpp"
-#include "engine/control/key_policy.hpp"
+#include "engine/control/keys/key_policy.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/runtime/worker_pool.hpp"

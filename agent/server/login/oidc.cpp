@@ -13,7 +13,7 @@
 #include "engine/base/base64.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "io/http/http.hpp"
 
 namespace drover::agent::login {

@@ -12,7 +12,7 @@
 
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
-#include "engine/schema/json_members.hpp"
+#include "engine/schema/json/json_members.hpp"
 #include "engine/schema/json_value.hpp"
 #include "io/runtime/buffer_bytes.hpp"
 

@@ -6,8 +6,8 @@
 
 #include "agent/config/security.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/schema/json_members.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_members.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 
 namespace drover::agent {

@@ -6,8 +6,8 @@
 
 #include "engine/schema/diff.pb.h"
 #include "engine/schema/entry.pb.h"
-#include "engine/schema/field_plan.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/json/field_plan.hpp"
 #include "engine/schema/view.pb.h"
 
 namespace drover::schema {

@@ -1,7 +1,7 @@
 // See csi_binding.hpp.
 #include "engine/scheduler/feasible/csi_binding.hpp"
 
-#include "engine/state/csi.hpp"
+#include "engine/state/rules/csi.hpp"
 
 namespace drover::scheduler {
 

@@ -7,7 +7,7 @@
 #include "engine/scheduler/feasible/ports.hpp"
 #include "engine/scheduler/feasible/volume_binding.hpp"
 #include "engine/schema/entry.pb.h"
-#include "engine/schema/placement_batch.hpp"
+#include "engine/schema/objects/placement_batch.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::scheduler {

@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "engine/scheduler/feasible/text.hpp"
-#include "engine/schema/csi_rules.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/csi_rules.hpp"
 
 namespace drover::scheduler {
 namespace {

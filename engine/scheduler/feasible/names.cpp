@@ -3,7 +3,7 @@
 #include <charconv>
 #include <utility>
 
-#include "engine/schema/placement_batch.hpp"
+#include "engine/schema/objects/placement_batch.hpp"
 
 namespace drover::scheduler {
 

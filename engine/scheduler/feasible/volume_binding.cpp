@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "engine/schema/host_volumes.hpp"
 #include "engine/schema/node.pb.h"
-#include "engine/state/csi.hpp"
-#include "engine/state/host_volumes.hpp"
+#include "engine/schema/objects/host_volumes.hpp"
+#include "engine/state/rules/csi.hpp"
+#include "engine/state/rules/host_volumes.hpp"
 
 namespace drover::scheduler {
 namespace {

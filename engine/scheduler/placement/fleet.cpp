@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
-#include "engine/schema/csi_rules.hpp"
 #include "engine/schema/node.pb.h"
-#include "engine/state/holding.hpp"
+#include "engine/schema/objects/csi_rules.hpp"
+#include "engine/state/rules/holding.hpp"
 
 namespace drover::scheduler {
 namespace {

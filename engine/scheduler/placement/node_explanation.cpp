@@ -2,7 +2,7 @@
 
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
-#include "engine/schema/placement_scores.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
 #include "engine/schema/value.pb.h"
 
 namespace drover::scheduler {

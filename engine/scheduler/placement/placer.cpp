@@ -10,9 +10,9 @@
 #include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/job.pb.h"
-#include "engine/schema/placement_batch.hpp"
-#include "engine/schema/placement_scores.hpp"
-#include "engine/state/group_index.hpp"
+#include "engine/schema/objects/placement_batch.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
+#include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
 namespace {

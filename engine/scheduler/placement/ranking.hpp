@@ -18,7 +18,7 @@
 #include "engine/scheduler/placement/fleet.hpp"
 #include "engine/scheduler/placement/indexed_heaps.hpp"
 #include "engine/scheduler/placement/spread_scores.hpp"
-#include "engine/schema/placement_scores.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
 
 namespace drover::scheduler {
 

@@ -7,10 +7,10 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/scheduler/feasible/constraint.hpp"
-#include "engine/schema/host_volumes.hpp"
 #include "engine/schema/node.pb.h"
-#include "engine/schema/node_attributes.hpp"
-#include "engine/state/host_volumes.hpp"
+#include "engine/schema/objects/host_volumes.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
+#include "engine/state/rules/host_volumes.hpp"
 
 namespace drover::scheduler {
 namespace {

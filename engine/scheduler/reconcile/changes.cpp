@@ -7,8 +7,8 @@
 
 #include "engine/scheduler/reconcile/field_changes.hpp"
 #include "engine/schema/job.pb.h"
-#include "engine/state/catalog.hpp"
-#include "engine/state/group_index.hpp"
+#include "engine/state/rules/catalog.hpp"
+#include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
 namespace {

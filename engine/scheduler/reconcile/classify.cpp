@@ -8,10 +8,10 @@
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
-#include "engine/schema/disconnect.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
-#include "engine/state/future_times.hpp"
+#include "engine/schema/objects/disconnect.hpp"
+#include "engine/state/rules/future_times.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::scheduler {

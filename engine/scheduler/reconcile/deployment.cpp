@@ -2,7 +2,7 @@
 
 #include "engine/base/uuid.hpp"
 #include "engine/schema/job.pb.h"
-#include "engine/state/group_index.hpp"
+#include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
 

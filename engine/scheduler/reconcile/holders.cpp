@@ -12,7 +12,7 @@
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
-#include "engine/schema/placement_scores.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
 
 namespace drover::scheduler {
 namespace {

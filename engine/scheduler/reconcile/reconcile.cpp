@@ -5,9 +5,9 @@
 
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/schema/allocation.pb.h"
-#include "engine/state/group_index.hpp"
-#include "engine/state/purged_job.hpp"
-#include "engine/state/rollouts.hpp"
+#include "engine/state/rules/group_index.hpp"
+#include "engine/state/rules/purged_job.hpp"
+#include "engine/state/rules/rollouts.hpp"
 
 namespace drover::scheduler {
 namespace {

@@ -14,7 +14,7 @@
 #include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/scheduler/reconcile/replacement_versions.hpp"
 #include "engine/schema/evaluation.pb.h"
-#include "engine/state/disruption_budget.hpp"
+#include "engine/state/rules/disruption_budget.hpp"
 
 namespace drover::scheduler {
 

@@ -8,7 +8,7 @@
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
-#include "engine/state/holding.hpp"
+#include "engine/state/rules/holding.hpp"
 
 namespace drover::scheduler {
 namespace {

@@ -4,7 +4,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/scheduler/reconcile/changes.hpp"
 #include "engine/schema/job.pb.h"
-#include "engine/state/group_index.hpp"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::scheduler {

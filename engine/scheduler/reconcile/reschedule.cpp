@@ -6,7 +6,7 @@
 #include "engine/base/saturating.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
-#include "engine/state/group_index.hpp"
+#include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
 namespace {

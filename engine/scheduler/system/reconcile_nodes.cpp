@@ -8,9 +8,9 @@
 #include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/reconcile/changes.hpp"
 #include "engine/schema/allocation.pb.h"
-#include "engine/schema/allocation_ends.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/allocation_ends.hpp"
 
 namespace drover::scheduler {
 namespace {

@@ -11,7 +11,7 @@
 #include "engine/scheduler/system/system_run.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
-#include "engine/state/purged_job.hpp"
+#include "engine/state/rules/purged_job.hpp"
 
 namespace drover::scheduler {
 namespace {

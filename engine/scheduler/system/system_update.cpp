@@ -8,7 +8,7 @@
 #include "engine/scheduler/system/system_run.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
-#include "engine/state/group_index.hpp"
+#include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
 

@@ -9,8 +9,8 @@
 #include <list>
 
 #include "engine/base/text.hpp"
-#include "engine/schema/field_plan.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/json/field_plan.hpp"
 #include "engine/schema/value.pb.h"
 #include "engine/state/query/filter_literals.hpp"
 #include "engine/state/query/filter_reader.hpp"

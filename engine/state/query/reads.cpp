@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <map>
 
-#include "engine/schema/placement_scores.hpp"
-#include "engine/schema/task_events.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
+#include "engine/schema/objects/task_events.hpp"
 #include "engine/state/query/query.hpp"
 #include "engine/state/query/read.hpp"
 #include "engine/state/query/shown_csi.hpp"

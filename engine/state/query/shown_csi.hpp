@@ -2,7 +2,7 @@
 #pragma once
 
 #include "engine/schema/request.pb.h"
-#include "engine/state/csi.hpp"
+#include "engine/state/rules/csi.hpp"
 
 namespace drover::state {
 

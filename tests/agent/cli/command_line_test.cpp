@@ -5,10 +5,10 @@
 #include <fstream>
 
 #include "agent/cli/command.hpp"
-#include "agent/cli/debug_bundle.hpp"
+#include "agent/cli/files/debug_bundle.hpp"
+#include "agent/cli/files/job_file.hpp"
 #include "agent/cli/first_steps.hpp"
-#include "agent/cli/job_file.hpp"
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/text.hpp"
 #include "tests/agent/api/dev_agent.hpp"
 #include "tests/io/temporary_directory.hpp"
 

@@ -1,6 +1,6 @@
 // Templates as people write them for Nomad's -t, and what is said of those that cannot be filled
 // in.
-#include "agent/cli/go_template.hpp"
+#include "agent/cli/text/go_template.hpp"
 
 #include <gtest/gtest.h>
 

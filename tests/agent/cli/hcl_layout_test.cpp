@@ -1,5 +1,5 @@
 // Tests how `fmt` formats HCL, and that formatting preserves the meaning.
-#include "agent/cli/hcl_layout.hpp"
+#include "agent/cli/files/hcl_layout.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // How a plan's difference reads: markers, names and values each in a column of their own.
 #include <gtest/gtest.h>
 
-#include "agent/cli/job_diff.hpp"
+#include "agent/cli/jobs/job_diff.hpp"
 
 namespace drover::agent::cli {
 namespace {

@@ -1,5 +1,5 @@
 // Tests reading job files from disk: encodings, size limits, and the files that a job refers to.
-#include "agent/cli/job_file.hpp"
+#include "agent/cli/files/job_file.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // What the command line says of counts that were changed, and of who gave way to whom.
 #include <gtest/gtest.h>
 
-#include "agent/cli/preemptions.hpp"
+#include "agent/cli/jobs/preemptions.hpp"
 #include "agent/cli/rows.hpp"
 
 namespace drover::agent::cli {

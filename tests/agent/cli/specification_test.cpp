@@ -1,7 +1,7 @@
 // Files that describe node pools and namespaces.
 #include <gtest/gtest.h>
 
-#include "agent/cli/specification.hpp"
+#include "agent/cli/files/specification.hpp"
 
 namespace drover::agent::cli {
 namespace {

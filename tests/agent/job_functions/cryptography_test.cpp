@@ -10,8 +10,8 @@
 
 #include "agent/job_functions/host_inputs.hpp"
 #include "engine/base/base64.hpp"
+#include "engine/jobspec/hcl/functions/text.hpp"
 #include "engine/jobspec/hcl/hcl.hpp"
-#include "engine/jobspec/hcl/text.hpp"
 
 namespace drover::agent {
 namespace {

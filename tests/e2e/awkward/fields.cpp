@@ -6,7 +6,7 @@
 #include <cctype>
 #include <stdexcept>
 
-#include "engine/schema/field_plan.hpp"
+#include "engine/schema/json/field_plan.hpp"
 #include "engine/schema/request.pb.h"
 #include "tests/e2e/awkward/raw_http.hpp"
 

@@ -13,7 +13,7 @@
 #include <thread>
 
 #include "drivers/shared/os/posix.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 #include "tests/io/certificates.hpp"
 

@@ -9,7 +9,7 @@
 
 #include "drivers/shared/os/posix.hpp"
 #include "drivers/shared/os/process.hpp"
-#include "engine/client/records.hpp"
+#include "engine/client/records/records.hpp"
 #include "io/store/store.hpp"
 #include "tests/e2e/harness/two_agents.hpp"
 

@@ -2,7 +2,7 @@
 // and once the world is well again the agent does what its servers want, and rests.
 #include <gtest/gtest.h>
 
-#include "engine/client/assignment.hpp"
+#include "engine/client/records/assignment.hpp"
 #include "tests/engine/client/scripted_host.hpp"
 
 namespace drover::client {

@@ -1,11 +1,11 @@
 // What a task sees of its surroundings.
-#include "engine/client/environment.hpp"
+#include "engine/client/task/environment.hpp"
 
 #include <gtest/gtest.h>
 
-#include "engine/client/assignment.hpp"
 #include "engine/client/packed.hpp"
-#include "engine/client/records.hpp"
+#include "engine/client/records/assignment.hpp"
+#include "engine/client/records/records.hpp"
 #include "engine/schema/node.pb.h"
 
 namespace drover::client {

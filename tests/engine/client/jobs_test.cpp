@@ -2,7 +2,7 @@
 // restarts, upgrades and downgrades.
 #include <gtest/gtest.h>
 
-#include "engine/client/job_store.hpp"
+#include "engine/client/records/job_store.hpp"
 #include "tests/engine/client/scripted_host.hpp"
 
 namespace drover::client {

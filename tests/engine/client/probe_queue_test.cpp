@@ -1,5 +1,5 @@
 // Tests the order in which health probes start.
-#include "engine/client/probe_queue.hpp"
+#include "engine/client/services/probe_queue.hpp"
 
 #include <gtest/gtest.h>
 

@@ -4,14 +4,14 @@
 #include <set>
 
 #include "engine/base/duration.hpp"
-#include "engine/client/health.hpp"
 #include "engine/client/instants.hpp"
-#include "engine/client/lifecycle.hpp"
-#include "engine/client/node_registration.hpp"
+#include "engine/client/node/node_registration.hpp"
 #include "engine/client/post.hpp"
-#include "engine/client/restart_tracker.hpp"
+#include "engine/client/services/health.hpp"
 #include "engine/client/state_journal.hpp"
-#include "engine/client/task_events.hpp"
+#include "engine/client/task/lifecycle.hpp"
+#include "engine/client/task/restart_tracker.hpp"
+#include "engine/client/task/task_events.hpp"
 
 namespace drover::client {
 namespace {

@@ -14,8 +14,8 @@
 
 #include "engine/base/match.hpp"
 #include "engine/client/client.hpp"
-#include "engine/client/records.hpp"
-#include "engine/client/shared_job.hpp"
+#include "engine/client/records/records.hpp"
+#include "engine/client/records/shared_job.hpp"
 #include "engine/schema/request.pb.h"
 #include "tests/engine/client/small_jobs.hpp"
 

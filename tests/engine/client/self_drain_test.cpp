@@ -1,5 +1,5 @@
 // Tests how long a node that shuts down waits for its own drain.
-#include "engine/client/self_drain.hpp"
+#include "engine/client/handover/self_drain.hpp"
 
 #include <gtest/gtest.h>
 

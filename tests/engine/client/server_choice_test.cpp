@@ -1,4 +1,4 @@
-#include "engine/client/server_choice.hpp"
+#include "engine/client/node/server_choice.hpp"
 
 #include <gtest/gtest.h>
 

@@ -3,8 +3,8 @@
 
 #include <functional>
 
-#include "engine/client/service_address.hpp"
 #include "engine/client/service_instance.hpp"
+#include "engine/client/services/service_address.hpp"
 #include "tests/engine/client/scripted_host.hpp"
 
 namespace drover::client {

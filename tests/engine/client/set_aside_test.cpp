@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "engine/schema/disk_problem.hpp"
+#include "engine/schema/objects/disk_problem.hpp"
 #include "tests/engine/client/scripted_host.hpp"
 
 namespace drover::client {

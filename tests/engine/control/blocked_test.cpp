@@ -1,6 +1,6 @@
 // Who is woken when something changes, told by small tables; and by random histories, after which
 // nobody may wait for room that is there.
-#include "engine/control/blocked.hpp"
+#include "engine/control/evaluations/blocked.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

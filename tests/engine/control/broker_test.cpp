@@ -1,4 +1,4 @@
-#include "engine/control/broker.hpp"
+#include "engine/control/evaluations/broker.hpp"
 
 #include <gtest/gtest.h>
 

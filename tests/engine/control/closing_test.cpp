@@ -1,6 +1,6 @@
 // Evaluations that end without a run of their own.
-#include "engine/control/closing.hpp"
-#include "engine/control/leader.hpp"
+#include "engine/control/evaluations/closing.hpp"
+#include "engine/control/leader/leader.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // How often the leader looks at a deployment: news from many clients is one piece of news.
-#include "engine/control/deployments.hpp"
+#include "engine/control/watchers/deployments.hpp"
 
 #include <gtest/gtest.h>
 

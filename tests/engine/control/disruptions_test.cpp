@@ -1,7 +1,7 @@
 // Tests the disruption budget and the version of a replacement, from the plan to its recheck.
 #include <gtest/gtest.h>
 
-#include "engine/control/plan_check.hpp"
+#include "engine/control/evaluations/plan_check.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 
 namespace drover::control {

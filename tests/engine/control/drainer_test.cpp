@@ -1,6 +1,6 @@
 // What a drain marks and when it is over: rules by hand, and drains of random fleets, in which no
 // service may ever miss more than it allows and every drain comes to its end.
-#include "engine/control/drainer.hpp"
+#include "engine/control/watchers/drainer.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

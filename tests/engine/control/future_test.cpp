@@ -1,5 +1,5 @@
 // Looking ahead: what was proposed is there, in the order of the log, whoever looked before.
-#include "engine/control/future.hpp"
+#include "engine/control/evaluations/future.hpp"
 
 #include "tests/engine/scheduler/harness.hpp"
 

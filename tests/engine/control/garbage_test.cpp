@@ -1,5 +1,5 @@
 // What may be forgotten, when, and how the leader goes about it.
-#include "engine/control/garbage.hpp"
+#include "engine/control/watchers/garbage.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "engine/control/heartbeats.hpp"
+#include "engine/control/watchers/heartbeats.hpp"
 
 #include <gtest/gtest.h>
 

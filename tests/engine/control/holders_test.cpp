@@ -1,10 +1,10 @@
 // Tests what waits for a stopped allocation on the servers, and when the leader fences one.
 #include <gtest/gtest.h>
 
-#include "engine/control/fences.hpp"
-#include "engine/control/periodic.hpp"
-#include "engine/state/holding.hpp"
-#include "engine/state/start_waits.hpp"
+#include "engine/control/watchers/fences.hpp"
+#include "engine/control/watchers/periodic.hpp"
+#include "engine/state/rules/holding.hpp"
+#include "engine/state/rules/start_waits.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 
 namespace drover::control {

@@ -1,5 +1,5 @@
 // When root keys are rotated, re-keyed and removed.
-#include "engine/control/key_policy.hpp"
+#include "engine/control/keys/key_policy.hpp"
 
 #include <gtest/gtest.h>
 

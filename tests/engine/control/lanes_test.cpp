@@ -1,10 +1,10 @@
 // Who plans what: the leader's own lane, those of workers beside it, and what happens to a plan
 // that a worker does not bring to its end.
-#include "engine/control/lanes.hpp"
+#include "engine/control/evaluations/lanes.hpp"
 
 #include <gtest/gtest.h>
 
-#include "engine/control/leader.hpp"
+#include "engine/control/leader/leader.hpp"
 #include "engine/scheduler/plan.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
-#include "engine/control/leader.hpp"
+#include "engine/control/leader/leader.hpp"
 #include "engine/scheduler/plan.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/state/state.hpp"

@@ -1,5 +1,5 @@
 // What becomes of nodes that are not heard of, and of those that come back.
-#include "engine/control/node_changes.hpp"
+#include "engine/control/watchers/node_changes.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // The life of a node as servers see it, as tables: what it becomes, and who must be looked at
 // again. nomad-semantics 4.4.
-#include "engine/control/node_changes.hpp"
+#include "engine/control/watchers/node_changes.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // What a pause of evaluations does to the one that is being planned.
 #include <gtest/gtest.h>
 
-#include "engine/control/leader.hpp"
+#include "engine/control/leader/leader.hpp"
 #include "engine/scheduler/plan.hpp"
 #include "engine/schema/scheduler_configuration.pb.h"
 #include "tests/engine/scheduler/harness.hpp"

@@ -1,6 +1,6 @@
 // Launches of periodic jobs: each due time once, what was missed once, and no two where the job
 // forbids that.
-#include "engine/control/periodic.hpp"
+#include "engine/control/watchers/periodic.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -8,7 +8,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/periodic_launch.pb.h"
-#include "engine/state/children.hpp"
+#include "engine/state/rules/children.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::control {

@@ -1,11 +1,11 @@
 // The plan applier: what the cluster has become since the scheduler looked decides, node by node;
 // the rest is committed, and the evaluation is planned again.
-#include "engine/control/plan_check.hpp"
+#include "engine/control/evaluations/plan_check.hpp"
 
 #include <algorithm>
 
-#include "engine/control/lanes.hpp"
-#include "engine/schema/placement_batch.hpp"
+#include "engine/control/evaluations/lanes.hpp"
+#include "engine/schema/objects/placement_batch.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 
 namespace drover::control {

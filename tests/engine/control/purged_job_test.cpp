@@ -2,7 +2,7 @@
 // evaluations, and does not block their garbage collection.
 #include <gtest/gtest.h>
 
-#include "engine/control/garbage.hpp"
+#include "engine/control/watchers/garbage.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 
 namespace drover::scheduler::testing {

@@ -1,10 +1,10 @@
 // A node that refuses plans again and again is left out, and a mistake of ours leaves out no more
 // than a few. nomad-semantics 2.5.3.
-#include "engine/control/refusals.hpp"
+#include "engine/control/evaluations/refusals.hpp"
 
 #include <gtest/gtest.h>
 
-#include "engine/control/leader.hpp"
+#include "engine/control/leader/leader.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 
 namespace drover::control {

@@ -1,5 +1,5 @@
 // Whether something else may make up for an allocation that failed.
-#include "engine/control/rescheduling.hpp"
+#include "engine/control/watchers/rescheduling.hpp"
 
 #include <gtest/gtest.h>
 

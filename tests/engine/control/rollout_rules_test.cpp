@@ -1,7 +1,7 @@
 // What the leader decides about a rollout, rule by rule. nomad-semantics 4.3.
 #include <gtest/gtest.h>
 
-#include "engine/control/deployments.hpp"
+#include "engine/control/watchers/deployments.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "tests/engine/scheduler/harness.hpp"

@@ -3,13 +3,13 @@
 
 #include <limits>
 
-#include "engine/client/restart_tracker.hpp"
+#include "engine/client/task/restart_tracker.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/cron/expression.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/schema/entry.pb.h"
-#include "engine/server/snapshot.hpp"
-#include "engine/state/group_index.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/state/state.hpp"
 #include "tests/engine/server/cluster.hpp"
 #include "tests/engine/server/requests.hpp"

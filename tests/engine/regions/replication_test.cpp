@@ -6,8 +6,8 @@
 
 #include "engine/regions/replication_plan.hpp"
 #include "engine/schema/request.pb.h"
-#include "engine/state/global_rows.hpp"
 #include "engine/state/query/query.hpp"
+#include "engine/state/rules/global_rows.hpp"
 #include "tests/engine/state/random_entries.hpp"
 
 namespace drover::regions {

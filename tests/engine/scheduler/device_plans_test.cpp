@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "engine/scheduler/feasible/fit.hpp"
-#include "engine/schema/placement_scores.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
 #include "tests/engine/scheduler/device_nodes.hpp"
 
 namespace drover::scheduler::testing {

@@ -3,8 +3,8 @@
 
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/placement/volume_placement.hpp"
-#include "engine/schema/host_volumes.hpp"
-#include "engine/state/host_volumes.hpp"
+#include "engine/schema/objects/host_volumes.hpp"
+#include "engine/state/rules/host_volumes.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 
 namespace drover::scheduler::testing {

@@ -15,7 +15,7 @@
 #include "engine/scheduler/placement/plan_memory.hpp"
 #include "engine/scheduler/plan.hpp"
 #include "engine/schema/entry.pb.h"
-#include "engine/schema/placement_batch.hpp"
+#include "engine/schema/objects/placement_batch.hpp"
 #include "engine/state/state.hpp"
 
 namespace drover::scheduler::testing {

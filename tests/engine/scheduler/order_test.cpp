@@ -9,7 +9,7 @@
 
 #include "engine/schema/canonical.hpp"
 #include "engine/schema/job.pb.h"
-#include "engine/schema/placement_scores.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 
 namespace drover::scheduler::testing {

@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "engine/schema/placement_scores.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 
 namespace drover::scheduler::testing {

@@ -7,7 +7,7 @@
 #include <map>
 
 #include "engine/schema/job.pb.h"
-#include "engine/schema/placement_scores.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 #include "tests/engine/scheduler/sampling.hpp"
 

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "engine/base/ensure.hpp"
-#include "engine/control/plan_check.hpp"
+#include "engine/control/evaluations/plan_check.hpp"
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/feasible/group_shape.hpp"
 #include "engine/scheduler/feasible/names.hpp"

@@ -1,5 +1,5 @@
 // Tests the check and repair of serialised messages, with Protobuf's parser as the reference.
-#include "engine/schema/decoding.hpp"
+#include "engine/schema/wire/decoding.hpp"
 
 #include <google/protobuf/stubs/logging.h>
 #include <gtest/gtest.h>
@@ -10,7 +10,7 @@
 #include "engine/base/prng.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/request.pb.h"
-#include "engine/schema/wire_checks.hpp"
+#include "engine/schema/wire/wire_checks.hpp"
 
 namespace drover::schema {
 namespace {

@@ -1,5 +1,5 @@
 // The difference of two jobs, as `job plan` prints it.
-#include "engine/schema/diff.hpp"
+#include "engine/schema/diff/diff.hpp"
 
 #include <gtest/gtest.h>
 

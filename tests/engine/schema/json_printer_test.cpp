@@ -1,5 +1,5 @@
 // The printer that reads serialized bytes must agree with the codec that uses reflection.
-#include "engine/schema/json_printer.hpp"
+#include "engine/schema/json/json_printer.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "engine/schema/json_unknown.hpp"
+#include "engine/schema/json/json_unknown.hpp"
 
 #include <gtest/gtest.h>
 

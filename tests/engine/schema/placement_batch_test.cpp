@@ -1,11 +1,11 @@
 // A batch of placements says what its allocations say one by one, and a torn one is noticed.
-#include "engine/schema/placement_batch.hpp"
+#include "engine/schema/objects/placement_batch.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
 #include "engine/schema/allocation.pb.h"
-#include "engine/schema/placement_scores.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
 
 namespace drover::schema {
 namespace {

@@ -1,5 +1,5 @@
 // Scores as they are stored, and as they are shown.
-#include "engine/schema/placement_scores.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
 
 #include <gtest/gtest.h>
 

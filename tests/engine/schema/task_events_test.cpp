@@ -1,5 +1,5 @@
 // The usual events of tasks without their texts, and with them again.
-#include "engine/schema/task_events.hpp"
+#include "engine/schema/objects/task_events.hpp"
 
 #include <gtest/gtest.h>
 

@@ -6,7 +6,7 @@
 #include "engine/base/match.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/server.pb.h"
-#include "engine/server/snapshot.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "engine/state/features.hpp"
 
 namespace drover::server {

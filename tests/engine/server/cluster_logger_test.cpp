@@ -1,5 +1,5 @@
 // Tests the log messages that a server writes as its view of the cluster changes.
-#include "engine/server/cluster_logger.hpp"
+#include "engine/server/members/cluster_logger.hpp"
 
 #include <gtest/gtest.h>
 

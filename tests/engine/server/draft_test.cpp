@@ -1,5 +1,5 @@
 // What becomes of operators' and nodes' requests before anything is proposed, rule by rule.
-#include "engine/server/draft.hpp"
+#include "engine/server/writes/draft.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
-#include "engine/schema/task_events.hpp"
+#include "engine/schema/objects/task_events.hpp"
 #include "engine/state/features.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 

@@ -1,13 +1,13 @@
 // Tests decisions based on a server's view of its group: which server a removal names, which
 // membership changes are due, and how far the feature level may rise.
-#include "engine/server/group.hpp"
+#include "engine/server/members/group.hpp"
 
 #include <gtest/gtest.h>
 
-#include "engine/server/feature_level.hpp"
-#include "engine/server/group_answers.hpp"
-#include "engine/server/member_reconciler.hpp"
-#include "engine/server/removal.hpp"
+#include "engine/server/members/feature_level.hpp"
+#include "engine/server/members/group_answers.hpp"
+#include "engine/server/members/member_reconciler.hpp"
+#include "engine/server/members/removal.hpp"
 #include "tests/engine/server/seen_group.hpp"
 
 namespace drover::server {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/schema/job.pb.h"
-#include "engine/server/snapshot.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "engine/server/wire.hpp"
 #include "tests/engine/server/cluster.hpp"
 #include "tests/engine/server/requests.hpp"

@@ -4,8 +4,8 @@
 
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
-#include "engine/server/draft.hpp"
-#include "engine/state/names.hpp"
+#include "engine/server/writes/draft.hpp"
+#include "engine/state/rules/names.hpp"
 #include "tests/engine/server/cluster.hpp"
 #include "tests/engine/server/requests.hpp"
 

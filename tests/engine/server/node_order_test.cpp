@@ -3,8 +3,8 @@
 
 #include <initializer_list>
 
-#include "engine/control/plan_check.hpp"
-#include "engine/schema/allocation_ends.hpp"
+#include "engine/control/evaluations/plan_check.hpp"
+#include "engine/schema/objects/allocation_ends.hpp"
 #include "tests/engine/server/cluster.hpp"
 #include "tests/engine/server/requests.hpp"
 

@@ -1,11 +1,11 @@
 // Unit tests for a server's own membership status and for its registration.
-#include "engine/server/own_membership.hpp"
+#include "engine/server/members/own_membership.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "engine/server/registration.hpp"
+#include "engine/server/members/registration.hpp"
 #include "tests/engine/server/cluster.hpp"
 #include "tests/engine/server/seen_group.hpp"
 

@@ -3,13 +3,13 @@
 
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
-#include "engine/server/applied_state.hpp"
-#include "engine/server/job_dry_run.hpp"
-#include "engine/server/own_snapshots.hpp"
-#include "engine/server/parked_reads.hpp"
-#include "engine/server/plan_tracker.hpp"
-#include "engine/server/proposal_tracker.hpp"
-#include "engine/server/read_indexes.hpp"
+#include "engine/server/snapshots/applied_state.hpp"
+#include "engine/server/snapshots/own_snapshots.hpp"
+#include "engine/server/tracking/parked_reads.hpp"
+#include "engine/server/tracking/plan_tracker.hpp"
+#include "engine/server/tracking/proposal_tracker.hpp"
+#include "engine/server/tracking/read_indexes.hpp"
+#include "engine/server/writes/job_dry_run.hpp"
 #include "tests/engine/server/requests.hpp"
 
 namespace drover::server {

@@ -1,7 +1,7 @@
 // What a broken peer may say is dropped with a word about it, and changes nothing.
 #include <gtest/gtest.h>
 
-#include "engine/server/snapshot.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "tests/engine/server/cluster.hpp"
 #include "tests/engine/server/requests.hpp"
 

@@ -1,7 +1,7 @@
 // Followers that plan for their leader, and everything that can go wrong with it.
 #include <gtest/gtest.h>
 
-#include "engine/control/leader.hpp"
+#include "engine/control/leader/leader.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"

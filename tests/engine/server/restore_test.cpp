@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "engine/schema/job.pb.h"
-#include "engine/server/restoration.hpp"
-#include "engine/server/snapshot.hpp"
+#include "engine/server/snapshots/restoration.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "tests/engine/server/cluster.hpp"
 #include "tests/engine/server/requests.hpp"
 

@@ -1,5 +1,5 @@
 // Tests how a server routes a request, given its view of the group.
-#include "engine/server/routing.hpp"
+#include "engine/server/members/routing.hpp"
 
 #include <gtest/gtest.h>
 

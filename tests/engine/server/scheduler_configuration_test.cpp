@@ -4,7 +4,7 @@
 
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
-#include "engine/state/scheduler_configuration.hpp"
+#include "engine/state/rules/scheduler_configuration.hpp"
 #include "tests/engine/server/cluster.hpp"
 #include "tests/engine/server/requests.hpp"
 

@@ -10,7 +10,7 @@
 #include "engine/base/uuid.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/schema/server.pb.h"
-#include "engine/server/group.hpp"
+#include "engine/server/members/group.hpp"
 #include "engine/state/state.hpp"
 
 namespace drover::server {

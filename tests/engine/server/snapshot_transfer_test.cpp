@@ -1,6 +1,6 @@
 // Parts of a snapshot get lost, doubled, late, and those who exchange them die: what arrives is the
 // file or nothing, and it arrives as long as something gets through.
-#include "engine/server/snapshot_transfer.hpp"
+#include "engine/server/snapshots/snapshot_transfer.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -10,7 +10,7 @@
 #include <string>
 
 #include "engine/base/prng.hpp"
-#include "engine/server/snapshots.hpp"
+#include "engine/server/snapshots/snapshots.hpp"
 #include "tests/engine/server/seen_group.hpp"
 
 namespace drover::server {

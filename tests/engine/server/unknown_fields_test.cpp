@@ -12,7 +12,7 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/snapshot.pb.h"
-#include "engine/server/snapshot.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "engine/server/wire.hpp"
 #include "engine/state/query/query.hpp"
 #include "tests/engine/server/requests.hpp"

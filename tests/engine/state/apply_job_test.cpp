@@ -4,7 +4,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/periodic_launch.pb.h"
-#include "engine/state/scheduler_configuration.hpp"
+#include "engine/state/rules/scheduler_configuration.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::state {

@@ -1,11 +1,11 @@
 // Tests the service catalog and the slots of rolling restarts.
-#include "engine/state/catalog.hpp"
+#include "engine/state/rules/catalog.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "engine/schema/objects/services.hpp"
 #include "engine/schema/request.pb.h"
-#include "engine/schema/services.hpp"
 #include "engine/state/query/query.hpp"
 #include "tests/engine/state/fixture.hpp"
 #include "tests/engine/state/random_entries.hpp"

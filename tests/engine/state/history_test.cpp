@@ -13,9 +13,9 @@
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/schema/scaling.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
-#include "engine/state/names.hpp"
 #include "engine/state/node_work.hpp"
 #include "engine/state/row_hash.hpp"
+#include "engine/state/rules/names.hpp"
 #include "tests/engine/state/fixture.hpp"
 #include "tests/engine/state/random_entries.hpp"
 

@@ -6,9 +6,9 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/node_pool.pb.h"
 #include "engine/schema/request.pb.h"
-#include "engine/state/names.hpp"
 #include "engine/state/query/query.hpp"
-#include "engine/state/scheduler_configuration.hpp"
+#include "engine/state/rules/names.hpp"
+#include "engine/state/rules/scheduler_configuration.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::state {

@@ -8,8 +8,8 @@
 #include "engine/base/prng.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/canonical.hpp"
-#include "engine/schema/placement_batch.hpp"
-#include "engine/schema/placement_scores.hpp"
+#include "engine/schema/objects/placement_batch.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
 #include "engine/state/packed_allocation.hpp"
 #include "engine/state/placed_together.hpp"
 

@@ -176,7 +176,7 @@ TEST(QueryAllocations, OneAllocationEmbedsItsJob) {
     EXPECT_EQ(ask(world, one).allocation().job().id(), "a");
 }
 
-// They are stored without their texts (engine/schema/task_events.hpp).
+// They are stored without their texts (engine/schema/objects/task_events.hpp).
 TEST(QueryAllocations, EventsOfTasksAreShownWithTheirTexts) {
     Placed world;
     schema::Entry entry;

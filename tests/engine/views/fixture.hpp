@@ -1,7 +1,7 @@
 // Reads views of a test's state.
 #pragma once
 
-#include "engine/schema/failure.hpp"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/views/answer.hpp"
 #include "engine/views/kinds.hpp"
 #include "tests/engine/state/fixture.hpp"

@@ -1,9 +1,9 @@
 // Tests the check that a server reports only votes and log entries that would survive a crash.
-#include "sim/checkers/durable_votes.hpp"
+#include "sim/checkers/raft/durable_votes.hpp"
 
 #include <gtest/gtest.h>
 
-#include "sim/cluster/disk.hpp"
+#include "sim/cluster/servers/disk.hpp"
 
 namespace drover::sim {
 namespace {

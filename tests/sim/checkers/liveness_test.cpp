@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "engine/control/leader.hpp"
+#include "engine/control/leader/leader.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "tests/engine/scheduler/harness.hpp"

@@ -1,6 +1,6 @@
 // Tests that each Raft message rule accepts a correct reaction and reports a slightly wrong one.
 // `make mutants` tests the same rules with bugs injected into the engine.
-#include "sim/checkers/message_rules.hpp"
+#include "sim/checkers/raft/message_rules.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // The judge's account of who holds which name and what each node gives: it is moved by what changed
 // alone, and must come to what a look at everything would say.
-#include "sim/checkers/placement_ledger.hpp"
+#include "sim/checkers/placement/placement_ledger.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Links, cuts and disturbances.
-#include "sim/cluster/network.hpp"
+#include "sim/cluster/network/network.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,10 +1,10 @@
 // Takes snapshots of simulated clusters.
 #pragma once
 
-#include "engine/server/snapshot.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/run/run.hpp"
-#include "sim/scenario/scenario_reader.hpp"
+#include "sim/scenario/reader/scenario_reader.hpp"
 
 namespace drover::sim {
 

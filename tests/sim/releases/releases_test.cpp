@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "sim/run/run.hpp"
-#include "sim/scenario/scenario_reader.hpp"
+#include "sim/scenario/reader/scenario_reader.hpp"
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 constexpr bool sanitized = true;

@@ -15,7 +15,7 @@
 #include "engine/server/boundary.hpp"
 #include "sim/coverage/boundary_coverage.hpp"
 #include "sim/run/run.hpp"
-#include "sim/scenario/scenario_reader.hpp"
+#include "sim/scenario/reader/scenario_reader.hpp"
 
 namespace drover::sim {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "sim/cluster/world.hpp"
 #include "sim/run/assembly.hpp"
-#include "sim/scenario/scenario_reader.hpp"
+#include "sim/scenario/reader/scenario_reader.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace drover::sim {

@@ -1,5 +1,5 @@
 // Scenario files: what they mean, and how errors are told.
-#include "sim/scenario/scenario_reader.hpp"
+#include "sim/scenario/reader/scenario_reader.hpp"
 
 #include <gtest/gtest.h>
 

@@ -12,7 +12,7 @@
 #include "sim/run/run.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/predicate.hpp"
-#include "sim/scenario/scenario_reader.hpp"
+#include "sim/scenario/reader/scenario_reader.hpp"
 #include "sim/scenario/targets.hpp"
 #include "sim/scenario/verbs.hpp"
 #include "sim/scenario/vocabulary.hpp"

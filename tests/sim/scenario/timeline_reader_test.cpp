@@ -4,7 +4,7 @@
 
 #include "sim/run/job_check.hpp"
 #include "sim/run/run.hpp"
-#include "sim/scenario/scenario_reader.hpp"
+#include "sim/scenario/reader/scenario_reader.hpp"
 
 namespace drover::sim {
 namespace {

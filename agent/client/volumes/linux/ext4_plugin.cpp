@@ -11,7 +11,7 @@
 #include "agent/client/volumes/directory_plugin.hpp"
 #include "agent/client/volumes/program_plugin.hpp"
 #include "drivers/shared/os/posix.hpp"
-#include "engine/schema/host_volumes.hpp"
+#include "engine/schema/objects/host_volumes.hpp"
 #include "io/disk/disk_space.hpp"
 
 namespace drover::agent::volumes {

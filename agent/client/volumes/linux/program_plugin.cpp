@@ -9,7 +9,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/host_volume.hpp"
-#include "engine/schema/json_members.hpp"
+#include "engine/schema/json/json_members.hpp"
 #include "engine/schema/json_value.hpp"
 #include "engine/state/types.hpp"
 

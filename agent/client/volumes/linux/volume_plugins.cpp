@@ -11,7 +11,7 @@
 #include "agent/log/log.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/schema/host_volumes.hpp"
+#include "engine/schema/objects/host_volumes.hpp"
 #include "engine/state/types.hpp"
 #include "io/disk/disk_space.hpp"
 

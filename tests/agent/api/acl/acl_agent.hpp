@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <functional>
 
-#include "agent/cli/text.hpp"
+#include "agent/cli/text/text.hpp"
 #include "tests/agent/api/dev_agent.hpp"
 
 namespace drover::agent {

@@ -7,7 +7,7 @@
 
 #include "agent/server/keyring/method_secrets.hpp"
 #include "agent/server/keyring/variable_encryption.hpp"
-#include "engine/control/key_policy.hpp"
+#include "engine/control/keys/key_policy.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/sealed_secrets.hpp"
 

@@ -14,7 +14,7 @@
 #include "agent/crypto/jwt.hpp"
 #include "agent/server/login/providers.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "io/http/http_server.hpp"
 #include "io/runtime/clock.hpp"
 

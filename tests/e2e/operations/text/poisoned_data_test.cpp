@@ -2,9 +2,9 @@
 // back. The script `record` in this directory created them.
 #include <gtest/gtest.h>
 
-#include "engine/schema/decoding.hpp"
 #include "engine/schema/entry.pb.h"
-#include "engine/server/snapshot.hpp"
+#include "engine/schema/wire/decoding.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
 #include "engine/storage/layout.hpp"
 #include "io/store/store.hpp"
 #include "tests/e2e/harness/lone_server.hpp"

@@ -13,7 +13,7 @@
 #include "engine/base/base64.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/schema/json.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "engine/schema/options.pb.h"
 #include "tests/e2e/security/acl/walked_routes.hpp"
 #include "tests/io/certificates.hpp"

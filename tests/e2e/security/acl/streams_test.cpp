@@ -12,7 +12,7 @@
 #include "agent/streams/node_request.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/base/percent_encoding.hpp"
-#include "engine/schema/json_text.hpp"
+#include "engine/schema/json/json_text.hpp"
 #include "engine/schema/stream.pb.h"
 #include "io/http/web_socket_client.hpp"
 #include "io/transport/delimited.hpp"

@@ -3,7 +3,7 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/jobspec/hcl/function.hpp"
-#include "engine/jobspec/hcl/text.hpp"
+#include "engine/jobspec/hcl/functions/text.hpp"
 
 namespace drover::hcl {
 namespace {

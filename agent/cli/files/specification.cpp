@@ -1,0 +1,192 @@
+#include "agent/cli/files/specification.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+
+#include "agent/cli/files/json_file.hpp"
+#include "agent/config/config_block.hpp"
+#include "engine/base/near.hpp"
+#include "engine/base/quoted.hpp"
+#include "engine/schema/json.hpp"
+#include "engine/schema/json/field_plan.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using Pairs = google::protobuf::RepeatedPtrField<schema::StringPair>;
+using Texts = google::protobuf::RepeatedPtrField<std::string>;
+
+void read_meta(ConfigBlock& block, Pairs& meta) {
+    std::map<std::string, std::string> values;
+    block.read("meta", values);
+    for (const auto& [key, value] : values) {
+        schema::StringPair& pair = *meta.Add();
+        pair.set_key(key);
+        pair.set_value(value);
+    }
+}
+
+void read_texts(ConfigBlock& block, std::string_view key, Texts& target) {
+    std::vector<std::string> values;
+    block.read(key, values);
+    for (std::string& value : values) *target.Add() = std::move(value);
+}
+
+void read_scheduler(ConfigBlock& block, schema::NodePoolSchedulerConfiguration& target) {
+    block.read("scheduler_algorithm", *target.mutable_scheduler_algorithm());
+    std::optional<bool> oversubscribes;
+    block.read("memory_oversubscription_enabled", oversubscribes);
+    if (oversubscribes) target.set_memory_oversubscription_enabled(*oversubscribes);
+    block.finish();
+}
+
+void read_body(ConfigBlock& root, schema::NodePool& pool, std::vector<std::string>& /*idle*/) {
+    auto pools = root.labelled("node_pool");
+    if (pools.size() != 1) {
+        throw ConfigError{"the file must hold one block node_pool \"NAME\" { ... }; it has " +
+                          std::to_string(pools.size())};
+    }
+    auto& [name, block] = pools.front();
+    pool.set_name(name);
+    block.read("description", *pool.mutable_description());
+    read_meta(block, *pool.mutable_meta());
+    if (auto scheduler = block.block("scheduler_config")) {
+        read_scheduler(*scheduler, *pool.mutable_scheduler_configuration());
+    }
+    block.read("node_identity_ttl", *pool.mutable_node_identity_ttl());
+    block.finish();
+}
+
+void read_body(ConfigBlock& root, schema::Namespace& wanted, std::vector<std::string>& idle) {
+    root.read("name", *wanted.mutable_name());
+    root.read("description", *wanted.mutable_description());
+    read_meta(root, *wanted.mutable_meta());
+    // Each block is read by itself, so that a later list does not replace an earlier one.
+    for (ConfigBlock& block : root.blocks("capabilities")) {
+        schema::NamespaceCapabilities& may = *wanted.mutable_capabilities();
+        read_texts(block, "enabled_task_drivers", *may.mutable_enabled_task_drivers());
+        read_texts(block, "disabled_task_drivers", *may.mutable_disabled_task_drivers());
+        read_texts(block, "enabled_network_modes", *may.mutable_enabled_network_modes());
+        read_texts(block, "disabled_network_modes", *may.mutable_disabled_network_modes());
+        block.finish();
+    }
+    root.read("quota", *wanted.mutable_quota());
+    root.accept(
+        {"node_pool_config", "vault", "consul", "required_extra_claims", "optional_extra_claims"},
+        idle);
+}
+
+template <class Message>
+Result<Message> read_hcl(const SpecificationText& text, std::vector<std::string>& idle) {
+    const auto file = hcl::parse(text.text, text.name, hcl::Dialect::config);
+    if (!file) return fail(Errc::invalid_argument, hcl::to_text(file.error()));
+    const auto values = hcl::to_value(*file);
+    if (!values) return fail(Errc::invalid_argument, hcl::to_text(values.error()));
+    Message message;
+    try {
+        const ConfigSource source{text.name, &*file};
+        ConfigBlock root{source, {}, hcl::as_one_object(*values).value_or(hcl::Object{})};
+        read_body(root, message, idle);
+        root.finish();
+    } catch (const ConfigError& error) {
+        return fail(Errc::invalid_argument, error.message);
+    }
+    return message;
+}
+
+// For a misspelt key, and for the HCL name of one.
+std::string remedy_for_json_key(std::string key, const schema::MessagePlan& plan) {
+    std::erase_if(key, [](char c) { return c == '_' || c == '-' || c == ' '; });
+    if (const schema::FieldPlan* const meant = plan.find(key))
+        return "did you mean " + drover::quoted(meant->json_name) + "?";
+    std::vector<std::string> known;
+    std::string all;
+    for (const schema::FieldPlan& field : plan.fields) {
+        known.push_back(field.json_name);
+        all += (all.empty() ? "" : ", ") + field.json_name;
+    }
+    const auto meant = closest(key, known);
+    return meant ? "did you mean " + drover::quoted(*meant) + "?" : "the keys are " + all;
+}
+
+// A key that no field takes would be dropped, and with it perhaps a restriction. Other programs
+// print empty ones, which say nothing.
+Result<void> check_json_keys(const schema::JsonValue& json,
+                             const google::protobuf::Descriptor& type, const std::string& path) {
+    using schema::JsonValue;
+    if (json.object() == nullptr) return {};
+    const schema::MessagePlan& plan = schema::plan_of(type);
+    std::set<std::string> seen;
+    for (const auto& [key, value] : *json.object()) {
+        const schema::FieldPlan* const field = plan.find(key);
+        if (field == nullptr) {
+            if (value.is_null() || value == JsonValue{""} ||
+                value == JsonValue{JsonValue::Array{}} || value == JsonValue{JsonValue::Object{}})
+                continue;
+            return fail(Errc::invalid_argument, "the key " + drover::quoted(path + key) +
+                                                    " is not known; " +
+                                                    remedy_for_json_key(key, plan));
+        }
+        if (!seen.insert(field->json_name).second) {
+            return fail(Errc::invalid_argument, "the key " + drover::quoted(path + key) +
+                                                    " appears twice; write it once");
+        }
+        if (field->map_key != nullptr || field->field->message_type() == nullptr) continue;
+        if (auto good = check_json_keys(value, *field->field->message_type(), path + key + ".");
+            !good)
+            return good;
+    }
+    return {};
+}
+
+template <class Message>
+Result<Message> read_json(const SpecificationText& text, std::vector<std::string>& idle,
+                          std::initializer_list<const char*> idle_keys) {
+    auto json = parse_json_file(text.name, text.text);
+    if (!json) return tl::unexpected{json.error()};
+    if (json->object() != nullptr) {
+        json->remove("Hash");  // Nomad's servers add it to what they show
+        for (const char* key : idle_keys) {
+            const schema::JsonValue* value = json->find(key);
+            if (value != nullptr && !value->is_null()) idle.emplace_back(key);
+            json->remove(key);
+        }
+    }
+    Message message;
+    const auto done = check_json_keys(*json, *Message::descriptor(), "").and_then([&] {
+        return schema::from_json_value(*json, message);
+    });
+    if (!done) return fail(Errc::invalid_argument, text.name + ": " + done.error().message);
+    return message;
+}
+
+template <class Message>
+Result<Message> read(const SpecificationText& text, std::vector<std::string>& idle,
+                     std::initializer_list<const char*> idle_in_json = {}) {
+    if (text.text.find_first_not_of(" \t\r\n") == std::string::npos)
+        return fail(Errc::invalid_argument, text.name + ": the file is empty");
+    const bool is_json = text.json || is_json_file(text.text);
+    auto message =
+        is_json ? read_json<Message>(text, idle, idle_in_json) : read_hcl<Message>(text, idle);
+    if (!message || !message->name().empty()) return message;
+    return fail(Errc::invalid_argument,
+                text.name + ": the name is missing; set " + (is_json ? "\"Name\"" : "name"));
+}
+
+}  // namespace
+
+Result<schema::NodePool> read_node_pool(const SpecificationText& file) {
+    std::vector<std::string> none;
+    return read<schema::NodePool>(file, none);
+}
+
+Result<schema::Namespace> read_namespace(const SpecificationText& file,
+                                         std::vector<std::string>& idle) {
+    return read<schema::Namespace>(
+        file, idle,
+        {"NodePoolConfiguration", "VaultConfiguration", "ConsulConfiguration",
+         "RequiredExtraClaims", "OptionalExtraClaims"});
+}
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,66 @@
+// Implements output.hpp.
+#include "agent/cli/text/output.hpp"
+
+#include <iostream>
+#include <streambuf>
+
+#include "engine/base/text.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+// A stream buffer that escapes control characters. It is unbuffered, so escaped and raw output stay
+// in order. Each write is escaped separately and must therefore hold whole UTF-8 characters.
+class EscapingBuffer : public std::streambuf {
+public:
+    explicit EscapingBuffer(std::ostream& stream) : stream_{stream}, target_{stream.rdbuf(this)} {}
+    ~EscapingBuffer() override { stream_.rdbuf(target_); }
+    EscapingBuffer(const EscapingBuffer&) = delete;
+    EscapingBuffer& operator=(const EscapingBuffer&) = delete;
+
+    [[nodiscard]] std::streambuf* target() const { return target_; }
+
+protected:
+    std::streamsize xsputn(const char* text, std::streamsize size) override {
+        const std::string escaped =
+            escaped_for_terminal({text, static_cast<std::size_t>(size)}, Lines::keep);
+        const auto count = static_cast<std::streamsize>(escaped.size());
+        return target_->sputn(escaped.data(), count) == count ? size : 0;
+    }
+    int_type overflow(int_type next) override {
+        if (traits_type::eq_int_type(next, traits_type::eof())) return traits_type::not_eof(next);
+        const char byte = traits_type::to_char_type(next);
+        return xsputn(&byte, 1) == 1 ? next : traits_type::eof();
+    }
+    int sync() override { return target_->pubsync(); }
+
+private:
+    std::ostream& stream_;
+    std::streambuf* target_;
+};
+
+std::ostream* unescaped_stream = nullptr;  // set while an EscapedOutput exists
+
+}  // namespace
+
+struct EscapedOutput::Streams {
+    EscapingBuffer output{std::cout};
+    EscapingBuffer errors{std::cerr};
+    std::ostream raw{output.target()};
+};
+
+EscapedOutput::EscapedOutput() {
+    if (unescaped_stream != nullptr) return;
+    streams_ = std::make_unique<Streams>();
+    unescaped_stream = &streams_->raw;
+}
+
+EscapedOutput::~EscapedOutput() {
+    if (streams_) unescaped_stream = nullptr;
+}
+
+std::ostream& raw_output() { return unescaped_stream != nullptr ? *unescaped_stream : std::cout; }
+
+std::string on_one_line(std::string_view text) { return escaped_for_terminal(text); }
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,227 @@
+// Reconciles the node's allocations with the list that the servers send.
+#include <tuple>
+
+#include "engine/base/sometimes.hpp"
+#include "engine/client/core/core.hpp"
+#include "engine/client/records/quarantine.hpp"
+#include "engine/schema/objects/disconnect.hpp"
+
+namespace drover::client {
+namespace {
+
+// Identifies the version of a job that an allocation was placed for.
+using JobName = std::tuple<std::string, std::string, std::uint64_t, std::uint64_t>;
+
+JobName name_of(const schema::Job& job) {
+    return {job.namespace_(), job.id(), job.create_index(), job.version()};
+}
+JobName name_of_job(const schema::Allocation& allocation) {
+    return {allocation.namespace_(), allocation.job_id(), allocation.job_create_index(),
+            allocation.job_version()};
+}
+
+// The jobs in an allocation list. Each is converted to a SharedJob on first use.
+class ListedJobs {
+public:
+    ListedJobs(const schema::AllocationList& list, const JobStore& shelf) : shelf_{shelf} {
+        for (const auto& job : list.jobs()) listed_[name_of(job)] = &job;
+    }
+
+    // Returns null if the servers did not send the allocation's job.
+    SharedJobPtr of(const schema::Allocation& allocation) {
+        if (allocation.has_job())
+            return shelf_.known(std::make_shared<const SharedJob>(allocation.job()));
+        const JobName name = name_of_job(allocation);
+        SharedJobPtr& job = made_[name];
+        const auto listed = listed_.find(name);
+        if (!job && listed != listed_.end())
+            job = shelf_.known(std::make_shared<const SharedJob>(*listed->second));
+        return job;
+    }
+
+private:
+    const JobStore& shelf_;
+    std::map<JobName, const schema::Job*> listed_;
+    std::map<JobName, SharedJobPtr> made_;
+};
+
+// A received list is always newer than the local state, even if its indexes are lower or equal: a
+// snapshot may have been restored on servers whose log indexes started again.
+bool is_changed(const schema::Allocation& allocation, const AllocationRunner& runner) {
+    const Assignment& known = runner.assignment();
+    return allocation.alloc_modify_index() != known.modify_index() ||
+           (allocation.desired_status() == "run") != known.wants_run();
+}
+
+schema::Allocation report_on(const schema::Allocation& allocation, const char* client_status) {
+    schema::Allocation report;
+    report.set_id(allocation.id());
+    report.set_namespace_(allocation.namespace_());
+    report.set_node_id(allocation.node_id());
+    report.set_job_id(allocation.job_id());
+    report.set_task_group(allocation.task_group());
+    report.set_client_status(client_status);
+    return report;
+}
+
+}  // namespace
+
+void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn) {
+    for (auto& [id, runner] : runners_) {
+        if (listed_.contains(id)) continue;
+        const CrashScope scope{*config_, id};
+        drop(runner, list, turn);
+        touched_.insert(id);
+    }
+    for (auto id = refused_.begin(); id != refused_.end();) {
+        if (!listed_.contains(*id)) reports_.withdraw(*id);
+        id = listed_.contains(*id) ? std::next(id) : refused_.erase(id);
+    }
+    if (ownership_.state_replaced()) {
+        // The restored state may lack acknowledged updates, and its indexes belong to another log.
+        reports_.count_anew();
+        reports_.repeat(turn.now);
+    }
+    ownership_.note_complete_list();
+}
+
+void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
+    ListedJobs jobs{list, jobs_};
+    if (list.has_origin()) ownership_.learn(list.origin());
+    // A delta does not say what a restore has dropped, and that must stop before anything starts.
+    if (list.changes_only() && ownership_.state_replaced()) return watch_.forget_index();
+    volumes_.take_list(list);
+    csi_.take_work(list.csi(), turn);
+    if (!list.changes_only()) listed_.clear();
+    std::map<Uuid, const schema::Allocation*> received;
+    for (const auto& allocation : list.allocations()) {
+        if (const auto id = Uuid::from_raw(allocation.id())) received[*id] = &allocation;
+    }
+    for (const auto& [id, allocation] : received) listed_.insert(id);
+    // Stop unlisted allocations first, so that their replacements find free resources.
+    if (!list.changes_only()) drop_unlisted(list, turn);
+    // The delta does not match the allocations that this agent knows, so request a complete list.
+    if (list.changes_only() && listed_.size() != list.total()) watch_.forget_index();
+    for (const auto& [id, allocation] : received) {
+        const auto known = runners_.find(id);
+        if (known == runners_.end()) continue;
+        const CrashScope scope{*config_, id};
+        // A restore wants it again while it is being removed, so a later list must add it.
+        if (known->second.is_removed() && !is_terminal_client_status(allocation->client_status()))
+            watch_.forget_index();
+        if (known->second.is_orphaned()) touch(id)->adopt(turn);
+        // Most allocations are unchanged, so compare indexes before copying an allocation.
+        if (allocation->alloc_modify_index() < known->second.assignment().modify_index())
+            reports_.count_anew();
+        if (!known->second.is_quarantined() && is_changed(*allocation, known->second))
+            update(known->second, *allocation, jobs.of(*allocation), turn);
+        if (known->second.servers_reached(allocation->client_status(), turn)) touched_.insert(id);
+        if (known->second.servers_have_sequence(allocation->service_sequence()))
+            touched_.insert(id);
+        if (known->second.lives_by_mistake()) reports_.withdraw(id);
+    }
+    for (const auto& [id, allocation] : received) {
+        if (runners_.contains(id) || refused_.contains(id)) continue;
+        if (allocation->client_status() == "lost")
+            report_as_absent(*allocation, jobs.of(*allocation), turn);
+        // The servers know that this allocation has ended, and the node holds nothing of it.
+        if (is_terminal_client_status(allocation->client_status())) continue;
+        if (collected_.contains(id)) {
+            watch_.forget_index();  // the complete list shows whether it is wanted again
+            continue;
+        }
+        const CrashScope scope{*config_, id};
+        add(*allocation, jobs.of(*allocation), turn);
+    }
+    collected_.clear();
+    for (const Uuid& id : touched_) {
+        if (runners_.contains(id)) csi_.mounts().observe(runners_.at(id));
+    }
+    gate_.take_list(list, runners_);
+    if (!list.changes_only()) confirmation_.take_list(list, csi_.mounts());
+    bound_ended(turn);
+    for (const auto& [id, allocation] : received) {
+        const CrashScope scope{*config_, id};
+        reports_.servers_believe(*allocation, watch_.index(), turn.now);
+    }
+    reports_.allow();
+}
+
+void Client::Core::update(AllocationRunner& runner, const schema::Allocation& allocation,
+                          SharedJobPtr job, Turn& turn) {
+    touched_.insert(runner.assignment().id());
+    auto assignment =
+        Assignment::check(std::make_shared<const schema::Allocation>(allocation), std::move(job));
+    if (!assignment) {
+        turn.report(Severity::error, "an update is not applied: " + assignment.error().message);
+        return;
+    }
+    const SharedJobPtr before = runner.assignment().job();
+    runner.update(std::move(*assignment), turn);
+    jobs_.hold(runner.assignment().job(), turn);
+    jobs_.release(before, turn);
+}
+
+void Client::Core::add(const schema::Allocation& allocation, SharedJobPtr job, Turn& turn) {
+    if (const auto result = finished_.report_for(allocation, job, turn.wall)) {
+        const Uuid id = *Uuid::from_raw(allocation.id());
+        refused_.insert(id);
+        return reports_.offer(id, *result, turn.now);
+    }
+    if (const std::string problem = disk_problem();
+        !problem.empty() && allocation.desired_status() == "run") {
+        return refuse(allocation, problem, turn);
+    }
+    if (const auto crashed = quarantine::crash_reason(*config_, *Uuid::from_raw(allocation.id())))
+        return add_stand_in(allocation, std::move(job), *crashed, turn);
+    auto assignment =
+        Assignment::check(std::make_shared<const schema::Allocation>(allocation), std::move(job));
+    if (!assignment) {
+        refuse(allocation, assignment.error().message, turn);
+        return;
+    }
+    const Uuid id = assignment->id();
+    // After a restore, a request may still wait for the removal of its earlier files.
+    for (GarbageRequest& request : garbage_requests_) std::erase(request.allocations, id);
+    jobs_.hold(assignment->job(), turn);
+    volumes_.add_user(id, allocation);
+    csi_.add_allocation(*assignment, *config_);
+    auto& runner =
+        runners_.emplace(id, AllocationRunner{std::move(*assignment), turn}).first->second;
+    (void)runner.servers_have_sequence(allocation.service_sequence());
+    touched_.insert(id);
+}
+
+// With stop_on_client_after, the replacement of a lost allocation waits for this node's report. The
+// status stays "lost", because "complete" would count as finished work.
+void Client::Core::report_as_absent(const schema::Allocation& allocation, const SharedJobPtr& job,
+                                    Turn& turn) {
+    const auto group = job ? job->group(allocation.task_group()) : std::nullopt;
+    if (!group || !schema::stop_on_client_after(*group) || allocation.desired_transition().fenced())
+        return;
+    SOMETIMES("client.lost_allocation_absent");
+    std::map<std::string, schema::TaskState> tasks;
+    for (const schema::Task& task : group->tasks()) tasks[task.name()].set_task(task.name());
+    for (const schema::TaskState& task : allocation.task_states()) tasks[task.task()] = task;
+    schema::Allocation report = report_on(allocation, "lost");
+    for (auto& [name, task] : tasks) {
+        task.set_state("dead");
+        task.set_failed(true);
+        *report.add_task_states() = std::move(task);
+    }
+    const Uuid id = *Uuid::from_raw(allocation.id());
+    refused_.insert(id);
+    reports_.offer(id, report, turn.now);
+}
+
+void Client::Core::refuse(const schema::Allocation& allocation, const std::string& reason,
+                          Turn& turn) {
+    turn.report(Severity::error, "allocation " + allocation.name() + " refused: " + reason);
+    const auto id = Uuid::from_raw(allocation.id());
+    schema::Allocation failure = report_on(allocation, "failed");
+    failure.set_client_description("Failed to add the allocation to its node: " + reason);
+    refused_.insert(*id);
+    reports_.offer(*id, failure, turn.now);
+}
+
+}  // namespace drover::client

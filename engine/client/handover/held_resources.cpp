@@ -1,0 +1,102 @@
+// See held_resources.hpp.
+#include "engine/client/handover/held_resources.hpp"
+
+#include "engine/base/sometimes.hpp"
+#include "engine/client/cleanups.hpp"
+
+namespace drover::client {
+namespace {
+
+// A port counts on all addresses, because most tasks bind all of them.
+std::vector<std::string> exclusive_units(const schema::Allocation& allocation) {
+    std::vector<std::string> units;
+    const auto add_ports = [&](const auto& ports) {
+        for (const auto& port : ports) {
+            if (!port.ignore_collision()) units.push_back("port " + std::to_string(port.value()));
+        }
+    };
+    const auto add_networks = [&](const auto& networks) {
+        for (const schema::NetworkResource& network : networks) {
+            add_ports(network.reserved_ports());
+            add_ports(network.dynamic_ports());
+        }
+    };
+    const schema::AllocatedResources& resources = allocation.allocated_resources();
+    add_ports(resources.shared().ports());
+    if (resources.shared().ports().empty()) add_networks(resources.shared().networks());
+    for (const schema::AllocatedTaskResources& task : resources.tasks()) {
+        add_networks(task.networks());
+        for (const std::uint32_t core : task.cpu().reserved_cores())
+            units.push_back("core " + std::to_string(core));
+        for (const schema::AllocatedDeviceResource& device : task.devices()) {
+            for (const std::string& id : device.device_ids())
+                units.push_back("device " + device.name() + "/" + id);
+        }
+    }
+    units.push_back("the name " + allocation.namespace_() + "/" + allocation.name());
+    return units;
+}
+
+std::string waits_for_end_of(const Uuid& id) {
+    return "waits for allocation " + id.text().substr(0, 8) + " to end";
+}
+
+}  // namespace
+
+void HeldResources::observe(const AllocationRunner& runner, const Cleanups& cleanups) {
+    const Assignment& assignment = runner.assignment();
+    const Uuid& id = assignment.id();
+    const bool is_ending = runner.is_ending() || cleanups.in_progress(id);
+    if (runner.gone() || !runner.may_have_files() || (runner.all_tasks_dead() && !is_ending))
+        return release(id);
+    if (const auto [held, is_new] = held_.try_emplace(id); is_new) {
+        held->second = schema::peak_amounts(assignment.allocation()->allocated_resources());
+        total_.add(held->second);
+    }
+    if (!is_ending || ending_.contains(id)) return;
+    for (const std::string& unit : ending_[id] = exclusive_units(*assignment.allocation()))
+        ending_by_unit_.emplace(unit, id);
+}
+
+void HeldResources::release(const Uuid& id) {
+    const auto held = held_.extract(id);
+    if (held.empty()) return;
+    total_.add(held.mapped(), -1);
+    has_released_ = true;
+    if (const auto ending = ending_.extract(id)) {
+        for (const std::string& unit : ending.mapped()) ending_by_unit_.erase({unit, id});
+    }
+}
+
+std::string HeldResources::obstacle(const Assignment& assignment, const schema::Node& node) const {
+    if (ending_.empty()) return {};
+    const schema::Allocation& allocation = *assignment.allocation();
+    for (const std::string& unit : exclusive_units(allocation)) {
+        const auto holder = ending_by_unit_.lower_bound({unit, Uuid{}});
+        if (holder == ending_by_unit_.end() || holder->first != unit) continue;
+        SOMETIMES("client.start_awaits_holder");
+        return waits_for_end_of(holder->second) + ", which holds " + unit;
+    }
+    std::vector<std::string> replaced{allocation.preempted_allocations().begin(),
+                                      allocation.preempted_allocations().end()};
+    replaced.push_back(allocation.previous_allocation());
+    for (const std::string& raw : replaced) {
+        const auto id = Uuid::from_raw(raw);
+        if (id && is_ending(*id)) return waits_for_end_of(*id);
+    }
+    schema::ResourceAmounts free = schema::allocatable_amounts(node);
+    free.add(total_, -1);
+    free.add(schema::peak_amounts(allocation.allocated_resources()), -1);
+    if (free.memory_mb >= 0 && free.cpu_mhz >= 0 && free.disk_mb >= 0) return {};
+    SOMETIMES("client.start_awaits_capacity");
+    const char* const lacking = free.memory_mb < 0 ? "memory" : free.cpu_mhz < 0 ? "CPU" : "disk";
+    return std::string{"waits for stopping allocations on its node to release "} + lacking;
+}
+
+std::vector<Uuid> HeldResources::ending() const {
+    std::vector<Uuid> ids;
+    for (const auto& [id, units] : ending_) ids.push_back(id);
+    return ids;
+}
+
+}  // namespace drover::client

@@ -1,0 +1,44 @@
+// What the allocations on this node hold, from the building of their directories until their last
+// task and their network have ended. The servers may assign the resources of a stopping allocation
+// to a new one, and may have forgotten it altogether. So the node itself makes the new one wait.
+//
+// An allocation never waits for one that is meant to keep running, so every wait ends.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "engine/client/allocation/allocation_runner.hpp"
+#include "engine/schema/objects/resource_amounts.hpp"
+
+namespace drover::client {
+
+class HeldResources {
+public:
+    // Call this after each change of the runner or of its cleanups.
+    void observe(const AllocationRunner& runner, const Cleanups& cleanups);
+    // Returns true once after an allocation has released its resources.
+    [[nodiscard]] bool take_release() { return std::exchange(has_released_, false); }
+
+    // Says what the allocation must wait for. It is empty if the allocation may start.
+    [[nodiscard]] std::string obstacle(const Assignment& assignment,
+                                       const schema::Node& node) const;
+
+    [[nodiscard]] bool is_ending(const Uuid& id) const { return ending_.contains(id); }
+    [[nodiscard]] std::vector<Uuid> ending() const;
+
+private:
+    void release(const Uuid& id);
+
+    std::map<Uuid, schema::ResourceAmounts> held_;
+    schema::ResourceAmounts total_;  // of held_
+    // Of held_, those that are ending, with what only one may have: "port 80", "core 3".
+    std::map<Uuid, std::vector<std::string>> ending_;
+    std::set<std::pair<std::string, Uuid>> ending_by_unit_;
+    bool has_released_{};
+};
+
+}  // namespace drover::client

@@ -1,0 +1,135 @@
+#include "engine/client/task/interpolation.hpp"
+
+#include <cctype>
+
+#include "engine/base/uuid.hpp"
+#include "engine/schema/node.pb.h"
+
+namespace drover::client {
+
+namespace {
+
+constexpr std::string_view quoted_begin = "env[\"";
+constexpr std::string_view quoted_end = "\"]";
+
+// Variables have three names: NAME, env.NAME and env["NAME"].
+std::string_view variable_in(std::string_view name) {
+    if (name.starts_with(quoted_begin) && name.ends_with(quoted_end) &&
+        name.size() >= quoted_begin.size() + quoted_end.size()) {
+        return name.substr(quoted_begin.size(),
+                           name.size() - quoted_begin.size() - quoted_end.size());
+    }
+    return name.starts_with("env.") ? name.substr(4) : name;
+}
+
+template <class Pairs>
+std::optional<std::string> value_of(const Pairs& pairs, std::string_view key) {
+    for (const auto& pair : pairs) {
+        if (pair.key() == key) return pair.value();
+    }
+    return std::nullopt;
+}
+
+}  // namespace
+
+std::string variable_name(std::string_view name) {
+    std::string cleaned{name};
+    for (char& letter : cleaned) {
+        if (std::isalnum(static_cast<unsigned char>(letter)) == 0 && letter != '.') letter = '_';
+    }
+    return cleaned;
+}
+
+void Interpolation::add_environment(const Variables& environment) {
+    for (const auto& [name, value] : environment) environment_[name] = value;
+}
+
+std::optional<std::string> Interpolation::find(std::string_view name) const {
+    const std::string_view plain = variable_in(name);
+    const std::string own = plain.starts_with("NOMAD_") ? variable_name(plain) : std::string{plain};
+    for (const std::string& candidate : {std::string{name}, std::string{plain}, own}) {
+        const auto variable = environment_.find(candidate);
+        if (variable != environment_.end()) return variable->second;
+    }
+    if (name.starts_with("attr.")) return value_of(node_->attributes(), name.substr(5));
+    if (name.starts_with("meta.")) return value_of(node_->meta(), name.substr(5));
+    if (name == "node.unique.id") {
+        const auto id = Uuid::from_raw(node_->id());
+        return id ? std::optional{id->text()} : std::nullopt;
+    }
+    if (name == "node.unique.name") return node_->name();
+    if (name == "node.datacenter") return node_->datacenter();
+    if (name == "node.region") return region_;
+    if (name == "node.class") return node_->node_class();
+    if (name == "node.pool") return node_->node_pool();
+    return std::nullopt;
+}
+
+std::string Interpolation::text(std::string_view source) const {
+    std::string result;
+    while (!source.empty()) {
+        const auto open = source.find("${");
+        if (open == std::string_view::npos) break;
+        if (open > 0 && source[open - 1] == '$') {
+            result += source.substr(0, open - 1);
+            result += "${";
+            source.remove_prefix(open + 2);
+            continue;
+        }
+        const auto close = source.find('}', open + 2);
+        if (close == std::string_view::npos) break;
+        result += source.substr(0, open);
+        std::string_view name = source.substr(open + 2, close - open - 2);
+        while (!name.empty() && name.front() == ' ') name.remove_prefix(1);
+        while (!name.empty() && name.back() == ' ') name.remove_suffix(1);
+        if (const auto known = is_exhausted() ? std::nullopt : find(name)) {
+            inserted_bytes_ += known->size();
+            result += *known;
+        } else {
+            result += source.substr(open, close + 1 - open);
+        }
+        source.remove_prefix(close + 1);
+    }
+    result += source;
+    return result;
+}
+
+void Interpolation::apply(schema::Value& value) const {
+    switch (value.kind_case()) {
+        case schema::Value::kText:
+            value.set_text(text(value.text()));
+            return;
+        case schema::Value::kList:
+            for (auto& item : *value.mutable_list()->mutable_items()) apply(item);
+            return;
+        case schema::Value::kObject:
+            for (auto& field : *value.mutable_object()->mutable_fields()) {
+                apply(*field.mutable_value());
+            }
+            return;
+        case schema::Value::kNull:
+        case schema::Value::kBoolean:
+        case schema::Value::kInteger:
+        case schema::Value::kReal:
+        case schema::Value::KIND_NOT_SET:
+            return;
+    }
+}
+
+void Interpolation::apply(schema::Task& task) const {
+    task.set_user(text(task.user()));
+    for (auto& pair : *task.mutable_config()) apply(*pair.mutable_value());
+    for (auto& one : *task.mutable_templates()) {
+        one.set_source_path(text(one.source_path()));
+        one.set_dest_path(text(one.dest_path()));
+    }
+    for (auto& one : *task.mutable_artifacts()) {
+        one.set_getter_source(text(one.getter_source()));
+        one.set_relative_dest(text(one.relative_dest()));
+        for (auto& pair : *one.mutable_getter_options()) pair.set_value(text(pair.value()));
+        for (auto& pair : *one.mutable_getter_headers()) pair.set_value(text(pair.value()));
+    }
+    for (auto& one : *task.mutable_volume_mounts()) one.set_destination(text(one.destination()));
+}
+
+}  // namespace drover::client

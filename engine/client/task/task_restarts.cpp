@@ -1,0 +1,33 @@
+// Task restarts that the agent initiates: after a failing check, and during a rolling restart.
+#include <algorithm>
+
+#include "engine/base/sometimes.hpp"
+#include "engine/client/instants.hpp"
+#include "engine/client/task/task_events.hpp"
+#include "engine/client/task/task_runner.hpp"
+
+namespace drover::client {
+
+void TaskRunner::restart_unhealthy(const std::string& check, const Assignment& assignment,
+                                   Turn& turn) {
+    if (!serves()) return;
+    note(events::restart_signaled("healthcheck: check \"" + check + "\" unhealthy"), turn);
+    is_unhealthy_ = true;
+    SOMETIMES("client.check_restarts_task");
+    send_stop(assignment, turn);
+}
+
+void TaskRunner::restart_in_turn(const char* reason, const Assignment& assignment, Turn& turn) {
+    if (!serves()) return;
+    note(events::restart_signaled(reason), turn);
+    restart_asked_ = true;
+    const Duration delay{
+        std::max(assignment.task(name_)->shutdown_delay(), assignment.group().shutdown_delay())};
+    if (delay <= Duration{}) return send_stop(assignment, turn);
+    note(events::waiting_shutdown_delay(delay), turn);
+    is_leaving_ = true;
+    SOMETIMES("client.rolling_restart_delayed");
+    phase_ = DelayingStop{after(turn.now, delay)};
+}
+
+}  // namespace drover::client

@@ -1,0 +1,73 @@
+// See rollout_check.hpp.
+#include "engine/control/evaluations/rollout_check.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "engine/scheduler/reconcile/reconcile.hpp"
+#include "engine/schema/job.pb.h"
+#include "engine/state/rules/disruption_budget.hpp"
+
+namespace drover::control {
+namespace {
+
+struct PlannedStops {
+    std::set<Uuid> for_update, others;
+    std::vector<state::AllocationPtr> updated;   // these need the budget
+    std::vector<state::AllocationPtr> replaced;  // these have ended or must leave anyway
+};
+
+PlannedStops stops_of(const schema::Plan& plan) {
+    PlannedStops stops;
+    for (const schema::NodeAllocations& node : plan.stops()) {
+        for (const schema::Allocation& one : node.allocations()) {
+            const bool is_update = one.desired_description() == scheduler::stopped_for_update;
+            (is_update ? stops.for_update : stops.others).insert(state::to_uuid(one.id()));
+        }
+    }
+    return stops;
+}
+
+bool overdraws_budget(const state::StateView& view, PlannedStops stops) {
+    if (stops.updated.empty()) return false;
+    const state::JobPtr job = view.job(state::job_of(*stops.updated.front()));
+    if (!job) return false;
+    // The scheduler stops a failed allocation only after it has computed the budget.
+    for (const state::AllocationPtr& row : stops.replaced) {
+        if (row->terminal()) stops.others.erase(row->id);
+    }
+    state::DisruptionBudget budget{view, job, state::Disruption::update, stops.others};
+    for (const state::AllocationPtr& row : stops.replaced) budget.force(row);
+    budget.sort(stops.updated);
+    return !std::ranges::all_of(stops.updated, [&](const auto& row) { return budget.take(row); });
+}
+
+bool was_halted(const state::DeploymentPtr& deployment, std::uint64_t planned_at) {
+    return deployment && deployment->modify_index() > planned_at &&
+           (deployment->status() == "paused" || deployment->status() == "failed");
+}
+
+}  // namespace
+
+bool is_rollout_overtaken(const state::StateView& view, const schema::Plan& plan,
+                          std::uint64_t planned_at) {
+    PlannedStops stops = stops_of(plan);
+    for (const schema::NodeAllocations& node : plan.placements()) {
+        for (const schema::Allocation& one : node.allocations()) {
+            if (one.previous_allocation().empty() || one.create_index() != 0) continue;
+            const auto previous = view.allocation(state::to_uuid(one.previous_allocation()));
+            // A duplicate gets another name, and the holder of its old name keeps serving.
+            if (!previous || previous->body.name() != one.name()) continue;
+            if (previous->body.job_version() != one.job_version() &&
+                was_halted(view.deployment(state::to_uuid(one.deployment_id())), planned_at))
+                return true;
+            (stops.for_update.contains(previous->id) ? stops.updated : stops.replaced)
+                .push_back(previous);
+        }
+    }
+    return overdraws_budget(view, std::move(stops));
+}
+
+}  // namespace drover::control

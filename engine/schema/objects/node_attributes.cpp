@@ -1,0 +1,26 @@
+// See node_attributes.hpp.
+#include "engine/schema/objects/node_attributes.hpp"
+
+#include "engine/schema/node.pb.h"
+
+namespace drover::schema {
+
+std::string_view attribute_of(const Node& node, std::string_view key) {
+    for (const StringPair& pair : node.attributes()) {
+        if (pair.key() == key) return pair.value();
+    }
+    return {};
+}
+
+void set_attributes(Node& node, const std::map<std::string, std::string>& attributes) {
+    std::map<std::string, std::string> all = attributes;
+    for (const auto& pair : node.attributes()) all.emplace(pair.key(), pair.value());
+    node.clear_attributes();
+    for (const auto& [key, value] : all) {
+        auto& pair = *node.add_attributes();
+        pair.set_key(key);
+        pair.set_value(value);
+    }
+}
+
+}  // namespace drover::schema

@@ -1,0 +1,341 @@
+// Requests about jobs. See draft.hpp.
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/quoted.hpp"
+#include "engine/cron/schedule.hpp"
+#include "engine/jobspec/bounds.hpp"
+#include "engine/jobspec/implied_constraints.hpp"
+#include "engine/jobspec/jobspec.hpp"
+#include "engine/jobspec/multiregion.hpp"
+#include "engine/schema/job.pb.h"
+#include "engine/server/writes/draft.hpp"
+#include "engine/state/features.hpp"
+#include "engine/state/rules/global_rows.hpp"
+#include "engine/state/rules/group_index.hpp"
+#include "engine/state/rules/names.hpp"
+#include "engine/state/rules/scheduler_configuration.hpp"
+
+namespace drover::server {
+namespace {
+
+constexpr std::int32_t default_priority = 50;
+
+// A leader of release 0.3.0 would replace the allocations of such a service in a tight loop.
+Result<void> check_main_tasks(const state::StateView& view, const schema::Job& job) {
+    constexpr std::uint32_t needed = 4;
+    if (job.type() != "service" || state::effective_level(view.feature_level()) >= needed)
+        return {};
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        if (!std::ranges::all_of(group.tasks(), &schema::Task::has_lifecycle)) continue;
+        return fail(Errc::invalid_argument,
+                    "group " + quoted(group.name()) + ": a service without a main task needs " +
+                        state::level_text(needed) +
+                        "; remove the lifecycle block of one task, or finalize the upgrade");
+    }
+    return {};
+}
+
+schema::Evaluation job_evaluation(const DraftContext& context, const schema::Job& job,
+                                  const char* trigger, std::int32_t priority) {
+    schema::Evaluation evaluation = control::new_evaluation(context.mint, job, trigger);
+    if (priority > 0) evaluation.set_priority(priority);
+    return evaluation;
+}
+
+// What the servers say of a job that they made from another is theirs to say: a user's job has none
+// of it, and one of their own that is registered again keeps it.
+void keep_origin(const DraftContext& context, schema::Job& job) {
+    const state::JobPtr stored = context.view.job(state::key_of(job));
+    const schema::Job& origin = stored ? *stored : schema::Job::default_instance();
+    job.set_parent_id(origin.parent_id());
+    job.set_dispatched(origin.dispatched());
+    job.set_dispatch_idempotency_token(origin.dispatch_idempotency_token());
+    job.set_payload(origin.payload());
+}
+
+void keep_resources(const state::StateView& view, schema::Job& job) {
+    const state::JobPtr stored = view.job(state::key_of(job));
+    if (!stored) return;
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
+        const schema::TaskGroup* const before = state::indexed_group(stored, group.name());
+        if (before == nullptr) continue;
+        for (schema::Task& task : *group.mutable_tasks()) {
+            const auto found = std::ranges::find(before->tasks(), task.name(), &schema::Task::name);
+            if (found != before->tasks().end()) *task.mutable_resources() = found->resources();
+        }
+    }
+}
+
+// The counts and resources that a job keeps of its stored version multiply like its own.
+Result<void> check_preserved(const DraftContext& context, const schema::Job& job) {
+    const auto& request = context.request.register_job();
+    const state::JobPtr stored = context.view.job(state::key_of(job));
+    if (!stored || (!request.preserve_counts() && !request.preserve_resources())) return {};
+    schema::Job kept = job;
+    for (schema::TaskGroup& group : *kept.mutable_task_groups()) {
+        const schema::TaskGroup* const before = state::indexed_group(stored, group.name());
+        if (before != nullptr && request.preserve_counts()) group.set_count(before->count());
+    }
+    return jobspec::check_workload(kept);
+}
+
+// A job that keeps its times keeps its rhythm: what is due already is not put off.
+bool begins_to_be_launched(const state::StateView& view, const schema::Job& job) {
+    if (!cron::is_launched_by_time(job)) return false;
+    const state::JobKey key = state::key_of(job);
+    const state::JobPtr before = view.job(key);
+    if (!before || !cron::is_launched_by_time(*before) || !view.periodic_launch(key)) return true;
+    return job.periodic().SerializeAsString() != before->periodic().SerializeAsString();
+}
+
+bool has_work(const state::StateView& view, const state::JobKey& key) {
+    const auto rows = view.allocations_of(key);
+    return std::any_of(rows.begin(), rows.end(),
+                       [](const state::AllocationPtr& row) { return !row->terminal(); });
+}
+
+std::string kind_of(const schema::Job& job, bool dispatched) {
+    if (job.has_periodic()) return "periodic";
+    return job.has_parameterized_job() && !dispatched ? "parameterized" : "plain";
+}
+
+// What a job has running belongs to its kind: under another one nobody would ever stop it.
+Result<void> check_kind(const state::StateView& view, const schema::Job& job) {
+    const state::JobKey key = state::key_of(job);
+    const state::JobPtr stored = view.job(key);
+    if (!stored) return {};
+    const std::string before = kind_of(*stored, stored->dispatched());
+    const std::string after = kind_of(job, stored->dispatched());
+    const auto on_every_node = [](const schema::Job& one) {
+        return one.type() == "system" || one.type() == "sysbatch";
+    };
+    const bool other_type = on_every_node(*stored) != on_every_node(job);
+    const bool orphans = before != after ? !stored->stop() || has_work(view, key)
+                                         : other_type && has_work(view, key);
+    if (!orphans) return {};
+    return fail(Errc::invalid_argument,
+                "job \"" + key.id + "\" is a " + before + " " + stored->type() +
+                    " job and cannot become a " + after + " " + job.type() +
+                    " job while it is registered: purge it first with job stop -purge " + key.id +
+                    ", or give the new one another id");
+}
+
+// Operators switch oversubscription on, for the cluster or for a node pool.
+void warn_of_idle_memory_max(const state::StateView& view, const schema::Job& job,
+                             std::vector<std::string>& warnings) {
+    if (state::effective_scheduler_configuration(view, job.node_pool())
+            .memory_oversubscription_enabled())
+        return;
+    for (const auto& group : job.task_groups()) {
+        for (const auto& task : group.tasks()) {
+            if (task.resources().memory_max_mb() == 0) continue;
+            warnings.push_back("group \"" + group.name() + "\", task \"" + task.name() +
+                               "\": memory_max has no effect while memory oversubscription is off; "
+                               "turn it on with operator scheduler set-config "
+                               "-memory-oversubscription=true");
+            return;  // one is as good as all of them
+        }
+    }
+}
+
+// The region gateway adds the rollout wherever the block has an effect.
+void warn_of_idle_multiregion(const state::StateView& view, const schema::Job& job,
+                              std::vector<std::string>& warnings) {
+    if (!jobspec::is_multiregion(job) || job.multiregion().has_rollout()) return;
+    warnings.push_back(std::string{"multiregion has no effect, and the job runs only here: "} +
+                       (view.feature_level() < state::regions_level
+                            ? "it needs feature level 4; run `drover operator upgrade finalize`"
+                            : "no other region has joined; run `drover server join`"));
+}
+
+}  // namespace
+
+// Source of the usual size is kept, and nobody waits for a job because of it.
+bool admit_source(const state::StateView& view, const schema::JobSubmission& submission,
+                  const JobBounds& bounds, std::string& warnings) {
+    const auto refuse = [&](const std::string& why) {
+        warnings += (warnings.empty() ? "" : "\n") + why;
+        return false;
+    };
+    if (submission.source().empty()) return false;
+    if (view.feature_level() == 0) {
+        return refuse(
+            "the source of the job is not kept: the cluster has not agreed on its feature "
+            "level; see `drover operator upgrade status`");
+    }
+    if (view.feature_level() < 3) return false;
+    std::size_t size = submission.source().size() + submission.variables().size();
+    for (const auto& flag : submission.variable_flags()) size += 1 + flag.ByteSizeLong();
+    if (size <= bounds.source_bytes_max) return true;
+    return refuse("the source of the job has " + std::to_string(size) + " bytes and is not kept: " +
+                  std::to_string(bounds.source_bytes_max) + " are the most");
+}
+
+bool only_a_parent(const schema::Job& job) {
+    return job.has_periodic() || (job.has_parameterized_job() && !job.dispatched());
+}
+
+tl::unexpected<Error> no_such_job(const state::JobKey& key) {
+    return fail(Errc::not_found,
+                "job not found: \"" + key.id + "\" in namespace \"" + key.namespace_ + "\"");
+}
+
+Result<std::optional<WallTime>> next_launch(const schema::Job& job, const TimeZones* zones,
+                                            WallTime now) {
+    if (!cron::is_launched_by_time(job)) return std::nullopt;
+    const auto schedule =
+        cron::Schedule::of(job.periodic(), zones != nullptr ? *zones : TimeZones{});
+    if (!schedule) return tl::unexpected{schedule.error()};
+    return schedule->next(now);
+}
+
+void note_beginning(const DraftContext& context, schema::JobRegistration& body) {
+    // Below the second level nobody could apply it.
+    if (state::effective_level(context.view.feature_level()) < 2) return;
+    if (!begins_to_be_launched(context.view, body.job())) return;
+    body.set_periodic_launch_ns(context.mint.wall.value());
+}
+
+Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Request& request,
+                              const schema::Job& job, std::int64_t max_count,
+                              const JobBounds& bounds) {
+    AdmittedJob admitted{job, {}};
+    if (!job.has_id() || job.id().empty()) {
+        return fail(Errc::invalid_argument, "job.id is missing; give the job an id");
+    }
+    jobspec::CanonicaliseDefaults defaults;
+    defaults.namespace_ = namespace_of(request);
+    if (!request.region().empty()) defaults.region = request.region();
+    if (job.priority() == 0) admitted.job.set_priority(bounds.default_priority);
+    jobspec::canonicalise(admitted.job, defaults);
+    jobspec::add_implied_constraints(admitted.job);
+    jobspec::Validation validation = jobspec::review(
+        admitted.job, {.priority_max = bounds.priority_max, .total_count_max = max_count});
+    if (!validation.errors.empty()) {
+        return fail(Errc::invalid_argument, jobspec::error_text(validation.errors));
+    }
+    if (auto allowed = check_capabilities(view, admitted.job); !allowed) {
+        return tl::unexpected{allowed.error()};
+    }
+    if (auto allowed = check_kind(view, admitted.job); !allowed) {
+        return tl::unexpected{allowed.error()};
+    }
+    if (auto allowed = check_main_tasks(view, admitted.job); !allowed) {
+        return tl::unexpected{allowed.error()};
+    }
+    warn_of_idle_memory_max(view, admitted.job, validation.warnings);
+    warn_of_idle_multiregion(view, admitted.job, validation.warnings);
+    require_external_servers(view, admitted.job, validation.warnings);
+    warn_of_volume_options(view, admitted.job, validation.warnings);
+    admitted.warnings = jobspec::warning_text(validation.warnings);
+    return admitted;
+}
+
+Result<Draft> draft_register_job(const DraftContext& context) {
+    const auto& request = context.request.register_job();
+    if (!request.has_job()) return fail(Errc::invalid_argument, "job is missing");
+    if (!request.job().payload().empty()) {
+        return fail(
+            Errc::invalid_argument,
+            "job can't be submitted with a payload, only dispatched; leave job.payload out");
+    }
+    if (auto allowed = check_registration_allowed(context.view); !allowed) {
+        return tl::unexpected{allowed.error()};
+    }
+    auto admitted = admit_job(context.view, context.request, request.job(), context.job_max_count,
+                              context.job_bounds);
+    if (!admitted) return tl::unexpected{admitted.error()};
+    schema::Job& job = admitted->job;
+    if (jobspec::is_multiregion(job) && !job.multiregion().has_rollout() &&
+        state::region_row(context.view.tables()) != nullptr) {
+        return fail(Errc::overloaded, "this server does not know the other regions yet; try again");
+    }
+    keep_origin(context, job);
+    if (request.preserve_resources()) keep_resources(context.view, job);
+    if (auto within = check_preserved(context, job); !within) return tl::unexpected{within.error()};
+    if (auto due = next_launch(job, context.zones, context.mint.wall); !due) {
+        return tl::unexpected{due.error()};
+    }
+    job.set_submit_time(context.mint.wall.value());
+    if (context.caller->kind == acl::Caller::Kind::token)
+        job.set_nomad_token_id(context.caller->id.text());
+    auto entry = entry_for(context);
+    auto& body = *entry->mutable_register_job();
+    if (!only_a_parent(job)) {
+        *body.mutable_evaluation() =
+            job_evaluation(context, job, "job-register", request.evaluation_priority());
+    }
+    body.set_enforce_index(request.enforce_index());
+    body.set_job_modify_index(request.job_modify_index());
+    body.set_preserve_counts(request.preserve_counts());
+    *body.mutable_job() = std::move(job);
+    note_beginning(context, body);
+    if (admit_source(context.view, request.submission(), context.job_bounds, admitted->warnings))
+        *body.mutable_submission() = request.submission();
+    return Draft{sealed(std::move(entry)), admitted->warnings};
+}
+
+Result<Draft> draft_deregister_job(const DraftContext& context) {
+    const auto& request = context.request.deregister_job();
+    const state::JobKey key{namespace_of(context.request), request.job_id()};
+    if (key.id.empty()) return fail(Errc::invalid_argument, "job_id is empty; name the job");
+    const state::JobPtr stored = context.view.job(key);
+    const std::size_t longest = std::max(key.id.size(), key.namespace_.size());
+    // The children of a job have longer ids than their parent, and earlier releases had no limit.
+    if (!stored && longest > jobspec::name_bytes_max && !has_work(context.view, key)) {
+        return fail(Errc::invalid_argument,
+                    "no such job is stored: its id or namespace has " + std::to_string(longest) +
+                        " bytes, and the limit is " + std::to_string(jobspec::name_bytes_max));
+    }
+    auto entry = entry_for(context);
+    auto& body = *entry->mutable_deregister_job();
+    body.set_namespace_(key.namespace_);
+    body.set_job_id(key.id);
+    body.set_purge(request.purge());
+    body.set_no_shutdown_delay(request.no_shutdown_delay());
+    body.set_submit_time_ns(context.mint.wall.value());
+    if (!stored) {
+        // Somebody may have purged it already: what is left of it is stopped all the same.
+        *body.mutable_evaluation() = control::new_evaluation(
+            context.mint, {key, default_priority, "service", "job-deregister"});
+    } else if (!only_a_parent(*stored)) {
+        *body.mutable_evaluation() =
+            job_evaluation(context, *stored, "job-deregister", request.evaluation_priority());
+    }
+    return Draft{sealed(std::move(entry))};
+}
+
+Result<Draft> draft_evaluate_job(const DraftContext& context) {
+    const auto& request = context.request.evaluate_job();
+    const state::JobKey key{namespace_of(context.request), request.job_id()};
+    const state::JobPtr stored = context.view.job(key);
+    if (!stored) return no_such_job(key);
+    if (only_a_parent(*stored)) {
+        return fail(Errc::invalid_argument,
+                    "job \"" + key.id +
+                        "\" is periodic or parameterized: it has nothing to "
+                        "evaluate; evaluate one of its children");
+    }
+    // It may have been over when they were deleted, and must not come back to life without them.
+    if (auto named = state::check_names(context.view.tables(), *stored); !named) {
+        return tl::unexpected{named.error()};
+    }
+    auto entry = entry_for(context);
+    schema::Evaluation evaluation = job_evaluation(context, *stored, "job-register", 0);
+    if (!request.force_reschedule()) {
+        *entry->mutable_upsert_evaluations()->add_evaluations() = std::move(evaluation);
+        return Draft{sealed(std::move(entry))};
+    }
+    auto& body = *entry->mutable_transition_allocations();
+    for (const state::AllocationPtr& row : context.view.allocations_of(key)) {
+        if (row->client_status != state::ClientStatus::failed || row->server_terminal()) continue;
+        auto& one = *body.add_transitions();
+        one.set_allocation_id(row->id.raw());
+        one.mutable_transition()->set_force_reschedule(true);
+    }
+    *body.add_evaluations() = std::move(evaluation);
+    return Draft{sealed(std::move(entry))};
+}
+
+}  // namespace drover::server

@@ -1,0 +1,163 @@
+// Node pools and namespaces: what they may be called, and what a namespace lets its jobs use. See
+// draft.hpp. Whether one is in use is decided where its removal is applied.
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/duration.hpp"
+#include "engine/base/quoted.hpp"
+#include "engine/jobspec/hcl/functions/text.hpp"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/namespace.pb.h"
+#include "engine/schema/node_pool.pb.h"
+#include "engine/server/writes/draft.hpp"
+#include "engine/state/rules/names.hpp"
+
+namespace drover::server {
+namespace {
+
+constexpr std::size_t name_max = 128;
+constexpr std::size_t description_max = 256;
+
+bool is_name(const std::string& name, std::string_view besides) {
+    return !name.empty() && name.size() <= name_max && std::ranges::all_of(name, [&](char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+               besides.find(c) != std::string_view::npos;
+    });
+}
+
+Result<void> check_description(const std::string& description) {
+    if (description.size() <= description_max) return {};
+    return fail(Errc::invalid_argument, "description has " + std::to_string(description.size()) +
+                                            " bytes; 256 are allowed");
+}
+
+// Nomad's clients send one of these for a pool that asks for nothing. They are not stored, so that
+// such a pool needs no feature level 3.
+bool is_usual_identity_ttl(const std::string& told) {
+    const auto ttl = parse_duration(told);
+    return told.empty() || (ttl && (ttl->count() == 0 || *ttl == std::chrono::hours{24}));
+}
+
+Result<void> check_identity_ttl(const std::string& told) {
+    const Duration ttl = parse_duration(told).value_or(Duration{});
+    if (is_usual_identity_ttl(told) ||
+        (ttl >= std::chrono::seconds{1} && ttl <= std::chrono::hours{8760}))
+        return {};
+    return fail(Errc::invalid_argument, "node_identity_ttl " + quoted(told) +
+                                            ": write a time from 1s to 8760h, or leave it out "
+                                            "for 24h");
+}
+
+Result<void> check_pool(const schema::NodePool& pool) {
+    if (state::is_built_in_pool(pool.name())) {
+        return fail(Errc::invalid_argument,
+                    "node pool " + quoted(pool.name()) +
+                        " is built in and cannot be changed; make one of another name");
+    }
+    if (auto checked = check_pool_name(pool.name()); !checked) return checked;
+    const std::string& algorithm = pool.scheduler_configuration().scheduler_algorithm();
+    if (!algorithm.empty() && algorithm != "binpack" && algorithm != "spread") {
+        return fail(Errc::invalid_argument,
+                    "invalid scheduler algorithm: " + quoted(algorithm) +
+                        "; write binpack or spread, or leave it out for the cluster's");
+    }
+    if (auto checked = check_identity_ttl(pool.node_identity_ttl()); !checked) return checked;
+    return check_description(pool.description());
+}
+
+template <class List>
+bool contains(const List& list, const std::string& one) {
+    return std::find(list.begin(), list.end(), one) != list.end();
+}
+
+// A list of what is enabled leaves out everything else.
+template <class List>
+bool is_allowed(const std::string& one, const List& enabled, const List& disabled) {
+    return !contains(disabled, one) && (enabled.empty() || contains(enabled, one));
+}
+
+tl::unexpected<Error> not_allowed(const schema::Job& job, const std::string& where,
+                                  const std::string& what) {
+    return fail(Errc::invalid_argument, where + " uses " + what + ", which namespace " +
+                                            quoted(job.namespace_()) +
+                                            " does not allow; `drover namespace status` shows what "
+                                            "it does");
+}
+
+}  // namespace
+
+Result<void> check_pool_name(const std::string& name) {
+    if (is_name(name, "-_")) return {};
+    return fail(Errc::invalid_argument, "invalid node pool name " + quoted(name) +
+                                            ": write 1 to 128 letters, digits, - and _");
+}
+
+Result<void> check_capabilities(const state::StateView& view, const schema::Job& job) {
+    const state::NamespacePtr space = state::find_namespace(view.tables(), job.namespace_());
+    if (!space || !space->has_capabilities()) return {};
+    const schema::NamespaceCapabilities& may = space->capabilities();
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        const std::string of_group = "group " + quoted(group.name());
+        for (const schema::NetworkResource& network : group.networks()) {
+            if (is_allowed(network.mode(), may.enabled_network_modes(),
+                           may.disabled_network_modes())) {
+                continue;
+            }
+            return not_allowed(job, of_group, "network mode " + quoted(network.mode()));
+        }
+        for (const schema::Task& task : group.tasks()) {
+            if (is_allowed(task.driver(), may.enabled_task_drivers(),
+                           may.disabled_task_drivers())) {
+                continue;
+            }
+            return not_allowed(job, "task " + quoted(task.name()) + " of " + of_group,
+                               "driver " + quoted(task.driver()));
+        }
+    }
+    return {};
+}
+
+Result<Draft> draft_upsert_node_pool(const DraftContext& context) {
+    const schema::NodePool& pool = context.request.upsert_node_pool();
+    if (auto checked = check_pool(pool); !checked) return tl::unexpected{checked.error()};
+    auto entry = entry_for(context);
+    *entry->mutable_change_node_pool()->mutable_pool() = pool;
+    if (is_usual_identity_ttl(pool.node_identity_ttl()))
+        entry->mutable_change_node_pool()->mutable_pool()->clear_node_identity_ttl();
+    return Draft{sealed(std::move(entry))};
+}
+
+Result<Draft> draft_delete_node_pool(const DraftContext& context) {
+    auto entry = entry_for(context);
+    entry->mutable_change_node_pool()->set_remove(context.request.delete_node_pool());
+    return Draft{sealed(std::move(entry))};
+}
+
+Result<Draft> draft_upsert_namespace(const DraftContext& context) {
+    const schema::Namespace& wanted = context.request.upsert_namespace();
+    if (!is_name(wanted.name(), "-")) {
+        // Nomad's clients look for these words, up to the full stop.
+        return fail(Errc::invalid_argument, "Invalid namespace: invalid name " +
+                                                quoted(wanted.name()) +
+                                                ". Write 1 to 128 letters, digits and -");
+    }
+    if (auto checked = check_description(wanted.description()); !checked) {
+        return tl::unexpected{checked.error()};
+    }
+    if (!wanted.quota().empty()) {
+        return fail(Errc::invalid_argument, "quota " + quoted(wanted.quota()) +
+                                                " would limit nothing: this release has no "
+                                                "quotas; leave it out");
+    }
+    auto entry = entry_for(context);
+    *entry->mutable_change_namespace()->mutable_namespace_() = wanted;
+    return Draft{sealed(std::move(entry))};
+}
+
+Result<Draft> draft_delete_namespace(const DraftContext& context) {
+    auto entry = entry_for(context);
+    entry->mutable_change_namespace()->set_remove(context.request.delete_namespace());
+    return Draft{sealed(std::move(entry))};
+}
+
+}  // namespace drover::server

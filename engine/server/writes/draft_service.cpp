@@ -1,0 +1,87 @@
+// Handles service requests, and adds the node constraints that a job needs for Consul and Vault.
+// See draft.hpp.
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "engine/base/quoted.hpp"
+#include "engine/schema/objects/services.hpp"
+#include "engine/server/writes/draft.hpp"
+
+namespace drover::server {
+namespace {
+
+// Maps each required node attribute to the warning shown if no node has it.
+using ExternalNeeds = std::map<std::string, std::string>;
+
+ExternalNeeds external_needs(const schema::TaskGroup& group) {
+    ExternalNeeds needs;
+    const auto add_services = [&](const auto& owner, const schema::Task* task) {
+        for (const schema::Service& service : owner.services()) {
+            if (service.provider() != "consul") continue;
+            const std::string cluster = schema::consul_cluster_of(service, group, task);
+            needs.emplace(schema::cluster_attribute("consul", cluster),
+                          "no node reaches the Consul cluster " + quoted(cluster) +
+                              ", so service " + quoted(service.name()) +
+                              " is checked but not registered; set provider = \"nomad\", or give "
+                              "agents a consul block");
+        }
+    };
+    add_services(group, nullptr);
+    for (const schema::Task& task : group.tasks()) {
+        add_services(task, &task);
+        if (!task.has_vault()) continue;
+        const std::string cluster =
+            task.vault().cluster().empty() ? "default" : task.vault().cluster();
+        needs.emplace(schema::cluster_attribute("vault", cluster),
+                      "no node reaches the Vault cluster " + quoted(cluster) + ", so task " +
+                          quoted(task.name()) + " cannot start; give agents a vault block");
+    }
+    return needs;
+}
+
+bool some_node_has(const state::StateView& view, const std::string& attribute) {
+    const auto nodes = view.nodes();
+    return std::any_of(nodes.begin(), nodes.end(), [&](const auto& node) {
+        return std::ranges::find(node->attributes(), attribute, &schema::StringPair::key) !=
+               node->attributes().end();
+    });
+}
+
+void require_attribute(schema::TaskGroup& group, const std::string& attribute) {
+    const std::string target = "${attr." + attribute + "}";
+    if (std::ranges::any_of(group.constraints(),
+                            [&](const auto& one) { return one.l_target() == target; }))
+        return;
+    schema::Constraint& constraint = *group.add_constraints();
+    constraint.set_l_target(target);
+    constraint.set_operand("is_set");
+}
+
+}  // namespace
+
+void require_external_servers(const state::StateView& view, schema::Job& job,
+                              std::vector<std::string>& warnings) {
+    std::map<std::string, bool> reached;
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
+        for (const auto& [attribute, lack] : external_needs(group)) {
+            const auto [known, is_new] = reached.try_emplace(attribute);
+            if (is_new) known->second = some_node_has(view, attribute);
+            if (known->second) {
+                require_attribute(group, attribute);
+            } else {
+                warnings.push_back("group " + quoted(group.name()) + ": " + lack);
+            }
+        }
+    }
+}
+
+Result<Draft> draft_remove_service(const DraftContext& context) {
+    auto entry = entry_for(context);
+    schema::ServiceRemoval& body = *entry->mutable_remove_service();
+    body = context.request.remove_service();
+    body.set_namespace_(namespace_of(context.request));
+    return Draft{sealed(std::move(entry))};
+}
+
+}  // namespace drover::server

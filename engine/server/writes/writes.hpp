@@ -1,0 +1,52 @@
+// The table of write requests: how each becomes a log entry, and how its response is built. To add
+// a write, add a line to the table in writes.cpp and declare its ACL rights. A write without
+// declared rights needs a management token.
+#pragma once
+
+#include "engine/server/writes/draft.hpp"
+
+namespace drover::server {
+
+// A request with its applied log entry. Any server that has applied the entry can build the
+// response.
+struct AppliedWrite {
+    const schema::Request& request;
+    const schema::Entry& entry;
+    const state::StateView& after;
+    schema::Response& response;
+};
+
+struct Write {
+    schema::Request::BodyCase body;
+    // Null if the request concerns Raft itself, so that no state entry is drafted for it.
+    Result<Draft> (*draft)(const DraftContext& context) = nullptr;
+    // Null if the response contains only the index.
+    void (*fill_response)(const AppliedWrite& written) = nullptr;
+};
+
+// Returns null for a read-only request.
+[[nodiscard]] const Write* find_write(const schema::Request& request);
+
+// ---- response builders, defined in written.cpp unless noted
+
+void fill_job_response(const AppliedWrite& written, const state::JobKey& key);
+void fill_registered_job_response(const AppliedWrite& written);
+void fill_dispatched_job_response(const AppliedWrite& written);
+void fill_tagged_version_response(const AppliedWrite& written);
+void fill_stopped_allocation_response(const AppliedWrite& written);
+void fill_deployment_response(const AppliedWrite& written);
+void fill_csi_response(const AppliedWrite& written);          // draft_csi.cpp
+void fill_host_volume_response(const AppliedWrite& written);  // draft_host_volume.cpp
+void fill_acl_response(const AppliedWrite& written);          // draft_acl.cpp
+void fill_variable_response(const AppliedWrite& written);  // draft_variable.cpp, like the next two
+void fill_root_key_response(const AppliedWrite& written);
+// Builds the response to a check-and-set or lock conflict, with as much of the stored variable as
+// the caller may see.
+void fill_variable_conflict_response(const AppliedWrite& written, const acl::Caller& caller);
+template <class Evaluations>
+void fill_node_response(const AppliedWrite& written, const Evaluations& evaluations) {
+    schema::NodeWritten& node = *written.response.mutable_node_written();
+    for (const auto& evaluation : evaluations) node.add_evaluation_ids(evaluation.id());
+}
+
+}  // namespace drover::server

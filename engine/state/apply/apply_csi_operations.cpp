@@ -1,0 +1,180 @@
+// Starts and finishes the CSI requests of operators. A volume changes only after its controller
+// plugin has succeeded.
+#include <algorithm>
+
+#include "engine/base/saturating.hpp"
+#include "engine/state/apply/apply_csi.hpp"
+#include "engine/state/rules/csi_admission.hpp"
+#include "engine/state/rules/names.hpp"
+
+namespace drover::state {
+namespace {
+
+constexpr std::size_t csi_operations_max = 256;  // pending ones, and as many that have ended
+constexpr Duration csi_result_lifetime = std::chrono::minutes{1};
+
+void put_csi_operation(Context& context, schema::CsiOperation operation) {
+    operation.set_modify_index(context.index());
+    operation.set_modify_time(context.wall_ns);
+    wake_csi_node(context, operation.controller_id());
+    context.write.put<CsiOperations>(std::make_shared<schema::CsiOperation>(std::move(operation)));
+}
+
+std::vector<CsiOperations::Pointer> csi_operations(const Context& context, bool ended) {
+    std::vector<CsiOperations::Pointer> found;
+    for (const auto& one : context.tables().of<CsiOperations>().all()) {
+        if (one->has_result() == ended) found.push_back(one);
+    }
+    return found;
+}
+
+void prune_csi_results(Context& context) {
+    auto ended = csi_operations(context, true);
+    std::ranges::stable_sort(ended, std::greater{}, &schema::CsiOperation::modify_index);
+    for (std::size_t i = 0; i < ended.size(); ++i) {
+        if (i >= csi_operations_max ||
+            saturating_add(ended[i]->modify_time(), csi_result_lifetime.count()) < context.wall_ns)
+            context.write.erase<CsiOperations>(to_uuid(ended[i]->id()));
+    }
+}
+
+std::vector<schema::CsiAttachment> copy_attachments(const Context& context, const JobKey& volume) {
+    std::vector<schema::CsiAttachment> copies;
+    for (const auto& one : attachments_of(context.tables(), volume)) copies.push_back(*one);
+    return copies;
+}
+
+Result<void> put_csi_volume(Context& context, const schema::CsiOperation& operation) {
+    auto volume = std::make_shared<schema::CsiVolume>(operation.request().volume());
+    const schema::CsiResult& result = operation.result();
+    for (const schema::CsiExternalVolume& external : result.volumes()) {
+        volume->set_capacity(external.capacity_bytes());
+        if (operation.request().kind() != schema::CsiRequest::CREATE) continue;
+        volume->set_external_id(external.external_id());
+        *volume->mutable_context() = external.volume_context();
+        *volume->mutable_topologies() = result.topologies();
+    }
+    if (result.needs_node_expansion()) volume->set_node_expansion_bytes(volume->capacity());
+    if (volume->uid().empty()) {
+        volume->set_uid(operation.id());
+        volume->set_create_index(context.index());
+        volume->set_create_time(context.wall_ns);
+    }
+    if (!find_namespace(context.tables(), volume->namespace_()))
+        return fail(Errc::conflict, "the volume's namespace was deleted meanwhile");
+    if (auto unique = check_external_id(borrowed_view(context.tables()), *volume); !unique)
+        return unique;
+    volume->set_modify_index(context.index());
+    volume->set_modify_time(context.wall_ns);
+    for (const auto& attachment : copy_attachments(context, CsiVolumes::key(*volume))) {
+        wake_csi_node(context, attachment.node_id());
+        wake_csi_node(context, attachment.controller_id());
+    }
+    context.write.put<CsiVolumes>(std::move(volume));
+    return {};
+}
+
+void erase_csi_volume(Context& context, const JobKey& key) {
+    for (schema::CsiAttachment& attachment : copy_attachments(context, key)) {
+        attachment.clear_claims();
+        attachment.clear_state();
+        put_attachment(context, std::move(attachment));
+    }
+    context.write.erase<CsiVolumes>(key);
+}
+
+Result<void> commit_csi_operation(Context& context, const schema::CsiOperation& operation) {
+    const schema::CsiRequest& request = operation.request();
+    switch (request.kind()) {
+        case schema::CsiRequest::CREATE:
+        case schema::CsiRequest::REGISTER:
+        case schema::CsiRequest::EXPAND:
+            return put_csi_volume(context, operation);
+        case schema::CsiRequest::DELETE:
+        case schema::CsiRequest::DEREGISTER:
+            erase_csi_volume(context, CsiVolumes::key(request.volume()));
+            return {};
+        case schema::CsiRequest::DETACH:
+            detach_by_force(context, request.volume(), to_uuid(request.node_id()));
+            return {};
+        default:
+            return {};
+    }
+}
+
+}  // namespace
+
+// The provider may hold an attachment that the state lacks, for example after a snapshot was
+// restored.
+void detach_by_force(Context& context, const schema::CsiVolume& volume, const Uuid& node) {
+    const auto stored =
+        borrowed_view(context.tables()).find<CsiAttachments>({CsiVolumes::key(volume), node});
+    schema::CsiAttachment attachment = stored ? *stored : schema::CsiAttachment{};
+    if (attachment.state() == schema::CsiAttachment::DETACHED) {
+        const schema::CsiInfo* const plugin =
+            healthy_plugin(context.tables(), node, volume.plugin_id(), CsiRole::node);
+        if (plugin == nullptr || !volume.needs_attach()) return;
+        attachment.set_namespace_(volume.namespace_());
+        attachment.set_volume_id(volume.id());
+        attachment.set_node_id(node.raw());
+        attachment.set_external_node_id(plugin->node_info().id());
+        attachment.set_needs_attach(true);
+    }
+    revoke_claims(attachment);
+    put_attachment(context, std::move(attachment));
+}
+
+Result<void> start_csi_operation(Context& context, schema::CsiOperation operation) {
+    if (auto checked = check_id("an operation", operation.id()); !checked) return checked;
+    const auto controller =
+        admit_csi_request(borrowed_view(context.tables()), *operation.mutable_request());
+    if (!controller) return tl::unexpected{controller.error()};
+    if (!controller->empty() && csi_operations(context, false).size() >= csi_operations_max)
+        return fail(Errc::conflict, std::to_string(csi_operations_max) +
+                                        " requests are waiting for CSI plugins; try again later");
+    prune_csi_results(context);
+    operation.set_controller_id(*controller);
+    controller->empty() ? finish_csi_operation(context, std::move(operation), {})
+                        : put_csi_operation(context, std::move(operation));
+    return {};
+}
+
+void finish_csi_operation(Context& context, schema::CsiOperation operation,
+                          const schema::CsiResult& result) {
+    *operation.mutable_result() = result;
+    if (result.error().empty()) {
+        if (const auto done = commit_csi_operation(context, operation); !done)
+            operation.mutable_result()->set_error(done.error().message);
+    }
+    schema::CsiVolume& volume = *operation.mutable_request()->mutable_volume();
+    context.touch_csi({CsiVolumes::key(volume), to_uuid(operation.request().node_id())});
+    volume = schema::without_secrets(volume);
+    wake_csi_node(context, operation.controller_id());
+    operation.clear_controller_id();
+    put_csi_operation(context, std::move(operation));
+}
+
+// While no controller is healthy, an operation stays with a node whose plugin may only be
+// restarting. That node gives it up after a while.
+void reassign_csi_operations(Context& context, const Uuid& node) {
+    const Tables& tables = context.tables();
+    for (const CsiOperations::Pointer& stored : csi_operations(context, false)) {
+        const schema::CsiVolume& volume = stored->request().volume();
+        if (stored->controller_id() != node.raw() ||
+            healthy_plugin(tables, node, volume.plugin_id(), CsiRole::controller) != nullptr)
+            continue;
+        schema::CsiOperation operation = *stored;
+        operation.set_controller_id(choose_controller(tables, volume).node_id);
+        if (!operation.controller_id().empty()) {
+            put_csi_operation(context, std::move(operation));
+        } else if (!serves_csi(tables, node)) {
+            schema::CsiResult result;
+            result.set_error(
+                "the node of the controller plugin is down, and the outcome is unknown; send the "
+                "request again");
+            finish_csi_operation(context, std::move(operation), result);
+        }
+    }
+}
+
+}  // namespace drover::state

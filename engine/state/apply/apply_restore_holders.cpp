@@ -1,0 +1,137 @@
+// Carries the evidence of holding.hpp across a restore. The tables before the restore know what
+// runs on their nodes. Servers that were rebuilt know nothing, and must hear from every node.
+#include <algorithm>
+
+#include "engine/base/sometimes.hpp"
+#include "engine/schema/objects/disconnect.hpp"
+#include "engine/state/apply/apply_csi.hpp"
+#include "engine/state/rules/holding.hpp"
+
+namespace drover::state {
+namespace {
+
+class UnconfirmedNodeSet {
+public:
+    // A node may not have confirmed an earlier restore yet.
+    explicit UnconfirmedNodeSet(const Tables& before) {
+        for (const auto& row : before.of<UnconfirmedNodes>().all()) {
+            Entry& entry = entries_[to_uuid(row->id())] = {*row};
+            for (const auto& job : row->jobs()) entry.jobs.insert({job.namespace_(), job.id()});
+        }
+    }
+
+    void add_dropped_allocations(const Tables& before, const Tables& snapshot) {
+        for (const AllocationPtr& row : before.of<Allocations>().all()) {
+            if (!may_still_run(before, *row)) continue;
+            const AllocationPtr* const kept = snapshot.of<Allocations>().find(row->id);
+            if (kept != nullptr && may_still_run(snapshot, **kept)) continue;
+            SOMETIMES("state.restore_drops_holder");
+            add(row->node_id, row->body.node_name(), time_to_stop_alone(*row).value_or(Duration{}))
+                .jobs.insert(job_of(*row));
+        }
+    }
+
+    void add_unknown_nodes(const Tables& before, const Tables& snapshot) {
+        Duration longest{};
+        for (const auto& job : snapshot.of<JobVersions>().all()) {
+            for (const schema::TaskGroup& group : job->task_groups())
+                longest = std::max(longest, schema::time_to_stop_alone(group).value_or(Duration{}));
+        }
+        const bool has_volumes = !snapshot.of<CsiVolumes>().empty();
+        if (longest == Duration{} && !has_volumes) return;
+        for (const auto& node : snapshot.of<Nodes>().all()) {
+            if (before.of<Nodes>().contains(to_uuid(node->id()))) continue;
+            schema::UnconfirmedNode& row = add(to_uuid(node->id()), node->name(), longest).row;
+            row.set_may_run_any_job(true);
+            if (has_volumes) row.set_may_hold_any_volume(true);
+        }
+    }
+
+    void store(Context& context) {
+        for (auto& [id, entry] : entries_) {
+            auto row = std::make_shared<schema::UnconfirmedNode>(std::move(entry.row));
+            row->set_restore_index(context.index());
+            row->clear_jobs();
+            for (const JobKey& key : entry.jobs) {
+                schema::UnconfirmedNode::Job& job = *row->add_jobs();
+                job.set_namespace_(key.namespace_);
+                job.set_id(key.id);
+            }
+            context.write.put<UnconfirmedNodes>(std::move(row));
+        }
+    }
+
+private:
+    struct Entry {
+        schema::UnconfirmedNode row{};
+        std::set<JobKey> jobs{};
+    };
+
+    Entry& add(const Uuid& node, std::string_view name, Duration stop_wait) {
+        Entry& entry = entries_[node];
+        entry.row.set_id(node.raw());
+        entry.row.set_name(std::string{name});
+        entry.row.set_stop_wait(std::max<std::int64_t>(entry.row.stop_wait(), stop_wait.count()));
+        return entry;
+    }
+
+    std::map<Uuid, Entry> entries_;
+};
+
+// The snapshot may want an allocation to run that has ended since. Its node may start it again.
+schema::CsiAttachment with_revived_claims(const Context& context,
+                                          schema::CsiAttachment attachment) {
+    if (attachment.fence() != schema::CsiAttachment::NO_FENCE) return attachment;
+    for (schema::CsiClaim& claim : *attachment.mutable_claims()) {
+        const AllocationPtr row = context.allocation(to_uuid(claim.alloc_id()));
+        if (claim.state() != schema::CsiClaim::ENDING || !row || row->terminal()) continue;
+        claim.set_state(schema::CsiClaim::GRANTED);
+        claim.clear_waits_for();
+    }
+    return attachment;
+}
+
+// Where a volume is attached is a fact of the provider, so the snapshot's attachments are outdated.
+// Its allocations queue up behind today's claims, which end as their nodes unmount the volume.
+void keep_attachments(Context& context, const Tables& before, const Tables& snapshot,
+                      const JobKey& volume) {
+    for (const auto& old : attachments_of(snapshot, volume)) {
+        context.write.erase<CsiAttachments>(CsiAttachments::key(*old));
+        wake_csi_node(context, old->node_id());
+    }
+    for (const auto& current : attachments_of(before, volume)) {
+        put_attachment(context, with_revived_claims(context, *current));
+        context.touch_csi(CsiAttachments::key(*current));
+    }
+    for (const auto& old : attachments_of(snapshot, volume)) {
+        for (const schema::CsiClaim& claim : old->claims()) {
+            const AllocationPtr row = context.allocation(to_uuid(claim.alloc_id()));
+            if (row && !row->terminal())
+                add_csi_claims(context, row->body.unpack(), old->node_id());
+        }
+    }
+}
+
+bool share_a_server(const Tables& one, const Tables& other) {
+    for (const auto& server : one.of<Servers>().all()) {
+        if (other.of<Servers>().contains(server->raft_id())) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+void keep_holders(Context& context, const Tables& before, const Tables& snapshot) {
+    UnconfirmedNodeSet nodes{before};
+    nodes.add_dropped_allocations(before, snapshot);
+    if (!share_a_server(before, snapshot)) nodes.add_unknown_nodes(before, snapshot);
+    nodes.store(context);
+    for (const auto& volume : snapshot.of<CsiVolumes>().all()) {
+        const JobKey key = CsiVolumes::key(*volume);
+        const auto* const current = before.of<CsiVolumes>().find(key);
+        if (current != nullptr && (*current)->uid() == volume->uid())
+            keep_attachments(context, before, snapshot, key);
+    }
+}
+
+}  // namespace drover::state

@@ -1,0 +1,88 @@
+// The reads that other regions make: changed global objects, and the progress of rollouts.
+#include <array>
+
+#include "engine/state/query/read.hpp"
+#include "engine/state/rules/global_rows.hpp"
+#include "engine/state/rules/rollouts.hpp"
+
+namespace drover::state {
+namespace {
+
+using RegionRollout = schema::RegionRollout;
+
+void read_replication(const ReadContext& context) {
+    const StateView& view = context.view;
+    schema::ReplicationUpdate& update = *context.response.mutable_replication();
+    if (const schema::Region* const region = region_row(view.tables()))
+        *update.mutable_region() = *region;
+    update.set_position(view.applied_index());
+    // A restored row differs from the replica's although its index is old. Every restore touches
+    // the table of restoration pieces.
+    std::uint64_t since = context.query.min_index();
+    if (since > view.applied_index() || view.table_index(Table::restoration_pieces) > since)
+        since = 0;
+    for_each_global_kind([&]<class Kind>(Kind, auto, auto add) {
+        // Names are always listed, because a replica deletes one only when nothing there uses it.
+        if (!is_name_table(Kind::table) &&
+            (context.query.replication().without_acl() || view.table_index(Kind::table) <= since))
+            return;
+        schema::TableKeys& present = *update.add_present();
+        present.set_table(static_cast<std::uint32_t>(Kind::table));
+        for (const auto& row : view.tables().of<Kind>().all()) {
+            if (!is_global_row(*row)) continue;
+            present.add_keys(key_bytes(Kind::key(*row)));
+            if (row->modify_index() > since) *(update.mutable_rows()->*add)() = *row;
+        }
+    });
+}
+
+std::vector<WatchKey> wakes_of_replication(const ReadRequest&) {
+    std::vector<WatchKey> keys{watch_any(Table::region)};
+    for_each_global_kind([&](auto kind, auto, auto) { keys.push_back(watch_any(kind.table)); });
+    return keys;
+}
+
+IndexSource index_of_replication(const StateView& view, const ReadRequest& request) {
+    std::uint64_t index = 0;
+    for (const WatchKey& key : wakes_of_replication(request))
+        index = std::max(index, view.table_index(key.table));
+    return {index};
+}
+
+RegionRollout::State rollout_state_of(const std::string& deployment_status) {
+    if (deployment_status == "pending") return RegionRollout::PENDING;
+    if (deployment_status == "blocked") return RegionRollout::DONE;
+    if (deployment_status == "successful") return RegionRollout::SUCCESSFUL;
+    if (deployment_status == "failed") return RegionRollout::FAILED;
+    return deployment_status == "cancelled" ? RegionRollout::CANCELLED : RegionRollout::RUNNING;
+}
+
+RegionRollout::State rollout_state(const StateView& view, const RegionRollout& rollout) {
+    const JobKey key{rollout.namespace_(), rollout.job_id()};
+    for (const DeploymentPtr& deployment : view.deployments_of(key)) {
+        if (deployment->rollout_id() == rollout.rollout_id())
+            return rollout_state_of(deployment->status());
+    }
+    const JobPtr job = view.job(key);
+    if (!job || job->version() < rollout.version()) return RegionRollout::ABSENT;
+    if (!is_coordinated(*job) || job->multiregion().rollout().id() != rollout.rollout_id())
+        return RegionRollout::CANCELLED;
+    return needs_multiregion_deployment(*job) ? RegionRollout::PENDING : RegionRollout::DONE;
+}
+
+void read_rollouts(const ReadContext& context) {
+    schema::RegionRollouts& all = *context.response.mutable_rollouts() = context.query.rollouts();
+    for (RegionRollout& one : *all.mutable_rollouts())
+        one.set_state(rollout_state(context.view, one));
+}
+
+constexpr std::array region_read_table{
+    Read{Query::kReplication, read_replication, index_of_replication, wakes_of_replication},
+    Read{Query::kRollouts, read_rollouts, index_of_all<Table::deployments>,
+         any_of<Table::deployments>}};
+
+}  // namespace
+
+std::span<const Read> region_reads() { return region_read_table; }
+
+}  // namespace drover::state

@@ -1,0 +1,54 @@
+// See budget_waits.hpp.
+#include "engine/state/rules/budget_waits.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/deployment.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/state/rules/disruption_budget.hpp"
+#include "engine/state/rules/group_index.hpp"
+#include "engine/state/view.hpp"
+
+namespace drover::state {
+
+UpdateWaits update_waits(const StateView& view, const JobPtr& job,
+                         const schema::Deployment& deployment) {
+    if (deployment.status() != "running" || deployment.job_version() != job->version()) return {};
+    std::map<std::string_view, std::vector<const AllocationRow*>> outdated;
+    std::uint64_t changed_at = 0;
+    for (const AllocationPtr& row : view.allocations_of(key_of(*job))) {
+        changed_at = std::max(changed_at, row->body.modify_index());
+        if (!row->terminal() && row->client_status != ClientStatus::unknown &&
+            row->body.job_version() != job->version())
+            outdated[row->body.task_group()].push_back(row.get());
+    }
+    // The canaries of a service stop nothing.
+    std::erase_if(outdated, [&](const auto& one) {
+        const auto* const group = row_of_group(deployment.task_groups(), one.first);
+        return job->type() == "service" && group != nullptr && group->desired_canaries() > 0 &&
+               !group->promoted();
+    });
+    if (outdated.empty()) return {};
+    const DisruptionBudget budget{view, job, Disruption::update};
+    UpdateWaits waits;
+    for (const AllocationPtr& row : view.allocations_of(key_of(*job))) {
+        waits.use.first = std::max(waits.use.first, row->body.alloc_modify_index());
+        if (!row->terminal()) waits.use.second += 1 + budget.cost(*row);
+    }
+    for (const auto& [group, rows] : outdated) {
+        if (std::ranges::any_of(rows, [&](const auto* row) { return budget.allows(*row); })) {
+            waits.allowed_at = changed_at;
+            continue;
+        }
+        const AllocationPtr user = budget.user(group);
+        const bool is_own_step = user->body.deployment_id() == deployment.id() &&
+                                 !user->body.deployment_status().healthy();
+        if (!is_own_step) waits.users.push_back(user);
+    }
+    return waits;
+}
+
+}  // namespace drover::state

@@ -1,0 +1,186 @@
+// See disruption_budget.hpp.
+#include "engine/state/rules/disruption_budget.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/state/rules/catalog.hpp"
+#include "engine/state/rules/group_index.hpp"
+#include "engine/state/view.hpp"
+
+namespace drover::state {
+namespace {
+
+enum class CheckResults : std::uint8_t { none, passing, failing };
+
+// Such a check may fail on a healthy instance, for example on a standby.
+bool has_readiness_check(const schema::TaskGroup& group) {
+    const auto in_services = [](const auto& owner) {
+        return std::ranges::any_of(owner.services(), [](const schema::Service& service) {
+            return std::ranges::any_of(
+                service.checks(), [](const auto& check) { return check.on_update() == "ignore"; });
+        });
+    };
+    return in_services(group) || std::ranges::any_of(group.tasks(), in_services);
+}
+
+CheckResults check_results(const StateView& view, const AllocationRow& row,
+                           const schema::TaskGroup& group) {
+    using schema::ServiceRegistration;
+    CheckResults results = CheckResults::none;
+    for (const auto& one : instances_of(view.tables(), row.id)) {
+        if (one->health() == ServiceRegistration::PENDING ||
+            one->health() == ServiceRegistration::FAILING)
+            return has_readiness_check(group) ? CheckResults::none : CheckResults::failing;
+        results = CheckResults::passing;
+    }
+    return results;
+}
+
+}  // namespace
+
+std::int64_t disruption_limit(const schema::TaskGroup& group, Disruption kind) {
+    if (kind == Disruption::drain) return group.migrate().max_parallel();
+    if (group.update().max_parallel() > 0) return group.update().max_parallel();
+    return kind == Disruption::restart ? 1 : std::numeric_limits<std::int64_t>::max();
+}
+
+bool holds_restart_slot(const AllocationRow& row) {
+    return row.body.restart_wish() != 0 && row.body.restart_wish() == row.body.restart_granted();
+}
+
+DisruptionBudget::DisruptionBudget(const StateView& view, JobPtr job, Disruption kind,
+                                   const std::set<Uuid>& stopped)
+    : job_{std::move(job)}, kind_{kind}, is_system_{job_->type() == "system"} {
+    // At feature level 1, a system job has no deployments, and only its stagger paces an update.
+    if (is_system_ ? view.feature_level() < 2 : job_->type() != "service") return;
+    std::map<InstanceId, AllocationPtr> ended;  // the newest one of each instance
+    for (const AllocationPtr& row : view.allocations_of(key_of(*job_))) {
+        if (row->body.job_create_index() != job_->create_index()) continue;
+        if (row->terminal() || stopped.contains(row->id)) {
+            if (!row->body.next_allocation().empty() || is_extra(*row)) continue;
+            AllocationPtr& newest = ended[id_of(*row)];
+            if (!newest || newest->body.create_index() < row->body.create_index()) newest = row;
+        } else if (row->client_status != ClientStatus::unknown) {
+            // A healthy canary counts, because a promotion can put it in service at any moment.
+            if (!is_extra(*row) || row->body.deployment_status().healthy())
+                lower(row, availability_of(view, *row));
+        }
+    }
+    for (const auto& [id, row] : ended) {
+        if (leaves_gap(*row, row->server_terminal() || stopped.contains(row->id))) add_gap(row);
+    }
+}
+
+DisruptionBudget::Availability DisruptionBudget::availability_of(const StateView& view,
+                                                                 const AllocationRow& row) {
+    if (holds_restart_slot(row) || row.body.desired_transition().migrate())
+        return Availability::down;
+    const schema::AllocDeploymentStatus health = row.body.deployment_status();
+    if (health.healthy()) return Availability::serving;
+    const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
+    if (row.client_status != ClientStatus::running || group == nullptr) return Availability::down;
+    const CheckResults checks = check_results(view, row, *group);
+    if (checks == CheckResults::failing) return Availability::down;
+    const bool is_deployed = !row.body.deployment_id().empty();
+    // A node never withdraws the verdict "unhealthy", so only the checks can show a recovery.
+    if (health.has_healthy())
+        return is_deployed && checks == CheckResults::none ? Availability::unproven
+                                                           : Availability::serving;
+    const bool awaits_verdict =
+        is_deployed ? group->has_update() && group->update().health_check() != "manual"
+                    : group->has_migrate();
+    return awaits_verdict ? Availability::unproven : Availability::serving;
+}
+
+// The canary of a service runs beside the allocation with the same name.
+bool DisruptionBudget::is_extra(const AllocationRow& row) const {
+    return !is_system_ && row.body.deployment_status().canary();
+}
+
+// Whether a disruption has ended the allocation, which has no replacement.
+bool DisruptionBudget::leaves_gap(const AllocationRow& row, bool is_stopped) const {
+    if (row.body.desired_transition().migrate()) return !is_system_;
+    if (is_stopped || row.client_status != ClientStatus::failed) return false;
+    // The failures of an earlier version must not hold up the version that may repair them.
+    if (kind_ == Disruption::update && row.body.job_version() != job_->version()) return false;
+    if (holds_restart_slot(row)) return true;
+    return !row.body.previous_allocation().empty() && !row.body.deployment_status().healthy() &&
+           (!is_system_ || !row.body.deployment_id().empty());
+}
+
+void DisruptionBudget::add_gap(const AllocationPtr& row) {
+    const schema::TaskGroup* const spec = indexed_group(job_, row->body.task_group());
+    if (spec == nullptr || find(*row) != nullptr) return;
+    const auto group = groups_.find(spec->name());
+    const bool is_complete =
+        !is_system_ && group != groups_.end() &&
+        std::ssize(group->second.instances) - group->second.canaries >= spec->count();
+    if (!is_complete) lower(row, Availability::down);
+}
+
+DisruptionBudget::InstanceId DisruptionBudget::id_of(const AllocationRow& row) const {
+    return {row.body.name(), is_system_ ? row.node_id : Uuid{}, is_extra(row)};
+}
+
+const DisruptionBudget::Instance* DisruptionBudget::find(const AllocationRow& row) const {
+    const auto group = groups_.find(row.body.task_group());
+    if (group == groups_.end()) return nullptr;
+    const auto instance = group->second.instances.find(id_of(row));
+    return instance == group->second.instances.end() ? nullptr : &instance->second;
+}
+
+// Of two allocations with the same name either may be kept, so the less available one counts.
+void DisruptionBudget::lower(const AllocationPtr& row, Availability to) {
+    Group& group = groups_[row->body.task_group()];
+    const auto [at, is_new] = group.instances.try_emplace(id_of(*row), Instance{row});
+    if (is_new && std::get<bool>(at->first)) ++group.canaries;
+    Availability& availability = at->second.availability;
+    if (availability <= to) return;
+    if (availability == Availability::unproven) --group.unproven;
+    if (group.down == 0) group.user = row;
+    ++(to == Availability::down ? group.down : group.unproven);
+    availability = to;
+}
+
+bool DisruptionBudget::allows(const AllocationRow& row) const {
+    const Instance* const instance = find(row);
+    if (instance == nullptr || instance->availability == Availability::down) return true;
+    const schema::TaskGroup* const spec = indexed_group(job_, row.body.task_group());
+    if (spec == nullptr) return true;
+    const Group& group = groups_.at(spec->name());
+    // Unproven instances do not wait for each other, because none of them may ever be healthy.
+    const bool serves = instance->availability == Availability::serving;
+    return group.down + (serves ? group.unproven : 0) < disruption_limit(*spec, kind_);
+}
+
+bool DisruptionBudget::take(const AllocationPtr& row) {
+    if (!allows(*row)) return false;
+    force(row);
+    return true;
+}
+
+void DisruptionBudget::force(const AllocationPtr& row) {
+    if (job_ && (!is_extra(*row) || find(*row) != nullptr)) lower(row, Availability::down);
+}
+
+int DisruptionBudget::cost(const AllocationRow& row) const {
+    const Instance* const instance = find(row);
+    return instance == nullptr ? 0 : static_cast<int>(instance->availability);
+}
+
+void DisruptionBudget::sort(std::vector<AllocationPtr>& rows) const {
+    const auto rest =
+        std::ranges::stable_partition(rows, [this](const auto& row) { return cost(*row) == 0; });
+    std::ranges::stable_partition(rest, [this](const auto& row) { return cost(*row) == 1; });
+}
+
+AllocationPtr DisruptionBudget::user(std::string_view group) const {
+    const auto found = groups_.find(group);
+    return found == groups_.end() ? nullptr : found->second.user;
+}
+
+}  // namespace drover::state

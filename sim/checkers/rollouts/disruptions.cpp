@@ -1,0 +1,173 @@
+// See disruptions.hpp.
+#include "sim/checkers/rollouts/disruptions.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/evaluation.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/node.pb.h"
+#include "engine/state/features.hpp"
+#include "sim/checkers/placement/stored_job.hpp"
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+std::string instance_name(const state::AllocationRow& row) {
+    std::string name{row.body.name()};
+    return runs_on_every_node(*row.job) ? name + " on " + row.node_id.text() : name;
+}
+
+bool is_told_to_restart(const state::AllocationRow& row) {
+    return row.body.restart_granted() != 0 && row.body.restart_granted() == row.body.restart_wish();
+}
+
+bool is_told_to_leave(const state::AllocationRow& row) {
+    return row.body.desired_transition().migrate();
+}
+
+class GroupDisruptions {
+public:
+    GroupDisruptions(World& world, const JobChange& change, const schema::TaskGroup& group)
+        : world_{world}, change_{change}, group_{group} {}
+
+    void add(const state::AllocationRow& before, const state::AllocationRow& after) {
+        if (is_out(before) && is_out(after)) {
+            const auto follows = [&](const auto& row) {
+                return row->body.name() == after.body.name() &&
+                       row->body.create_index() > after.body.create_index();
+            };
+            if (!after.terminal()) {
+                out_.insert(instance_name(after));
+            } else if (std::ranges::none_of(change_.after.rows, follows)) {
+                unreplaced_.insert(instance_name(after));
+            }
+            return;
+        }
+        if (before.terminal() || before.client_status != state::ClientStatus::running ||
+            after.client_status != state::ClientStatus::running || is_out(before) ||
+            !before.body.deployment_status().healthy() ||
+            !after.body.deployment_status().healthy() || !serves(after))
+            return;
+        const auto limit = limit_of_order(after);
+        if (!limit || std::ranges::count_if(change_.before.rows, [&](const auto& row) {
+                          return !row->terminal() && row->body.name() == after.body.name() &&
+                                 (!runs_on_every_node(*row->job) || row->node_id == after.node_id);
+                      }) > 1)
+            return;
+        limit_ = std::max(limit_, *limit);
+        out_.insert(stopped_ = instance_name(after));
+    }
+
+    void judge() {
+        if (stopped_.empty()) return;
+        std::set<std::string> names;
+        for (const JobSnapshot* const snapshot : {&change_.before, &change_.after}) {
+            for (const auto& row : snapshot->rows) {
+                if (!row->terminal() && row->body.task_group() == group_.name())
+                    names.insert(instance_name(*row));
+            }
+        }
+        for (const std::string& name : unreplaced_) {
+            if (std::ssize(names) < group_.count() && names.insert(name).second) out_.insert(name);
+        }
+        if (std::ssize(out_) <= limit_) return;
+        std::string text = stopped_ + " is stopped although max_parallel is " +
+                           std::to_string(limit_) + ", and these are out of service:";
+        out_.erase(stopped_);
+        for (const std::string& name : out_) text += " " + name;
+        world_.fail("disruption-budget", text);
+    }
+
+private:
+    [[nodiscard]] bool serves(const state::AllocationRow& row) const {
+        return change_.view.node(row.node_id) &&
+               world_.node_with_id(row.node_id).answers(row.id, world_.now());
+    }
+
+    // The allocation has an order to go down, or is a replacement that has not come up yet.
+    [[nodiscard]] bool is_out(const state::AllocationRow& row) const {
+        if (row.terminal())
+            return is_told_to_leave(row) && row.body.next_allocation().empty() &&
+                   !runs_on_every_node(*row.job);
+        if (row.client_status == state::ClientStatus::unknown) return false;
+        if (is_told_to_leave(row) || is_told_to_restart(row)) return true;
+        if (row.body.previous_allocation().empty() || row.body.deployment_status().has_healthy() ||
+            serves(row))
+            return false;
+        // Where no node judges health, the servers know only that the tasks have started.
+        const bool is_judged =
+            row.body.deployment_id().empty()
+                ? !runs_on_every_node(*row.job)
+                : group_named(*row.job, group_.name())->update().health_check() == "checks";
+        return is_judged || row.client_status == state::ClientStatus::pending;
+    }
+
+    // Returns no limit if the allocation has no order, or one that need not respect the budget.
+    [[nodiscard]] std::optional<std::int32_t> limit_of_order(
+        const state::AllocationRow& row) const {
+        const std::int32_t parallel = group_.update().max_parallel();
+        if (is_told_to_leave(row)) {
+            if (is_drained_before_deadline(row)) return group_.migrate().max_parallel();
+        } else if (is_told_to_restart(row)) {
+            if (change_.level >= state::holders_level) return std::max(parallel, 1);
+        } else if (row.server_terminal() && parallel > 0 && !row.body.next_allocation().empty() &&
+                   row.body.unpack().desired_description().starts_with("alloc is being updated")) {
+            return parallel;
+        }
+        return std::nullopt;
+    }
+
+    [[nodiscard]] bool is_drained_before_deadline(const state::AllocationRow& row) const {
+        const state::NodePtr node = change_.view.node(row.node_id);
+        // System jobs and CSI plugins leave last, all at once.
+        if (runs_on_every_node(*row.job) ||
+            std::ranges::any_of(group_.tasks(), &schema::Task::has_csi_plugin_config) ||
+            !node->has_drain_strategy() || node->modify_index() > row.body.alloc_modify_index())
+            return false;
+        const std::int64_t deadline = node->drain_strategy().force_deadline();
+        for (const auto& one : change_.view.evaluations_of(state::job_of(row))) {
+            if (one->create_index() != row.body.alloc_modify_index() ||
+                one->triggered_by() != "node-drain")
+                continue;
+            if (deadline == 0) return true;
+            // A leader replaces a deadline that a wrong clock has put over a minute ahead.
+            const Duration left{deadline - one->create_time()};
+            const auto is_exact = [&](const ServerProcess& server) {
+                return world_.hardware[server.number()].clock.is_exact();
+            };
+            return left > Duration{} && (left < std::chrono::minutes{1} ||
+                                         std::ranges::all_of(world_.servers, is_exact));
+        }
+        return false;
+    }
+
+    World& world_;
+    const JobChange& change_;
+    const schema::TaskGroup& group_;
+    std::set<std::string> out_, unreplaced_;
+    std::string stopped_;   // one of the instances that this change tells to stop
+    std::int32_t limit_{};  // the highest limit of these orders
+};
+
+}  // namespace
+
+void check_disruptions(World& world, const JobChange& change) {
+    for (const schema::TaskGroup& group : change.after.job->task_groups()) {
+        GroupDisruptions disruptions{world, change, group};
+        for (const state::AllocationPtr& row : change.after.rows) {
+            const auto* const before =
+                row->body.task_group() == group.name() ? change.before.find(row->id) : nullptr;
+            if (before != nullptr &&
+                (runs_on_every_node(*row->job) || !before->body.deployment_status().canary()))
+                disruptions.add(*before, *row);
+        }
+        disruptions.judge();
+    }
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,80 @@
+// The part of NodeProcess that starts from an imported state. The machine gets the records and the
+// running tasks that an agent finds after a restart.
+#include "engine/client/records/records.hpp"
+#include "engine/client/records/shared_job.hpp"
+#include "engine/schema/node.pb.h"
+#include "engine/state/rules/group_index.hpp"
+#include "sim/cluster/nodes/node_process.hpp"
+#include "sim/cluster/world.hpp"
+#include "sim/import/imported_state.hpp"
+#include "sim/scenario/task_environment.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr Duration remaining_run_time = std::chrono::seconds{2};
+
+bool ends_by_itself(const state::AllocationRow& row, const std::string& name) {
+    const auto& tasks = state::indexed_group(row.job, row.body.task_group())->tasks();
+    const auto task = std::ranges::find(tasks, name, &schema::Task::name);
+    return task != tasks.end() && !variable_of(*task, "SIM_RUN_FOR_NS").empty();
+}
+
+}  // namespace
+
+void NodeProcess::import_allocations(World& world, ImportedJobs& jobs) {
+    namespace records = client::records;
+    const state::StateView& view = world.scenario.cluster.state->view;
+    lost_ = is_unreachable(*view.node(id_));
+    if (lost_) return;
+    schema::ClientAgentRecord agent;
+    agent.set_format(records::format);
+    agent.set_node_id(id_.raw());
+    agent.set_last_contact_ns(world.wall().value());
+    durable_[records::agent_key()] = std::make_shared<const std::string>(agent.SerializeAsString());
+    for (const state::AllocationPtr& row : view.allocations_on(id_)) {
+        if (row->client_terminal()) continue;
+        schema::Allocation allocation = row->body.unpack();
+        if (std::ranges::count(allocation.task_states(), "running", &schema::TaskState::state) == 0)
+            continue;  // the agent receives it as a new allocation
+        client::SharedJobPtr& job = jobs[row->job.get()];
+        if (!job) job = std::make_shared<const client::SharedJob>(*row->job);
+        durable_[records::job_key(job->name())] = job->bytes();
+        durable_[records::job_name_key(row->id)] = std::make_shared<const std::string>(job->name());
+        for (const schema::TaskState& task : allocation.task_states())
+            import_task(world, *row, task);
+        allocation.clear_task_states();
+        schema::ClientAllocationRecord record;
+        record.set_directory_built(true);
+        durable_[records::allocation_key(row->id)] =
+            records::with_allocation(allocation, record).bytes;
+        directories_.insert(row->id);
+        has_run_.insert(row->id);
+    }
+}
+
+void NodeProcess::import_task(World& world, const state::AllocationRow& row,
+                              const schema::TaskState& task) {
+    schema::ClientTaskRecord record;
+    if (task.state() == "dead") record.set_stage(schema::ClientTaskRecord::ENDED);
+    if (task.state() == "running") {
+        record.set_stage(schema::ClientTaskRecord::STARTED);
+        record.set_attempt(1);
+        record.set_handle_attempt(1);
+        record.set_driver("imported");
+        const client::TaskKey key{row.id, task.task(), 1};
+        if (ends_by_itself(row, key.task)) {
+            world.after(remaining_run_time,
+                        [node = number_, key, process = next_task_](World& later) {
+                            later.nodes[node].task_ends(later, key, process, {});
+                        });
+        }
+        tasks_[key] = Task{row.job->id(), true, {}, next_task_++};
+        ++running_;
+        world.census.add_tasks(row.job->id(), 1);
+    }
+    durable_[client::records::task_key(row.id, task.task())] =
+        client::records::with_state(task, record).bytes;
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,181 @@
+// See job_file.hpp.
+#include "sim/scenario/reader/job_file.hpp"
+
+#include "engine/base/quoted.hpp"
+#include "engine/schema/objects/disconnect.hpp"
+#include "engine/schema/objects/services.hpp"
+#include "sim/scenario/reader/job_source.hpp"
+#include "sim/scenario/reader/vault_reader.hpp"
+#include "sim/scenario/scalars.hpp"
+#include "sim/scenario/suggestion.hpp"
+#include "sim/scenario/task_environment.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr Duration default_run_time = std::chrono::seconds{2};
+constexpr Duration task_time_max = std::chrono::hours{24 * 365};
+
+using Tasks = std::vector<schema::Task*>;
+
+Tasks tasks_in(schema::Job& job) {
+    Tasks tasks;
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
+        for (schema::Task& task : *group.mutable_tasks()) tasks.push_back(&task);
+    }
+    return tasks;
+}
+
+// Batch tasks and lifecycle hooks end by themselves. Services and sidecars run until stopped.
+void set_default_behaviour(schema::Job& job) {
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
+        for (schema::Task& task : *group.mutable_tasks()) {
+            const bool ends = task.has_lifecycle() ? !task.lifecycle().sidecar() ||
+                                                         task.lifecycle().hook() == "poststop"
+                                                   : job.type().ends_with("batch");
+            if (ends) set_variable(task, "SIM_RUN_FOR_NS", default_run_time.count());
+            if (group.ephemeral_disk().migrate()) set_variable(task, "SIM_KEEPS_DATA", 1);
+            if (!group.networks().empty() && group.networks(0).mode() == "bridge")
+                set_variable(task, "SIM_BRIDGE", 1);
+        }
+    }
+}
+
+void read_behaviour(Section& section, const Tasks& tasks) {
+    for (const auto& [key, variable] : {std::pair{"run_for", "SIM_RUN_FOR_NS"},
+                                        {"ready_after", "SIM_READY_AFTER_NS"},
+                                        {"hangs_after", "SIM_HANGS_AFTER_NS"}}) {
+        const auto time = timer(section, key, task_time_max);
+        if (!time) continue;
+        for (schema::Task* const task : tasks) set_variable(*task, variable, time->count());
+    }
+    const auto code = section.number("exit_code", 0, 255);
+    if (!code) return;
+    for (schema::Task* const task : tasks) {
+        if (variable_of(*task, "SIM_RUN_FOR_NS").empty())
+            section.refuse("exit_code",
+                           "task " + drover::quoted(task->name()) + " never exits; set run_for");
+        set_variable(*task, "SIM_EXIT_CODE", static_cast<std::int64_t>(*code));
+    }
+}
+
+void read_behaviours(Section& section, schema::Job& job) {
+    set_default_behaviour(job);
+    Tasks main_tasks = tasks_in(job);
+    std::erase_if(main_tasks, std::mem_fn(&schema::Task::has_lifecycle));
+    read_behaviour(section, main_tasks);
+    section.each("tasks", [&](const YAML::Node& item) {
+        Section one{item, section.path() + ".tasks"};
+        const std::string name = one.required_text("name");
+        Tasks named;
+        std::vector<std::string> names;
+        for (schema::Task* const task : tasks_in(job)) {
+            names.push_back(task->name());
+            if (task->name() == name) named.push_back(task);
+        }
+        if (named.empty())
+            one.refuse("name",
+                       "the job has no task " + drover::quoted(name) + suggest(name, names));
+        read_behaviour(one, named);
+        one.finish();
+    });
+}
+
+// The simulated world has one region, one time zone, one Consul and one Vault.
+void localize(schema::Job& job, std::vector<std::string>& warnings) {
+    const auto replace = [&](const char* field, std::string* value, const char* only) {
+        if (value->empty() || *value == only) return;
+        warnings.push_back(std::string{field} + " " + drover::quoted(*value) + " is simulated as " +
+                           only);
+        *value = only;
+    };
+    const auto localize_consul = [&](auto& owner) {
+        if (owner.has_consul())
+            replace("cluster", owner.mutable_consul()->mutable_cluster(), "default");
+        for (schema::Service& service : *owner.mutable_services())
+            replace("cluster", service.mutable_cluster(), "default");
+    };
+    replace("region", job.mutable_region(), "global");
+    if (job.has_periodic())
+        replace("time_zone", job.mutable_periodic()->mutable_time_zone(), "UTC");
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) localize_consul(group);
+    for (schema::Task* const task : tasks_in(job)) {
+        localize_consul(*task);
+        if (task->has_vault())
+            replace("cluster", task->mutable_vault()->mutable_cluster(), "default");
+        if (task->schedule().has_cron())
+            replace("timezone", task->mutable_schedule()->mutable_cron()->mutable_timezone(),
+                    "UTC");
+    }
+}
+
+template <class Owner>
+void summarize_services(const Owner& owner, JobLoad& load) {
+    if (owner.services().empty() && !owner.has_consul()) return;
+    if (!load.service) load.service.emplace();
+    load.service->is_in_consul |= owner.has_consul();
+    for (const schema::Service& service : owner.services())
+        load.service->is_in_consul |= service.provider() != "nomad";
+}
+
+void summarize_task(const schema::Task& task, JobLoad& load) {
+    summarize_services(task, load);
+    if (task.has_vault()) load.vault.emplace();
+    load.devices += static_cast<std::uint32_t>(task.resources().devices_size());
+    load.cores += static_cast<std::uint32_t>(task.resources().cores());
+    for (const schema::WorkloadIdentity& identity : task.identities()) {
+        const std::string& mode = identity.change_mode();
+        if (mode == "signal" || mode == "restart") load.identity_change = mode;
+    }
+}
+
+}  // namespace
+
+JobLoad job_summary(const schema::Job& job) {
+    JobLoad load;
+    load.id = job.id();
+    load.type = job.type();
+    load.namespace_ = job.namespace_();
+    load.pool = job.node_pool();
+    load.count = static_cast<std::uint32_t>(job.task_groups(0).count());
+    load.parameterized = job.has_parameterized_job();
+    load.cron = job.periodic().specs().empty() ? job.periodic().spec() : job.periodic().specs(0);
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        summarize_services(group, load);
+        load.rolls |= schema::has_rolling_templates(group);
+        if (const auto time = schema::stop_on_client_after(group))
+            load.disconnect.emplace().stop_on_client_after = time;
+        for (const schema::Task& task : group.tasks()) summarize_task(task, load);
+    }
+    return load;
+}
+
+JobLoad read_job_file(Section& section, Scenario& scenario) {
+    auto [job, warnings] =
+        parse_job_source(section, std::filesystem::path{scenario.file}.parent_path());
+    jobspec::canonicalise(job);
+    localize(job, warnings);
+    const jobspec::Validation review = jobspec::review(job);
+    if (!review.errors.empty())
+        section.refuse(section.has("file") ? "file" : "hcl", jobspec::error_text(review.errors));
+    warnings.insert(warnings.end(), review.warnings.begin(), review.warnings.end());
+    read_behaviours(section, job);
+
+    JobLoad load = job_summary(job);
+    load.id = section.text("id").value_or(load.id);
+    load.count =
+        static_cast<std::uint32_t>(section.number("count", 0, 50'000).value_or(load.count));
+    load.may_wait = section.boolean("may_wait").value_or(false);
+    inside(section, "vault", [&](Section& role) {
+        if (!load.vault) section.refuse("vault", "the job file has no vault block");
+        if (role.has("change_mode")) role.refuse("change_mode", "set it in the job file");
+        load.vault = read_vault(role);
+    });
+    for (const std::string& warning : warnings)
+        scenario.warnings.push_back("job " + drover::quoted(load.id) + ": " + warning);
+    scenario.has_job_files = true;
+    load.spec = std::make_shared<const schema::Job>(std::move(job));
+    return load;
+}
+
+}  // namespace drover::sim
