@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "agent/config/config.hpp"
-#include "engine/server/boundary.hpp"
+#include "engine/server/request_ptr.hpp"
 #include "io/net/ip.hpp"
 
 namespace drover::agent::dns {

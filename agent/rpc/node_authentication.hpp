@@ -9,7 +9,7 @@
 #include <string>
 
 #include "agent/log/rate_limited.hpp"
-#include "engine/server/boundary.hpp"
+#include "engine/server/request_ptr.hpp"
 #include "io/runtime/strand.hpp"
 #include "io/transport/transport.hpp"
 

@@ -12,7 +12,7 @@
 
 #include "agent/rpc/ask_server.hpp"
 #include "engine/client/node/failover.hpp"
-#include "engine/server/boundary.hpp"
+#include "engine/server/request_ptr.hpp"
 #include "io/transport/transport.hpp"
 
 namespace drover::agent {

@@ -19,12 +19,11 @@
 #include "engine/raft/types.hpp"
 #include "engine/scheduler/feasible/node_part.hpp"
 #include "engine/server/report.hpp"
+#include "engine/server/request_ptr.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::schema {
 class Evaluation;
-class Request;
-class Response;
 class SchedulerOutput;
 class ServerInfo;
 }  // namespace drover::schema
@@ -38,9 +37,6 @@ struct EventSlice;
 }  // namespace drover::state
 
 namespace drover::server {
-
-using RequestPtr = std::shared_ptr<const schema::Request>;
-using ResponsePtr = std::shared_ptr<const schema::Response>;
 
 // Names one asked question at the host that asked it; the answer carries it back.
 using Ticket = Strong<struct TicketTag>;

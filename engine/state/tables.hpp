@@ -81,6 +81,7 @@ using JobTable = TableOf<Jobs>;
 using JobVersionTable = TableOf<JobVersions>;
 using AllocationTable = TableOf<Allocations>;
 
+// A new type of index also needs its place in tree_instances.cpp.
 using AllocationsByOwner = CowTree<OwnedKey<Uuid>, Present>;
 using AllocationsByJob = CowTree<OwnedKey<std::uint64_t>, Present>;
 using AllocationsByName = CowTree<OwnedKey<std::uint64_t>, Present>;  // below a hash of the name

@@ -17,7 +17,7 @@
 #include "agent/streams/file_stream.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/uuid.hpp"
-#include "engine/server/boundary.hpp"
+#include "engine/server/request_ptr.hpp"
 
 namespace drover::agent {
 

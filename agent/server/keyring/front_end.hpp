@@ -11,7 +11,7 @@
 #include "agent/rpc/ask_server.hpp"
 #include "engine/control/keys/key_rotator.hpp"
 #include "engine/schema/request.pb.h"
-#include "engine/server/boundary.hpp"
+#include "engine/server/request_ptr.hpp"
 #include "io/runtime/engine_thread.hpp"
 
 namespace drover::agent {
