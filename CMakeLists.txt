@@ -7,6 +7,10 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
+if(NOT EXISTS ${CMAKE_BINARY_DIR}/CMakeCache.txt)  # tests/unity/build compares this copy
+  file(COPY_FILE ${PROJECT_SOURCE_DIR}/CMakePresets.json ${CMAKE_BINARY_DIR}/presets.json)
+endif()
+
 option(DROVER_TESTS "Build the tests, benchmarks and fuzzers" ON)
 option(DROVER_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 option(DROVER_UI "Build the web UI into the agent; this needs npm and its registry" ON)
@@ -20,21 +24,23 @@ else()
 endif()
 # Other systems build only their own sub-folders of these.
 set(DROVER_LINUX_ONLY "drivers/(docker|exec|external|java|nvidia|podman|qemu|shared/(alloc_exec|container|isolation))|agent/package|sim/real")
-set(DROVER_UNITY_OPTIONS --rename --max-lines 7000)  # earlier releases are grouped without these
+# Earlier releases are grouped without these options.
+set(DROVER_UNITY_OPTIONS --by-folder --rename --max-lines 3500 --cache ${CMAKE_BINARY_DIR}/groupings)
 include(tests/unity/unity.cmake)
 
 # The compiler is several percent faster with mimalloc and large pages.
 find_library(MIMALLOC_LIBRARY libmimalloc.so NO_CMAKE_FIND_ROOT_PATH)  # for the compiler, not for the target
+set(DROVER_FAST_LAUNCHER env)
 if(MIMALLOC_LIBRARY)
-  set(allocator LD_PRELOAD=${MIMALLOC_LIBRARY} MIMALLOC_LARGE_OS_PAGES=1)
+  list(APPEND DROVER_FAST_LAUNCHER LD_PRELOAD=${MIMALLOC_LIBRARY} MIMALLOC_LARGE_OS_PAGES=1)
 endif()
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM)
   # Without the first it takes nothing that is compiled with a precompiled header, which is nearly all.
-  # The second spares it reading 200 MB for each file: the sums lie beside the headers. With the others
-  # a second clone finds what the first has compiled.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env ${allocator}
-      CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1
+  # The second spares it reading 200 MB for each file: the sums lie beside the headers. The third spares
+  # it a run of the preprocessor. With the others a second clone finds what the first has compiled.
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${DROVER_FAST_LAUNCHER}
+      CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1 CCACHE_DEPEND=1
       CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE_PROGRAM})
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>
                       "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
@@ -75,6 +81,12 @@ endif()
 # The dev preset optimises only the engine, the simulator and io, where tests spend their time. All other code
 # takes longer to optimise than it runs.
 set(DROVER_QUICK_OPTIONS "" CACHE STRING "Compiler options for tests, agent and drivers, after those for all code")
+
+# Inlining only tiny functions saves a third of clang's time.
+set(DROVER_INLINE_THRESHOLD "" CACHE STRING "The largest cost of a function that clang inlines; empty for its default")
+if(DROVER_INLINE_THRESHOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_compile_options(-mllvm=-inline-threshold=${DROVER_INLINE_THRESHOLD} -mllvm=-inlinehint-threshold=${DROVER_INLINE_THRESHOLD})
+endif()
 
 include(tests/unity/precompiled.cmake)
 

@@ -1,2 +1,3 @@
 drover_room(engine_state engine_schema)
+set_source_files_properties(tree_instances.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 add_subdirectory(query)

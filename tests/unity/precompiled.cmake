@@ -7,84 +7,76 @@ if(DROVER_TESTS)
   find_package(rapidcheck CONFIG REQUIRED)
 endif()
 
-# drover_header(NAME [PROTO STEM] HEADERS ... [LINK ...] [OPTIONS ...]): one precompiled header, as the target pch_NAME.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  set(DROVER_PCH_SUFFIX gch)
+else()
+  set(DROVER_PCH_SUFFIX pch)
+endif()
+
+# drover_header(NAME [HEADER...] [LINK ...] [OPTIONS ...]): one precompiled header, as the target pch_NAME.
 function(drover_header name)
-  cmake_parse_arguments(PARSE_ARGV 1 its "" PROTO "HEADERS;LINK;OPTIONS")
+  cmake_parse_arguments(PARSE_ARGV 1 its "" "" "LINK;OPTIONS")
   set(headers <algorithm> <array> <atomic> <charconv> <chrono> <compare> <condition_variable> <cstdint> <deque>
-      <fstream> <functional> <map> <memory> <mutex> <optional> <set> <span> <sstream> <string>
-      <string_view> <thread> <utility> <variant> <vector> <tl/expected.hpp> ${its_HEADERS})
+      <fstream> <functional> <map> <memory> <mutex> <optional> <ranges> <set> <span> <sstream> <string>
+      <string_view> <thread> <utility> <variant> <vector> <tl/expected.hpp> ${its_UNPARSED_ARGUMENTS})
   # ccache does not read the precompiled header. It reads this sum of all that the header was made from.
-  set(sum ${CMAKE_BINARY_DIR}/CMakeFiles/pch_${name}.dir/cmake_pch.hxx.gch.sum)
-  set(origin "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_CXX_FLAGS}${its_OPTIONS} ${headers}")
-  string(APPEND origin " protobuf ${Protobuf_VERSION} gtest ${GTest_VERSION}")
+  set(sum ${CMAKE_BINARY_DIR}/CMakeFiles/pch_${name}.dir/cmake_pch.hxx.${DROVER_PCH_SUFFIX}.sum)
+  set(tools "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION} protobuf ${Protobuf_VERSION} gtest ${GTest_VERSION}")
+  string(JOIN "\n#include " origin "${tools} ${CMAKE_CXX_FLAGS} ${its_OPTIONS}" ${headers})
+  file(CONFIGURE OUTPUT ${sum}.origin CONTENT "${origin}")
+  add_custom_command(
+    OUTPUT ${sum}
+    COMMAND ${DROVER_PYTHON} -S -B ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/sum_header.py ${PROJECT_SOURCE_DIR} ${sum}
+    DEPFILE ${sum}.d
+    COMMENT "Summing the precompiled header ${name}"
+    VERBATIM)
   file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/pch.cpp CONTENT "")
-  add_library(pch_${name} STATIC ${CMAKE_BINARY_DIR}/pch.cpp)
-  if(its_PROTO)
-    set(generated engine/schema/${its_PROTO}.pb.h)
-    list(APPEND headers <${generated}>)
-    file(CONFIGURE OUTPUT ${sum}.origin CONTENT "${origin}")
-    add_custom_command(
-      OUTPUT ${sum}
-      COMMAND protobuf::protoc --include_imports -o ${sum}.schema -I ${PROJECT_SOURCE_DIR}
-              ${PROJECT_SOURCE_DIR}/engine/schema/${its_PROTO}.proto
-      COMMAND cat ${sum}.schema ${sum}.origin | sha256sum > ${sum}
-      DEPENDS ${CMAKE_BINARY_DIR}/generated/${generated} ${sum}.origin
-      COMMENT "Summing the precompiled header ${name}"
-      VERBATIM)
-    target_sources(pch_${name} PRIVATE ${sum})
+  add_library(pch_${name} STATIC EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/pch.cpp ${sum})
+  if(headers MATCHES "engine/")
+    target_include_directories(pch_${name} PRIVATE ${PROJECT_SOURCE_DIR})
     target_link_libraries(pch_${name} PRIVATE engine_schema_generated)
-  else()
-    file(CONFIGURE OUTPUT ${sum} CONTENT "${origin}")
   endif()
   target_precompile_headers(pch_${name} PRIVATE ${headers})
-  target_compile_options(pch_${name} PRIVATE ${its_OPTIONS})
+  target_compile_options(pch_${name} PRIVATE ${its_OPTIONS} -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
   target_link_libraries(pch_${name} PRIVATE tl::expected project_warnings ${its_LINK})
-  set_target_properties(pch_${name} PROPERTIES EXCLUDE_FROM_ALL ON)
+  # The result names the files of this clone, so it must not come from the compiler cache.
+  set_property(TARGET pch_${name} PROPERTY CXX_COMPILER_LAUNCHER ${DROVER_FAST_LAUNCHER})
 endfunction()
 
-# Functions in a precompiled header keep the optimisation level that the header was built with.
-set(testing HEADERS <gtest/gtest.h> <rapidcheck/gtest.h> LINK GTest::gtest rapidcheck OPTIONS ${DROVER_QUICK_OPTIONS})
+set(objects acl allocation csi deployment evaluation host_volume job node)
+list(TRANSFORM objects REPLACE .+ "<engine/schema/\\0.pb.h>")
+set(request <engine/schema/request.pb.h>)
+set(state <engine/state/view.hpp>)
 drover_header(standard)
-drover_header(protobuf HEADERS <google/protobuf/descriptor.pb.h> <google/protobuf/wire_format.h>
-              <google/protobuf/reflection_ops.h>)
-drover_header(entry PROTO entry)
-drover_header(request PROTO request)
+drover_header(protobuf <google/protobuf/descriptor.pb.h> <google/protobuf/wire_format.h> <google/protobuf/reflection_ops.h>)
+drover_header(objects ${objects})
+drover_header(state ${objects} ${state})
+drover_header(request ${request})
+drover_header(server ${request} ${state})
+drover_header(world ${request} <sim/cluster/world.hpp>)
 if(DROVER_TESTS)
+  # With g++, functions in a precompiled header keep the optimisation level that the header was built with.
+  set(testing <gtest/gtest.h> <rapidcheck/gtest.h> LINK GTest::gtest rapidcheck OPTIONS ${DROVER_QUICK_OPTIONS})
   drover_header(standard_test ${testing})
-  drover_header(entry_test PROTO entry ${testing})
-  drover_header(request_test PROTO request ${testing})
+  drover_header(objects_test ${objects} ${testing})
+  drover_header(request_test ${request} ${testing})
+  drover_header(server_test ${request} ${state} ${testing})
 endif()
 
 function(drover_use_header target source name)
   set(header ${CMAKE_BINARY_DIR}/CMakeFiles/pch_${name}.dir/cmake_pch.hxx)
+  set(compiled ${header}.${DROVER_PCH_SUFFIX})
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    set(compiled ${header}.gch)
     set(options -Winvalid-pch -include ${header})
   else()
-    set(compiled ${header}.pch)
-    set(options -include-pch ${compiled})
+    # One header serves all optimisation levels, and Ninja keeps it current.
+    set(options -include-pch ${compiled} -Xclang -fno-validate-pch)
   endif()
   if(name MATCHES "_test$")
     list(APPEND options -DGTEST_HAS_PTHREAD=1)  # helpers that do not link GoogleTest must match the header too
   endif()
   set_property(SOURCE ${source} TARGET_DIRECTORY ${target} PROPERTY COMPILE_OPTIONS ${options})
-  set_property(SOURCE ${source} TARGET_DIRECTORY ${target} APPEND PROPERTY OBJECT_DEPENDS ${compiled} ${header}.gch.sum)
-endfunction()
-
-# Appends the programs and static libraries of a folder and its sub-folders to the list `targets`.
-function(drover_list_targets folder)
-  get_directory_property(own DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
-  foreach(target IN LISTS own)
-    get_target_property(type ${target} TYPE)
-    if(type MATCHES "^(STATIC_LIBRARY|EXECUTABLE)$" AND NOT target MATCHES "^pch_")
-      list(APPEND targets ${target})
-    endif()
-  endforeach()
-  get_directory_property(below DIRECTORY ${folder} SUBDIRECTORIES)
-  foreach(one IN LISTS below)
-    drover_list_targets(${one})
-  endforeach()
-  set(targets ${targets} PARENT_SCOPE)
+  set_property(SOURCE ${source} TARGET_DIRECTORY ${target} APPEND PROPERTY OBJECT_DEPENDS ${compiled} ${compiled}.sum)
 endfunction()
 
 function(drover_choose_headers)
@@ -96,6 +88,10 @@ function(drover_choose_headers)
   set(owners)
   set(paths)
   foreach(target IN LISTS targets)
+    get_target_property(type ${target} TYPE)
+    if(NOT type MATCHES "^(STATIC_LIBRARY|EXECUTABLE)$" OR target MATCHES "^pch_")
+      continue()
+    endif()
     get_target_property(sources ${target} SOURCES)
     get_target_property(folder ${target} SOURCE_DIR)
     list(FILTER sources INCLUDE REGEX "\\.(cpp|cc)$")
