@@ -4,9 +4,11 @@ JOBS ?= $(shell nproc)
 HOST_ARCH = $(shell dpkg --print-architecture)
 ARCH = $(HOST_ARCH)
 BUILD = build/$(PRESET)
+COMPILE = tests/unity/build $(PRESET) $(JOBS)
+FOLDER =
 SUDO = $(shell [ "$$(id -u)" = 0 ] || echo sudo)
 
-PACKAGES = g++ cmake ninja-build pkg-config ccache mold \
+PACKAGES = g++ clang-19 cmake ninja-build pkg-config ccache mold \
 	libboost1.81-dev libboost-system1.81-dev libprotobuf-dev protobuf-compiler librocksdb-dev libzstd-dev zlib1g-dev \
 	libre2-dev libexpected-dev libssl-dev libcurl4-openssl-dev libarchive-dev libyaml-cpp-dev libcli11-dev libseccomp-dev libcap-dev \
 	libspdlog-dev libmimalloc-dev libjemalloc-dev libabsl-dev libldns-dev libnghttp2-dev libmsgpuck-dev tzdata libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev \
@@ -20,15 +22,15 @@ CROSS_COMPILER = $(or $(COMPILER_$(ARCH)),$(error ARCH is "$(ARCH)"; write amd64
 PORTABLE_PACKAGES = rpm unicode-data $(if $(filter $(HOST_ARCH),$(ARCH)),,$(CROSS_COMPILER) qemu-user)
 MINGW_PACKAGE = g++-mingw-w64-x86-64-posix
 CROSS_PACKAGES = autoconf automake libtool unicode-data
-CLANG_PACKAGES = clang-19 libclang-rt-19-dev
+CLANG_PACKAGES = libclang-rt-19-dev
 LINT_PACKAGES = clang-format-19 clang-tidy-19 eslint mypy pyflakes3
 ENGINE_PACKAGES = docker.io podman runc crun conmon netavark aardvark-dns golang-github-containers-common \
 	default-jdk-headless qemu-system-x86 qemu-utils busybox-static
 
 # Only what is missing; make ends with an error where that cannot be installed.
 define install
-	@missing=""; for p in $(1); do \
-	dpkg-query -W -f '$${Status}' $$p 2>/dev/null | grep -q 'ok installed' || missing="$$missing $$p"; done; \
+	@present=$$(dpkg-query -W -f ' $${Package}=$${db:Status-Status}' $(1) 2>/dev/null); missing=""; \
+	for p in $(1); do case "$$present" in *" $$p=installed"*) ;; *) missing="$$missing $$p";; esac; done; \
 	if [ -n "$$missing" ]; then $(SUDO) apt-get update -qq && \
 	DEBIAN_FRONTEND=noninteractive $(SUDO) apt-get install -y --no-install-recommends $$missing; fi
 endef
@@ -42,7 +44,7 @@ deps: ## install what a build needs (Debian 12; only what is missing)
 	$(call install,$(PACKAGES))
 
 .PHONY: deps-clang
-deps-clang: deps ## also install clang 19, for determinism and fuzz
+deps-clang: deps ## also install clang's runtime libraries, for fuzz
 	$(call install,$(CLANG_PACKAGES))
 
 .PHONY: deps-engines
@@ -50,21 +52,28 @@ deps-engines: deps ## also install Docker, Podman, Java and QEMU: tests that nee
 	$(call install,$(ENGINE_PACKAGES))
 
 .PHONY: build
-build: deps ## build everything (PRESET=dev)
-	cmake --preset $(PRESET)
-	cmake --build --preset $(PRESET) -j $(JOBS)
+build: deps ## build the programs and the tests (PRESET=dev)
+	$(COMPILE)
 
 .PHONY: demo
-demo: deps ## build, start an agent, run two jobs, simulate a scenario
-	cmake --preset $(PRESET)
-	cmake --build --preset $(PRESET) -j $(JOBS) --target drover sim
+demo: ## build, start an agent, run two jobs, simulate a scenario
+	@echo "The first build takes 8 to 12 minutes on two cores. The demo itself takes half a minute."
+	@$(MAKE) --no-print-directory deps
+	$(COMPILE) drover sim
 	bash agent/demo/run $(BUILD)/bin
 
-# Tests of agents spend most of their time waiting, so five of them share two cores.
-.PHONY: test
-test: build ## build everything and run every test
+.PHONY: deps-test
+deps-test: deps
 	$(call install,$(TEST_PACKAGES))
-	ctest --preset $(PRESET) -j $$((5 * $(JOBS) / 2))
+
+.PHONY: test
+test: deps-test ## build and run every test with few seeds, or those of one folder (FOLDER=engine/raft)
+	tests/run $(PRESET) $(JOBS) $(FOLDER)
+
+.PHONY: test-long
+test-long: deps-test ## run the long forms of the tests: more seeds, inputs and faults
+	$(COMPILE) all benchmarks
+	ctest --preset $(PRESET) -j $(JOBS) -C long -L long
 
 .PHONY: portable
 portable: deps
@@ -135,13 +144,12 @@ tsan: deps ## io and real agents with the thread sanitizer
 	tests/sanitizers/run tsan $(JOBS)
 
 .PHONY: determinism
-determinism: deps-clang ## the same seed, the same hash: two compilers, two levels of optimisation, earlier releases
+determinism: deps ## the same seed, the same hash: two compilers, two levels of optimisation, earlier releases
 	bash sim/determinism $(JOBS)
 
 .PHONY: fuzz
 fuzz: deps-clang ## every fuzz target for SECONDS=60 each
-	cmake --preset fuzz
-	cmake --build --preset fuzz -j $(JOBS) --target fuzzers
+	tests/unity/build fuzz $(JOBS) fuzzers
 	bash fuzz/run build/fuzz/bin $${SECONDS_EACH:-60}
 
 .PHONY: engine
@@ -150,8 +158,7 @@ engine: deps ## the engine (a shared library) and the program of a recorded rele
 
 .PHONY: bench
 bench: deps ## every benchmark, with the release preset
-	cmake --preset release
-	cmake --build --preset release -j $(JOBS) --target benchmarks
+	tests/unity/build release $(JOBS) benchmarks
 	bash tests/bench build/release/bin
 
 NOMAD ?= nomad

@@ -2,6 +2,7 @@
 # node first reports without the allocation, and then runs it and registers the service again.
 format: sim/1
 name: a-revived-allocation-registers-its-service-again
+seed: 3
 budget: {sim: 1h}
 
 cluster: {servers: 3, nodes: [{count: 1}]}

@@ -7,7 +7,11 @@ function(drover_test name)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARGN} project_warnings GTest::gtest_main rapidcheck)
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
-  set_tests_properties(${name} PROPERTIES ENVIRONMENT RC_PARAMS=seed=1)  # a program run by hand draws its own
+  set_tests_properties(${name} PROPERTIES ENVIRONMENT "RC_PARAMS=seed=1 max_success=25")  # a program run by hand draws its own seed
+  if(name MATCHES "^(${long_tests})_test$")
+    add_test(NAME ${name}_long COMMAND ${name} --gtest_brief=1 CONFIGURATIONS long)
+    set_tests_properties(${name}_long PROPERTIES ENVIRONMENT "RC_PARAMS=seed=1;DROVER_LONG_TESTS=1" LABELS long TIMEOUT 3600)
+  endif()
   list(FIND slow_tests ${name} rank)
   if(rank GREATER -1)
     math(EXPR cost "1000 - ${rank}")
@@ -29,16 +33,18 @@ endfunction()
 set(slow_tests sim_test docs_test agent_multi_host_test agent_cluster_test agent_security_test agent_tasks_test
                agent_awkward_test agent_services_test container_drivers_test agent_api_test drivers_test io_test
                agent_releases_test agent_operations_test)
+# These programs have property tests, or use long_form.hpp.
+set(long_tests "engine_.*|sim|drivers|crash_images|agent_(awkward|cluster|go_template)")
 # The in-process tests of `make sanitize` and `make tsan`. Isolated tasks cannot start under ThreadSanitizer.
 set(tsan_tests "io|agent")
 set(asan-ubsan_tests "${tsan_tests}|drivers|engine_.*|sim|agent_(cli|client|go_template)")
 add_custom_target(asan-ubsan-tests)
 add_custom_target(tsan-tests)
 
-# drover_benchmark(NAME DEPENDS...): the folder's *_bench.cpp; built always, run by `make bench`.
+# drover_benchmark(NAME DEPENDS...): the folder's *_bench.cpp; `make bench` runs them, and `make test-long` builds them.
 function(drover_benchmark name)
   drover_sources(sources *_bench.cpp)
-  add_executable(${name} ${sources})
+  add_executable(${name} EXCLUDE_FROM_ALL ${sources})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARGN} project_warnings benchmark::benchmark_main)
   add_dependencies(benchmarks ${name})
@@ -57,6 +63,7 @@ endif()
 add_subdirectory(compatibility)
 add_subdirectory(tidy)
 add_subdirectory(unity)
+add_subdirectory(ci)
 add_subdirectory(docs)
 add_subdirectory(closure)
 add_subdirectory(golden)

@@ -24,8 +24,14 @@ std::string commit_in(const fs::path& record) {
     return commit;
 }
 
+// A source archive may lie in another repository, or be the first commit of a new one.
+bool has_history() {
+    return git("cat-file -e " + commit_in(DROVER_SOURCE_DIR "/tests/releases/0.1.0")) &&
+           !fs::exists(DROVER_SOURCE_DIR "/.git/shallow");
+}
+
 TEST(ReleaseRecords, each_names_a_commit_of_the_main_line) {
-    const bool history = git("rev-parse HEAD") && !fs::exists(DROVER_SOURCE_DIR "/.git/shallow");
+    const bool history = has_history();
     for (const auto& entry : fs::directory_iterator{DROVER_SOURCE_DIR "/tests/releases"}) {
         const std::string name = entry.path().filename();
         if (name == "README.md") continue;
@@ -40,8 +46,7 @@ TEST(ReleaseRecords, each_names_a_commit_of_the_main_line) {
 }
 
 TEST(ReleaseRecords, a_later_commit_for_the_engine_changes_only_the_boundary) {
-    if (!git("rev-parse HEAD") || fs::exists(DROVER_SOURCE_DIR "/.git/shallow"))
-        GTEST_SKIP() << "this tree has no whole history";
+    if (!has_history()) GTEST_SKIP() << "this tree has no whole history";
     int checked = 0;
     for (const auto& entry : fs::directory_iterator{DROVER_SOURCE_DIR "/tests/releases"}) {
         std::ifstream in{entry.path()};

@@ -13,13 +13,14 @@
 #include "tests/e2e/awkward/routes.hpp"
 #include "tests/e2e/awkward/subject.hpp"
 #include "tests/e2e/awkward/values.hpp"
+#include "tests/long_form.hpp"
 
 namespace drover::agent::awkward {
 namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::uint64_t default_share = 40;
+const std::uint64_t default_share = quick_or_long(160U, 40U);
 // Each timeout fails the test, but the run continues up to this limit to find more.
 constexpr std::size_t timeouts_max = 4;
 constexpr std::size_t long_list = 3000, long_list_bytes_max = std::size_t{4} << 20;

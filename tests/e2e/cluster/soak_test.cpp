@@ -23,6 +23,7 @@
 #include "tests/e2e/harness/cluster.hpp"
 #include "tests/e2e/harness/faults.hpp"
 #include "tests/e2e/harness/leader_gap.hpp"
+#include "tests/long_form.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -206,7 +207,7 @@ void report(Histories& histories, const Faults& faults) {
 }
 
 TEST(Soak, registers_stay_linearizable_and_tasks_untouched_while_servers_are_killed_and_paused) {
-    const auto duration = seconds{from_environment("DROVER_SOAK_SECONDS", 25)};
+    const auto duration = seconds{from_environment("DROVER_SOAK_SECONDS", quick_or_long(8U, 25U))};
     const std::uint64_t seed = from_environment("DROVER_SOAK_SEED", std::random_device{}());
     std::cout << "DROVER_SOAK_SEED=" << seed << std::endl;
     const bool real_tasks = ::geteuid() == 0;
@@ -247,7 +248,7 @@ TEST(Soak, registers_stay_linearizable_and_tasks_untouched_while_servers_are_kil
 // The followers see its connections close. If they miss that, they wait for at most twice the
 // timeout.
 TEST(Soak, a_killed_leader_is_replaced_without_waiting_for_an_election_timeout) {
-    const std::uint64_t rounds = from_environment("DROVER_SOAK_KILLS", 3);
+    const std::uint64_t rounds = from_environment("DROVER_SOAK_KILLS", quick_or_long(1U, 3U));
     const Gaps gaps = measure_kills(rounds);
     std::cout << gaps.told("leader killed") << std::endl;
     ASSERT_EQ(gaps.trouble, "");
@@ -258,7 +259,7 @@ TEST(Soak, a_killed_leader_is_replaced_without_waiting_for_an_election_timeout) 
 }
 
 TEST(Soak, a_leader_that_stops_in_order_leaves_no_gap) {
-    const std::uint64_t rounds = from_environment("DROVER_SOAK_STOPS", 2);
+    const std::uint64_t rounds = from_environment("DROVER_SOAK_STOPS", quick_or_long(1U, 2U));
     const Gaps gaps = measure_stops(rounds);
     std::cout << gaps.told("leader stopped") << "; at most " << gaps.longest_excess * 1e3
               << " ms longer than a pause in ordinary work" << std::endl;

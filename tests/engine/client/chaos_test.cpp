@@ -4,6 +4,7 @@
 
 #include "engine/client/records/assignment.hpp"
 #include "tests/engine/client/scripted_host.hpp"
+#include "tests/long_form.hpp"
 
 namespace drover::client {
 namespace {
@@ -240,7 +241,8 @@ private:
 
 TEST(AgentChaos, never_breaks_a_rule_and_ends_well) {
     int starts = 0, recoveries = 0;
-    for (std::uint64_t seed = 1; seed <= 500; ++seed) {
+    const unsigned seeds = quick_or_long(100U, 500U);
+    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Chaos chaos{seed};
         chaos.run(static_cast<int>(75 + seed % 600));
@@ -250,8 +252,8 @@ TEST(AgentChaos, never_breaks_a_rule_and_ends_well) {
         recoveries += chaos.recoveries();
         if (HasFailure()) return;
     }
-    EXPECT_GT(starts, 1'500) << "the chaos must reach deep enough to mean something";
-    EXPECT_GT(recoveries, 150);
+    EXPECT_GT(starts, 3.0 * seeds) << "the chaos must reach deep enough to mean something";
+    EXPECT_GT(recoveries, 0.3 * seeds);
 }
 
 }  // namespace

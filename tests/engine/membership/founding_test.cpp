@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/engine/membership/world.hpp"
+#include "tests/long_form.hpp"
 
 namespace drover::membership {
 namespace {
@@ -29,7 +30,8 @@ void expect_one_cluster_for_each(const World& world, std::uint64_t seed) {
 
 TEST(Founding, overlapping_first_clusters_are_never_both_formed) {
     std::size_t formed = 0;
-    for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    const unsigned seeds = quick_or_long(40U, 200U);
+    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
         World world{seed, 3 + seed % 3, 3};
         for (Server& server : world.servers) {
             server.dated = seed % 2 == 0 || world.prng.chance(1, 2);
@@ -48,7 +50,7 @@ TEST(Founding, overlapping_first_clusters_are_never_both_formed) {
         expect_one_cluster_for_each(world, seed);
         formed += world.formed.size();
     }
-    EXPECT_GE(formed, 200U);
+    EXPECT_GE(formed, seeds);
 }
 
 // Runs until some server forms a cluster, and returns that cluster's coordinator.

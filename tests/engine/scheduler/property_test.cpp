@@ -9,11 +9,12 @@
 #include "engine/scheduler/placement/ranking.hpp"
 #include "engine/schema/job.pb.h"
 #include "tests/engine/scheduler/harness.hpp"
+#include "tests/long_form.hpp"
 
 namespace drover::scheduler::testing {
 namespace {
 
-constexpr std::uint64_t seed_count = 150;
+const std::uint64_t seed_count = quick_or_long(30U, 150U);
 constexpr int steps = 60;
 constexpr std::uint32_t node_count = 6;
 

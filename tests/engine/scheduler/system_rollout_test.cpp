@@ -9,6 +9,7 @@
 #include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/schema/job.pb.h"
 #include "tests/engine/scheduler/harness.hpp"
+#include "tests/long_form.hpp"
 
 namespace drover::scheduler::testing {
 namespace {
@@ -416,7 +417,7 @@ private:
 };
 
 TEST(SystemRollout, any_history_keeps_the_promises_and_can_end_well) {
-    for (std::uint64_t seed = 1; seed <= 150; ++seed) {
+    for (std::uint64_t seed = 1; seed <= quick_or_long(30U, 150U); ++seed) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         History history{seed};
         for (int step = 0; step < 40; ++step) {

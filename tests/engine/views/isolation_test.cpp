@@ -2,6 +2,7 @@
 #include "engine/acl/policy/policy.hpp"
 #include "tests/engine/state/random_entries.hpp"
 #include "tests/engine/views/fixture.hpp"
+#include "tests/long_form.hpp"
 
 namespace drover::views::testing {
 namespace {
@@ -36,7 +37,8 @@ TEST(Isolation, WorkInAnotherNamespaceChangesNoView) {
     caller.kind = acl::Caller::Kind::token;
     caller.permissions = std::make_shared<acl::Permissions>(std::span{&policy, 1});
     std::size_t hidden_changes = 0;
-    for (std::uint64_t seed = 1; seed <= 15; ++seed) {
+    const unsigned seeds = quick_or_long(3U, 15U);
+    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
         state::testing::Dice dice{seed};
         World world;
         for (int step = 0; step < 200; ++step) {
@@ -51,7 +53,7 @@ TEST(Isolation, WorkInAnotherNamespaceChangesNoView) {
             if (all_views(world, nullptr) != whole) ++hidden_changes;
         }
     }
-    EXPECT_GT(hidden_changes, 300U);
+    EXPECT_GT(hidden_changes, 20 * seeds);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "io/store/store.hpp"
 #include "tests/io/crash_images/crash_image.hpp"
 #include "tests/io/temporary_directory.hpp"
+#include "tests/long_form.hpp"
 
 namespace drover::io {
 namespace {
@@ -136,7 +137,7 @@ void try_image(const Recording& recording, Harm harm, const fs::path& directory,
 
 Tally try_images(Harm harm) {
     const char* const wanted = std::getenv("DROVER_CRASH_IMAGES");
-    const std::uint64_t images = wanted == nullptr ? 250 : std::stoull(wanted);
+    const std::uint64_t images = wanted == nullptr ? quick_or_long(50U, 250U) : std::stoull(wanted);
     const TemporaryDirectory temporary;
     const fs::path directory = fs::canonical(temporary.path()) / "data";
     Prng prng{1};

@@ -5,6 +5,7 @@
 #include "engine/schema/entry.pb.h"
 #include "sim/import/allowlist.hpp"
 #include "sim/import/imported_state.hpp"
+#include "tests/long_form.hpp"
 #include "tests/sim/import/snapshots.hpp"
 
 namespace drover::sim {
@@ -166,7 +167,8 @@ load:
 TEST(Import, states_of_the_swarm_survive_faults) {
     const Scenario swarm = scenario_with("budget: {sim: 2h}\nswarm: {draw: everything}");
     const char* const wanted = std::getenv("DROVER_IMPORT_SEEDS");
-    for (std::uint64_t seed = 1; seed <= (wanted != nullptr ? std::stoull(wanted) : 12); ++seed) {
+    for (std::uint64_t seed = 1;
+         seed <= (wanted != nullptr ? std::stoull(wanted) : quick_or_long(2U, 12U)); ++seed) {
         const auto backup = parse_backup(snapshot_at(swarm, std::nullopt, seed));
         ASSERT_TRUE(backup) << seed << ": " << backup.error().message;
         const RunReport report = run_imported(import_state(*backup), R"(

@@ -1,5 +1,5 @@
 // Tests that the scenario files of every release in tests/releases pass with the current simulator.
-// scenario_test.cpp covers the files that have not changed since their release.
+// scenario_files_test.cpp covers the files that have not changed since their release.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -13,6 +13,7 @@
 
 #include "sim/run/run.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
+#include "tests/long_form.hpp"
 
 namespace drover::sim {
 namespace {
@@ -33,14 +34,16 @@ std::optional<std::string> output_of_git(const std::string& arguments) {
 void expect_released_file_passes(const std::string& text, const std::string& name) {
     const auto scenario = read_scenario(text, name);
     ASSERT_TRUE(scenario) << scenario.error().message;
-    if (scenario->large) return;
+    // The quick form reads every file, and runs those about upgrades.
+    if (scenario->large || (!is_long_form() && name.find("upgrade") == std::string::npos)) return;
     const RunReport report = run(*scenario, 1, nullptr);
     EXPECT_TRUE(report.as_expected) << name << ": " << report.check << ": " << report.message;
 }
 
 TEST(ReleasedScenarios, pass_with_todays_simulator) {
-    if (output_of_git("rev-parse --is-shallow-repository") != "false\n")
-        GTEST_SKIP() << "this tree has no whole history";
+    std::string oldest;
+    std::ifstream{DROVER_SOURCE_DIR "/tests/releases/0.1.0"} >> oldest;
+    if (!output_of_git("cat-file -e " + oldest)) GTEST_SKIP() << "this tree has no whole history";
     std::set<std::string> texts;  // releases share most of their files
     for (const auto& record :
          std::filesystem::directory_iterator{DROVER_SOURCE_DIR "/tests/releases"}) {

@@ -1,5 +1,5 @@
-// The simulator as a whole: every scenario ends well, a run is a function of its seed, and bugs
-// that are put into consensus on purpose are found.
+// The simulator as a whole: a run is a function of its seed, and bugs that are put into consensus
+// on purpose are found.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -25,33 +25,6 @@ Scenario load(const fs::path& file) {
 
 Scenario named(const char* name) {
     return load(fs::path{DROVER_SOURCE_DIR} / "scenarios" / (std::string{name} + ".yaml"));
-}
-
-#ifdef __SANITIZE_ADDRESS__
-constexpr bool is_sanitized = true;
-#else
-constexpr bool is_sanitized = false;
-#endif
-
-TEST(Scenarios, every_story_ends_well_for_a_handful_of_seeds) {
-    std::size_t count = 0;
-    for (const auto& entry : fs::directory_iterator{fs::path{DROVER_SOURCE_DIR} / "scenarios"}) {
-        if (entry.path().extension() != ".yaml") continue;
-        const Scenario scenario = load(entry.path());
-        if (scenario.large) continue;  // read, but minutes of work
-        ++count;
-        // Sanitized runs are many times slower. One seed cannot show all that `sometimes` asks.
-        if (is_sanitized) {
-            const RunReport report = run(scenario, 1, nullptr);
-            EXPECT_TRUE(report.as_expected) << scenario.name << ": " << report.message;
-            continue;
-        }
-        const bool takes_seconds = scenario.name == "two-hundred-tasks-restart-in-turns";
-        const SweepReport report = sweep(scenario, {1, takes_seconds ? 2U : 10U}, {.threads = 2});
-        EXPECT_FALSE(report.failure) << scenario.name << " seed " << report.failure->seed << ": "
-                                     << report.failure->check << ": " << report.failure->message;
-    }
-    EXPECT_GE(count, 12U);
 }
 
 // Rare histories that random runs have found: one of a thousand is like them.
