@@ -1,71 +1,77 @@
-// Handles operator requests for a running allocation: restart, signal, and task schedule overrides.
-#include <utility>
+// See allocation_requests.hpp.
+#include "engine/client/allocation/allocation_requests.hpp"
 
-#include "engine/client/allocation/allocation_runner.hpp"
+#include <string>
+
 #include "engine/client/task/task_events.hpp"
 
 namespace drover::client {
+namespace {
 
 // Returns null if `task` is empty, which means all tasks.
-Result<TaskRunner*> AllocationRunner::find_running(const std::string& task) {
-    if (stopping_ || killing_ || all_tasks_dead()) {
-        return fail(Errc::conflict, "allocation " + assignment_.id().text() +
-                                        " is not running: it has ended, or is being stopped");
-    }
-    return find_task(task);
-}
-
-Result<TaskRunner*> AllocationRunner::find_task(const std::string& task) {
+Result<TaskRunner*> find_task(AllocationRunner& runner, const std::string& task) {
     if (task.empty()) return nullptr;
-    const auto found = tasks_.find(task);
-    if (found != tasks_.end()) return &found->second;
+    if (TaskRunner* const found = runner.tasks().find(task)) return found;
     std::string names;
-    for (const auto& [name, other] : tasks_) names += (names.empty() ? "" : ", ") + name;
+    for (const auto& [name, other] : runner.tasks()) names += (names.empty() ? "" : ", ") + name;
     return fail(Errc::not_found,
                 "the allocation has no task \"" + task + "\"; its tasks are: " + names);
 }
 
-Result<void> AllocationRunner::restart(const RestartAsked& request, Turn& turn) {
-    const auto named = find_running(request.task);
+Result<TaskRunner*> find_running(AllocationRunner& runner, const std::string& task) {
+    if (runner.shutdown().has_begun() || runner.tasks().all_dead()) {
+        return fail(Errc::conflict, "allocation " + runner.assignment().id().text() +
+                                        " is not running: it has ended, or is being stopped");
+    }
+    return find_task(runner, task);
+}
+
+}  // namespace
+
+Result<void> restart_tasks(AllocationRunner& runner, const RestartAsked& request, Turn& turn) {
+    const auto named = find_running(runner, request.task);
     if (!named) return tl::unexpected{named.error()};
     if (*named != nullptr) {
-        if ((*named)->restart(assignment_, turn)) return {};
+        if ((*named)->restart(runner.assignment(), turn)) return {};
         return fail(Errc::conflict, "task \"" + request.task +
                                         "\" is not running; a restart of all tasks (-all-tasks) "
                                         "also starts those that have ended");
     }
-    if (request.all_tasks && client_status_ == "failed") {
-        return fail(Errc::conflict, "allocation " + assignment_.id().text() +
+    if (request.all_tasks && runner.client_status() == "failed") {
+        return fail(Errc::conflict, "allocation " + runner.assignment().id().text() +
                                         " has failed for good; `alloc stop` replaces it");
     }
-    bool any = request.all_tasks;
-    for (auto& [name, task] : tasks_) {
-        if (request.all_tasks) task.revive(turn);
-        if (task.restart(assignment_, turn)) any = true;
+    if (request.all_tasks) {
+        runner.tasks().restart_all(runner.assignment(), turn);
+        return {};
     }
-    restarting_all_ = restarting_all_ || request.all_tasks;
+    bool any = false;
+    for (auto& [name, task] : runner.tasks()) {
+        if (task.restart(runner.assignment(), turn)) any = true;
+    }
     if (any) return {};
     return fail(Errc::conflict, "no task of the allocation is running");
 }
 
-Result<void> AllocationRunner::change_hours(const HoursAsked& request, Turn& turn) {
-    const auto named = find_running(request.task);
+Result<void> override_schedule(AllocationRunner& runner, const HoursAsked& request, Turn& turn) {
+    const auto named = find_running(runner, request.task);
     if (!named) return tl::unexpected{named.error()};
     bool any = false;
-    for (auto& [name, task] : tasks_) {
+    for (auto& [name, task] : runner.tasks()) {
         if (*named != nullptr && *named != &task) continue;
-        any = task.change_hours(request.wish, assignment_, turn) || any;
+        any = task.change_hours(request.wish, runner.assignment(), turn) || any;
     }
     if (any) return {};
     return fail(Errc::conflict, "task \"" + request.task + "\" has ended");
 }
 
-Result<SignalTasks> AllocationRunner::signal(const SignalAsked& request, Turn& turn) {
+Result<SignalTasks> signal_tasks(AllocationRunner& runner, const SignalAsked& request, Turn& turn) {
     // A signal is the operator's way to end a stop that takes too long.
-    const auto named = all_tasks_dead() ? find_running(request.task) : find_task(request.task);
+    const auto named = runner.tasks().all_dead() ? find_running(runner, request.task)
+                                                 : find_task(runner, request.task);
     if (!named) return tl::unexpected{named.error()};
     SignalTasks effect{request.ask, request.signal, {}};
-    for (auto& [name, task] : tasks_) {
+    for (auto& [name, task] : runner.tasks()) {
         if ((*named != nullptr && *named != &task) || !task.is_running()) continue;
         task.note(events::signaling(request.signal), turn);
         effect.tasks.push_back(task.process());

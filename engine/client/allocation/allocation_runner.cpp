@@ -18,91 +18,62 @@ bool any_of(const std::vector<TaskFacts>& tasks, auto condition) {
     return std::any_of(tasks.begin(), tasks.end(), condition);
 }
 
-bool is_live(const TaskFacts& task) { return task.situation != Situation::dead; }
-bool is_poststop(const TaskFacts& task) { return task.kind == TaskKind::poststop; }
-
-// None where nobody waits for the health of such an allocation.
-std::optional<HealthRules> health_rules(const Assignment& assignment) {
-    const auto& group = assignment.group();
-    const bool service = assignment.job()->type() == "service";
-    if (!assignment.allocation()->deployment_id().empty()) {
-        if (assignment.runs_to_completion() || !group.has_update()) return std::nullopt;
-        if (group.update().health_check() == "manual") return std::nullopt;
-        return HealthRules{Duration{group.update().min_healthy_time()},
-                           Duration{group.update().healthy_deadline()},
-                           group.update().health_check() != "task_states"};
+// A plain stop would end as "complete".
+void repeat_failure(TaskSet& tasks, const Assignment& assignment, Turn& turn) {
+    for (auto& [name, task] : tasks) {
+        if (is_poststop(task.facts())) continue;
+        task.fail_setup("the allocation had failed before the agent was restarted", assignment,
+                        turn);
     }
-    if (!service || !group.has_migrate()) return std::nullopt;
-    return HealthRules{Duration{group.migrate().min_healthy_time()},
-                       Duration{group.migrate().healthy_deadline()},
-                       group.migrate().health_check() != "task_states"};
-}
-
-// To write a record for that alone would double what an allocation costs: a directory in which a
-// task was started is there, and one in which none was may be asked for again.
-bool was_built(const records::StoredAllocation& stored) {
-    return stored.record.directory_built() ||
-           std::any_of(stored.tasks.begin(), stored.tasks.end(),
-                       [](const auto& task) { return task.second.attempt() > 0; });
 }
 
 }  // namespace
 
 AllocationRunner::AllocationRunner(Assignment assignment, Turn& turn)
-    : assignment_{std::move(assignment)} {
-    for (auto& name : assignment_.task_names()) {
-        tasks_.emplace(name, TaskRunner{assignment_, name, turn});
-    }
-    prepare_offer(false);
-    recorded_ = save(turn);
-    if (!assignment_.wants_run()) begin_stop(turn);
+    : assignment_{std::move(assignment)}, tasks_{assignment_, turn} {
+    update_services();
+    setup_.await_record(save(turn));
+    if (!assignment_.wants_run()) shutdown_.request(tasks_, assignment_, turn.now);
 }
 
 AllocationRunner::AllocationRunner(Assignment assignment, const records::StoredAllocation& stored,
                                    Instant now)
     : assignment_{std::move(assignment)},
-      ground_{was_built(stored) ? Ground::built : Ground::waiting},
-      directory_built_{was_built(stored)},
+      tasks_{assignment_, stored, now},
+      setup_{stored},
+      health_{stored.record},
       orphaned_{stored.record.orphaned()},
       quarantine_reason_{stored.record.quarantine_reason()} {
-    for (auto& name : assignment_.task_names()) {
-        const auto found = stored.tasks.find(name);
-        const auto record =
-            found == stored.tasks.end() ? schema::ClientTaskRecord{} : found->second;
-        tasks_.emplace(name, TaskRunner{assignment_, name, record, now});
-    }
-    prepare_offer(true, stored.record.rolling_restart().job_restart() != 0);
-    if (has_offer()) offer_.front().restart = RollingRestart{stored.record.rolling_restart()};
-    if (stored.record.has_deployment_status()) {
-        verdict_ = stored.record.deployment_status();
-        verdict_deployment_ = stored.record.deployment_id();
-    }
+    const auto& restart = stored.record.rolling_restart();
+    if (restart.job_restart() != 0 || AllocationServices::are_needed(assignment_))
+        services_.emplace_back(restart);
+}
+
+void AllocationRunner::update_services() {
+    if (auto* const existing = services()) return existing->assignment_changed();
+    if (AllocationServices::are_needed(assignment_)) services_.emplace_back();
 }
 
 void AllocationRunner::recover(Turn& turn) {
     for (auto& [name, task] : tasks_) task.recover(assignment_, turn);
     if (orphaned_ || is_quarantined()) return resume_set_aside(turn);
-    doubt_record(turn);
-    if (!assignment_.wants_run()) begin_stop(turn);
-    if (ground_ != Ground::built || all_tasks_dead() || !has_own_network(assignment_)) return;
-    ground_ = Ground::renewing;
-    SOMETIMES("client.network_renewed");
-    ask_for_ground(turn);
+    if (may_run_tasks()) server_wait_.doubt_record(turn.now);
+    if (!assignment_.wants_run()) shutdown_.request(tasks_, assignment_, turn.now);
+    setup_.recover(tasks_, assignment_, turn);
 }
 
 bool AllocationRunner::servers_reached(const std::string& client_status, Turn& turn) {
     // A server that holds the allocation for ended may have replaced it: what was lost stays down.
-    const bool wanted = !stopping_ && !is_terminal_client_status(client_status);
-    bool changed = std::exchange(awaits_servers_until_, std::nullopt).has_value();
-    if (std::exchange(may_have_ended_until_, std::nullopt)) changed = true;
+    const bool wanted = !shutdown_.is_requested() && !is_terminal_client_status(client_status);
+    bool changed = server_wait_.servers_reached();
     // This agent told the servers that the allocation had ended, and could not write that to its
     // own disk. The replacement may run by now.
     const bool was_over = client_status == "failed" || client_status == "complete";
-    if (was_over && !is_forgotten_end_ && !all_tasks_dead()) {
+    if (was_over && !is_forgotten_end_ && !tasks_.all_dead()) {
         SOMETIMES("client.end_forgotten_by_disk");
         is_forgotten_end_ = changed = true;
-        begin_stop(turn);
-        if (client_status == "failed") repeat_failure(turn);
+        shutdown_.request(tasks_, assignment_, turn.now);
+        if (client_status == "failed") repeat_failure(tasks_, assignment_, turn);
     }
     for (auto& [name, task] : tasks_) {
         if (!task.is_lost()) continue;
@@ -115,15 +86,6 @@ bool AllocationRunner::servers_reached(const std::string& client_status, Turn& t
         }
     }
     return changed;
-}
-
-// A plain stop would end as "complete".
-void AllocationRunner::repeat_failure(Turn& turn) {
-    for (auto& [name, task] : tasks_) {
-        if (is_poststop(task.facts())) continue;
-        task.fail_setup("the allocation had failed before the agent was restarted", assignment_,
-                        turn);
-    }
 }
 
 void AllocationRunner::update(Assignment assignment, Turn& turn) {
@@ -140,106 +102,79 @@ void AllocationRunner::update(Assignment assignment, Turn& turn) {
     }
     assignment_ = std::move(assignment);
     for (auto& [name, task] : tasks_) task.update(assignment_);
-    prepare_offer(false);
+    update_services();
     ++revision_;
     if (other_deployment) {
         SOMETIMES("client.joins_other_deployment");
-        health_.reset();
-        verdict_.reset();
-        verdict_deployment_.clear();
+        health_ = {};
     }
     save(turn);
     const bool ended = is_terminal_client_status(assignment_.allocation()->client_status());
-    if (!assignment_.wants_run() || ended) begin_stop(turn);
-}
-
-void AllocationRunner::begin_stop(Turn& turn) {
-    const bool skip = assignment_.skips_shutdown_delay() || !any_process();
-    const Duration delay{skip ? 0 : assignment_.group().shutdown_delay()};
-    const Instant at = after(turn.now, std::max(delay, Duration{}));
-    kill_at_ = stopping_ ? std::min(*kill_at_, at) : at;
-    stopping_ = true;
+    if (!assignment_.wants_run() || ended) shutdown_.request(tasks_, assignment_, turn.now);
 }
 
 void AllocationRunner::remove(Turn& turn) {
-    if (removed_) return;
-    removed_ = true;
-    may_have_ended_until_.reset();
-    stopping_ = true;
-    kill_at_ = turn.now;
-    kill_poststop_ = true;
+    if (is_removed()) return;
+    removal_ = Removal::requested;
+    server_wait_.end_doubt();
+    shutdown_.request_now({.includes_poststop = true}, turn.now);
 }
 
 void AllocationRunner::on(const GroundPrepared& news, Turn& turn) {
-    if (ground_ != Ground::building && ground_ != Ground::renewing) return;
+    if (!setup_.awaits_host()) return;
     // They are not to be fetched again by an agent that dies before a task has started.
     const bool has_data = heir_of() && assignment_.group().ephemeral_disk().migrate();
-    ground_ = Ground::built;
-    directory_built_ = true;
+    setup_.complete();
     const bool has_news = news.network && !assignment_.has_network(*news.network);
     if (has_news) assignment_.set_network(*news.network);
     if (has_news) ++revision_;
-    if (has_news) prepare_offer(false);
+    if (has_news) update_services();
     if (has_news || has_data) save(turn);
 }
 
 void AllocationRunner::on(const GroundFailed& news, Turn& turn) {
-    if (ground_ != Ground::building && ground_ != Ground::renewing) return;
-    ground_ = Ground::failed;
-    for (auto& [name, task] : tasks_) task.fail_setup(news.reason, assignment_, turn);
+    if (setup_.awaits_host()) setup_.fail(news.reason, tasks_, assignment_, turn);
 }
 
-bool AllocationRunner::any_process() const {
-    return std::any_of(tasks_.begin(), tasks_.end(),
-                       [](const auto& entry) { return entry.second.process_expected(); });
+void AllocationRunner::on_task(const TaskFilesChanged& news, Turn& turn) {
+    TaskRunner* const task = tasks_.find(news.key.task);
+    if (task == nullptr) return;
+    if (!news.rolling || !news.restart || services() == nullptr) return task->on(news, turn);
+    if (services()->queue_restart(news, *task, turn)) save(turn);
 }
 
-bool AllocationRunner::all_tasks_dead() const {
-    return std::all_of(tasks_.begin(), tasks_.end(),
-                       [](const auto& entry) { return entry.second.is_dead(); });
-}
-
-bool AllocationRunner::has_task_ended(const std::string& task) const {
-    const auto found = tasks_.find(task);
-    return found == tasks_.end() || found->second.state().state() == "dead";
+bool AllocationRunner::note_disk_use(std::uint64_t bytes, Turn& turn) {
+    constexpr std::uint64_t mib = 1024 * 1024;
+    const std::int64_t requested = assignment_.group().ephemeral_disk().size_mb();
+    if (disk_use_noted_ || requested <= 0 || bytes / mib <= static_cast<std::uint64_t>(requested)) {
+        return false;
+    }
+    disk_use_noted_ = true;
+    tasks_.note_all(events::disk_exceeded(bytes / mib, requested), turn);
+    return true;
 }
 
 bool AllocationRunner::awaits_disk() const {
-    if (ground_ == Ground::recording || removed_) return true;
-    if (ground_ == Ground::waiting && !all_tasks_dead()) return true;
-    return std::any_of(tasks_.begin(), tasks_.end(),
-                       [](const auto& entry) { return entry.second.awaits_disk(); });
+    if (setup_.is_storing() || is_removed()) return true;
+    if (setup_.is_waiting() && !tasks_.all_dead()) return true;
+    return tasks_.any(&TaskRunner::awaits_disk);
 }
 
 void AllocationRunner::rest_if_idle() {
-    const bool ending = removed_ || (stopping_ && !all_tasks_dead());
+    const bool ending = is_removed() || (shutdown_.is_requested() && !tasks_.all_dead());
     if (ending || awaits_disk() || is_bounded()) return;
-    const bool idle = std::all_of(tasks_.begin(), tasks_.end(),
-                                  [](const auto& entry) { return entry.second.is_idle(); });
-    if (!idle) return;
+    if (!tasks_.all(&TaskRunner::is_idle)) return;
     for (auto& [name, task] : tasks_) task.rest();
     assignment_.rest();
 }
 
-std::vector<TaskFacts> AllocationRunner::facts() const {
-    std::vector<TaskFacts> all;
-    for (const auto& [name, task] : tasks_) all.push_back(task.facts());
-    return all;
-}
-
 StateWriteId AllocationRunner::save(Turn& turn) {
     schema::ClientAllocationRecord record;
-    record.set_directory_built(directory_built_);
+    record.set_directory_built(setup_.has_directory());
     record.set_orphaned(orphaned_);
     record.set_quarantine_reason(quarantine_reason_);
-    if (verdict_) {
-        *record.mutable_deployment_status() = *verdict_;
-        record.set_deployment_id(verdict_deployment_);
-    }
-    if (has_offer() &&
-        (offer_.front().restart.wish() != 0 || offer_.front().restart.has_had_job_restart())) {
-        *record.mutable_rolling_restart() = offer_.front().restart.record();
-    }
+    health_.store(record);
+    if (services() != nullptr) services()->store(record);
     const std::string key = records::allocation_key(assignment_.id());
     const auto& allocation = *assignment_.allocation();
     if (!turn.jobs_apart) {
@@ -256,88 +191,45 @@ StateWriteId AllocationRunner::save(Turn& turn) {
 }
 
 void AllocationRunner::settle(bool clear, Turn& turn) {
-    if (gone_) return;
-    if (stopping_ && !killing_ && !holds_stop_ && turn.now >= *kill_at_) {
-        killing_ = true;
-        // What was never set up has nothing to clean up after.
-        if (ground_ != Ground::built && ground_ != Ground::renewing) kill_poststop_ = true;
+    if (gone()) return;
+    shutdown_.check_deadlines(setup_.is_built(), tasks_, assignment_, turn);
+    setup_.advance(clear && !shutdown_.has_begun(), tasks_, assignment_, turn);
+    if (services() != nullptr) {
+        services()->await_registration(setup_, shutdown_, assignment_, turn);
+        if (!shutdown_.has_begun()) services()->restart_for_checks(tasks_, assignment_, turn);
     }
-    if (const auto end = end_of_run(); end && turn.now >= *end) {
-        SOMETIMES("client.run_limit_exceeded");
-        ran_too_long_ = true;
-        kill_poststop_ = true;
-        end_tasks(events::ran_too_long(Duration{assignment_.group().max_run_duration()}), turn);
-    }
-    prepare(clear && !awaits_volumes_, turn);
-    await_registration(turn);
-    restart_for_checks(turn);
     settle_tasks(turn);
-    follow_services(turn);
-    take_turn(turn);
-    follow_services(turn);  // without the tasks whose turn has come
-    report_services(turn);
-    const auto tasks = facts();
-    conclude(tasks, turn);
+    if (services() != nullptr) settle_services(*services(), turn);
+    const auto tasks = tasks_.facts();
+    conclude(tasks);
     watch_health(tasks, turn);
-    end_network(turn);
-    if (removed_) dismantle(turn);
-}
-
-void AllocationRunner::prepare(bool clear, Turn& turn) {
-    if (ground_ == Ground::recording) {
-        if (turn.journal.is_durable(recorded_)) {
-            ground_ = Ground::waiting;
-        } else if (turn.journal.failure()) {
-            SOMETIMES("client.allocation_not_stored");
-            ground_ = Ground::failed;
-            for (auto& [name, task] : tasks_) {
-                task.fail_setup(
-                    "the agent could not store the allocation: " + *turn.journal.failure(),
-                    assignment_, turn);
-            }
-        }
+    // Servers may give its ports to others as soon as they know of its end.
+    if (tasks_.all_dead() && setup_.release_network()) {
+        if (is_quarantined() || has_own_network(assignment_))
+            turn.cleanups.end_network(assignment_.id(), turn);
     }
-    if (ground_ != Ground::waiting || !clear || stopping_ || killing_ || all_tasks_dead()) return;
-    ground_ = Ground::building;
-    for (auto& [name, task] : tasks_) task.note(events::building_directory(), turn);
-    ask_for_ground(turn);
+    if (is_removed()) dismantle(turn);
 }
 
-void AllocationRunner::ask_for_ground(Turn& turn) {
-    turn.ask(PrepareGround{assignment_.id(), assignment_.task_names(), assignment_.allocation(),
-                           group_network(turn.config, assignment_), heir_of()});
-}
-
-std::optional<Uuid> AllocationRunner::heir_of() const {
-    if (directory_built_) return std::nullopt;  // first, because group() unpacks the assignment
-    const auto& disk = assignment_.group().ephemeral_disk();
-    if (!disk.sticky() && !disk.migrate()) return std::nullopt;
-    return Uuid::from_raw(assignment_.allocation()->previous_allocation());
+void AllocationRunner::settle_services(AllocationServices& services, Turn& turn) {
+    services.reconcile(setup_, shutdown_, tasks_, assignment_, turn);
+    if (!shutdown_.has_begun()) {
+        if (services.follow_job_restart(assignment_, turn.wall)) save(turn);
+        if (services.advance_restart(tasks_, assignment_, turn)) save(turn);
+    }
+    // This deregisters the tasks whose rolling restart has just begun.
+    services.reconcile(setup_, shutdown_, tasks_, assignment_, turn);
+    if (services.update_report(assignment_, turn)) ++revision_;
 }
 
 std::optional<Uuid> AllocationRunner::awaits_data_of() const {
-    const bool waits = ground_ == Ground::recording || ground_ == Ground::waiting;
-    if (!waits || stopping_ || killing_ || all_tasks_dead()) return std::nullopt;
+    if (setup_.may_have_files() || shutdown_.has_begun() || tasks_.all_dead()) return std::nullopt;
     return assignment_.group().ephemeral_disk().migrate() ? heir_of() : std::nullopt;
 }
 
-void AllocationRunner::note_data_move(const std::string& text, Turn& turn) {
-    for (auto& [name, task] : tasks_) task.note(events::moving_data(text), turn);
-}
-
-// Servers may give its ports to others as soon as they know of its end. One that was never asked
-// for here may have been by an earlier life of the agent.
-void AllocationRunner::end_network(Turn& turn) {
-    const bool asked = ground_ == Ground::building || ground_ == Ground::renewing;
-    if (network_ended_ || asked || !all_tasks_dead()) return;
-    network_ended_ = true;
-    if (is_quarantined() || has_own_network(assignment_))
-        turn.cleanups.end_network(assignment_.id(), turn);
-}
-
 bool AllocationRunner::is_ending() const {
-    if (all_tasks_dead()) return !network_ended_ && has_own_network(assignment_);
-    return stopping_ || killing_ || client_status_ == "failed";
+    if (tasks_.all_dead()) return !setup_.is_network_released() && has_own_network(assignment_);
+    return shutdown_.has_begun() || client_status_ == "failed";
 }
 
 // Every change of one task may concern the others, so everything is looked at until nothing moves.
@@ -345,95 +237,29 @@ bool AllocationRunner::is_ending() const {
 // without time or an answer passing.
 void AllocationRunner::settle_tasks(Turn& turn) {
     while (true) {
-        const auto before = facts();
-        if (!killing_) choose_kill(before, turn);
-        if (killing_) drive_kill(before, turn);
-        advance_lifecycle();
-        if (doubts_its_record(turn)) return;
+        const auto before = tasks_.facts();
+        shutdown_.advance(before, tasks_, assignment_, turn);
+        tasks_.advance_lifecycle(shutdown_.is_killing());
+        if (server_wait_.check_doubt(tasks_, turn.now)) return;
         // Not even what an earlier life of the agent may have started goes on before its network is
         // known to be there.
-        if (ground_ == Ground::renewing) return;
+        if (setup_.is_restoring()) return;
         // A stop must find a process whose start was never confirmed, also without servers.
-        if (awaits_volumes_ && !killing_ && ground_ == Ground::built && !all_tasks_dead()) return;
-        const bool may_be_replaced = awaits_servers_until_ && !stopping_;
+        const bool is_blocked = setup_.awaits_volumes() && !shutdown_.is_killing();
+        if (is_blocked && setup_.is_ready() && !tasks_.all_dead()) return;
+        const bool may_be_replaced = server_wait_.grace_end() && !shutdown_.is_requested();
+        const bool may_start = setup_.is_ready() && !setup_.awaits_volumes() && !may_be_replaced &&
+                               !awaits_registration();
         for (auto& [name, task] : tasks_) {
-            const bool admitted = ground_ == Ground::built && !restarting_all_ &&
-                                  !may_be_replaced && !awaits_registration() && !awaits_volumes_ &&
-                                  lifecycle_.admits(task.facts().kind) &&
-                                  (!(killing_ || stopping_) || is_poststop(task.facts()));
+            const bool admitted = may_start && tasks_.admits(task) &&
+                                  (!shutdown_.has_begun() || is_poststop(task.facts()));
             task.advance(admitted, assignment_, turn);
         }
-        if (facts() == before) return;
+        if (tasks_.facts() == before) return;
     }
 }
 
-void AllocationRunner::advance_lifecycle() {
-    // A task whose start is being stored has been admitted already, in the old order.
-    const bool busy = any_process() || std::ranges::any_of(tasks_, [](const auto& task) {
-                          return !task.second.is_dead() && task.second.awaits_disk();
-                      });
-    if (restarting_all_ && busy && !killing_) return;
-    if (std::exchange(restarting_all_, false)) {
-        SOMETIMES("client.all_tasks_restart");
-        lifecycle_ = Lifecycle{};
-    }
-    lifecycle_.advance(facts());
-}
-
-void AllocationRunner::choose_kill(const std::vector<TaskFacts>& tasks, Turn& turn) {
-    const auto works = [](const auto& task) { return is_live(task) && !is_poststop(task); };
-    if (!any_of(tasks, works)) return;
-    const TaskFacts* failed = nullptr;
-    bool leader_dead = false;
-    for (const auto& task : tasks) {
-        if (is_live(task) || is_poststop(task)) continue;
-        if (task.failed && failed == nullptr) failed = &task;
-        if (!task.failed && task.leader) leader_dead = true;
-    }
-    const bool only_sidecars = std::all_of(tasks.begin(), tasks.end(), [](const auto& task) {
-        return !is_live(task) || is_poststop(task) || is_sidecar(task.kind);
-    });
-    if (leader_dead) {
-        SOMETIMES("client.leader_task_dead");
-        end_tasks(events::leader_dead(), turn);
-    } else if (failed != nullptr) {
-        SOMETIMES("client.sibling_failed");
-        end_tasks(events::sibling_failed(failed->name), turn);
-    } else if (only_sidecars) {
-        SOMETIMES("client.only_sidecars_left");
-        end_tasks(events::main_tasks_dead(), turn);
-    }
-}
-
-void AllocationRunner::end_tasks(schema::TaskEvent event, Turn& turn) {
-    killing_ = true;
-    for (auto& [name, task] : tasks_) {
-        const auto now_known = task.facts();
-        if (!is_live(now_known) || (is_poststop(now_known) && !kill_poststop_)) continue;
-        task.note(event, turn);
-    }
-}
-
-// The leader goes first and alone, so that it may still talk to the others; sidecars go last.
-void AllocationRunner::drive_kill(const std::vector<TaskFacts>& tasks, Turn& turn) {
-    const auto delay = skips_delays_ || assignment_.skips_shutdown_delay() ? ShutdownDelay::skip
-                                                                           : ShutdownDelay::wait;
-    const auto rank = [this](const TaskFacts& task) {
-        if (is_poststop(task)) return kill_poststop_ ? 1 : 3;
-        if (task.leader) return 0;
-        return is_sidecar(task.kind) ? 2 : 1;
-    };
-    int turn_of = 3;
-    for (const auto& task : tasks) {
-        if (is_live(task)) turn_of = std::min(turn_of, rank(task));
-    }
-    if (turn_of == 3) return;
-    for (const auto& task : tasks) {
-        if (rank(task) <= turn_of) tasks_.at(task.name).kill(delay, assignment_, turn);
-    }
-}
-
-void AllocationRunner::conclude(const std::vector<TaskFacts>& tasks, Turn& turn) {
+void AllocationRunner::conclude(const std::vector<TaskFacts>& tasks) {
     const bool failed = any_of(tasks, [](const auto& task) { return task.failed; });
     const bool running =
         any_of(tasks, [](const auto& task) { return task.situation == Situation::running; });
@@ -443,7 +269,7 @@ void AllocationRunner::conclude(const std::vector<TaskFacts>& tasks, Turn& turn)
     const bool working =
         any_of(tasks, [](const auto& task) { return is_live(task) && !is_poststop(task); });
     const std::string before = client_status_;
-    if (ran_too_long_ && !running && !pending) {
+    if (shutdown_.ran_too_long() && !running && !pending) {
         client_status_ = "complete";
         client_description_ = "The allocation exceeded its max_run_duration of " +
                               duration_text(Duration{assignment_.group().max_run_duration()});
@@ -463,47 +289,30 @@ void AllocationRunner::conclude(const std::vector<TaskFacts>& tasks, Turn& turn)
         client_description_ = "All tasks have completed";
     }
     if (client_status_ != before) ++revision_;
-    const bool deployed = !assignment_.allocation()->deployment_id().empty();
-    const bool decided = verdict_ || assignment_.allocation()->deployment_status().has_healthy();
-    if (client_status_ == "failed" && deployed && !decided) decide_health(false, turn);
-}
-
-void AllocationRunner::decide_health(bool healthy, Turn& turn) {
-    verdict_.emplace();
-    verdict_->set_healthy(healthy);
-    verdict_->set_timestamp(turn.wall.value());
-    verdict_deployment_ = assignment_.allocation()->deployment_id();
-    ++revision_;
-    save(turn);
 }
 
 void AllocationRunner::watch_health(const std::vector<TaskFacts>& tasks, Turn& turn) {
-    const bool decided = verdict_ || assignment_.allocation()->deployment_status().has_healthy();
-    if (decided || stopping_ || ground_ != Ground::built) {
-        health_.reset();
-        return;
-    }
-    if (!health_) {
-        const auto rules = health_rules(assignment_);
-        if (!rules) return;
-        health_.emplace(*rules, turn.now);
-    }
-    const auto judged = health_->judge(tasks, turn.now, complaint());
+    const auto publish = [&] {
+        ++revision_;
+        save(turn);
+    };
+    if (client_status_ == "failed" && health_.on_failure(assignment_, turn.wall)) return publish();
+    const bool may_run = setup_.is_ready() && !shutdown_.is_requested();
+    if (!health_.watch(may_run, assignment_, turn.now)) return;
+    const std::string complaint = services() != nullptr ? services()->set().complaint() : "";
+    const auto judged = health_.evaluate(tasks, complaint, assignment_, turn);
     if (!judged) return;
-    health_.reset();
-    decide_health(judged->healthy, turn);
+    publish();
     if (judged->healthy) return;
     SOMETIMES("client.allocation_unhealthy");
-    for (auto& [name, task] : tasks_) task.note(events::unhealthy(judged->reason), turn);
+    tasks_.note_all(events::unhealthy(judged->reason), turn);
 }
 
 // Everything is asked to go before it is forgotten: an agent that dies in between asks again. And
 // not before the end of every task is on disk: an agent that dies in between would otherwise start
 // a task whose directory is gone.
 void AllocationRunner::dismantle(Turn& turn) {
-    const bool finished = std::all_of(tasks_.begin(), tasks_.end(),
-                                      [](const auto& task) { return task.second.finished(); });
-    if (!finished || ground_ == Ground::building || ground_ == Ground::renewing) return;
+    if (!tasks_.all(&TaskRunner::finished) || setup_.awaits_host()) return;
     if (turn.cleanups.in_progress(assignment_.id())) return;
     turn.cleanups.destroy_directory(assignment_.id(), turn);
     for (const auto& [name, task] : tasks_) {
@@ -511,32 +320,23 @@ void AllocationRunner::dismantle(Turn& turn) {
     }
     turn.journal.erase(records::job_name_key(assignment_.id()));
     turn.journal.erase(records::allocation_key(assignment_.id()));
-    gone_ = true;
-}
-
-// max_run_duration is elapsed time since the first start of a task, so waits do not count.
-std::optional<Instant> AllocationRunner::end_of_run() const {
-    std::optional<Instant> began;
-    for (const auto& [name, task] : tasks_) began = earlier(began, task.first_start());
-    if (!began || ran_too_long_ || all_tasks_dead()) return std::nullopt;
-    const Duration limit{assignment_.group().max_run_duration()};
-    return limit > Duration{} ? std::optional{after(*began, limit)} : std::nullopt;
+    removal_ = Removal::done;
 }
 
 std::optional<Instant> AllocationRunner::deadline() const {
-    if (gone_) return std::nullopt;
-    std::optional<Instant> next = end_of_run();
-    next = earlier(next, may_have_ended_until_);
-    if (ground_ != Ground::renewing && (!awaits_volumes_ || killing_) && !may_have_ended_until_) {
+    if (gone()) return std::nullopt;
+    std::optional<Instant> next = shutdown_.deadline(tasks_, assignment_);
+    next = earlier(next, server_wait_.doubt_end());
+    const bool is_blocked = setup_.awaits_volumes() && !shutdown_.is_killing();
+    if (!setup_.is_restoring() && !is_blocked && !server_wait_.doubt_end()) {
         for (const auto& [name, task] : tasks_) next = earlier(next, task.deadline());
     }
-    if (stopping_ && !killing_ && !holds_stop_) next = earlier(next, kill_at_);
-    if (health_) next = earlier(next, health_->deadline());
-    if (has_offer()) next = earlier(next, offer_.front().registration_deadline);
-    if (has_offer() && !stopping_ && !killing_) {
-        next = earlier(next, offer_.front().restart.deadline());
-    }
-    return next;
+    next = earlier(next, health_.deadline());
+    return services() != nullptr ? earlier(next, services()->deadline(shutdown_)) : next;
+}
+
+std::optional<Instant> AllocationRunner::probe_deadline() const {
+    return services() == nullptr || gone() ? std::nullopt : services()->set().deadline();
 }
 
 bool AllocationRunner::is_bounded() const {
@@ -561,26 +361,17 @@ schema::Allocation AllocationRunner::report() const {
     told.set_client_status(client_status_);
     told.set_client_description(client_description_);
     for (const auto& [name, task] : tasks_) *told.add_task_states() = task.state();
-    if (allocation.has_deployment_status()) {
-        *told.mutable_deployment_status() = allocation.deployment_status();
-    }
-    if (verdict_ && verdict_deployment_ == allocation.deployment_id()) {
-        told.mutable_deployment_status()->set_healthy(verdict_->healthy());
-        told.mutable_deployment_status()->set_timestamp(verdict_->timestamp());
-    }
-    if (told.deployment_status().has_healthy()) told.set_deployment_id(allocation.deployment_id());
+    health_.report(assignment_, told);
     if (allocation.has_network_status()) {
         *told.mutable_network_status() = allocation.network_status();
     }
-    if (has_offer() && offer_.front().told_epoch) {
-        *told.mutable_service_report() = offer_.front().told;
-    }
+    if (services() != nullptr) services()->report(told);
     return told;
 }
 
 AllocationSummary AllocationRunner::summary() const {
-    AllocationSummary told{assignment_.id(),    assignment_.name(), client_status_,
-                           client_description_, stopping_,          {}};
+    AllocationSummary told{assignment_.id(),    assignment_.name(),       client_status_,
+                           client_description_, shutdown_.is_requested(), {}};
     for (const auto& [name, task] : tasks_) {
         told.tasks.push_back({name, task.copy_state(), task.attempt(), task.process_expected()});
     }

@@ -3,19 +3,19 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "engine/client/allocation/allocation_services.hpp"
+#include "engine/client/allocation/allocation_setup.hpp"
+#include "engine/client/allocation/deployment_health.hpp"
+#include "engine/client/allocation/shutdown.hpp"
+#include "engine/client/allocation/task_set.hpp"
+#include "engine/client/allocation/without_servers.hpp"
 #include "engine/client/client.hpp"
 #include "engine/client/records/assignment.hpp"
 #include "engine/client/records/records.hpp"
-#include "engine/client/services/health.hpp"
-#include "engine/client/services/rolling_restart.hpp"
-#include "engine/client/services/service_set.hpp"
-#include "engine/client/task/task_runner.hpp"
 #include "engine/client/turn.hpp"
 
 namespace drover::client {
@@ -28,8 +28,7 @@ public:
     AllocationRunner(Assignment assignment, const records::StoredAllocation& stored, Instant now);
 
     void recover(Turn& turn);
-    // The way of storing it has changed.
-    void store_again(Turn& turn) { save(turn); }
+    StateWriteId save(Turn& turn);
     // What the servers hold its client status to be. True where that moved something.
     bool servers_reached(const std::string& client_status, Turn& turn);
 
@@ -42,21 +41,6 @@ public:
     void adopt(Turn& turn);
     // No server was heard of for longer than the group bears.
     void stop_out_of_reach(Turn& turn);
-    // Called after a restart. Where that `limit` is near or over, running tasks get a short grace,
-    // and no task starts before the servers have listed the allocation.
-    void await_servers(Instant limit, WallTime last_contact, Turn& turn);
-    // The same after a suspension of the machine. A grace period that has begun is not extended.
-    void await_servers_until(Instant end) {
-        if (!awaits_servers_until_) awaits_servers_until_ = end;
-    }
-    [[nodiscard]] std::optional<Instant> awaits_servers_until() const {
-        return awaits_servers_until_;
-    }
-
-    // What people ask for. A refusal says what to do instead.
-    [[nodiscard]] Result<void> restart(const RestartAsked& asked, Turn& turn);
-    [[nodiscard]] Result<void> change_hours(const HoursAsked& asked, Turn& turn);
-    [[nodiscard]] Result<SignalTasks> signal(const SignalAsked& asked, Turn& turn);
 
     void on(const GroundPrepared& news, Turn& turn);
     void on(const GroundFailed& news, Turn& turn);
@@ -65,42 +49,29 @@ public:
     // News of one of its tasks.
     template <class News>
     void on_task(const News& news, Turn& turn) {
-        const auto found = tasks_.find(news.key.task);
-        if (found == tasks_.end()) return;
-        if constexpr (requires { found->second.on(news, assignment_, turn); }) {
-            found->second.on(news, assignment_, turn);
+        TaskRunner* const task = tasks_.find(news.key.task);
+        if (task == nullptr) return;
+        if constexpr (requires { task->on(news, assignment_, turn); }) {
+            task->on(news, assignment_, turn);
         } else {
-            found->second.on(news, turn);
+            task->on(news, turn);
         }
     }
 
     void on_task(const TaskFilesChanged& news, Turn& turn);
 
-    // Probes wake nothing else of it. Both return whether it must be settled.
-    [[nodiscard]] bool probe_due(Turn& turn);
-    [[nodiscard]] bool on(const ProbeEnded& news, Turn& turn);
     [[nodiscard]] std::optional<Instant> probe_deadline() const;
-    [[nodiscard]] std::vector<CheckSummary> checks() const;
-    // It has services or rolling templates.
-    [[nodiscard]] bool has_offer() const { return !offer_.empty(); }
-    // The servers have applied a service report with this sequence. True where ours must pass it.
-    [[nodiscard]] bool servers_have_sequence(std::uint64_t sequence);
     // Its tasks wait until the servers have taken the report with the group's services.
-    [[nodiscard]] bool awaits_registration() const;
-    void end_registration_wait();
-
-    // No task starts until its dynamic volumes are available, and an error fails the tasks.
-    void follow_volumes(const Result<bool>& available, Turn& turn);
-    // While this is set, the tasks go on although the servers have stopped the allocation.
-    void hold_stop(bool holds) { holds_stop_ = holds; }
-    [[nodiscard]] const TaskRunner& task(const std::string& name) const { return tasks_.at(name); }
-    // Adds an event to the task, or to all live tasks if the name is empty.
-    void note(const std::string& task, const std::string& type, const std::string& text,
-              Turn& turn);
-    void restart_unhealthy(const std::string& task, const std::string& check, Turn& turn) {
-        tasks_.at(task).restart_unhealthy(check, assignment_, turn);
+    [[nodiscard]] bool awaits_registration() const {
+        return services() != nullptr && services()->awaits_registration();
     }
-    [[nodiscard]] bool may_run_tasks() const { return may_have_files() && !all_tasks_dead(); }
+
+    void follow_volumes(const Result<bool>& available, Turn& turn) {
+        setup_.follow_volumes(available, tasks_, assignment_, turn);
+    }
+    [[nodiscard]] bool may_run_tasks() const {
+        return setup_.may_have_files() && !tasks_.all_dead();
+    }
 
     // Brings everything that is due or possible as far as it goes. `clear` tells that allocations
     // which must end before this one starts have ended.
@@ -111,127 +82,73 @@ public:
     [[nodiscard]] bool is_bounded() const;
 
     [[nodiscard]] const Assignment& assignment() const { return assignment_; }
-    [[nodiscard]] bool all_tasks_dead() const;
+    [[nodiscard]] TaskSet& tasks() { return tasks_; }
+    [[nodiscard]] const TaskSet& tasks() const { return tasks_; }
+    [[nodiscard]] const AllocationSetup& setup() const { return setup_; }
+    [[nodiscard]] Shutdown& shutdown() { return shutdown_; }
+    [[nodiscard]] const Shutdown& shutdown() const { return shutdown_; }
+    [[nodiscard]] ServerWait& server_wait() { return server_wait_; }
+    [[nodiscard]] const ServerWait& server_wait() const { return server_wait_; }
+    // Null until the allocation first needs them. They then stay for its whole life.
+    [[nodiscard]] AllocationServices* services() {
+        return services_.empty() ? nullptr : &services_.front();
+    }
+    [[nodiscard]] const AllocationServices* services() const {
+        return services_.empty() ? nullptr : &services_.front();
+    }
+
     // Its tasks are being stopped, it has failed, or the removal of its network has
     // not been requested yet.
     [[nodiscard]] bool is_ending() const;
     // It goes on when a write is answered or a cleanup has ended, or when another allocation has
     // ended for good.
     [[nodiscard]] bool awaits_disk() const;
-    [[nodiscard]] bool is_stopping() const { return stopping_; }
-    [[nodiscard]] bool is_removed() const { return removed_; }
+    [[nodiscard]] bool is_removed() const { return removal_ != Removal::none; }
     [[nodiscard]] bool is_orphaned() const { return orphaned_; }
     [[nodiscard]] bool is_quarantined() const { return !quarantine_reason_.empty(); }
-    [[nodiscard]] bool may_have_files() const {
-        return ground_ != Ground::recording && ground_ != Ground::waiting;
-    }
     // It is being ended a second time, and nobody is to hear that it lives.
-    [[nodiscard]] bool lives_by_mistake() const { return is_forgotten_end_ && !all_tasks_dead(); }
+    [[nodiscard]] bool lives_by_mistake() const { return is_forgotten_end_ && !tasks_.all_dead(); }
     // The allocation whose data it is still to take over.
-    [[nodiscard]] std::optional<Uuid> heir_of() const;
+    [[nodiscard]] std::optional<Uuid> heir_of() const { return setup_.data_source(assignment_); }
     // The same, where that one's node may be another: its data come before anything starts.
     [[nodiscard]] std::optional<Uuid> awaits_data_of() const;
-    void note_data_move(const std::string& text, Turn& turn);
-    // Of the task that ended last.
-    [[nodiscard]] std::int64_t finished_at() const;
     // Keeps what it knows as bytes where nothing is about to happen: it runs, or it has ended.
     void rest_if_idle();
     // Removed, and nothing of it is left: the directory was asked to be destroyed.
-    [[nodiscard]] bool gone() const { return gone_; }
+    [[nodiscard]] bool gone() const { return removal_ == Removal::done; }
     [[nodiscard]] const std::string& client_status() const { return client_status_; }
     // Whether report() says anything new since this was asked last.
     [[nodiscard]] bool take_news();
     // What the servers should know: only the fields that a client owns, and the identity.
     [[nodiscard]] schema::Allocation report() const;
     [[nodiscard]] AllocationSummary summary() const;
-    [[nodiscard]] bool has_task_ended(const std::string& task) const;
 
 private:
-    enum class Ground : std::uint8_t {
-        recording,
-        waiting,
-        building,
-        built,
-        renewing,  // found by an agent that was restarted: whether its network stands is being
-                   // asked
-        failed
-    };
+    enum class Removal : std::uint8_t { none, requested, done };
 
-    [[nodiscard]] Result<TaskRunner*> find_running(const std::string& task);
-    [[nodiscard]] Result<TaskRunner*> find_task(const std::string& task);
-    [[nodiscard]] std::vector<TaskFacts> facts() const;
-    [[nodiscard]] bool any_process() const;
-    [[nodiscard]] std::optional<Instant> end_of_run() const;
-    void ask_for_ground(Turn& turn);
-    void end_network(Turn& turn);
-    StateWriteId save(Turn& turn);
-    void prepare(bool clear, Turn& turn);
-    void begin_stop(Turn& turn);
-    void doubt_record(const Turn& turn);
-    [[nodiscard]] bool doubts_its_record(const Turn& turn);
-    void repeat_failure(Turn& turn);
-    void choose_kill(const std::vector<TaskFacts>& tasks, Turn& turn);
-    void end_tasks(schema::TaskEvent event, Turn& turn);
-    void drive_kill(const std::vector<TaskFacts>& tasks, Turn& turn);
+    void update_services();
     void settle_tasks(Turn& turn);
-    void advance_lifecycle();
+    void settle_services(AllocationServices& services, Turn& turn);
+    void conclude(const std::vector<TaskFacts>& tasks);
     void watch_health(const std::vector<TaskFacts>& tasks, Turn& turn);
-    void conclude(const std::vector<TaskFacts>& tasks, Turn& turn);
-    void decide_health(bool healthy, Turn& turn);
     void dismantle(Turn& turn);
     // set_aside.cpp
     void fail_all(const std::string& reason, Turn& turn);
     void resume_set_aside(Turn& turn);
-    // allocation_services.cpp
-    void prepare_offer(bool is_resumed, bool had_job_restart = false);
-    void await_registration(Turn& turn);
-    void restart_for_checks(Turn& turn);
-    void follow_services(Turn& turn);
-    void take_turn(Turn& turn);
-    void report_services(Turn& turn);
-    [[nodiscard]] std::string complaint() const;
 
     Assignment assignment_;
-    std::map<std::string, TaskRunner> tasks_;
-    Lifecycle lifecycle_;
+    TaskSet tasks_;
+    AllocationSetup setup_;
+    Shutdown shutdown_;
+    ServerWait server_wait_;
+    DeploymentHealth health_;
+    std::vector<AllocationServices> services_;  // one at most, and small where there is none
 
-    Ground ground_ = Ground::recording;
-    StateWriteId recorded_;
-    bool directory_built_{};
-    bool network_ended_{};
-
-    bool removed_{};
-    bool gone_{};
-    bool stopping_{};                 // the servers want it to end
-    std::optional<Instant> kill_at_;  // when the group's shutdown delay is over
-    bool killing_{};                  // tasks are being ended, in their order
-    bool kill_poststop_{};            // those that clean up, too
-    bool restarting_all_{};           // until no process is left: then all begins anew
-    bool skips_delays_{};             // no task waits before it is ended
-    bool ran_too_long_{};
+    Removal removal_ = Removal::none;
     bool is_forgotten_end_{};  // the servers know that it has ended, and our disk does not
-    std::optional<Instant> awaits_servers_until_;
-    std::optional<Instant> may_have_ended_until_;  // see doubts_its_record()
     bool disk_use_noted_{};
     bool orphaned_{};
-    bool awaits_volumes_{};
-    bool holds_stop_{};
     std::string quarantine_reason_;  // not empty: the assignment is a stand-in (quarantine.hpp)
-
-    std::optional<HealthTracker> health_;
-    std::optional<schema::AllocDeploymentStatus> verdict_;
-    std::string verdict_deployment_;  // the raw id of the deployment that the verdict is about
-
-    struct Offer {
-        ServiceSet services;
-        RollingRestart restart{};
-        std::uint64_t assignment_revision{};
-        schema::ServiceReport told{};
-        std::optional<std::uint64_t> told_epoch{};  // none: `told` is not for the servers
-        bool has_begun{};  // its tasks have waited for the registration, or need not
-        std::optional<Instant> registration_deadline{};
-    };
-    std::vector<Offer> offer_;  // one at most, and small where there is none
 
     std::string client_status_ = "pending";
     std::string client_description_;

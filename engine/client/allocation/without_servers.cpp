@@ -1,5 +1,7 @@
 // What an allocation does while the node has not heard from any server: it enforces
 // stop_on_client_after, and after a restart of the agent it delays starts.
+#include "engine/client/allocation/without_servers.hpp"
+
 #include <algorithm>
 
 #include "engine/base/sometimes.hpp"
@@ -20,10 +22,10 @@ constexpr Duration restart_grace = std::chrono::seconds{5};
 // Gives a restarted agent a grace period to reach the servers. A limit shorter than the heartbeat
 // interval has often expired by the restart, although the servers are up. The grace period starts
 // once per loss of contact and is stored as a task event, so repeated restarts cannot extend it.
-void AllocationRunner::await_servers(Instant limit, WallTime last_contact, Turn& turn) {
+void ServerWait::begin_grace(Instant limit, WallTime last_contact, TaskSet& tasks, Turn& turn) {
     if (limit >= after(turn.now, restart_grace)) return;
     std::optional<WallTime> end;
-    for (const auto& [name, task] : tasks_) {
+    for (const auto& [name, task] : tasks) {
         for (const schema::TaskEvent& event : task.state().events()) {
             const WallTime at{event.time()};
             if (at < last_contact || at > turn.wall) continue;
@@ -32,10 +34,10 @@ void AllocationRunner::await_servers(Instant limit, WallTime last_contact, Turn&
         }
     }
     const Duration left = end ? std::max(*end - turn.wall, Duration{}) : restart_grace;
-    awaits_servers_until_ = after(turn.now, left);
+    grace_end_ = after(turn.now, left);
     SOMETIMES("client.restart_awaits_servers");
     if (end) return;
-    for (auto& [name, task] : tasks_) {
+    for (auto& [name, task] : tasks) {
         if (!task.is_dead()) task.note(events::awaiting_servers(restart_grace), turn);
     }
 }
@@ -43,25 +45,29 @@ void AllocationRunner::await_servers(Instant limit, WallTime last_contact, Turn&
 // An agent whose disk has failed reports an end without storing it, and a successor then starts. So
 // a restarted agent starts no task before the servers list the allocation, or a running task shows
 // that it has not ended. After the heartbeat timeout, the servers have given the node up anyway.
-void AllocationRunner::doubt_record(const Turn& turn) {
+void ServerWait::doubt_record(Instant now) {
     constexpr Duration heartbeat_timeout = std::chrono::seconds{30};
-    if (may_run_tasks()) may_have_ended_until_ = after(turn.now, heartbeat_timeout);
+    doubt_end_ = after(now, heartbeat_timeout);
 }
 
-bool AllocationRunner::doubts_its_record(const Turn& turn) {
-    if (!may_have_ended_until_) return false;
-    const auto runs = [](const auto& task) { return task.second.is_running(); };
-    if (turn.now >= *may_have_ended_until_ || all_tasks_dead() || std::ranges::any_of(tasks_, runs))
-        may_have_ended_until_.reset();
-    return may_have_ended_until_.has_value();
+bool ServerWait::check_doubt(const TaskSet& tasks, Instant now) {
+    if (!doubt_end_) return false;
+    if (now >= *doubt_end_ || tasks.all_dead() || tasks.any(&TaskRunner::is_running)) end_doubt();
+    return doubt_end_.has_value();
+}
+
+bool ServerWait::servers_reached() {
+    const bool was_waiting = grace_end_ || doubt_end_;
+    *this = {};
+    return was_waiting;
 }
 
 void AllocationRunner::stop_out_of_reach(Turn& turn) {
     const auto limit = schema::stop_on_client_after(assignment_.group());
-    if (stopping_ || !limit) return;
+    if (shutdown_.is_requested() || !limit) return;
     // Interrupted batch tasks are marked failed, so that they are rescheduled. Tasks that are
     // already being killed keep their result.
-    const bool interrupts = assignment_.runs_to_completion() && !killing_;
+    const bool interrupts = assignment_.runs_to_completion() && !shutdown_.is_killing();
     for (auto& [name, task] : tasks_) {
         if (task.is_dead()) continue;
         const bool fails = interrupts && task.facts().kind != TaskKind::poststop;
@@ -71,11 +77,9 @@ void AllocationRunner::stop_out_of_reach(Turn& turn) {
             task.fail_when_stopped();
         }
     }
-    stopping_ = true;
-    may_have_ended_until_.reset();
+    server_wait_.end_doubt();
     // Skip shutdown delays: without servers, the services cannot be deregistered anyway.
-    skips_delays_ = true;
-    kill_at_ = turn.now;
+    shutdown_.request_now({.skips_delays = true}, turn.now);
 }
 
 }  // namespace drover::client

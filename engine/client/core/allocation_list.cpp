@@ -116,7 +116,8 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
         if (!known->second.is_quarantined() && is_changed(*allocation, known->second))
             update(known->second, *allocation, jobs.of(*allocation), turn);
         if (known->second.servers_reached(allocation->client_status(), turn)) touched_.insert(id);
-        if (known->second.servers_have_sequence(allocation->service_sequence()))
+        AllocationServices* const services = known->second.services();
+        if (services != nullptr && services->servers_have_sequence(allocation->service_sequence()))
             touched_.insert(id);
         if (known->second.lives_by_mistake()) reports_.withdraw(id);
     }
@@ -188,7 +189,8 @@ void Client::Core::add(const schema::Allocation& allocation, SharedJobPtr job, T
     csi_.add_allocation(*assignment, *config_);
     auto& runner =
         runners_.emplace(id, AllocationRunner{std::move(*assignment), turn}).first->second;
-    (void)runner.servers_have_sequence(allocation.service_sequence());
+    if (auto* const services = runner.services())
+        services->servers_have_sequence(allocation.service_sequence());
     touched_.insert(id);
 }
 

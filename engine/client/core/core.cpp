@@ -8,6 +8,7 @@
 #include "engine/client/instants.hpp"
 #include "engine/client/records/quarantine.hpp"
 #include "engine/client/records/records.hpp"
+#include "engine/client/task/task_events.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/disconnect.hpp"
 
@@ -18,10 +19,6 @@ namespace {
 constexpr Duration suspension_check_interval = std::chrono::seconds{2};
 // A step of the wall clock looks the same, so the servers get the time for one round trip.
 constexpr Duration suspension_grace = std::chrono::seconds{2};
-
-tl::unexpected<Error> not_here(const Uuid& allocation) {
-    return fail(Errc::not_found, "this node does not run allocation " + allocation.text());
-}
 
 // quarantine::read() has checked the record.
 schema::ClientAgentRecord agent_record_in(const quarantine::Durable& durable) {
@@ -169,7 +166,7 @@ void Client::Core::store_jobs_apart(Turn& turn) {
     jobs_apart_ = turn.jobs_apart = true;
     store_agent(turn);
     jobs_.store(turn);
-    for (auto& [id, runner] : runners_) runner.store_again(turn);
+    for (auto& [id, runner] : runners_) runner.save(turn);
     touch_all();
 }
 
@@ -189,7 +186,8 @@ void Client::Core::begin(Turn& turn) {
         const CrashScope scope{*config_, id};
         runner.recover(turn);
         if (const auto limit = reach_limit(runner))
-            runner.await_servers(*limit, registration_.last_contact(), turn);
+            runner.server_wait().begin_grace(*limit, registration_.last_contact(), runner.tasks(),
+                                             turn);
         if (runner.is_orphaned()) orphaned_.insert(id);
     }
     remove_leftovers(turn);
@@ -227,13 +225,14 @@ std::vector<AllocationSummary> Client::Core::allocations() const {
 
 bool Client::Core::has_task_ended(const Uuid& allocation, const std::string& task) const {
     const auto found = runners_.find(allocation);
-    return found == runners_.end() || found->second.has_task_ended(task);
+    return found == runners_.end() || found->second.tasks().has_ended(task);
 }
 
 std::optional<std::vector<CheckSummary>> Client::Core::checks(const Uuid& allocation) const {
     const auto found = runners_.find(allocation);
     if (found == runners_.end()) return std::nullopt;
-    return found->second.checks();
+    const AllocationServices* const services = found->second.services();
+    return services != nullptr ? services->set().checks() : std::vector<CheckSummary>{};
 }
 
 // ---- news
@@ -287,7 +286,7 @@ void Client::Core::on(const ResponseReceived& news, Turn& turn) {
             registration_.reports_taken(turn.now);
             for (const Uuid& id : awaiting_registration_) {
                 auto* const runner = reports_.is_told(id) ? touch(id) : nullptr;
-                if (runner != nullptr) runner->end_registration_wait();
+                if (runner != nullptr) runner->services()->end_registration_wait();
             }
             bound_ended(turn);
             return;
@@ -332,8 +331,8 @@ void Client::Core::on(const TaskFilesChanged& news, Turn& turn) { on_task(news, 
 void Client::Core::on(const ScriptEnded& news, Turn& turn) { on_task(news, turn); }
 void Client::Core::on(const ProbeEnded& news, Turn& turn) {
     const auto found = runners_.find(news.key.allocation);
-    if (found == runners_.end()) return;
-    if (found->second.on(news, turn)) touched_.insert(found->first);
+    if (found == runners_.end() || found->second.services() == nullptr) return;
+    if (found->second.services()->set().on(news, turn)) touched_.insert(found->first);
     probes_.set(found->first, found->second.probe_deadline());
 }
 void Client::Core::on(const TaskStartFailed& news, Turn& turn) { on_task(news, turn); }
@@ -364,30 +363,6 @@ void Client::Core::on(const NetworkEnded& input, Turn&) {
 void Client::Core::on(const GroundDestroyed& input, Turn&) {
     cleanups_.on(input);
     touched_.insert(awaiting_disk_.begin(), awaiting_disk_.end());
-}
-
-void Client::Core::on(const RestartAsked& news, Turn& turn) {
-    auto* runner = touch(news.allocation);
-    const Result<void> done =
-        runner != nullptr ? runner->restart(news, turn) : not_here(news.allocation);
-    turn.ask(Answer{news.ask, done ? std::optional<Error>{} : done.error()});
-}
-void Client::Core::on(const SignalAsked& news, Turn& turn) {
-    auto* runner = touch(news.allocation);
-    auto told = runner != nullptr ? runner->signal(news, turn)
-                                  : Result<SignalTasks>{not_here(news.allocation)};
-    if (told) {
-        turn.ask(std::move(*told));
-    } else {
-        turn.ask(Answer{news.ask, told.error()});
-    }
-}
-
-void Client::Core::on(const HoursAsked& news, Turn& turn) {
-    auto* runner = touch(news.allocation);
-    const Result<void> done =
-        runner != nullptr ? runner->change_hours(news, turn) : not_here(news.allocation);
-    turn.ask(Answer{news.ask, done ? std::optional<Error>{} : done.error()});
 }
 
 // Those that wait for the end of another allocation go on when that end is on disk.
@@ -432,7 +407,7 @@ void Client::Core::touch_all() {
 
 void Client::Core::touch_offers() {
     for (const auto& [id, runner] : runners_) {
-        if (runner.has_offer()) touched_.insert(id);
+        if (runner.services() != nullptr) touched_.insert(id);
     }
 }
 
@@ -440,7 +415,7 @@ void Client::Core::probe_due(Turn& turn) {
     for (const Uuid& id : probes_.due(turn.now)) {
         AllocationRunner& runner = runners_.at(id);
         const CrashScope scope{*config_, id};
-        if (runner.probe_due(turn)) touched_.insert(id);
+        if (runner.services()->set().probe_due(turn)) touched_.insert(id);
         probes_.set(id, runner.probe_deadline());
     }
 }
@@ -460,11 +435,11 @@ void Client::Core::touch_due(Turn& turn) {
 
 // None where the group lets its tasks run without servers, as most do.
 std::optional<Instant> Client::Core::reach_limit(const AllocationRunner& runner) const {
-    if (runner.is_stopping() || runner.all_tasks_dead()) return std::nullopt;
+    if (runner.shutdown().is_requested() || runner.tasks().all_dead()) return std::nullopt;
     const auto limit = schema::stop_on_client_after(runner.assignment().group());
     if (!limit) return std::nullopt;
     // A heartbeat does not end the grace period: only a list says whether it was replaced.
-    return runner.awaits_servers_until().value_or(
+    return runner.server_wait().grace_end().value_or(
         std::max(registration_.unheard_for(*limit), heartbeat_awaited_until_));
 }
 
@@ -476,7 +451,7 @@ void Client::Core::watch_for_suspension(Turn& turn) {
     for (const Uuid& id : bounded_) {
         AllocationRunner& runner = runners_.at(id);
         if (reach_limit(runner).value_or(grace_end) < grace_end)
-            runner.await_servers_until(grace_end);
+            runner.server_wait().begin_grace_until(grace_end);
     }
     heartbeat_awaited_until_ = grace_end;
 }
@@ -485,7 +460,7 @@ void Client::Core::watch_for_suspension(Turn& turn) {
 void Client::Core::store_last_contact(Turn& turn) {
     const bool is_needed = std::ranges::any_of(bounded_, [this](const Uuid& id) {
         const AllocationRunner& runner = runners_.at(id);
-        if (runner.all_tasks_dead()) return false;
+        if (runner.tasks().all_dead()) return false;
         return schema::stop_on_client_after(runner.assignment().group()).has_value();
     });
     const WallTime contact = is_needed ? registration_.last_contact() : WallTime{};
@@ -496,7 +471,7 @@ void Client::Core::store_last_contact(Turn& turn) {
 // half done.
 bool Client::Core::is_clear(AllocationRunner& runner, Turn& turn) {
     if (!gate_.admits(runner, turn)) return false;
-    if (runner.may_have_files()) return true;
+    if (runner.setup().may_have_files()) return true;
     const Assignment& assignment = runner.assignment();
     const auto previous = Uuid::from_raw(assignment.allocation()->previous_allocation());
     if (volumes_.has_other_writer(assignment.id())) return false;
@@ -519,7 +494,8 @@ bool Client::Core::has_its_data(const AllocationRunner& runner, Turn& turn) {
 
 void Client::Core::tell_of_data_moves(Turn& turn) {
     for (const auto& word : data_moves_.take_messages()) {
-        if (auto* runner = touch(word.replacement)) runner->note_data_move(word.text, turn);
+        if (auto* runner = touch(word.replacement))
+            runner->tasks().note_all(events::moving_data(word.text), turn);
     }
 }
 
@@ -533,7 +509,8 @@ void Client::Core::offer_report(AllocationRunner& runner, const Turn& turn) {
             unstored_ends_.try_emplace(id, journal_.latest_write()).first->second;
         if (!journal_.is_durable(write)) {
             awaiting_disk_.insert(id);
-            if (runner.has_offer()) reports_.offer_services(id, runner.report(), turn.now);
+            if (runner.services() != nullptr)
+                reports_.offer_services(id, runner.report(), turn.now);
             return;
         }
     }
@@ -544,7 +521,7 @@ void Client::Core::offer_report(AllocationRunner& runner, const Turn& turn) {
 void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
     const CrashScope scope{*config_, runner->first};
     const bool has_data = has_its_data(runner->second, turn);
-    csi_.mounts().hold_back(runner->first, !runner->second.may_have_files() &&
+    csi_.mounts().hold_back(runner->first, !runner->second.setup().may_have_files() &&
                                                gate_.awaits_other_node(runner->first));
     Result<bool> has_volumes = csi_.before_settling(runner->second, turn);
     if (has_volumes.value_or(false)) has_volumes = volumes_.is_available(runner->first);

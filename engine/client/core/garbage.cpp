@@ -6,7 +6,6 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/client/core/core.hpp"
 #include "engine/client/instants.hpp"
-#include "engine/client/task/task_events.hpp"
 
 namespace drover::client {
 namespace {
@@ -16,34 +15,16 @@ constexpr Duration garbage_request_timeout = std::chrono::seconds{5};
 
 }  // namespace
 
-std::int64_t AllocationRunner::finished_at() const {
-    std::int64_t latest = 0;
-    for (const auto& [name, task] : tasks_) latest = std::max(latest, task.state().finished_at());
-    return latest;
-}
-
-bool AllocationRunner::note_disk_use(std::uint64_t bytes, Turn& turn) {
-    constexpr std::uint64_t mib = 1024 * 1024;
-    const std::int64_t requested = assignment_.group().ephemeral_disk().size_mb();
-    if (disk_use_noted_ || requested <= 0 || bytes / mib <= static_cast<std::uint64_t>(requested)) {
-        return false;
-    }
-    disk_use_noted_ = true;
-    for (auto& [name, task] : tasks_)
-        task.note(events::disk_exceeded(bytes / mib, requested), turn);
-    return true;
-}
-
 std::vector<Uuid> Client::Core::ended() const {
     std::map<Uuid, std::int64_t> candidates;
     for (const auto& [id, runner] : runners_) {
-        if (!runner.all_tasks_dead() || runner.is_removed() || runner.is_orphaned()) continue;
+        if (!runner.tasks().all_dead() || runner.is_removed() || runner.is_orphaned()) continue;
         if (is_reported(id) && !handovers_.holds(id))
-            candidates.emplace_hint(candidates.end(), id, runner.finished_at());
+            candidates.emplace_hint(candidates.end(), id, runner.tasks().finished_at());
     }
     for (const auto& [id, runner] : runners_) {
         if (candidates.empty()) break;
-        if (runner.all_tasks_dead()) continue;
+        if (runner.tasks().all_dead()) continue;
         if (const auto previous = runner.heir_of()) candidates.erase(*previous);
     }
     std::vector<std::pair<std::int64_t, Uuid>> found;
@@ -105,7 +86,7 @@ void Client::Core::on(const GarbageAsked& event, Turn& turn) {
     const auto found = runners_.find(*event.allocation);
     if (found == runners_.end())
         return turn.ask(Answer{event.ask, Error{Errc::not_found, name + " is not on this node"}});
-    if (!found->second.all_tasks_dead()) {
+    if (!found->second.tasks().all_dead()) {
         SOMETIMES("client.collection_of_live_allocation");
         return turn.ask(
             Answer{event.ask, Error{Errc::conflict, name + " still runs; stop it first"}});

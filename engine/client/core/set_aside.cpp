@@ -20,10 +20,9 @@ std::string title_of(const Assignment& assignment) {
 
 // The tasks are marked failed, not complete, so that servers that list the allocation replace it.
 void AllocationRunner::fail_all(const std::string& reason, Turn& turn) {
-    stopping_ = kill_poststop_ = skips_delays_ = true;
-    may_have_ended_until_.reset();
-    kill_at_ = turn.now;
-    for (auto& [name, task] : tasks_) task.fail_setup(reason, assignment_, turn);
+    shutdown_.request_now({.includes_poststop = true, .skips_delays = true}, turn.now);
+    server_wait_.end_doubt();
+    tasks_.fail_setup(reason, assignment_, turn);
 }
 
 void AllocationRunner::orphan(Turn& turn) {
@@ -54,9 +53,9 @@ void Client::Core::drop(AllocationRunner& runner, const schema::AllocationList& 
     // An allocation newer than the servers' state means that their disks were rolled back.
     const bool is_ahead = list.has_origin() &&
                           assignment.allocation()->create_index() > list.origin().applied_index();
-    if ((ownership_.state_replaced() || is_ahead) && runner.may_have_files())
+    if ((ownership_.state_replaced() || is_ahead) && runner.setup().may_have_files())
         return runner.orphan(turn);
-    if (!runner.all_tasks_dead()) {
+    if (!runner.tasks().all_dead()) {
         turn.report(Severity::info, title_of(assignment) +
                                         " was collected by the servers: it is stopped, and its "
                                         "files are removed");

@@ -43,7 +43,8 @@ std::optional<bool> replacement_awaits_data(const schema::Response& response) {
 }
 
 void DataHandovers::observe(const AllocationRunner& runner, const Turn& turn) {
-    if (!runner.all_tasks_dead() || !runner.may_have_files() || runner.is_removed()) return;
+    if (!runner.tasks().all_dead() || !runner.setup().may_have_files() || runner.is_removed())
+        return;
     const Assignment& ended = runner.assignment();
     if (!ended.group().ephemeral_disk().migrate() || !begun_.insert(ended.id()).second) return;
     open_.emplace(ended.id(), Handover{ended.allocation()->namespace_(), turn.now,

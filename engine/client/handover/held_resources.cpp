@@ -47,7 +47,8 @@ void HeldResources::observe(const AllocationRunner& runner, const Cleanups& clea
     const Assignment& assignment = runner.assignment();
     const Uuid& id = assignment.id();
     const bool is_ending = runner.is_ending() || cleanups.in_progress(id);
-    if (runner.gone() || !runner.may_have_files() || (runner.all_tasks_dead() && !is_ending))
+    if (runner.gone() || !runner.setup().may_have_files() ||
+        (runner.tasks().all_dead() && !is_ending))
         return release(id);
     if (const auto [held, is_new] = held_.try_emplace(id); is_new) {
         held->second = schema::peak_amounts(assignment.allocation()->allocated_resources());

@@ -8,7 +8,7 @@ void StartGate::take_list(const schema::AllocationList& list, const Runners& run
     remote_waits_.clear();
     for (const schema::StartWait& wait : list.waits()) {
         const auto runner = runners.find(Uuid::from_raw(wait.allocation_id()).value_or(Uuid{}));
-        if (runner != runners.end() && !runner->second.may_have_files())
+        if (runner != runners.end() && !runner->second.setup().may_have_files())
             remote_waits_.emplace(runner->first, wait);
     }
 }
@@ -19,9 +19,10 @@ void StartGate::add_waits(schema::NodeWork& query) const {
 
 bool StartGate::admits(AllocationRunner& runner, Turn& turn) {
     const Uuid& id = runner.assignment().id();
-    if (runner.may_have_files() || runner.is_stopping() || runner.all_tasks_dead()) {
+    if (runner.setup().may_have_files() || runner.shutdown().is_requested() ||
+        runner.tasks().all_dead()) {
         waiting_.erase(id);
-        return runner.may_have_files();
+        return runner.setup().may_have_files();
     }
     const auto remote = remote_waits_.find(id);
     const std::string reason = remote != remote_waits_.end()
@@ -32,7 +33,7 @@ bool StartGate::admits(AllocationRunner& runner, Turn& turn) {
         return true;
     }
     if (std::exchange(waiting_[id], reason) != reason && !reason.empty())
-        runner.note("", "Waiting", "The task " + reason, turn);
+        runner.tasks().note_progress("", "Waiting", "The task " + reason, turn);
     return false;
 }
 

@@ -39,6 +39,13 @@ struct TaskFacts {
     friend bool operator==(const TaskFacts&, const TaskFacts&) = default;
 };
 
+[[nodiscard]] inline bool is_live(const TaskFacts& task) {
+    return task.situation != Situation::dead;
+}
+[[nodiscard]] inline bool is_poststop(const TaskFacts& task) {
+    return task.kind == TaskKind::poststop;
+}
+
 class Lifecycle {
 public:
     // Moves on as far as the tasks allow. Stages are never taken back.

@@ -33,7 +33,7 @@ void Csi::wake(Instant now, std::set<Uuid>& allocations) {
 
 // A plugin outlives the volumes that are leaving with it. A drain makes all of them leave.
 bool Csi::holds_stop(const AllocationRunner& runner, Instant now) {
-    if (!runner.is_stopping()) return false;
+    if (!runner.shutdown().is_requested()) return false;
     const Uuid& id = runner.assignment().id();
     const std::set<std::string> plugins = plugins_.running_in(id);
     if (plugins.empty() ||
@@ -47,7 +47,7 @@ bool Csi::holds_stop(const AllocationRunner& runner, Instant now) {
 
 Result<bool> Csi::before_settling(AllocationRunner& runner, Turn& turn) {
     plugins_.act_on(runner, turn);
-    runner.hold_stop(holds_stop(runner, turn.now));
+    runner.shutdown().hold(holds_stop(runner, turn.now));
     return mounts_.is_available(runner, turn);
 }
 
@@ -55,7 +55,7 @@ void Csi::after_settling(const AllocationRunner& runner, const Turn& turn) {
     mounts_.observe(runner);
     if (plugins_.empty()) return;
     plugins_.observe(runner, turn);
-    if (runner.all_tasks_dead()) stops_by_.erase(runner.assignment().id());
+    if (runner.tasks().all_dead()) stops_by_.erase(runner.assignment().id());
 }
 
 void Csi::take_work(const schema::CsiWork& work, const Turn& turn) {

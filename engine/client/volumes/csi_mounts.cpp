@@ -48,8 +48,8 @@ void CsiMounts::add_user(const Assignment& assignment) {
 void CsiMounts::observe(const AllocationRunner& runner) {
     const auto user = users_.find(runner.assignment().id());
     if (user == users_.end()) return;
-    user->second.is_stopping = runner.is_stopping();
-    if (runner.all_tasks_dead()) users_.erase(user);
+    user->second.is_stopping = runner.shutdown().is_requested();
+    if (runner.tasks().all_dead()) users_.erase(user);
 }
 
 // A recovered task does not prove that its volume is staged: it may have ended, and a full disk may
@@ -99,7 +99,7 @@ Result<bool> CsiMounts::is_available(AllocationRunner& runner, Turn& turn) {
     const Uuid& id = runner.assignment().id();
     const auto found = users_.find(id);
     if (found == users_.end()) return true;
-    if (runner.is_stopping() && !runner.may_have_files()) return false;
+    if (runner.shutdown().is_requested() && !runner.setup().may_have_files()) return false;
     User& user = found->second;
     user.is_served = true;
     bool waits_for_rival = user.is_held_back;
@@ -119,7 +119,7 @@ Result<bool> CsiMounts::is_available(AllocationRunner& runner, Turn& turn) {
         if (!reason.empty()) delay = title + reason;
     }
     if (!delay.empty() && std::exchange(user.last_event, delay) != delay)
-        runner.note("", "Volume", delay, turn);
+        runner.tasks().note_progress("", "Volume", delay, turn);
     if (user.is_served || waits_for_rival) {
         user.fails_at.reset();
         return user.is_served;

@@ -146,7 +146,7 @@ void CsiPlugins::observe(const AllocationRunner& runner, const Turn& turn) {
     const Uuid& id = runner.assignment().id();
     for (auto& [key, plugin] : plugins_) {
         if (key.first != id) continue;
-        const TaskRunner& task = runner.task(key.second);
+        const TaskRunner& task = runner.tasks().at(key.second);
         const std::uint64_t attempt = task.serves() ? task.attempt() : 0;
         const std::uint64_t before = std::exchange(plugin.endpoint.task.attempt, attempt);
         if (attempt == 0) plugin.healthy_by.reset();
@@ -156,7 +156,7 @@ void CsiPlugins::observe(const AllocationRunner& runner, const Turn& turn) {
         plugin.set_health(false, "its task is not running", turn);
         plugin.has_event = false;  // the task's own events say why
     }
-    if (runner.all_tasks_dead())
+    if (runner.tasks().all_dead())
         std::erase_if(plugins_, [&](const auto& one) { return one.first.first == id; });
 }
 
@@ -172,14 +172,14 @@ void CsiPlugins::act_on(AllocationRunner& runner, Turn& turn) {
         const schema::CsiInfo& info = plugin.endpoint.info;
         const bool is_late = plugin.healthy_by && turn.now >= *plugin.healthy_by;
         if (!std::exchange(plugin.has_event, false) && !is_late) continue;
-        runner.note(key.second,
-                    info.healthy() ? "Plugin became healthy" : "Plugin became unhealthy",
-                    "plugin: " + info.plugin_id() +
-                        (info.healthy() ? "" : ": " + info.health_description()),
-                    turn);
+        runner.tasks().note_progress(
+            key.second, info.healthy() ? "Plugin became healthy" : "Plugin became unhealthy",
+            "plugin: " + info.plugin_id() +
+                (info.healthy() ? "" : ": " + info.health_description()),
+            turn);
         if (!is_late) continue;
         plugin.healthy_by.reset();
-        runner.restart_unhealthy(key.second, "csi_plugin", turn);
+        runner.tasks().at(key.second).restart_unhealthy("csi_plugin", runner.assignment(), turn);
     }
 }
 

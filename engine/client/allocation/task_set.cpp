@@ -1,0 +1,83 @@
+// See task_set.hpp.
+#include "engine/client/allocation/task_set.hpp"
+
+#include "engine/base/sometimes.hpp"
+#include "engine/client/task/task_events.hpp"
+
+namespace drover::client {
+
+TaskSet::TaskSet(const Assignment& assignment, Turn& turn) {
+    for (const std::string& name : assignment.task_names())
+        tasks_.emplace(name, TaskRunner{assignment, name, turn});
+}
+
+TaskSet::TaskSet(const Assignment& assignment, const records::StoredAllocation& stored,
+                 Instant now) {
+    for (const std::string& name : assignment.task_names()) {
+        const auto found = stored.tasks.find(name);
+        const auto record =
+            found == stored.tasks.end() ? schema::ClientTaskRecord{} : found->second;
+        tasks_.emplace(name, TaskRunner{assignment, name, record, now});
+    }
+}
+
+TaskRunner* TaskSet::find(const std::string& name) {
+    const auto found = tasks_.find(name);
+    return found == tasks_.end() ? nullptr : &found->second;
+}
+
+bool TaskSet::has_ended(const std::string& task) const {
+    const auto found = tasks_.find(task);
+    return found == tasks_.end() || found->second.state().state() == "dead";
+}
+
+std::int64_t TaskSet::finished_at() const {
+    std::int64_t latest = 0;
+    for (const auto& [name, task] : tasks_) latest = std::max(latest, task.state().finished_at());
+    return latest;
+}
+
+std::vector<TaskFacts> TaskSet::facts() const {
+    std::vector<TaskFacts> all;
+    for (const auto& [name, task] : tasks_) all.push_back(task.facts());
+    return all;
+}
+
+void TaskSet::note_progress(const std::string& task, const std::string& type,
+                            const std::string& text, Turn& turn) {
+    for (auto& [name, one] : tasks_) {
+        if ((task.empty() || name == task) && !one.is_dead())
+            one.note(events::progress({{}, text, type}), turn);
+    }
+}
+
+void TaskSet::note_all(const schema::TaskEvent& event, Turn& turn) {
+    for (auto& [name, task] : tasks_) task.note(event, turn);
+}
+
+void TaskSet::fail_setup(const std::string& reason, const Assignment& assignment, Turn& turn) {
+    for (auto& [name, task] : tasks_) task.fail_setup(reason, assignment, turn);
+}
+
+void TaskSet::restart_all(const Assignment& assignment, Turn& turn) {
+    for (auto& [name, task] : tasks_) {
+        task.revive(turn);
+        task.restart(assignment, turn);
+    }
+    lifecycle_.reset();
+}
+
+void TaskSet::advance_lifecycle(bool is_killing) {
+    if (!lifecycle_) {
+        // A task whose start is being stored has been admitted already, in the old order.
+        const auto is_busy = [](const TaskRunner& task) {
+            return task.process_expected() || (!task.is_dead() && task.awaits_disk());
+        };
+        if (!is_killing && std::ranges::any_of(tasks_, is_busy, &Tasks::value_type::second)) return;
+        SOMETIMES("client.all_tasks_restart");
+        lifecycle_.emplace();
+    }
+    lifecycle_->advance(facts());
+}
+
+}  // namespace drover::client
