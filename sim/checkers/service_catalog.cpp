@@ -87,14 +87,14 @@ bool halts_rolling_restart(const World& world, const state::StateView& view,
             return true;
         if (row->client_status == state::ClientStatus::failed ||
             std::ranges::any_of(row->body.task_states(), awaits_retry) ||
-            !world.node_with_id(row->node_id).answers(row->id, world.now()))
+            !world.node_with_id(row->node_id).checks.passes(world, row->id))
             return true;
     }
     return false;
 }
 
 std::string difference_of_task(const World& world, const state::StateView& view,
-                               const NodeProcess& node, const NodeProcess::RunningTask& task) {
+                               const NodeProcess& node, const RunningTask& task) {
     const state::AllocationPtr row = view.allocation(task.key.allocation);
     if (!row || row->terminal()) return {};
     const std::string name = "allocation " + row->id.text() + " of " + task.job;
@@ -106,8 +106,8 @@ std::string difference_of_task(const World& world, const state::StateView& view,
          services_of(*group_named(*row->job, row->body.task_group()), task.key.task)) {
         if (service->provider() == "nomad") {
             ++expected;
-            passes = passes && (service->checks().empty() || node.answers(row->id, world.now()));
-        } else if (node.integrations().is_running() &&
+            passes = passes && (service->checks().empty() || node.checks.passes(world, row->id));
+        } else if (node.integrations.is_running() &&
                    !world.external.consul.has_service_of(row->id)) {
             return name + " is running, but is not registered in Consul";
         }
@@ -138,7 +138,7 @@ std::string catalog_difference(const World& world, const state::StateView& view)
         world.scenario.jobs, [](const JobLoad& job) { return job.service || job.rolls; });
     if (!has_any || view.feature_level() < state::catalog_level) return {};
     for (const auto& instance : view.tables().of<state::Services>().all()) {
-        if (machine_of(world, *instance).runs_task_of(state::to_uuid(instance->alloc_id())))
+        if (machine_of(world, *instance).tasks.runs_any_of(state::to_uuid(instance->alloc_id())))
             continue;
         // A group's service stays while the restart policy of a job file delays its task.
         const auto row = view.allocation(state::to_uuid(instance->alloc_id()));
@@ -147,7 +147,7 @@ std::string catalog_difference(const World& world, const state::StateView& view)
     }
     for (const NodeProcess& node : world.nodes) {
         if (!node.reports_services()) continue;
-        for (const auto& task : node.running_tasks()) {
+        for (const auto& task : node.tasks.running()) {
             std::string difference = difference_of_task(world, view, node, task);
             if (!difference.empty()) return difference;
         }

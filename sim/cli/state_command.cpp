@@ -33,7 +33,7 @@ std::vector<StateLine> lines_of_world(const World& world, const Arguments& argum
                         std::to_string(world.servers[machine].view().applied_index());
             continue;
         }
-        for (const auto& task : world.nodes[machine - world.servers.size()].running_tasks()) {
+        for (const auto& task : world.nodes[machine - world.servers.size()].tasks.running()) {
             const Uuid& id = task.key.allocation;
             lines.push_back({"tasks", id.text(),
                              task.key.task + " of " +

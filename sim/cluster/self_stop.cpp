@@ -23,7 +23,7 @@ bool SelfStop::is_prevented(const World& world, const NodeProcess& node) const {
     constexpr Duration reaction = std::chrono::seconds{6};
     constexpr Duration heartbeat_interval_max = std::chrono::seconds{45};
     const Instant back_at =
-        std::max({node.agent_started_at(), node.resumes_at(), node.container_runtime_back_at()});
+        std::max({node.agent_started_at(), node.resumes_at(), node.driver.runtime_back_at()});
     // Only the wall clock tells an agent how long it was away.
     const MachineClock& clock = world.hardware[world.endpoint_of_node(node.number())].clock;
     const Duration hidden = std::min(clock.stepped_back(), std::max(limit, heartbeat_interval_max));

@@ -126,7 +126,7 @@ std::int64_t service_fact(const World& world, const state::StateView& view, std:
         if (name != "service.instances" && !passes) continue;
         if (name == "service.stale") {
             const NodeProcess& node = world.node_with_id(state::to_uuid(instance->node_id()));
-            if (node.answers(state::to_uuid(instance->alloc_id()), world.now())) continue;
+            if (node.checks.passes(world, state::to_uuid(instance->alloc_id()))) continue;
         }
         ++count;
     }

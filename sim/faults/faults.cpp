@@ -37,8 +37,8 @@ DrainWish wish_of(const Step& step) {
 // False if the change cannot matter: no task runs, and those that start later stay healthy.
 bool change_all_templates(World& world, const Step& step) {
     for (NodeProcess& node : world.nodes)
-        node.change_templates(world, step.job, step.lasting.value_or(Duration{}), step.mode,
-                              step.broken);
+        node.driver.change_templates(world, step.job, step.lasting.value_or(Duration{}), step.mode,
+                                     step.broken);
     return step.broken || world.census.tasks_of(step.job) > 0;
 }
 
@@ -419,30 +419,30 @@ void Faults::perform_on_node(World& world, const Step& step, const Target& targe
             world.nodes[node].configure_release(step.release.value_or(""));
             break;
         case Verb::restart_engine:
-            world.nodes[node].restart_engine(world, step.lasting.value_or(default_absence));
+            world.nodes[node].driver.restart_runtime(world, step.lasting.value_or(default_absence));
             break;
         case Verb::fail_checks:
-            world.nodes[node].fail_checks(world, step.lasting.value_or(default_absence));
+            world.nodes[node].checks.fail(world, step.lasting.value_or(default_absence));
             break;
         case Verb::abandon_cluster:
-            world.nodes[node].abandon_cluster(world);
+            world.nodes[node].requests.abandon_cluster(world);
             break;
         case Verb::fill_disk:
-            world.nodes[node].fill_disk(world, step.lasting.value_or(default_absence));
+            world.nodes[node].disk.fill(world, step.lasting.value_or(default_absence));
             break;
         case Verb::disk_pressure:
-            world.nodes[node].press_disk(world, step.lasting.value_or(default_absence));
+            world.nodes[node].disk.press(world, step.lasting.value_or(default_absence));
             break;
         case Verb::restart_tasks:
         case Verb::signal_tasks:
         case Verb::pause_tasks:
         case Verb::collect_allocations:
         case Verb::renew_identity:
-            affected = world.nodes[node].operate(
+            affected = world.nodes[node].requests.operate(
                 world, step.verb, step.lasting.value_or(default_absence), step.all_tasks);
             break;
         case Verb::exit_tasks:
-            affected = world.nodes[node].exit_tasks(world, step.exit_code);
+            affected = world.nodes[node].tasks.exit_all(world, step.exit_code);
             break;
         case Verb::move:
             if (step.restart) kill_agent_for(world, node, *step.restart);

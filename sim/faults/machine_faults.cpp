@@ -21,7 +21,7 @@ bool pause_process(World& world, Endpoint machine, Duration time) {
 
 void crash_in_write(World& world, Endpoint machine, Duration downtime) {
     if (machine < world.servers.size()) return world.servers[machine].crash_in_next_write(downtime);
-    world.nodes[machine - world.servers.size()].kill_agent_in_next_write(downtime);
+    world.nodes[machine - world.servers.size()].disk.kill_agent_in_next_write(downtime);
 }
 
 }  // namespace

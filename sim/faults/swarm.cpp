@@ -245,7 +245,7 @@ void SwarmFaults::strike_agent(World& world) {
     if (at_once) {
         world.part<Faults>().kill_agent(world, node, back_after);
     } else {
-        world.nodes[node].kill_agent_in_next_write(back_after);
+        world.nodes[node].disk.kill_agent_in_next_write(back_after);
     }
 }
 

@@ -75,7 +75,7 @@ void SwarmFaults::strike_job(World& world, Family family) {
         const Duration splay{std::chrono::milliseconds{draw % 5000}};
         report_step(world, "change-templates" + job_key(load) + time_key("for", splay));
         for (NodeProcess& node : world.nodes)
-            node.change_templates(world, load.id, splay, ChangeMode::restart);
+            node.driver.change_templates(world, load.id, splay, ChangeMode::restart);
         return;
     }
     const ServerProcess* const server = world.most_advanced();
@@ -104,11 +104,11 @@ void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
     const Duration deadline = std::chrono::milliseconds{prng_.below(deadline_max_ms)};
     if (family == Family::engine_restart) {
         report("restart-engine");
-        return world.nodes[node].restart_engine(world, lasting);
+        return world.nodes[node].driver.restart_runtime(world, lasting);
     }
     if (family == Family::full_disk) {
         report("fill-disk");
-        world.nodes[node].fill_disk(world, lasting);
+        world.nodes[node].disk.fill(world, lasting);
         // An agent whose write has failed starts no more tasks until it is restarted.
         world.after(lasting, [node](World& later) {
             if (later.nodes[node].lost()) return;
@@ -147,8 +147,8 @@ void SwarmFaults::strike_tasks(World& world, Family family, Duration lasting) {
         const bool lasts = verb == Verb::disk_pressure || verb == Verb::pause_tasks;
         report_step(world, verb_name(verb), world.endpoint_of_node(number),
                     lasts ? time_key("for", lasting) : "");
-        if (verb == Verb::disk_pressure) return node.press_disk(world, lasting);
-        (void)node.operate(world, verb, lasting);
+        if (verb == Verb::disk_pressure) return node.disk.press(world, lasting);
+        (void)node.requests.operate(world, verb, lasting);
     };
     if (family == Family::node_garbage) {
         return operate(prng_.chance(1, 3) ? Verb::disk_pressure : Verb::collect_allocations);
@@ -158,7 +158,7 @@ void SwarmFaults::strike_tasks(World& world, Family family, Duration lasting) {
         const ChangeMode mode = prng_.chance(1, 2) ? ChangeMode::signal : ChangeMode::script;
         report_step(world, "change-templates" + job_key(load) + time_key("for", lasting) +
                                ", mode: " + std::string{word_of(change_mode_words, mode)});
-        return node.change_templates(world, load.id, lasting, mode);
+        return node.driver.change_templates(world, load.id, lasting, mode);
     }
     constexpr std::array verbs{Verb::restart_tasks, Verb::signal_tasks, Verb::pause_tasks,
                                Verb::renew_identity};

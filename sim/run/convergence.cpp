@@ -224,7 +224,7 @@ std::string no_orphans(const Sight& sight) {
     const World& world = sight.world;
     const state::StateView& view = sight.view;
     for (const auto& node : world.nodes) {
-        for (const auto& task : node.running_tasks()) {
+        for (const auto& task : node.tasks.running()) {
             const auto row = view.allocation(task.key.allocation);
             if (!row || row->server_terminal()) {
                 return "task " + task.key.task + " of allocation " + task.key.allocation.text() +
@@ -241,8 +241,8 @@ std::string no_orphans(const Sight& sight) {
 Convergence::Standing Convergence::standing_of(const World& world, std::uint64_t applied_index) {
     Standing standing{applied_index, 0, 0};
     for (const auto& node : world.nodes) {
-        standing.tasks_started += node.started_task_count();
-        standing.tasks_running += node.running_task_count();
+        standing.tasks_started += node.tasks.started_count();
+        standing.tasks_running += node.tasks.running_count();
     }
     return standing;
 }
@@ -275,7 +275,7 @@ std::string Convergence::missing(const World& world, bool in_full) {
         if (auto reason = no_orphans(sight); !reason.empty()) return reason;
     }
     for (const auto& node : world.nodes) {
-        if (auto reason = node.leftover(); !reason.empty()) return reason;
+        if (auto reason = node.directories.leftover(world); !reason.empty()) return reason;
     }
     settled_ = standing;
     return {};

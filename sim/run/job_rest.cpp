@@ -189,7 +189,7 @@ private:
         if (std::ranges::any_of(tasks, &schema::Task::has_schedule)) return {};
         if (row.client_status != ClientStatus::running)
             return "stays " + std::string{row.body.client_status()};
-        return node.runs_task_of(row.id) ? "" : "counts as running, but has no running task";
+        return node.tasks.runs_any_of(row.id) ? "" : "counts as running, but has no running task";
     }
 
     [[nodiscard]] std::string undone_work(const schema::Plan& plan) const {

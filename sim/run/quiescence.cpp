@@ -63,8 +63,8 @@ IdleCheck::Activity IdleCheck::activity_of(const World& world) {
     const ServerProcess* const leader = world.leader();
     Activity all{leader == nullptr ? raft::Term{} : leader->term(), 0, 0};
     for (const auto& node : world.nodes) {
-        all.tasks_started += node.started_task_count();
-        all.tasks_running += node.running_task_count();
+        all.tasks_started += node.tasks.started_count();
+        all.tasks_running += node.tasks.running_count();
     }
     return all;
 }

@@ -9,7 +9,7 @@ namespace drover::sim {
 void Instances::reset(const World& world, const state::StateView& view) {
     *this = {};
     for (const NodeProcess& node : world.nodes) {
-        for (const auto& task : node.running_tasks()) {
+        for (const auto& task : node.tasks.running()) {
             const auto row = view.allocation(task.key.allocation);
             if (!row) continue;
             Running& one = running_[row->id];
@@ -20,7 +20,7 @@ void Instances::reset(const World& world, const state::StateView& view) {
 }
 
 void Instances::forget_tasks_on(World& world, const NodeProcess& node) {
-    for (const auto& task : node.running_tasks()) task_ended(world, node, task.key, {});
+    for (const auto& task : node.tasks.running()) task_ended(world, node, task.key, {});
 }
 
 Instances::History Instances::of(const state::JobKey& job) const {

@@ -83,7 +83,7 @@ void Backups::replace_servers(World& world) {
 // Only an allocation that has started a task has files on its node.
 void Backups::note_allocations(const World& world) {
     for (const NodeProcess& node : world.nodes) {
-        for (const auto& task : node.running_tasks()) unowned_.insert(task.key.allocation);
+        for (const auto& task : node.tasks.running()) unowned_.insert(task.key.allocation);
     }
 }
 

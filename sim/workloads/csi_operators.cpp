@@ -61,7 +61,7 @@ void CsiOperators::act(World& world, Duration interval) {
     if (!is_working) return;
     if (!wanted_.empty() && !plugins_.empty()) change_a_volume(world);
     NodeProcess& node = world.nodes[prng_.below(world.nodes.size())];
-    if (prng_.chance(1, 10)) node.plugin().disturb(world, node, prng_);
+    if (prng_.chance(1, 10)) node.plugin.disturb(world, node, prng_);
 }
 
 void CsiOperators::change_a_volume(World& world) {

@@ -93,7 +93,7 @@ void VolumeOperators::act_later(World& world, Duration interval) {
 
 void VolumeOperators::act(World& world, Duration interval) {
     if (world.part<Workload>().stopped()) {
-        for (NodeProcess& node : world.nodes) node.volumes().repair_plugin();
+        for (NodeProcess& node : world.nodes) node.volumes.repair_plugin();
         return;
     }
     act_later(world, interval);

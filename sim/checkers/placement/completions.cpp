@@ -29,9 +29,10 @@ void CompletionChecker::check(World& world, const state::StateView& view,
         if (row->client_status != state::ClientStatus::complete) continue;
         if (row->server_terminal() || row->body.create_index() <= checked_after_) continue;
         const NodeProcess& node = world.nodes[nodes_.at(row->node_id)];
-        if (node.has_exited_with_zero(id)) continue;
+        if (node.tasks.has_exited_with_zero(id)) continue;
         const bool is_imported = row->body.create_index() <= world.imported_index();
-        if (limits_.contains(id) && (is_imported || node.has_run_for(world, id, limits_.at(id))))
+        if (limits_.contains(id) &&
+            (is_imported || node.tasks.has_run_for(world, id, limits_.at(id))))
             continue;
         world.fail("complete", "allocation " + id.text() + " (" + std::string{row->body.name()} +
                                    ") is complete, but its task has never exited with 0");

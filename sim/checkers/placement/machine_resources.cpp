@@ -38,7 +38,7 @@ void MachineResources::Machine::remove(const client::TaskKey& key) {
 void MachineResources::Machine::keep_only_running(const NodeProcess& node) {
     std::set<client::TaskKey> gone;
     for (const auto& [key, process] : processes_) gone.insert(key);
-    for (const auto& task : node.running_tasks()) gone.erase(task.key);
+    for (const auto& task : node.tasks.running()) gone.erase(task.key);
     for (const client::TaskKey& key : gone) remove(key);
 }
 
@@ -106,7 +106,7 @@ void MachineResources::task_started(World& world, const NodeProcess& node,
     if (imported && imported->view.allocation(key.allocation)) return;
     if (of_earlier_release_.contains(key.allocation)) return;
     machine.add(key, process_of(allocation, key.task));
-    if (machine.process_count() != node.running_task_count()) machine.keep_only_running(node);
+    if (machine.process_count() != node.tasks.running_count()) machine.keep_only_running(node);
     const std::string start = allocation.name() + " starts on " + node.name();
     machine.check_units(world, key, start);
     machine.check_capacity(world, node, start);

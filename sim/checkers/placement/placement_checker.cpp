@@ -388,7 +388,7 @@ void PlacementChecker::check_preemption(World& world, const state::StateView& vi
 void PlacementChecker::task_started(World& world, const NodeProcess& node,
                                     const schema::Allocation& allocation,
                                     const client::TaskKey& key) {
-    const auto other = node.other_attempt_at(key);
+    const auto other = node.tasks.other_attempt_at(key);
     if (!other) return;
     world.fail("one-process", "task \"" + key.task + "\" of " + allocation.name() +
                                   " was started as attempt " + std::to_string(key.attempt) +

@@ -72,8 +72,8 @@ void SingleInstances::task_started(World& world, const NodeProcess& node,
 
 bool SingleInstances::runs(const World& world, const Uuid& id) const {
     const NodeProcess& node = world.nodes[instances_.at(id).node];
-    if (!node.runs_task_of(id)) return false;
-    return std::ranges::any_of(node.running_tasks(), [&](const auto& task) {
+    if (!node.tasks.runs_any_of(id)) return false;
+    return std::ranges::any_of(node.tasks.running(), [&](const auto& task) {
         return task.key.allocation == id && !poststops_.contains({id, task.key.task});
     });
 }
@@ -127,7 +127,7 @@ void SingleInstances::server_stepped(World& world, const ServerProcess& server,
 void SingleInstances::note_absence(const World& world, const state::StateView& view,
                                    const Uuid& node) {
     for (const auto& row : view.allocations_on(node)) absences_[row->id] = {world.now()};
-    for (const auto& task : world.node_with_id(node).running_tasks())
+    for (const auto& task : world.node_with_id(node).tasks.running())
         absences_[task.key.allocation] = {world.now()};
 }
 

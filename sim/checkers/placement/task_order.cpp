@@ -17,7 +17,7 @@ void TaskOrderChecker::task_started(World& world, const NodeProcess& node,
     const auto self = std::ranges::find(tasks, key.task, &schema::Task::name);
     if (self == tasks.end()) return;
     const auto is_running = [&](const schema::Task& task) {
-        return std::ranges::any_of(node.running_tasks(), [&](const auto& one) {
+        return std::ranges::any_of(node.tasks.running(), [&](const auto& one) {
             return one.key.allocation == key.allocation && one.key.task == task.name();
         });
     };

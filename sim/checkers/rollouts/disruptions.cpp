@@ -86,7 +86,7 @@ public:
 private:
     [[nodiscard]] bool serves(const state::AllocationRow& row) const {
         return change_.view.node(row.node_id) &&
-               world_.node_with_id(row.node_id).answers(row.id, world_.now());
+               world_.node_with_id(row.node_id).checks.passes(world_, row.id);
     }
 
     // The allocation has an order to go down, or is a replacement that has not come up yet.

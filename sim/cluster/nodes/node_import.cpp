@@ -20,6 +20,27 @@ bool ends_by_itself(const state::AllocationRow& row, const std::string& name) {
     return task != tasks.end() && !variable_of(*task, "SIM_RUN_FOR_NS").empty();
 }
 
+void import_task(World& world, NodeProcess& node, const state::AllocationRow& row,
+                 const schema::TaskState& task) {
+    schema::ClientTaskRecord record;
+    if (task.state() == "dead") record.set_stage(schema::ClientTaskRecord::ENDED);
+    if (task.state() == "running") {
+        record.set_stage(schema::ClientTaskRecord::STARTED);
+        record.set_attempt(1);
+        record.set_handle_attempt(1);
+        record.set_driver("imported");
+        const client::TaskKey key{row.id, task.task(), 1};
+        const std::uint64_t process = node.tasks.add(world, key, {row.job->id()});
+        if (ends_by_itself(row, key.task)) {
+            world.after(remaining_run_time, [number = node.number(), key, process](World& later) {
+                later.nodes[number].tasks.end(later, key, process, {});
+            });
+        }
+    }
+    node.disk.preload(client::records::task_key(row.id, task.task()),
+                      client::records::with_state(task, record).bytes);
+}
+
 }  // namespace
 
 void NodeProcess::import_allocations(World& world, ImportedJobs& jobs) {
@@ -31,7 +52,8 @@ void NodeProcess::import_allocations(World& world, ImportedJobs& jobs) {
     agent.set_format(records::format);
     agent.set_node_id(id_.raw());
     agent.set_last_contact_ns(world.wall().value());
-    durable_[records::agent_key()] = std::make_shared<const std::string>(agent.SerializeAsString());
+    disk.preload(records::agent_key(),
+                 std::make_shared<const std::string>(agent.SerializeAsString()));
     for (const state::AllocationPtr& row : view.allocations_on(id_)) {
         if (row->client_terminal()) continue;
         schema::Allocation allocation = row->body.unpack();
@@ -39,42 +61,19 @@ void NodeProcess::import_allocations(World& world, ImportedJobs& jobs) {
             continue;  // the agent receives it as a new allocation
         client::SharedJobPtr& job = jobs[row->job.get()];
         if (!job) job = std::make_shared<const client::SharedJob>(*row->job);
-        durable_[records::job_key(job->name())] = job->bytes();
-        durable_[records::job_name_key(row->id)] = std::make_shared<const std::string>(job->name());
+        disk.preload(records::job_key(job->name()), job->bytes());
+        disk.preload(records::job_name_key(row->id),
+                     std::make_shared<const std::string>(job->name()));
         for (const schema::TaskState& task : allocation.task_states())
-            import_task(world, *row, task);
+            import_task(world, *this, *row, task);
         allocation.clear_task_states();
         schema::ClientAllocationRecord record;
         record.set_directory_built(true);
-        durable_[records::allocation_key(row->id)] =
-            records::with_allocation(allocation, record).bytes;
-        directories_.insert(row->id);
-        has_run_.insert(row->id);
+        disk.preload(records::allocation_key(row->id),
+                     records::with_allocation(allocation, record).bytes);
+        directories.preload(row->id);
+        directories.note_run(row->id);
     }
-}
-
-void NodeProcess::import_task(World& world, const state::AllocationRow& row,
-                              const schema::TaskState& task) {
-    schema::ClientTaskRecord record;
-    if (task.state() == "dead") record.set_stage(schema::ClientTaskRecord::ENDED);
-    if (task.state() == "running") {
-        record.set_stage(schema::ClientTaskRecord::STARTED);
-        record.set_attempt(1);
-        record.set_handle_attempt(1);
-        record.set_driver("imported");
-        const client::TaskKey key{row.id, task.task(), 1};
-        if (ends_by_itself(row, key.task)) {
-            world.after(remaining_run_time,
-                        [node = number_, key, process = next_task_](World& later) {
-                            later.nodes[node].task_ends(later, key, process, {});
-                        });
-        }
-        tasks_[key] = Task{row.job->id(), true, {}, next_task_++};
-        ++running_;
-        world.census.add_tasks(row.job->id(), 1);
-    }
-    durable_[client::records::task_key(row.id, task.task())] =
-        client::records::with_state(task, record).bytes;
 }
 
 }  // namespace drover::sim

@@ -20,7 +20,7 @@ consul_vault::Settings settings_for(const Scenario& scenario) {
 }
 
 Result<void> write_outcome(const World& world, std::uint32_t node) {
-    if (!world.nodes[node].is_disk_full(world.now())) return {};
+    if (!world.nodes[node].disk.is_full(world.now())) return {};
     return fail(Errc::internal, "no space left on device");
 }
 
@@ -120,7 +120,7 @@ void NodeIntegrations::step(World& world, const consul_vault::Input& input) {
 void NodeIntegrations::step_later(World& world, consul_vault::Input input) const {
     world.nodes[node_].after(world, Duration{},
                              [input = std::move(input)](World& later, NodeProcess& node) {
-                                 node.integrations().step(later, input);
+                                 node.integrations.step(later, input);
                              });
 }
 
@@ -133,7 +133,7 @@ void NodeIntegrations::finish_step(World& world, const consul_vault::Effects& ef
     agent_.wake_at = deadline;
     world.nodes[node_].after(world, *deadline - world.now(),
                              [deadline](World& later, NodeProcess& node) {
-                                 NodeIntegrations& self = node.integrations();
+                                 NodeIntegrations& self = node.integrations;
                                  if (self.agent_.wake_at != deadline) return;
                                  self.agent_.wake_at.reset();
                                  self.step(later, consul_vault::TimePassed{});
@@ -188,7 +188,7 @@ void NodeIntegrations::send(World& world, const consul_vault::Send& effect) cons
         if (later.nodes[node].agent_incarnation() != agent) return;
         if (product == Product::vault) later.external.vault.note_delivery(later.now(), answer);
         if (product == Product::consul) later.external.consul.note_delivery(later.now(), answer);
-        later.nodes[node].integrations().step(later, consul_vault::Answered{id, answer});
+        later.nodes[node].integrations.step(later, consul_vault::Answered{id, answer});
     };
     world.external.send(world, node_, product, effect.call, deliver);
 }
@@ -196,7 +196,7 @@ void NodeIntegrations::send(World& world, const consul_vault::Send& effect) cons
 void NodeIntegrations::sign(World& world, const consul_vault::SignIdentity& effect) {
     agent_.signings.emplace(effect.id, world.now());
     const auto deliver = [node = node_, effect](World& later, const Answer& answer) {
-        NodeIntegrations& self = later.nodes[node].integrations();
+        NodeIntegrations& self = later.nodes[node].integrations;
         const bool is_signed = answer.response && !answer.response->has_failure();
         self.note_delays(later);
         self.agent_.signings.erase(effect.id);
@@ -205,7 +205,7 @@ void NodeIntegrations::sign(World& world, const consul_vault::SignIdentity& effe
         if (is_signed) jwt = schema::print_json(effect.workload);
         self.step_later(later, consul_vault::IdentitySigned{effect.id, jwt});
     };
-    world.nodes[node_].link().ask(world, signing_request(), deliver);
+    world.nodes[node_].link.ask(world, signing_request(), deliver);
 }
 
 void NodeIntegrations::save(World& world, const consul_vault::SaveRecord& effect) {
@@ -239,7 +239,7 @@ void NodeIntegrations::end_login(World& world, const consul_vault::LoginEnded& e
     if (!effect.error.empty()) failure = {effect.error, effect.is_recoverable};
     world.nodes[node_].after(
         world, Duration{}, [key = login.mapped(), failure](World& later, NodeProcess& node) {
-            node.end_waiting_step(later, key, client::SetupStep::tokens, failure);
+            node.setup.end_waiting_step(later, key, client::SetupStep::tokens, failure);
         });
 }
 

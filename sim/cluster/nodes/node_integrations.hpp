@@ -30,7 +30,7 @@ public:
     void stop(Instant now);
     [[nodiscard]] bool is_running() const { return agent_.engine.has_value(); }
 
-    // Returns false if the task needs no token. Otherwise NodeProcess::end_waiting_step() follows.
+    // Returns false if the task needs no token. Otherwise NodeSetup::end_waiting_step() follows.
     bool log_in(World& world, const client::StartTask& start);
     void cancel_login(World& world, const client::TaskKey& key);
     void follow(World& world, const client::TaskKey& key, const schema::Task& task);

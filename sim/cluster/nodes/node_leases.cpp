@@ -38,7 +38,7 @@ void NodeIntegrations::audit(World& world) {
     audit_grants(world);
     audit_secrets(world);
     world.nodes[node_].after(world, audit_interval, [](World& later, NodeProcess& node) {
-        node.integrations().audit(later);
+        node.integrations.audit(later);
     });
 }
 
@@ -51,7 +51,7 @@ void NodeIntegrations::note_delays(const World& world) {
         std::max({world.nodes[node_].resumes_at(), hardware.cpu.until, hardware.disk.until});
     if (world.now() <= slowed_until) agent_.ended.clear();
     if (waits_for_servers || world.now() <= slowed_until || !hardware.clock.is_exact() ||
-        world.nodes[node_].is_disk_full(world.now()))
+        world.nodes[node_].disk.is_full(world.now()))
         agent_.disturbed_at = world.now();
 }
 
@@ -102,7 +102,7 @@ std::vector<std::string> NodeIntegrations::secrets_of(const World& world,
     const auto token = token_files_.find(consul_vault::name_of_task(key));
     if (token == token_files_.end()) return {};
     std::vector<std::string> secrets{token->second};
-    if (auto lease = world.nodes[node_].templates().text_of(key)) secrets.push_back(*lease);
+    if (auto lease = world.nodes[node_].templates.text_of(key)) secrets.push_back(*lease);
     return secrets;
 }
 
@@ -114,7 +114,7 @@ void NodeIntegrations::audit_secrets(World& world) {
         for (const std::string& secret : secrets_of(world, key)) {
             const SimulatedVault::Lease lease = world.external.vault.lease_of(secret);
             if (lease.ends > world.now() || lease.renewed_at <= disturbed) continue;
-            if (world.nodes[node_].templates().is_replacing(key, secret)) continue;
+            if (world.nodes[node_].templates.is_replacing(key, secret)) continue;
             world.fail("leases", "allocation " + key.allocation.text() + " keeps " + secret +
                                      ", which has expired although nothing has failed");
         }
@@ -134,7 +134,7 @@ std::string NodeIntegrations::overdue_work(const World& world) const {
         // The restart policy of a job file may delay a task again and again.
         if (world.scenario.has_job_files && !has_owner_ended(world.nodes[node_], held.grant->task))
             continue;
-        if (!world.nodes[node_].runs_task_of(allocation))
+        if (!world.nodes[node_].tasks.runs_any_of(allocation))
             return held.name + " remains, although its task does not run";
     }
     return {};

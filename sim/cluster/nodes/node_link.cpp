@@ -94,7 +94,7 @@ void NodeLink::send(World& world, const Failover::Send& attempt) {
     }
     const OnAnswer done = [node = node_, attempt](World& later, const Answer& answer) {
         later.nodes[node].when_awake(later, [attempt, answer](World& last, NodeProcess& same) {
-            same.link().complete(last, attempt, answer);
+            same.link.complete(last, attempt, answer);
         });
     };
     if (const auto server = server_at(world, attempt.server)) {

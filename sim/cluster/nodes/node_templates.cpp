@@ -93,9 +93,9 @@ void NodeTemplates::step(World& world, templates::Effects effects) {
     agent_.wake_at = deadline;
     world.nodes[node_].after(world, *deadline - world.now(),
                              [deadline](World& later, NodeProcess& node) {
-                                 if (node.templates().agent_.wake_at != deadline) return;
-                                 node.templates().agent_.wake_at.reset();
-                                 node.templates().step(later);
+                                 if (node.templates.agent_.wake_at != deadline) return;
+                                 node.templates.agent_.wake_at.reset();
+                                 node.templates.step(later);
                              });
 }
 
@@ -105,14 +105,14 @@ void NodeTemplates::carry_out(World& world, const templates::Effect& effect) {
         [&](const templates::Fetch& one) { fetch(world, one); },
         [&](const templates::CancelFetch& one) {
             const auto open = agent_.fetches.extract(one.id);
-            if (open && open.mapped().request) node.link().abandon(world, *open.mapped().request);
+            if (open && open.mapped().request) node.link.abandon(world, *open.mapped().request);
         },
         [&](const templates::Work& one) { begin_work(world, one); },
         [&](const templates::Rendered& one) {
             node.after(world, Duration{},
                        [key = agent_.tasks.at(one.task).key, one](World& later, NodeProcess& same) {
-                           same.end_waiting_step(later, key, client::SetupStep::templates,
-                                                 one.failure);
+                           same.setup.end_waiting_step(later, key, client::SetupStep::templates,
+                                                       one.failure);
                        });
         },
         [&](const templates::Released& one) {
@@ -137,14 +137,14 @@ void NodeTemplates::begin_work(World& world, const templates::Work& effect) {
     const Duration half = world.scenario.world.tasks.render.draw(prng_) / 2;
     world.nodes[node_].after(world, half, [effect, half](World& later, NodeProcess& node) {
         templates::Effects effects;
-        const templates::WorkDone done = node.templates().work(later, effect, effects);
-        node.templates().step(later, std::move(effects));
+        const templates::WorkDone done = node.templates.work(later, effect, effects);
+        node.templates.step(later, std::move(effects));
         node.after(later, half, [effect, done](World& last, NodeProcess& same) {
             templates::Effects more;
-            same.templates().agent_.watch.work_done(
-                last.now(last.endpoint_of_node(same.templates().node_)), effect.holder.task, done,
+            same.templates.agent_.watch.work_done(
+                last.now(last.endpoint_of_node(same.templates.node_)), effect.holder.task, done,
                 more);
-            same.templates().step(last, std::move(more));
+            same.templates.step(last, std::move(more));
         });
     });
 }
@@ -162,10 +162,10 @@ void NodeTemplates::fetch(World& world, const templates::Fetch& effect) {
     request->mutable_query()->set_wait_ns(wait.count());
     request->set_timeout_ns((wait + variable_timeout).count());
     const auto on_answer = [node = node_, id = effect.id](World& later, const Answer& answer) {
-        later.nodes[node].templates().end_fetch(later, id, fetched_from(answer));
+        later.nodes[node].templates.end_fetch(later, id, fetched_from(answer));
     };
-    agent_.fetches[effect.id] = {
-        effect.key, world.nodes[node_].link().ask(world, std::move(request), on_answer)};
+    agent_.fetches[effect.id] = {effect.key,
+                                 world.nodes[node_].link.ask(world, std::move(request), on_answer)};
 }
 
 void NodeTemplates::fetch_credential(World& world, const templates::Fetch& effect) {
@@ -177,13 +177,13 @@ void NodeTemplates::fetch_credential(World& world, const templates::Fetch& effec
             return templates::Fetched{consul_vault::member(one.answer, "lease_id"), 1,
                                       one.again_after};
         });
-        NodeTemplates& self = later.nodes[node].templates();
+        NodeTemplates& self = later.nodes[node].templates;
         if (const auto task = self.agent_.ids.find(*key); secret && task != self.agent_.ids.end())
             self.agent_.tasks.at(task->second).fetched_lease =
                 consul_vault::text_in(secret->answer, "lease_id");
         self.end_fetch(later, id, fetched);
     };
-    world.nodes[node_].integrations().fetch_secret(world, *key, effect.after == 0, then);
+    world.nodes[node_].integrations.fetch_secret(world, *key, effect.after == 0, then);
 }
 
 void NodeTemplates::end_fetch(World& world, templates::FetchId id,
@@ -250,7 +250,7 @@ templates::WorkDone NodeTemplates::work(World& world, const templates::Work& wor
     const bool has_changed = file == files_.end() || file->second != *text;
     if (!has_changed) world.marks.add("template.unchanged");
     if (!has_changed || work.kind == TemplateWork::recover) return {.has_changed = has_changed};
-    if (world.nodes[node_].is_disk_full(world.now())) {
+    if (world.nodes[node_].disk.is_full(world.now())) {
         world.marks.add("template.write_failed");
         return {templates::SetupFailure{"no space left on device", true}};
     }

@@ -18,7 +18,7 @@ void NodeVolumes::run_plugin(World& world, const NodeProcess& node,
     node.after(world, prng_.between(Duration{}, is_slow ? Duration{15s} : Duration{50ms}),
                [call](World& later, NodeProcess& same) {
                    // The agent may die before it sees the result.
-                   same.tell_later(later, 100ms, same.volumes().end_call(later, same, call));
+                   same.tell_later(later, 100ms, same.volumes.end_call(later, same, call));
                });
 }
 
@@ -44,7 +44,7 @@ client::VolumePluginEnded NodeVolumes::end_call(World& world, const NodeProcess&
                 schema::reserved_bytes(volume)};
     }
     for (const auto& [allocation, use] : uses_[id]) {
-        if (node.runs_task_of(allocation))
+        if (node.tasks.runs_any_of(allocation))
             world.fail("volumes", "volume " + volume.name() + " is deleted under allocation " +
                                       allocation.text());
     }
@@ -73,7 +73,7 @@ void NodeVolumes::check_start(World& world, const NodeProcess& node,
         const Use own{!request->read_only(), request->access_mode() == "single-node-single-writer"};
         for (const auto& [other, use] : uses_[id]) {
             if (other != start.key.allocation && own.writes && use.writes &&
-                (own.wants_to_be_alone || use.wants_to_be_alone) && node.runs_task_of(other))
+                (own.wants_to_be_alone || use.wants_to_be_alone) && node.tasks.runs_any_of(other))
                 world.fail("volumes", starts + " beside the writer " + other.text());
         }
         uses_[id][start.key.allocation] = own;
