@@ -127,7 +127,7 @@ NodeGauges::NodeGauges(ClientHost& client, Telemetry telemetry, AskEligibility a
     : client_{client},
       telemetry_{std::move(telemetry)},
       ask_eligibility_{std::move(ask_eligibility)},
-      eligibility_{client.node()->scheduling_eligibility()} {}
+      eligibility_{client.node().current()->scheduling_eligibility()} {}
 
 // Refreshes the node's scheduling eligibility, which only the servers know. At most one request is
 // sent per heartbeat interval, and a late response is used by the next collection.
@@ -325,7 +325,7 @@ void NodeGauges::gather_allocation(Pass& pass, const client::records::StoredAllo
         pass.claim_bandwidth(allocation.allocated_resources());
     }
     if (running.empty() || !*telemetry_.publish_allocation_metrics) return;
-    for (const auto& [pid, task] : client_.main_processes(id)) {
+    for (const auto& [pid, task] : client_.running_tasks().main_processes(id)) {
         if (running.contains(task)) gather_use(pass, pid, running[task]);
     }
 }
@@ -334,10 +334,10 @@ void NodeGauges::gather(Report& to) {
     Pass pass{to};
     const bool rotates = pass.now - newer_at_ >= std::chrono::seconds{1};
     if (rotates) older_ = std::move(newer_);
-    const auto node = client_.node();
+    const auto node = client_.node().current();
     learn_eligibility(pass.now);
     pass.of_node = std::make_shared<const Labels>(
-        Labels{{"node_id", client_.node_id().text()},
+        Labels{{"node_id", client_.node().id().text()},
                {"datacenter", node->datacenter()},
                {"node_class", node->node_class().empty() ? "none" : node->node_class()},
                {"node_pool", node->node_pool()},
@@ -351,7 +351,7 @@ void NodeGauges::gather(Report& to) {
     pass.add("disk_full", conditions.disk_problem.empty() ? 0 : 1, pass.of_node);
     pass.add("allocations.orphaned", conditions.orphaned_allocations, pass.of_node);
     pass.add("allocations.quarantined", conditions.quarantined_allocations, pass.of_node);
-    if (const auto stored = client::records::read(client_.stored_records(), node->id())) {
+    if (const auto stored = client::records::read(client_.store().records(), node->id())) {
         pass.stored = &*stored;
         for (const auto& [id, allocation] : stored->allocations)
             gather_allocation(pass, allocation);

@@ -26,31 +26,31 @@ client::Input fetch_outcome(const client::FetchIdentity& fetch, const Result<Sto
 void ClientHost::fetch_identity(const client::FetchIdentity& effect) {
     if (effect.kind == client::FetchIdentity::Kind::load) {
         return work_.deliver(ElasticPool::Lane::general, "identities", [this, effect] {
-            engine_->deliver(fetch_outcome(effect, setups_->identities().load(effect)));
+            engine_.deliver(fetch_outcome(effect, setups_->identities().load(effect)));
         });
     }
     auto on_reply = [this, effect](const client::ResponsePtr& response, const std::string& reason) {
         if (const auto jwt = schema::host_answer_in(response.get(), reason); !jwt) {
-            return engine_->deliver(
+            return engine_.deliver(
                 client::IdentityFetchFailed{effect.key, identity_name(effect), jwt.error()});
         }
         work_.deliver(ElasticPool::Lane::general, "identities", [this, effect, response] {
             const bool is_root = setups_->has_own_root(effect.driver);
-            engine_->deliver(fetch_outcome(
+            engine_.deliver(fetch_outcome(
                 effect, setups_->identities().store(effect, response->host_answer(), is_root)));
         });
     };
-    const client::RequestPtr request = signing_request(effect, *node(), config_.region);
+    const client::RequestPtr request = signing_request(effect, *node_.current(), config_.region);
     const AskServer ask = effect.identity ? ask_own_cluster() : ask_;
-    ask(request, Duration{request->timeout_ns()}, on_engine_thread(std::move(on_reply)));
+    ask(request, Duration{request->timeout_ns()}, engine_.on_engine_thread(std::move(on_reply)));
 }
 
 void ClientHost::ask_identity(bool renews, OnIdentity then) {
-    ask_engine([renews](client::AskId ask) { return client::NodeIdentityAsked{ask, renews}; },
-               [this, then = std::move(then)](const std::optional<Error>& refusal) {
-                   if (refusal) return then(tl::unexpected{*refusal});
-                   work_.deliver([this, then] { then(setups_->identities().load({})); });
-               });
+    engine_.submit([renews](client::AskId ask) { return client::NodeIdentityAsked{ask, renews}; },
+                   [this, then = std::move(then)](const std::optional<Error>& refusal) {
+                       if (refusal) return then(tl::unexpected{*refusal});
+                       work_.deliver([this, then] { then(setups_->identities().load({})); });
+                   });
 }
 
 }  // namespace drover::agent

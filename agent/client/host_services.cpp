@@ -11,23 +11,23 @@
 namespace drover::agent {
 
 Result<void> ClientHost::prepare_external() {
-    auto started = ConsulVault::start(config_, *node_, ask_);
+    auto started = ConsulVault::start(config_, node_.initial(), ask_);
     if (!started) return tl::unexpected{started.error()};
     external_ = std::move(*started);
-    schema::set_attributes(*node_, external_->first_attributes());
+    schema::set_attributes(node_.initial(), external_->first_attributes());
     return {};
 }
 
 void ClientHost::begin_external(std::set<std::string> allocations) {
     const auto on_attributes = [this](const ConsulVault::Variables& attributes) {
-        update_node([&](schema::Node& node) { schema::set_attributes(node, attributes); });
+        node_.update([&](schema::Node& node) { schema::set_attributes(node, attributes); });
     };
     external_->begin(
         {on_attributes,
          [this](const Uuid& allocation, const std::string& task, std::function<void()> on_end) {
-             return watch_end(allocation, task, std::move(on_end));
+             return engine_.watch_end(allocation, task, std::move(on_end));
          },
-         [this](client::TaskFilesChanged change) { engine_->deliver(std::move(change)); }},
+         [this](client::TaskFilesChanged change) { engine_.deliver(std::move(change)); }},
         std::move(allocations));
 }
 
@@ -37,7 +37,7 @@ void ClientHost::run_probe(client::RunProbe&& effect) {
     auto on_result = [this, target, is_script,
                       key = std::move(effect.key)](client::ProbeResult result) {
         if (target->consul_cluster && is_script) external_->report_script_result(target, result);
-        engine_->deliver(client::ProbeEnded{key, std::move(result)});
+        engine_.deliver(client::ProbeEnded{key, std::move(result)});
     };
     if (target->consul_cluster && !is_script)
         return external_->ask_status(target, std::move(on_result));

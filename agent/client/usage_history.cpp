@@ -34,7 +34,7 @@ void UsageHistory::sample_task(ClientHost& client, const client::TaskKey& key) {
     if (std::exchange(series.attempt, key.attempt) != key.attempt || series.pid == 0) {
         series.pid = 0;
         series.counted_at.reset();
-        for (const auto& [pid, task] : client.main_processes(key.allocation)) {
+        for (const auto& [pid, task] : client.running_tasks().main_processes(key.allocation)) {
             if (task == key.task) series.pid = pid;
         }
     }
@@ -44,7 +44,7 @@ void UsageHistory::sample_task(ClientHost& client, const client::TaskKey& key) {
 
 void UsageHistory::sample_all(ClientHost& client) {
     series_[{}].add(drivers::host_counters());
-    for (const client::TaskKey& key : client.running_tasks()) sample_task(client, key);
+    for (const client::TaskKey& key : client.running_tasks().keys()) sample_task(client, key);
     const Instant oldest = io::now() - history_length;
     for (auto& [key, series] : series_)
         std::erase_if(series.samples, [&](const Sample& one) { return one.at < oldest; });
@@ -56,7 +56,7 @@ void UsageHistory::sample_all(ClientHost& client) {
 schema::UsageHistory UsageHistory::read(ClientHost& client, const Uuid& allocation,
                                         const std::string& task) {
     if (allocation == Uuid{}) series_[{}].add(drivers::host_counters());
-    for (const client::TaskKey& key : client.running_tasks()) {
+    for (const client::TaskKey& key : client.running_tasks().keys()) {
         if (key.allocation == allocation) sample_task(client, key);
     }
     const Instant now = io::now();

@@ -72,12 +72,13 @@ const Config& Agent::config() const { return impl_->config(); }
 std::string Agent::http_address() const { return impl_->http_address(); }
 Addressing Agent::addressing() const { return impl_->addressing(); }
 std::shared_ptr<const schema::Node> Agent::node() const {
-    return impl_->client ? impl_->client->complete_node_within(node_patience) : nullptr;
+    return impl_->client ? impl_->client->node().complete_within(node_patience) : nullptr;
 }
 
 void Agent::leave(Duration patience) {
     if (const auto& drain = config().client.drain_on_shutdown; drain && impl_->client) {
-        if (const auto drained = drain_own_node(*impl_, impl_->client->node_id(), *drain); !drained)
+        if (const auto drained = drain_own_node(*impl_, impl_->client->node().id(), *drain);
+            !drained)
             log(LogLevel::warn, "client", drained.error().message + "; tasks may keep running");
     }
     if (impl_->server) impl_->server->leave(patience);
@@ -238,7 +239,7 @@ void Agent::Impl::interfaces_changed(const io::Interfaces& now) {
     transport->moved(server ? found->rpc.advertised : std::string{});
     if (server && has_moved) server->moved(self());
     if (join && has_moved) join->moved(card());
-    if (client) client->moved(found->http.advertised);
+    if (client) client->node().moved(found->http.advertised);
 }
 
 }  // namespace drover::agent

@@ -214,10 +214,10 @@ std::unique_ptr<FileStream> Agent::Impl::read_files(const Uuid& node, FileReques
 
 LocalFiles Agent::Impl::find_files(const FileRequest& request) const {
     if (!client) return {};
-    LocalFiles files{client->allocation_directory(request.allocation), {}};
+    LocalFiles files{client->directories().path_of(request.allocation), {}};
     const bool follows_output = request.follow && request.wanted == FileRequest::Wanted::output;
     if (follows_output && !files.directory.empty())
-        files.has_ended = client->watch_end(request.allocation, request.task);
+        files.has_ended = client->engine().watch_end(request.allocation, request.task);
     return files;
 }
 
@@ -244,11 +244,11 @@ Result<schema::JsonValue> Agent::Impl::measure(const TaskRequest& request) {
     }
     if (request.kind == Kind::measure_allocation)
         return allocation_stats_json(request.allocation, request.task,
-                                     client->main_processes(request.allocation),
-                                     client->reported_usage(request.allocation));
+                                     client->running_tasks().main_processes(request.allocation),
+                                     client->running_tasks().reported_usage(request.allocation));
     if (request.kind != Kind::search_log)
         return schema::to_json_value(usage_history.read(*client, request.allocation, request.task));
-    const std::string directory = client->allocation_directory(request.allocation);
+    const std::string directory = client->directories().path_of(request.allocation);
     if (directory.empty()) return fail(Errc::not_found, "the node has no files of this allocation");
     return search_log(directory + "/alloc/logs", request.task, request.search)
         .map([](const auto& found) { return schema::to_json_value(found); });
@@ -265,7 +265,7 @@ void Agent::Impl::execute_locally(const TaskRequest& task_request, FileReceiver 
         receiver.on_end({});
     };
     if (task_request.kind == Kind::tell_hours) {
-        return client->inspect([task_request, respond](const client::Client& engine) {
+        return client->engine().inspect([task_request, respond](const client::Client& engine) {
             const auto state = client::pause_state(engine.allocations(), task_request.allocation,
                                                    task_request.task);
             respond(state.map(
@@ -273,7 +273,7 @@ void Agent::Impl::execute_locally(const TaskRequest& task_request, FileReceiver 
         });
     }
     if (task_request.kind == Kind::tell_checks) {
-        return client->inspect([task_request, respond](const client::Client& engine) {
+        return client->engine().inspect([task_request, respond](const client::Client& engine) {
             // An allocation that has not arrived yet, or whose files were removed, has no results.
             const auto checks = engine.checks(task_request.allocation);
             respond(checks ? checks_json(*checks) : Json{Json::Object{}});
@@ -289,7 +289,7 @@ void Agent::Impl::execute_locally(const TaskRequest& task_request, FileReceiver 
     constexpr std::array blocking{Kind::measure_node, Kind::measure_allocation, Kind::node_usage,
                                   Kind::allocation_usage, Kind::search_log};
     if (std::ranges::count(blocking, task_request.kind) == 0)
-        return client->execute(task_request, std::move(receiver.on_end));
+        return client->engine().execute(task_request, std::move(receiver.on_end));
     if (offer([this, task_request, respond] { respond(measure(task_request)); })) return;
     receiver.on_end(
         Error{Errc::overloaded,

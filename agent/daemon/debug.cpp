@@ -101,7 +101,7 @@ struct Agent::Impl::Inspecting : Inspector {
                     [this] { return ask_eligibility(); }}} {}
 
     std::future<std::string> ask_eligibility() {
-        const auto node = agent.client->node();
+        const auto node = agent.client->node().current();
         const auto request = std::make_shared<schema::Request>();
         request->mutable_authentication()->set_node_id(node->id());
         request->mutable_authentication()->set_node_secret(node->secret_id());
@@ -197,10 +197,10 @@ struct Agent::Impl::Inspecting : Inspector {
     Result<JsonValue> meta_after(const DebugRequest& debug_request) {
         if (!agent.client) return fail(Errc::not_found, "No local Node and node_id not provided");
         if (debug_request.kind == DebugRequest::Kind::change_meta) {
-            const auto changed = agent.client->change_meta(debug_request.subject);
+            const auto changed = agent.client->node().change_meta(debug_request.subject);
             if (!changed) return tl::unexpected{changed.error()};
         }
-        return agent.client->meta().json();
+        return agent.client->node().meta().json();
     }
 
     // Runs work that may block on a disk in the worker pool. The agent stops that pool before its

@@ -31,7 +31,7 @@ public:
     // The hooks are called on the HTTP loop's strand, until stop().
     struct Hooks {
         std::function<void(const Variables& attributes)> on_attributes;
-        // See ClientHost::watch_end().
+        // See ClientEngine::watch_end().
         std::function<HasEnded(const Uuid&, const std::string&, std::function<void()>)> watch_end;
         OnChange act;
     };

@@ -1,13 +1,16 @@
-// Starts, recovers, stops and destroys tasks through their drivers.
+// See task_manager.hpp.
+#include "agent/client/task_manager.hpp"
+
 #include <algorithm>
+#include <optional>
 #include <utility>
 
-#include "agent/client/client_host.hpp"
 #include "agent/client/fingerprint/devices.hpp"
 #include "agent/client/ignored_options.hpp"
 #include "agent/client/network/task_network.hpp"
 #include "agent/client/prestart.hpp"
 #include "agent/client/task_dir/crash_log.hpp"
+#include "agent/client/templates/change_script.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "engine/client/records/shared_job.hpp"
@@ -136,63 +139,71 @@ std::string owner_of_start(const client::StartTask& start) {
 
 }  // namespace
 
-void ClientHost::note_running(const client::TaskKey& key, const drivers::TaskHandle& handle) {
-    inspect([this, key](const client::Client&) { starting_.erase(key); });
-    const std::lock_guard lock{running_mutex_};
-    running_[key] = handle;
+TaskManager::TaskManager(const Config& config, const LocalNode& node,
+                         const drivers::DriverRegistry& drivers, const Plugins& plugins,
+                         const network::Networks& networks, Prestart& prestart,
+                         RunningTasks& running, TaskSockets& sockets, ClientEngine& engine,
+                         ElasticPool& work)
+    : config_{config},
+      node_{node},
+      drivers_{drivers},
+      plugins_{plugins},
+      networks_{networks},
+      prestart_{prestart},
+      running_{running},
+      sockets_{sockets},
+      engine_{engine},
+      work_{work} {}
+
+void TaskManager::cancel_starts() {
+    for (const auto& [key, task] : starting_) task->cancellation.request_stop();
 }
 
-void ClientHost::open_task_socket(const client::TaskKey& key, const std::string& driver) {
+void TaskManager::note_running(const client::TaskKey& key, const drivers::TaskHandle& handle) {
+    engine_.inspect([this, key](const client::Client&) { starting_.erase(key); });
+    running_.add(key, handle);
+}
+
+void TaskManager::open_socket(const client::TaskKey& key, const std::string& driver) {
     if (driver == "mock_driver") return;  // its tasks have no process
     const drivers::AllocDir directory{config_.alloc_dir(), key.allocation.text()};
-    task_sockets_.open(key, directory.secrets(key.task));
+    sockets_.open(key, directory.secrets(key.task));
 }
 
-void ClientHost::end_tasks() {
-    const std::lock_guard lock{running_mutex_};
-    for (const auto& [key, handle] : running_) {
-        drivers::Driver* const driver = drivers_.owner_of(handle);
-        if (driver == nullptr) continue;
-        if (auto ended = driver->destroy(handle); !ended)
-            log(LogLevel::warn, "client.task", key.task + ": " + ended.error().message);
-    }
-    running_.clear();
-}
-
-void ClientHost::exited(const client::TaskKey& key, const drivers::TaskExit& exit) {
-    setups_->ended(key);
-    engine_->deliver(
+void TaskManager::exited(const client::TaskKey& key, const drivers::TaskExit& exit) {
+    prestart_.ended(key);
+    engine_.deliver(
         client::TaskExited{key, {exit.exit_code, exit.signal, exit.oom_killed, exit.error}});
 }
 
 // An empty reason tells the engine that the start was cancelled.
-void ClientHost::start_failed(const client::TaskKey& key, std::string reason, bool recoverable) {
-    inspect([this, key, reason = std::move(reason), recoverable](const client::Client&) {
+void TaskManager::start_failed(const client::TaskKey& key, std::string reason, bool recoverable) {
+    engine_.inspect([this, key, reason = std::move(reason), recoverable](const client::Client&) {
         const auto start = starting_.extract(key);
         const bool is_cancelled = start && start.mapped()->cancellation.stop_requested();
-        engine_->deliver(client::TaskStartFailed{key, is_cancelled ? "" : reason, recoverable});
+        engine_.deliver(client::TaskStartFailed{key, is_cancelled ? "" : reason, recoverable});
     });
 }
 
-drivers::TaskSpec ClientHost::spec_of(const client::StartTask& effect,
-                                      const PreparedTask& prepared) const {
+drivers::TaskSpec TaskManager::spec_of(const client::StartTask& effect,
+                                       const PreparedTask& prepared) const {
     drivers::TaskSpec spec = make_spec(effect, prepared, config_);
     spec.network = task_network(effect, networks_);
-    spec.node_id = node_id_.text();
-    spec.node_name = node_name_;
+    spec.node_id = node_.id().text();
+    spec.node_name = node_.name();
     return spec;
 }
 
 // Reattaches to a task that a killed agent had already started. This runs before any artifact or
 // template is written for the task.
-bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& driver) {
+bool TaskManager::attach(const client::StartTask& effect, drivers::Driver& driver) {
     const drivers::TaskSpec spec = spec_of(effect, {{*effect.task, {}}});
     const auto found = driver.attach(
         spec, [this, key = effect.key](const drivers::TaskExit& exit) { exited(key, exit); });
     if (!found || !*found) return false;  // the regular start reports any error
     const drivers::TaskHandle& handle = (*found)->handle;
     note_running(effect.key, handle);
-    open_task_socket(effect.key, handle.driver);
+    open_socket(effect.key, handle.driver);
     driver.watch_output(handle, progress_of(effect.key, client::output_gap_event));
     auto task = std::make_shared<schema::Task>(*effect.task);
     task->clear_env();
@@ -202,15 +213,15 @@ bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& d
         pair.set_value(value);
     }
     const client::TaskHandle reported{handle.driver, handle.opaque};
-    const auto variables = setups_->recovered({effect.key, reported, std::move(task)});
-    engine_->deliver(
+    const auto variables = prestart_.recovered({effect.key, reported, std::move(task)});
+    engine_.deliver(
         client::TaskStarted{effect.key, reported, network_of((*found)->address), variables});
-    setups_->follow(effect.key);
+    prestart_.follow(effect.key);
     return true;
 }
 
-void ClientHost::run_for_start(const client::StartTask& start, std::stop_token given_up,
-                               ElasticPool::Work work) {
+void TaskManager::run_for_start(const client::StartTask& start, std::stop_token given_up,
+                                ElasticPool::Work work) {
     auto attributed = [allocation = start.key.allocation, work = std::move(work)] {
         const CrashScope working{allocation};
         work();
@@ -219,31 +230,31 @@ void ClientHost::run_for_start(const client::StartTask& start, std::stop_token g
                   std::move(given_up));
 }
 
-void ClientHost::begin_setup(const client::StartTask& start, StartingTask& task) {
+void TaskManager::begin_setup(const client::StartTask& start, StartingTask& task) {
     const std::string& name = start.task->driver();
     drivers::Driver* const driver = drivers_.find(name);
     if (driver == nullptr)
         return start_failed(start.key, "this node has no driver \"" + name + "\"", false);
-    if (attach_task(start, *driver)) return;
+    if (attach(start, *driver)) return;
     if (!drivers_.is_offered(name)) {
         return start_failed(start.key,
                             "the options of this node's client exclude the driver " + name, false);
     }
-    task.prepared = setups_->begin(start);
+    task.prepared = prestart_.begin(start);
     if (config_.client.denies_user(name, start.task->user())) {
         return start_failed(
             start.key, task.prepared->redaction.apply(denied_user_message(*start.task)), false);
     }
-    engine_->deliver(client::SetupStepEnded{start.key, client::SetupStep::attach});
+    engine_.deliver(client::SetupStepEnded{start.key, client::SetupStep::attach});
 }
 
-std::shared_ptr<ClientHost::StartingTask> ClientHost::starting_task(const client::TaskKey& key) {
+std::shared_ptr<TaskManager::StartingTask> TaskManager::starting_task(const client::TaskKey& key) {
     std::shared_ptr<StartingTask>& task = starting_[key];
     if (!task) task = std::make_shared<StartingTask>();
     return task;
 }
 
-void ClientHost::run_setup_step(client::RunSetupStep&& effect) {
+void TaskManager::run_setup_step(client::RunSetupStep&& effect) {
     const client::TaskKey key = effect.start->key;
     const auto task = starting_task(key);
     const auto run = [this, start = effect.start, task](ElasticPool::Work work) {
@@ -252,45 +263,44 @@ void ClientHost::run_setup_step(client::RunSetupStep&& effect) {
     if (effect.step == client::SetupStep::attach)
         return run([this, start = effect.start, task] { begin_setup(*start, *task); });
     const auto then = [this, key, step = effect.step](const Prestart::Step& done) {
-        if (done) return engine_->deliver(client::SetupStepEnded{key, step});
-        setups_->ended(key);
+        if (done) return engine_.deliver(client::SetupStepEnded{key, step});
+        prestart_.ended(key);
         start_failed(key, done.error().reason, done.error().recoverable);
     };
     const auto request = std::make_shared<Prestart::Request>(
         Prestart::Request{std::move(effect), task->prepared, task->cancellation.get_token(), run,
                           progress_of(key, ""), progress_of(key, "Template"), then});
-    run([this, request] { setups_->run_step(request); });
+    run([this, request] { prestart_.run_step(request); });
 }
 
-void ClientHost::cancel_setup(const client::CancelSetup& effect) {
+void TaskManager::cancel_setup(const client::CancelSetup& effect) {
     starting_.erase(effect.key);
-    work_.deliver([this, effect] { setups_->ended(effect.key); });
+    work_.deliver([this, effect] { prestart_.ended(effect.key); });
 }
 
-void ClientHost::start_task(client::StartTask&& asked) {
-    const auto task = starting_task(asked.key);
+void TaskManager::start(client::StartTask&& effect) {
+    const auto task = starting_task(effect.key);
     // The effect is shared rather than copied, because its environment may be large.
-    const auto start = std::make_shared<const client::StartTask>(std::move(asked));
+    const auto start = std::make_shared<const client::StartTask>(std::move(effect));
     const std::stop_token given_up = task->cancellation.get_token();
     run_for_start(*start, given_up, [this, start, task, given_up] {
         if (!given_up.stop_requested()) {
-            return launch_task(*start, *task->prepared, *drivers_.find(start->task->driver()),
-                               given_up);
+            return launch(*start, *task->prepared, *drivers_.find(start->task->driver()), given_up);
         }
-        setups_->ended(start->key);
+        prestart_.ended(start->key);
         start_failed(start->key, "", true);
     });
 }
 
-std::function<void(std::string)> ClientHost::progress_of(const client::TaskKey& key,
-                                                         const std::string& event_type) {
+std::function<void(std::string)> TaskManager::progress_of(const client::TaskKey& key,
+                                                          const std::string& event_type) {
     return [this, key, event_type](std::string message) {
-        engine_->deliver(client::TaskProgress{key, std::move(message), event_type});
+        engine_.deliver(client::TaskProgress{key, std::move(message), event_type});
     };
 }
 
-void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask& prepared,
-                             drivers::Driver& driver, const std::stop_token& given_up) {
+void TaskManager::launch(const client::StartTask& effect, const PreparedTask& prepared,
+                         drivers::Driver& driver, const std::stop_token& given_up) {
     drivers::TaskSpec spec = spec_of(effect, prepared);
     spec.on_progress = [report = progress_of(effect.key, ""), redaction = prepared.redaction](
                            const std::string& message) { report(redaction.apply(message)); };
@@ -300,38 +310,38 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
     const bool has_own_root = driver.capabilities().isolation != "none";
     if (const auto reserved = plugins_.reserve_devices(*effect.allocation, has_own_root, spec);
         !reserved) {
-        setups_->ended(effect.key);
+        prestart_.ended(effect.key);
         return start_failed(effect.key, reserved.error().message,
                             drivers::is_recoverable(reserved.error()));
     }
-    open_task_socket(effect.key, effect.task->driver());
+    open_socket(effect.key, effect.task->driver());
     auto started = driver.start(
         spec, [this, key = effect.key, redaction = prepared.redaction](drivers::TaskExit exit) {
             exit.error = redaction.apply(exit.error);
             exited(key, exit);
         });
     if (!started) {
-        task_sockets_.close(effect.key);
-        setups_->ended(effect.key);
+        sockets_.close(effect.key);
+        prestart_.ended(effect.key);
         return start_failed(effect.key, prepared.redaction.apply(started.error().message),
                             drivers::is_recoverable(started.error()));
     }
     note_running(effect.key, started->handle);
     driver.watch_output(started->handle, progress_of(effect.key, client::output_gap_event));
-    setups_->started(effect);
+    prestart_.started(effect);
     const client::TaskHandle handle{started->handle.driver, started->handle.opaque};
-    engine_->deliver(
+    engine_.deliver(
         client::TaskStarted{effect.key, handle, network_of(started->address), prepared.variables});
-    setups_->follow(effect.key);
+    prestart_.follow(effect.key);
     if (!prepared.scripts.empty()) run_scripts({effect.key, handle, prepared.scripts});
 }
 
-void ClientHost::recover_task(const client::RecoverTask& effect) {
+void TaskManager::recover(const client::RecoverTask& effect) {
     work_.deliver(ElasticPool::Lane::general, effect.handle.driver, [this, effect] {
         const CrashScope working{effect.key.allocation};
         drivers::Driver* const driver = drivers_.owner_of(to_driver(effect.handle));
         if (driver == nullptr) {
-            engine_->deliver(client::TaskRecoveryFailed{
+            engine_.deliver(client::TaskRecoveryFailed{
                 effect.key, "this node no longer has the driver \"" + effect.handle.driver + "\""});
             return;
         }
@@ -342,21 +352,51 @@ void ClientHost::recover_task(const client::RecoverTask& effect) {
             [this, key = effect.key](const drivers::TaskExit& exit) { exited(key, exit); });
         using State = drivers::Recovered::State;
         if (!recovered) {
-            engine_->deliver(client::TaskRecoveryFailed{effect.key, recovered.error().message});
+            engine_.deliver(client::TaskRecoveryFailed{effect.key, recovered.error().message});
         } else if (recovered->state == State::running) {
             note_running(effect.key, to_driver(effect.handle));
-            open_task_socket(effect.key, effect.handle.driver);
-            engine_->deliver(client::TaskRecovered{effect.key, setups_->recovered(effect)});
-            setups_->follow(effect.key);
+            open_socket(effect.key, effect.handle.driver);
+            engine_.deliver(client::TaskRecovered{effect.key, prestart_.recovered(effect)});
+            prestart_.follow(effect.key);
         } else if (recovered->state == State::exited) {
             exited(effect.key, recovered->exit);
         } else {
-            engine_->deliver(client::TaskRecoveryFailed{effect.key, recovered->reason});
+            engine_.deliver(client::TaskRecoveryFailed{effect.key, recovered->reason});
         }
     });
 }
 
-void ClientHost::stop_task(const client::StopTask& effect) {
+void TaskManager::signal(const client::SignalTasks& effect) {
+    const std::string owner = effect.tasks.empty() ? "" : effect.tasks.front().second.driver;
+    work_.deliver(ElasticPool::Lane::urgent, owner, [this, effect] {
+        std::optional<Error> error;
+        for (const auto& [key, handle] : effect.tasks) {
+            drivers::Driver* const driver = drivers_.owner_of({handle.driver, handle.opaque});
+            if (driver == nullptr) continue;
+            const auto sent = driver->signal({handle.driver, handle.opaque}, effect.signal);
+            if (!sent && !error)
+                error = Error{sent.error().code, key.task + ": " + sent.error().message};
+        }
+        engine_.inspect(
+            [this, ask = effect.ask, error](const client::Client&) { engine_.answer(ask, error); });
+    });
+}
+
+void TaskManager::run_scripts(const client::RunScripts& effect) {
+    work_.deliver(ElasticPool::Lane::starts, "scripts of " + effect.key.task, [this, effect] {
+        drivers::Driver* const driver =
+            drivers_.owner_of({effect.handle.driver, effect.handle.opaque});
+        if (driver == nullptr) return;
+        for (const client::ScriptPtr& script : effect.scripts) {
+            const auto done =
+                run_in_task(*driver, {effect.handle.driver, effect.handle.opaque}, *script);
+            engine_.deliver(
+                client::ScriptEnded{effect.key, script, done ? "" : done.error().message});
+        }
+    });
+}
+
+void TaskManager::stop(const client::StopTask& effect) {
     if (effect.handle.driver.empty()) {
         if (starting_.contains(effect.key)) starting_.at(effect.key)->cancellation.request_stop();
         return;
@@ -370,20 +410,17 @@ void ClientHost::stop_task(const client::StopTask& effect) {
     });
 }
 
-void ClientHost::destroy_task(const client::DestroyTask& effect) {
+void TaskManager::destroy(const client::DestroyTask& effect) {
     work_.deliver(ElasticPool::Lane::general, effect.handle.driver, [this, effect] {
         drivers::Driver* const driver = drivers_.owner_of(to_driver(effect.handle));
-        if (driver == nullptr) return engine_->deliver(client::TaskDestroyed{effect.key});
-        {
-            const std::lock_guard lock{running_mutex_};
-            running_.erase(effect.key);
-        }
-        task_sockets_.close(effect.key);
-        setups_->ended(effect.key);  // the exit may have been reported before the start
+        if (driver == nullptr) return engine_.deliver(client::TaskDestroyed{effect.key});
+        running_.remove(effect.key);
+        sockets_.close(effect.key);
+        prestart_.ended(effect.key);  // the exit may have been reported before the start
         if (auto destroyed = driver->destroy(to_driver(effect.handle)); !destroyed) {
             log(LogLevel::warn, "client.task", effect.key.task + ": " + destroyed.error().message);
         }
-        engine_->deliver(client::TaskDestroyed{effect.key});
+        engine_.deliver(client::TaskDestroyed{effect.key});
     });
 }
 
