@@ -11,7 +11,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <utility>
 
 #include "engine/state/types.hpp"
@@ -365,14 +364,17 @@ struct UnconfirmedNodes : Kind<Table::unconfirmed_nodes, schema::UnconfirmedNode
     static constexpr std::string_view name = "unconfirmed_nodes";
 };
 
+template <class... Each>
+struct KindList {};
+
 // The kinds in table-number order, which is also the order of a snapshot's sections.
 using Kinds =
-    std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations, AllocationJobs,
-               Deployments, Servers, PeriodicLaunches, NodePools, Namespaces, ScalingEvents,
-               RestorationPieces, JobSubmissions, AclPolicies, AclRoles, AclTokens, OneTimeTokens,
-               AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys, Services,
-               AutopilotSettings, OwnRegion, HostVolumes, VolumeClaims, CsiVolumes, CsiAttachments,
-               CsiNodes, CsiOperations, UnconfirmedNodes>;
+    KindList<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations, AllocationJobs,
+             Deployments, Servers, PeriodicLaunches, NodePools, Namespaces, ScalingEvents,
+             RestorationPieces, JobSubmissions, AclPolicies, AclRoles, AclTokens, OneTimeTokens,
+             AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys, Services,
+             AutopilotSettings, OwnRegion, HostVolumes, VolumeClaims, CsiVolumes, CsiAttachments,
+             CsiNodes, CsiOperations, UnconfirmedNodes>;
 
 // A plain kind stores its rows as unmodified messages. Only Allocations and AllocationJobs do not.
 template <class Kind>
@@ -381,7 +383,7 @@ concept Plain = requires { typename Kind::Row; };
 // Calls `visit(kind)` with a value of each kind's type.
 template <class Visit>
 constexpr void for_each_kind(Visit&& visit) {
-    std::apply([&](auto... kind) { (visit(kind), ...); }, Kinds{});
+    [&]<class... Each>(KindList<Each...>) { (visit(Each{}), ...); }(Kinds{});
 }
 template <class Visit>
 constexpr void for_each_plain_kind(Visit&& visit) {
@@ -390,8 +392,10 @@ constexpr void for_each_plain_kind(Visit&& visit) {
     });
 }
 
-inline constexpr std::size_t table_count =
-    static_cast<std::size_t>(std::tuple_element_t<std::tuple_size_v<Kinds> - 1, Kinds>::table) + 1;
+// Table::settings has no kind.
+inline constexpr std::size_t table_count = []<class... Each>(KindList<Each...>) {
+    return sizeof...(Each) + 1;
+}(Kinds{});
 
 struct TableFacts {
     std::string_view name;
@@ -407,28 +411,25 @@ inline constexpr std::array<TableFacts, table_count> table_facts = [] {
 }();
 static_assert(std::ranges::none_of(table_facts, [](const auto& one) { return one.name.empty(); }));
 
-// Holds one `List<Kind>` for each kind.
+template <template <class Kind> class List, class Kind>
+struct KindMember {
+    List<Kind> list{};
+};
+
+// Holds one `List<Kind>` for each kind. Base classes compile much faster than a std::tuple.
 template <template <class Kind> class List, class All = Kinds>
 class PerKind;
 template <template <class Kind> class List, class... Each>
-class PerKind<List, std::tuple<Each...>> {
-    template <class Kind>
-    struct Member {
-        List<Kind> list;
-    };
-
+class PerKind<List, KindList<Each...>> : KindMember<List, Each>... {
 public:
     template <class Kind>
     [[nodiscard]] List<Kind>& of() {
-        return std::get<Member<Kind>>(members_).list;
+        return static_cast<KindMember<List, Kind>&>(*this).list;
     }
     template <class Kind>
     [[nodiscard]] const List<Kind>& of() const {
-        return std::get<Member<Kind>>(members_).list;
+        return static_cast<const KindMember<List, Kind>&>(*this).list;
     }
-
-private:
-    std::tuple<Member<Each>...> members_;
 };
 
 }  // namespace drover::state
