@@ -53,7 +53,7 @@ std::string expression_of(std::string_view pattern) {
 }
 
 // Splits a pattern into its leading directories without wildcards, and the rest.
-std::pair<fs::path, std::string> split(const fs::path& whole) {
+std::pair<fs::path, std::string> split_at_wildcard(const fs::path& whole) {
     fs::path plain;
     std::string rest;
     for (const fs::path& part : whole) {
@@ -72,7 +72,7 @@ std::pair<fs::path, std::string> split(const fs::path& whole) {
 
 Result<std::vector<std::string>> file_set(const std::string& folder, const std::string& pattern) {
     const fs::path root = fs::path{folder.empty() ? "." : folder}.lexically_normal();
-    const auto [top, below] = split((root / pattern).lexically_normal());
+    const auto [top, below] = split_at_wildcard((root / pattern).lexically_normal());
     std::vector<std::string> names;
     std::error_code error;
     if (below.empty()) {

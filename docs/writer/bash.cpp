@@ -5,6 +5,7 @@
 
 #include "docs/writer/formats.hpp"
 #include "docs/writer/text.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::manual {
 namespace {
@@ -40,12 +41,6 @@ void add_names(std::vector<std::string>& words, const Option& option) {
         words.push_back(std::string{names.substr(0, comma)} + (option.value[0] == '=' ? "=" : ""));
         names = comma == std::string_view::npos ? std::string_view{} : names.substr(comma + 1);
     }
-}
-
-std::string joined(const std::vector<std::string>& words) {
-    std::string out;
-    for (const std::string& one : words) out += (out.empty() ? "" : " ") + one;
-    return out;
 }
 
 std::map<std::string, Choices> choices_of(const Program& program) {
@@ -93,8 +88,8 @@ std::string bash_completion(const Program& program) {
     std::string words, options;
     for (const auto& [name, next] : choices_of(program)) {
         const std::string head = "        '" + name + "') echo '";
-        if (!next.words.empty()) words += head + joined(next.words) + "' ;;\n";
-        if (!next.options.empty()) options += head + joined(next.options) + "' ;;\n";
+        if (!next.words.empty()) words += head + joined(next.words, " ") + "' ;;\n";
+        if (!next.options.empty()) options += head + joined(next.options, " ") + "' ;;\n";
     }
     std::string out = "# Completion of " + program.name +
                       " for bash, written by write_manual from the tables of the commands.\n";

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/schema/json_value.hpp"
@@ -13,11 +14,6 @@ namespace {
 
 constexpr std::string_view blanks = " \t\r";
 constexpr const char* env_not_utf8 = "is not UTF-8; save the file as UTF-8";
-
-std::string_view trimmed(std::string_view text) {
-    text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
-    return text.substr(0, text.find_last_not_of(blanks) + 1);
-}
 
 // Dots and dashes are allowed, because some programs read such variable names.
 bool is_name(std::string_view text) {

@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
 #include "engine/views/words.hpp"
 
@@ -77,8 +78,9 @@ Result<View> parse_query(std::string_view name,
     if (kind == view_kinds.end())
         return fail(Errc::not_found, "there is no view " + quoted(name) + "; use one of " +
                                          listed(view_kinds, &ViewKind::name));
-    std::vector<std::string_view> accepted = split(kind->is_window() ? window_parameters : "", ' ');
-    std::ranges::copy(split(kind->parameters, ' '), std::back_inserter(accepted));
+    std::vector<std::string_view> accepted =
+        split(kind->is_window() ? window_parameters : "", ' ', EmptyParts::skip);
+    std::ranges::copy(split(kind->parameters, ' ', EmptyParts::skip), std::back_inserter(accepted));
     View query;
     query.set_kind(kind->kind);
     for (const auto& [parameter, value] : parameters) {

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/field_plan.hpp"
 #include "engine/state/query/filter.hpp"
@@ -157,9 +158,9 @@ private:
     Context& context_;
     const WindowSource& source_;
     const schema::ViewQuery& query_ = context_.query;
-    const std::vector<std::string_view> words_ = split(query_.search(), ' ');
-    const std::vector<std::string_view> states_ = split(query_.state(), ',');
-    const std::vector<std::string_view> fields_ = split(query_.fields(), ',');
+    const std::vector<std::string_view> words_ = split(query_.search(), ' ', EmptyParts::skip);
+    const std::vector<std::string_view> states_ = split(query_.state(), ',', EmptyParts::skip);
+    const std::vector<std::string_view> fields_ = split(query_.fields(), ',', EmptyParts::skip);
     std::optional<state::Filter> filter_;
     const WindowSource::Column* order_ = nullptr;  // null orders by state
     bool is_descending_ = false;

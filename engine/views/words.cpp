@@ -33,14 +33,4 @@ std::string one_sentence(std::string_view text) {
     return text.size() > bytes_max ? line + "..." : line;
 }
 
-std::vector<std::string_view> split(std::string_view text, char separator) {
-    std::vector<std::string_view> parts;
-    while (!text.empty()) {
-        const std::string_view part = text.substr(0, text.find(separator));
-        if (!part.empty()) parts.push_back(part);
-        text.remove_prefix(std::min(part.size() + 1, text.size()));
-    }
-    return parts;
-}
-
 }  // namespace drover::views

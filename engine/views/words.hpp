@@ -19,8 +19,6 @@ namespace drover::views {
 [[nodiscard]] std::string retry_text(Duration left);
 // Returns the text on one line, shortened to the length of a long sentence.
 [[nodiscard]] std::string one_sentence(std::string_view text);
-// Leaves out empty parts.
-[[nodiscard]] std::vector<std::string_view> split(std::string_view text, char separator);
 
 // Returns "a, b, c".
 template <class Items, class Name = std::identity>

@@ -11,6 +11,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/strings.hpp"
 #include "io/address_template/attributes.hpp"
 
 namespace drover::io {
@@ -19,17 +20,6 @@ namespace {
 using List = InterfaceList;
 using Value = TemplateValue;
 using Failure = TemplateError;
-
-std::vector<std::string> split(const std::string& text, char separator) {
-    std::vector<std::string> parts;
-    std::size_t at = 0;
-    while (at <= text.size()) {
-        const std::size_t end = std::min(text.find(separator, at), text.size());
-        parts.push_back(text.substr(at, end - at));
-        at = end + 1;
-    }
-    return parts;
-}
 
 // Names of attributes, selectors and sort keys ignore case and surrounding spaces.
 std::string plain_name(std::string text) {
@@ -253,7 +243,7 @@ private:
 
     // Sorts by a comma-separated list of keys. Later keys break ties of earlier ones.
     [[nodiscard]] List sorted(List list, const std::string& criteria) const {
-        auto each = split(criteria, ',');
+        auto each = split<std::string>(criteria, ',');
         std::ranges::reverse(each);
         for (const auto& written : each) {
             const std::string criterion = plain_name(written);
@@ -316,7 +306,8 @@ private:
             };
         }
         std::vector<Filter> each;
-        for (const auto& word : split(value, '|')) each.push_back(filter_word(selector, word));
+        for (const auto& word : split<std::string>(value, '|'))
+            each.push_back(filter_word(selector, word));
         // An address must have all listed flags, but needs to match only one network, type or RFC.
         if (selector.starts_with("flag")) {
             return [each](const auto& one) {

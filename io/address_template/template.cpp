@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "engine/base/strings.hpp"
 #include "io/address_template/functions.hpp"
 
 namespace drover::io {
@@ -115,13 +116,6 @@ private:
     int depth_{0};
 };
 
-std::string trimmed(std::string text, bool left, bool right) {
-    constexpr const char* blanks = " \t\r\n";
-    if (right) text.erase(text.find_last_not_of(blanks) + 1);
-    if (left) text.erase(0, std::min(text.find_first_not_of(blanks), text.size()));
-    return text;
-}
-
 }  // namespace
 
 Result<std::string> expand_template(const std::string& text, const Interfaces& interfaces) {
@@ -132,7 +126,9 @@ Result<std::string> expand_template(const std::string& text, const Interfaces& i
         while (true) {
             const std::size_t open = std::min(text.find("{{", at), text.size());
             const bool trims = text.compare(open, 3, "{{-") == 0;
-            result += trimmed(text.substr(at, open - at), trims_next, trims);
+            std::string_view literal = std::string_view{text}.substr(at, open - at);
+            if (trims_next) literal = trimmed_left(literal);
+            result += trims ? trimmed_right(literal) : literal;
             if (open == text.size()) return result;
             const std::size_t close = text.find("}}", open);
             if (close == std::string::npos) throw Failure{"a {{ has no }}"};

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/views/words.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::sim {
 namespace {
@@ -108,7 +108,8 @@ constexpr std::pair<std::string_view, std::string_view> allowed_fields[]{
 const std::vector<std::string_view>* allowed_in(const google::protobuf::Descriptor& type) {
     static const auto by_type = [] {
         std::map<std::string_view, std::vector<std::string_view>> all;
-        for (const auto& [name, fields] : allowed_fields) all[name] = views::split(fields, ' ');
+        for (const auto& [name, fields] : allowed_fields)
+            all[name] = split(fields, ' ', EmptyParts::skip);
         return all;
     }();
     const auto found = by_type.find(type.name());

@@ -1,8 +1,8 @@
 // See support.hpp.
 #include "sim/real/support.hpp"
 
+#include "engine/base/strings.hpp"
 #include "engine/schema/request.pb.h"
-#include "engine/views/words.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/verbs.hpp"
 #include "sim/workloads/job_builder.hpp"
@@ -32,7 +32,7 @@ constexpr std::string_view simulated_facts =
     "servers.of_release nodes.of_release server.removed service.stale";
 
 bool lists(std::string_view list, std::string_view word) {
-    return std::ranges::count(views::split(list, ' '), word) > 0;
+    return std::ranges::count(split(list, ' ', EmptyParts::skip), word) > 0;
 }
 
 class SupportCheck {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::agent::external {
 
@@ -13,13 +14,6 @@ std::string cut_off(std::string& text, char mark) {
     std::string rest = text.substr(at + 1);
     text.erase(at);
     return rest;
-}
-
-std::string trimmed_text(const std::string& text) {
-    constexpr const char* blanks = " \t\r\n";
-    const std::size_t first = text.find_first_not_of(blanks);
-    if (first == std::string::npos) return {};
-    return text.substr(first, text.find_last_not_of(blanks) + 1 - first);
 }
 
 std::vector<std::pair<std::string, std::string>> query_pairs(std::string text) {
@@ -49,7 +43,7 @@ Result<ConsulQuery> parse_consul_query(std::string text, bool has_suffixes) {
     ConsulQuery query;
     for (std::string filter = has_suffixes ? cut_off(text, '|') : ""; !filter.empty();) {
         std::string rest = cut_off(filter, ',');
-        const std::string status = trimmed_text(std::exchange(filter, std::move(rest)));
+        const std::string status{trimmed(std::exchange(filter, std::move(rest)))};
         if (status != "any" && status != "passing" && status != "warning" && status != "critical" &&
             status != "maintenance") {
             return fail(Errc::invalid_argument,

@@ -23,7 +23,6 @@ struct ConsulQuery {
 
 // Cuts `text` at the first `mark`, and returns the part after the mark.
 [[nodiscard]] std::string cut_off(std::string& text, char mark);
-[[nodiscard]] std::string trimmed_text(const std::string& text);
 // Splits a query such as "a=1&b=2" into pairs.
 [[nodiscard]] std::vector<std::pair<std::string, std::string>> query_pairs(std::string text);
 // Returns the strings of a JSON array, sorted.

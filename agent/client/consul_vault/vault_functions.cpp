@@ -10,6 +10,7 @@
 #include "agent/go_template/fields.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::agent::external {
 namespace {
@@ -90,8 +91,8 @@ SecretRequest request_of_arguments(const go_template::Arguments& arguments) {
         const std::size_t equals = pair.find('=');
         if (equals == std::string::npos)
             go_template::refuse("argument " + std::to_string(i + 1) + " must be KEY=VALUE");
-        request.data.set(trimmed_text(pair.substr(0, equals)),
-                         trimmed_text(pair.substr(equals + 1)));
+        request.data.set(std::string{trimmed(pair.substr(0, equals))},
+                         std::string{trimmed(pair.substr(equals + 1))});
     }
     return request;
 }

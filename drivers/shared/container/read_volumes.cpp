@@ -1,15 +1,12 @@
 // Reads a container's bind mounts, volumes and devices from the task's config.
 #include "drivers/shared/container/container_builder.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::drivers {
 namespace {
 
-std::string joined(const std::vector<std::string>& options) {
-    std::string text;
-    for (const auto& option : options) {
-        if (!option.empty()) text += (text.empty() ? "" : ",") + option;
-    }
-    return text;
+std::string option_list(const std::vector<std::string>& options) {
+    return joined(options, ",", EmptyParts::skip);
 }
 
 void add_bind(ContainerBuilder& builder, std::string_view key, ContainerBind bind) {
@@ -51,9 +48,9 @@ void read_short_volumes(ContainerBuilder& builder) {
             second == std::string::npos ? std::string{} : volume.substr(second + 1);
         const std::string target = volume.substr(first + 1, second - first - 1);
         if (driver.empty()) {
-            add_bind(
-                builder, "volumes",
-                {volume.substr(0, first), target, joined({options, builder.policy.selinux_label})});
+            add_bind(builder, "volumes",
+                     {volume.substr(0, first), target,
+                      option_list({options, builder.policy.selinux_label})});
         } else {  // the source is a volume name for the volume driver
             builder.order.named_volumes.push_back(volume);
         }
@@ -106,10 +103,10 @@ void read_mount(ContainerBuilder& builder, const Config& mount) {
             propagation = options.text("propagation").value_or("");
             builder.finish(options);
         }
-        add_bind(
-            builder, "mount",
-            {source, target,
-             joined({read_only ? "ro" : "", propagation, builder.policy.selinux_label}), true});
+        add_bind(builder, "mount",
+                 {source, target,
+                  option_list({read_only ? "ro" : "", propagation, builder.policy.selinux_label}),
+                  true});
     } else if (type == "volume") {
         made["Source"] = source;
         made["VolumeOptions"] = read_volume_options(builder, mount);
@@ -192,7 +189,7 @@ void add_own_folders(ContainerBuilder& builder) {
                                                                                : "";
         const std::string& own = mount.selinux_label.empty() ? label : mount.selinux_label;
         binds.push_back({mount.source, mount.target,
-                         joined({mount.read_only ? "ro" : "", propagation, own}), true});
+                         option_list({mount.read_only ? "ro" : "", propagation, own}), true});
     }
 }
 

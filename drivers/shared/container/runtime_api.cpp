@@ -3,6 +3,8 @@
 #include <charconv>
 #include <ctime>
 
+#include "engine/base/strings.hpp"
+
 namespace drover::drivers {
 namespace {
 
@@ -11,11 +13,6 @@ Errc code_of(int status) {
     if (status == 409) return Errc::conflict;
     if (status == 401 || status == 403) return Errc::permission_denied;
     return status < 500 ? Errc::invalid_argument : Errc::internal;
-}
-
-std::string trimmed(std::string text) {
-    while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
-    return text;
 }
 
 // Parses `count` digits at offset `at`. Returns -1 if they are missing or invalid.
@@ -36,7 +33,7 @@ Result<ConfigValue> parse_reply(const Result<HttpReply>& reply) {
         std::string message = parsed ? text_in(*parsed, {"message"}) : std::string{};
         if (message.empty()) message = reply->body;
         if (message.empty()) message = "status " + std::to_string(reply->status);
-        return fail(code_of(reply->status), trimmed(std::move(message)));
+        return fail(code_of(reply->status), std::string{trimmed_right(message, " \n")});
     }
     if (!parsed) {
         return fail(Errc::overloaded, "the container engine's answer " + parsed.error().message);

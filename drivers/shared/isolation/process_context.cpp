@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "engine/base/strings.hpp"
+
 namespace drover::drivers {
 namespace {
 
@@ -18,17 +20,6 @@ bool are_same(const std::string& one, const std::string& other) {
     struct stat first{}, second{};
     return ::stat(one.c_str(), &first) == 0 && ::stat(other.c_str(), &second) == 0 &&
            first.st_dev == second.st_dev && first.st_ino == second.st_ino;
-}
-
-std::vector<std::string> split(const std::string& text, char separator) {
-    std::vector<std::string> parts;
-    std::size_t at = 0;
-    while (at < text.size()) {
-        const std::size_t end = std::min(text.find(separator, at), text.size());
-        if (end > at) parts.push_back(text.substr(at, end - at));
-        at = end + 1;
-    }
-    return parts;
 }
 
 // Maps the line "4:cpu,cpuacct:/a/b" to "/sys/fs/cgroup/cpu,cpuacct/a/b". A line "0::/a/b" belongs
@@ -47,7 +38,8 @@ std::string folder_of(const std::string& line) {
 }
 
 std::vector<std::string> groups_of(const std::string& proc) {
-    return split(read_file(proc + "/cgroup", proc_file_max).value_or(""), '\n');
+    return split<std::string>(read_file(proc + "/cgroup", proc_file_max).value_or(""), '\n',
+                              EmptyParts::skip);
 }
 
 }  // namespace
@@ -67,7 +59,7 @@ Result<ProcessContext> ProcessContext::of(const ProcessId& process) {
     found.read_limits(process.pid);
     const auto environment = read_file(proc + "/environ", proc_file_max);
     if (!environment) return tl::unexpected{environment.error()};
-    found.environment_ = split(*environment, '\0');
+    found.environment_ = split<std::string>(*environment, '\0', EmptyParts::skip);
     constexpr int folder = O_PATH | O_DIRECTORY | O_CLOEXEC;
     if (!are_same(proc + "/root", "/") || !are_same(proc + "/ns/mnt", "/proc/self/ns/mnt")) {
         found.root_.reset(::open((proc + "/root").c_str(), folder));

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/strings.hpp"
+
 namespace drover::server {
 namespace {
 
@@ -20,12 +22,6 @@ std::string for_how_long(Duration time) {
     if (time >= std::chrono::seconds{10}) return whole(std::chrono::seconds{1}, "s");
     const auto tenths = time / std::chrono::milliseconds{100};
     return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s";
-}
-
-std::string joined(const std::vector<std::string>& titles) {
-    std::string text;
-    for (const std::string& title : titles) text += (text.empty() ? "" : ", ") + title;
-    return text;
 }
 
 std::size_t voters(const GroupStatus& status) {
@@ -161,7 +157,7 @@ void ClusterLogger::log_missing_voters(Instant now, const GroupStatus& status, b
     say(Severity::warning, since + ": of " + voters_text(status) + " " + std::to_string(needed) +
                                " are needed, and " + std::to_string(heard) +
                                (heard == 1 ? " is" : " are") + " in reach. Not heard" +
-                               (led ? ": " : " since then: ") + joined(missing) +
+                               (led ? ": " : " since then: ") + joined(missing, ", ") +
                                ". Start them, or check that these addresses can be reached from "
                                "here");
 }

@@ -6,6 +6,7 @@
 #include <cctype>
 #include <stdexcept>
 
+#include "engine/base/strings.hpp"
 #include "engine/schema/json/field_plan.hpp"
 #include "engine/schema/request.pb.h"
 #include "tests/e2e/awkward/raw_http.hpp"
@@ -85,7 +86,7 @@ std::map<Path, Kind> fields_of(const JsonValue& body, const std::string& type) {
     Fields fields;
     add_present(body, {}, fields);
     if (type.empty()) return fields;
-    Path path = split(type, ':');
+    Path path = split<std::string>(type, ':');
     const Descriptor* const message =
         schema::Request::descriptor()->file()->pool()->FindMessageTypeByName("drover.schema." +
                                                                              path.back());

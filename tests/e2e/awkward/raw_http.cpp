@@ -11,6 +11,7 @@
 #include <tuple>
 
 #include "engine/base/percent_encoding.hpp"
+#include "engine/base/strings.hpp"
 #include "io/http/http.hpp"
 
 namespace drover::agent::awkward {
@@ -76,24 +77,12 @@ private:
 
 }  // namespace
 
-std::vector<std::string> split(const std::string& text, char separator) {
-    std::vector<std::string> parts(1);
-    for (const char c : text) {
-        if (c == separator) {
-            parts.emplace_back();
-        } else {
-            parts.back() += c;
-        }
-    }
-    return parts;
-}
-
 RawRequest RawRequest::of(std::string method, const std::string& target) {
-    const std::vector<std::string> halves = split(target.substr(1), '?');
-    RawRequest request{std::move(method), split(halves.front(), '/')};
+    const std::vector<std::string> halves = split<std::string>(target.substr(1), '?');
+    RawRequest request{std::move(method), split<std::string>(halves.front(), '/')};
     if (halves.size() == 1) return request;
-    for (const std::string& parameter : split(halves.back(), '&')) {
-        const std::vector<std::string> sides = split(parameter, '=');
+    for (const std::string& parameter : split<std::string>(halves.back(), '&')) {
+        const std::vector<std::string> sides = split<std::string>(parameter, '=');
         request.query.emplace_back(sides.front(), sides.back());
     }
     return request;

@@ -33,7 +33,4 @@ struct RawResponse {
 [[nodiscard]] RawResponse send_raw(const std::string& address, const RawRequest& request,
                                    std::chrono::milliseconds timeout);
 
-// Splits the text at each separator. An empty text yields one empty part.
-[[nodiscard]] std::vector<std::string> split(const std::string& text, char separator);
-
 }  // namespace drover::agent::awkward

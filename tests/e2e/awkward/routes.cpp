@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <stdexcept>
 
+#include "engine/base/strings.hpp"
 #include "tests/e2e/awkward/raw_http.hpp"
 #include "tests/e2e/harness/process.hpp"
 
@@ -17,8 +18,9 @@ const std::filesystem::path source_root = DROVER_SOURCE_DIR;
 
 std::vector<std::vector<std::string>> rows_of(const char* file) {
     std::vector<std::vector<std::string>> rows;
-    for (const std::string& line : split(cluster::content_of(source_root / file), '\n')) {
-        if (!line.empty() && !line.starts_with('#')) rows.push_back(split(line, '\t'));
+    for (const std::string& line :
+         split<std::string>(cluster::content_of(source_root / file), '\n')) {
+        if (!line.empty() && !line.starts_with('#')) rows.push_back(split<std::string>(line, '\t'));
     }
     return rows;
 }
@@ -37,8 +39,8 @@ std::vector<Sample> plain_samples() {
     std::vector<Sample> samples;
     for (const auto& row : rows_of("tests/compatibility/surface.tsv")) {
         if (row.front() != "endpoint") continue;
-        const std::vector<std::string> words = split(row.at(1), ' ');
-        const std::vector<std::string> methods = split(words.front(), '/');
+        const std::vector<std::string> words = split<std::string>(row.at(1), ' ');
+        const std::vector<std::string> methods = split<std::string>(words.front(), '/');
         for (const std::string& method : methods) {
             if (method != "POST" || std::ranges::count(methods, "PUT") == 0)
                 samples.push_back(plain_sample(method, words.at(1)));

@@ -1,16 +1,15 @@
 #include "tests/engine/acl/spoken.hpp"
 
 #include <algorithm>
-#include <sstream>
+
+#include "engine/base/strings.hpp"
 
 namespace drover::acl::testing {
 namespace {
 
-Words split(const std::string& text) {
-    std::istringstream in{text};
-    Words words;
-    for (std::string word; in >> word;) words.insert(word);
-    return words;
+Words word_set(std::string_view text) {
+    const auto words = split<std::string>(text, ' ');
+    return Words(words.begin(), words.end());
 }
 
 // ---- shorthands and implied capabilities
@@ -18,16 +17,16 @@ Words split(const std::string& text) {
 Words meant_by(const std::string& block, const std::string& policy) {
     static const std::map<std::pair<std::string, std::string>, Words> meanings{
         {{"namespace", "read"},
-         split("list-jobs parse-job read-job csi-list-volume csi-read-volume read-job-scaling "
-               "list-scaling-policies read-scaling-policy host-volume-read")},
+         word_set("list-jobs parse-job read-job csi-list-volume csi-read-volume read-job-scaling "
+                  "list-scaling-policies read-scaling-policy host-volume-read")},
         {{"namespace", "write"},
-         split("list-jobs parse-job read-job csi-list-volume csi-read-volume read-job-scaling "
-               "list-scaling-policies read-scaling-policy host-volume-read scale-job submit-job "
-               "dispatch-job read-logs read-fs alloc-exec alloc-lifecycle csi-mount-volume "
-               "csi-write-volume submit-recommendation host-volume-create")},
+         word_set("list-jobs parse-job read-job csi-list-volume csi-read-volume read-job-scaling "
+                  "list-scaling-policies read-scaling-policy host-volume-read scale-job submit-job "
+                  "dispatch-job read-logs read-fs alloc-exec alloc-lifecycle csi-mount-volume "
+                  "csi-write-volume submit-recommendation host-volume-create")},
         {{"namespace", "scale"},
-         split("list-scaling-policies read-scaling-policy read-job-scaling scale-job read-job "
-               "submit-recommendation")},
+         word_set("list-scaling-policies read-scaling-policy read-job-scaling scale-job read-job "
+                  "submit-recommendation")},
         {{"node_pool", "read"}, {"read"}},
         {{"node_pool", "write"}, {"delete", "read", "write"}},
         {{"host_volume", "read"}, {"mount-readonly"}},
@@ -158,12 +157,6 @@ std::string hcl_of(const SpokenRule& rule) {
     return text + "}\n";
 }
 
-std::string joined(const std::vector<std::string>& parts) {
-    std::string text;
-    for (const auto& part : parts) text += (text.empty() ? "" : ", ") + part;
-    return text;
-}
-
 std::string json_of(const SpokenRule& rule) {
     std::vector<std::string> members;
     if (!rule.policy.empty()) members.push_back("\"policy\": \"" + rule.policy + "\"");
@@ -175,9 +168,9 @@ std::string json_of(const SpokenRule& rule) {
         for (const auto& [path, words] : rule.variables) {
             paths.push_back("\"" + path + "\": {\"capabilities\": " + quoted_list(words) + "}");
         }
-        members.push_back("\"variables\": {\"path\": {" + joined(paths) + "}}");
+        members.push_back("\"variables\": {\"path\": {" + joined(paths, ", ") + "}}");
     }
-    return "\"" + rule.block + "\": {\"" + rule.name + "\": {" + joined(members) + "}}";
+    return "\"" + rule.block + "\": {\"" + rule.name + "\": {" + joined(members, ", ") + "}}";
 }
 
 }  // namespace
@@ -193,7 +186,7 @@ std::string text_of(const SpokenPolicy& policy, Language language) {
         hcl += scope + " { policy = \"" + level + "\" }\n";
         members.push_back("\"" + scope + "\": {\"policy\": \"" + level + "\"}");
     }
-    return language == Language::hcl ? hcl : "{" + joined(members) + "}";
+    return language == Language::hcl ? hcl : "{" + joined(members, ", ") + "}";
 }
 
 std::vector<Named> Twin::rules_of(const std::string& block) const {

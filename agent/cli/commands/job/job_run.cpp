@@ -19,6 +19,7 @@
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
 #include "agent/job_functions/host_inputs.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent::cli {
@@ -48,15 +49,9 @@ void print_warnings(const std::string& warnings) {
     if (!warnings.empty()) std::cout << "Job Warnings:\n" << warnings << "\n\n";
 }
 
-std::string joined(const std::vector<std::string>& lines) {
-    std::string text;
-    for (const auto& line : lines) text += (text.empty() ? "" : "\n") + line;
-    return text;
-}
-
 // Returns the parser's warnings, followed by the servers' warnings.
 std::string all_warnings(const jobspec::Parsed& parsed, const JsonValue& answer) {
-    std::string lines = joined(parsed.warnings);
+    std::string lines = joined(parsed.warnings, "\n");
     const std::string given = text(answer, "Warnings");
     if (!lines.empty() && !given.empty()) lines += "\n";
     return lines + given;
@@ -73,7 +68,7 @@ bool without_evaluation(const schema::Job& job) {
 int job_validate(const Invocation& invocation) {
     auto parsed = read_job(invocation);
     if (!parsed) return report_error(parsed.error().message);
-    print_warnings(joined(parsed->warnings));
+    print_warnings(joined(parsed->warnings, "\n"));
     const auto reply =
         invocation.api->put("/v1/validate/job", JsonValue::Object{{"Job", job_json(parsed->job)}},
                             namespace_of(parsed->job));

@@ -5,6 +5,7 @@
 
 #include "drivers/shared/os/posix.hpp"
 #include "drivers/shared/os/run_program.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::network {
 namespace {
@@ -12,12 +13,6 @@ namespace {
 constexpr Duration time_to_answer = std::chrono::seconds{60};
 
 std::string search_path() { return std::string{"PATH="} + system_folders; }
-
-std::string joined(const Folders& folders) {
-    std::string list;
-    for (const auto& folder : folders) list += (list.empty() ? "" : ":") + folder;
-    return list;
-}
 
 std::string text_in(const schema::JsonValue* object, std::string_view name) {
     const auto* const member = object == nullptr ? nullptr : object->find(name);
@@ -58,12 +53,12 @@ Result<schema::JsonValue> call_plugin(const Folders& folders, const std::string&
     const auto file = find_plugin(folders, type);
     if (!file) {
         return fail(Errc::not_found, "network plugin \"" + type + "\" is not in " +
-                                         joined(folders) +
+                                         joined(folders, ":") +
                                          "; install it, or name its folder in client.cni_path");
     }
     std::vector<std::string> environment{
         search_path(), "CNI_COMMAND=" + std::string{command}, "CNI_CONTAINERID=" + call.container,
-        "CNI_IFNAME=" + call.interface, "CNI_PATH=" + joined(folders)};
+        "CNI_IFNAME=" + call.interface, "CNI_PATH=" + joined(folders, ":")};
     if (!call.namespace_path.empty()) environment.push_back("CNI_NETNS=" + call.namespace_path);
     if (!call.arguments.empty()) environment.push_back("CNI_ARGS=" + call.arguments);
     const auto printed = drivers::run_to_end({*file}, schema::print_json(configuration),

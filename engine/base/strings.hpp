@@ -1,0 +1,58 @@
+// Splits, joins and trims strings.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <initializer_list>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace drover {
+
+enum class EmptyParts : std::uint8_t { keep, skip };
+
+// The parts point into `text`; split<std::string>() copies them. An empty text is one empty part.
+template <class Part = std::string_view>
+[[nodiscard]] std::vector<Part> split(std::string_view text, char separator,
+                                      EmptyParts empty = EmptyParts::keep) {
+    std::vector<Part> parts;
+    for (std::size_t at = 0; at <= text.size();) {
+        const std::size_t end = std::min(text.find(separator, at), text.size());
+        if (end > at || empty == EmptyParts::keep) parts.emplace_back(text.substr(at, end - at));
+        at = end + 1;
+    }
+    return parts;
+}
+
+template <class Parts = std::initializer_list<std::string_view>>
+[[nodiscard]] std::string joined(const Parts& parts, std::string_view separator,
+                                 EmptyParts empty = EmptyParts::keep) {
+    std::string text;
+    std::string_view before;
+    for (const auto& one : parts) {
+        const std::string_view part = one;
+        if (part.empty() && empty == EmptyParts::skip) continue;
+        text.append(before).append(part);
+        before = separator;
+    }
+    return text;
+}
+
+inline constexpr std::string_view ascii_blanks = " \t\r\n";
+
+// These remove any of `characters` from the ends of `text`, and return a view into it.
+[[nodiscard]] constexpr std::string_view trimmed_left(std::string_view text,
+                                                      std::string_view characters = ascii_blanks) {
+    return text.substr(std::min(text.find_first_not_of(characters), text.size()));
+}
+[[nodiscard]] constexpr std::string_view trimmed_right(std::string_view text,
+                                                       std::string_view characters = ascii_blanks) {
+    return text.substr(0, text.find_last_not_of(characters) + 1);
+}
+[[nodiscard]] constexpr std::string_view trimmed(std::string_view text,
+                                                 std::string_view characters = ascii_blanks) {
+    return trimmed_right(trimmed_left(text, characters), characters);
+}
+
+}  // namespace drover
