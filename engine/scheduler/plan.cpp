@@ -286,7 +286,7 @@ void take_configuration(PlanInputs& inputs, const state::StateView& view,
     inputs.memory_oversubscription = configuration.memory_oversubscription_enabled();
     inputs.batches = view.feature_level() >= state::batches_level;
     // Below that level nothing is taken from anyone, whoever leads.
-    if (view.feature_level() < 2) return;
+    if (view.feature_level() < state::scheduler_level) return;
     inputs.system_rollouts = true;
     inputs.cores = true;
     inputs.preemption = (type == "service" && preemption.service_scheduler_enabled()) ||

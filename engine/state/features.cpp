@@ -131,9 +131,9 @@ std::uint32_t level_of_entry_type(std::uint32_t type) {
 std::uint32_t level_of_contents(const schema::Entry& entry) {
     if (entry.rehearse().level() != 0) return entry.rehearse().level();
     const std::uint32_t by_type = level_of_entry_type(entry.type());
-    if (has_parts_of_fourth_level(entry)) return std::max(by_type, 4U);
-    if (has_parts_of_third_level(entry)) return std::max(by_type, 3U);
-    return has_parts_of_second_level(entry) ? std::max(by_type, 2U) : by_type;
+    if (has_parts_of_fourth_level(entry)) return std::max(by_type, release_0_4_level);
+    if (has_parts_of_third_level(entry)) return std::max(by_type, release_0_3_level);
+    return has_parts_of_second_level(entry) ? std::max(by_type, release_0_2_level) : by_type;
 }
 
 std::uint32_t needed_level(const schema::Entry& entry) { return effective_level(entry.level()); }

@@ -38,14 +38,40 @@ inline constexpr std::uint32_t batches_level = 2;    // plans hold placements in
 inline constexpr std::uint32_t reports_level = 2;    // entries say of a report what is new
 inline constexpr std::uint32_t names_level = 2;      // node pools and namespaces are objects
 inline constexpr std::uint32_t workers_level = 2;    // followers plan for their leader
+inline constexpr std::uint32_t scheduler_level = 2;  // its configuration, preemption and cores
+inline constexpr std::uint32_t job_gc_level = 2;     // unused jobs are collected
+inline constexpr std::uint32_t launches_level = 2;   // periodic and dispatched jobs
+inline constexpr std::uint32_t versions_level = 2;   // entries say how many job versions stay
+inline constexpr std::uint32_t scaling_level = 2;    // scaling events are stored
+inline constexpr std::uint32_t reindexing_level = 2;  // a restore raises the indexes
+inline constexpr std::uint32_t system_jobs_level = 2;  // system jobs and their deployments
 inline constexpr std::uint32_t returns_level = 3;    // who left, or was dead, may come back
 inline constexpr std::uint32_t reaping_level = 3;    // garbage leaves the counts of summaries
 inline constexpr std::uint32_t access_level = 3;     // tokens, variables and root keys
 inline constexpr std::uint32_t catalog_level = 3;    // services, and turns of rolling restarts
+inline constexpr std::uint32_t submissions_level = 3;  // the source text of jobs is kept
+inline constexpr std::uint32_t jobs_apart_level = 3;  // nodes store jobs apart from allocations
 inline constexpr std::uint32_t saturating_level = 4;  // progress deadlines do not wrap around
 inline constexpr std::uint32_t repairing_level = 4;   // a restore may hold records to repair
+inline constexpr std::uint32_t annotations_level = 4;  // evaluations keep plan annotations
+inline constexpr std::uint32_t rewinding_level = 4;  // a launch time in the future is reset
+inline constexpr std::uint32_t pending_level = 4;    // a service without allocations is pending
+inline constexpr std::uint32_t regions_level = 4;    // replication and multiregion jobs
+// `apply` ignores out-of-order reports, and never changes a final status.
+inline constexpr std::uint32_t report_order_level = 4;
+// Auth method secrets are encrypted, and root keys can be rewrapped.
+inline constexpr std::uint32_t sealed_secrets_level = 4;
+// The host reports the completion of a node agent's effects.
+inline constexpr std::uint32_t completions_level = 4;
 inline constexpr std::uint32_t holders_level = 5;     // claims and restores follow holding.hpp
+inline constexpr std::uint32_t elapsed_run_limit_level = 5;  // max_run_duration counts elapsed time
 inline constexpr std::uint32_t rehearsal_level = 6;  // always newest_level + 1
+
+// The level that each release introduced.
+inline constexpr std::uint32_t release_0_2_level = 2;
+inline constexpr std::uint32_t release_0_3_level = 3;
+inline constexpr std::uint32_t release_0_4_level = 4;
+inline constexpr std::uint32_t release_0_5_level = 5;
 
 // The level that a configuration asks for: 0 stands for this release's own.
 [[nodiscard]] Result<std::uint32_t> supported_level(std::uint32_t configured);

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/state/features.hpp"
 #include "engine/state/types.hpp"
 
 namespace drover::schema {
@@ -119,7 +120,7 @@ struct HashedRow {
 template <Table Number, class Message, class FoundBy>
 struct Kind : FoundBy {
     static constexpr Table table = Number;
-    static constexpr std::uint32_t since = 1;  // the feature level that introduced the table
+    static constexpr std::uint32_t since = oldest_level;  // the level that introduced the table
     using Row = Message;
     using Pointer = std::shared_ptr<const Message>;
     using Stored = HashedRow<Message>;
@@ -157,7 +158,7 @@ struct Evaluations : Kind<Table::evaluations, schema::Evaluation, ById> {
 // Allocations are stored packed and without their jobs, which are in the AllocationJobs table.
 struct Allocations {
     static constexpr Table table = Table::allocations;
-    static constexpr std::uint32_t since = 1;
+    static constexpr std::uint32_t since = oldest_level;
     static constexpr std::string_view name = "allocations";
     using Key = Uuid;
     using Pointer = AllocationPtr;
@@ -171,7 +172,7 @@ struct AllocationJob {
 };
 struct AllocationJobs {
     static constexpr Table table = Table::allocation_jobs;
-    static constexpr std::uint32_t since = 1;
+    static constexpr std::uint32_t since = oldest_level;
     static constexpr std::string_view name = "allocation_jobs";
     using Key = AllocationJobKey;
     using Pointer = JobPtr;
@@ -192,22 +193,22 @@ struct Servers : Kind<Table::servers, schema::ServerInfo, ByRaftId> {
 };
 
 struct PeriodicLaunches : Kind<Table::periodic_launches, schema::PeriodicLaunch, ByJob> {
-    static constexpr std::uint32_t since = 2;
+    static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "periodic_launches";
 };
 
 struct NodePools : Kind<Table::node_pools, schema::NodePool, ByName> {
-    static constexpr std::uint32_t since = 2;
+    static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "node_pools";
 };
 
 struct Namespaces : Kind<Table::namespaces, schema::Namespace, ByName> {
-    static constexpr std::uint32_t since = 2;
+    static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "namespaces";
 };
 
 struct ScalingEvents : Kind<Table::scaling_events, schema::JobScalingEvents, ByJob> {
-    static constexpr std::uint32_t since = 2;
+    static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "scaling_events";
 };
 
@@ -219,7 +220,7 @@ struct PieceOfRestoration {
 };
 struct RestorationPieces
     : Kind<Table::restoration_pieces, schema::RestorationPiece, PieceOfRestoration> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "restoration_pieces";
 };
 
@@ -230,17 +231,17 @@ struct SourceOfVersion {
     static bool is_sound(const auto&) { return true; }
 };
 struct JobSubmissions : Kind<Table::job_submissions, schema::JobSubmission, SourceOfVersion> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "job_submissions";
 };
 
 struct AclPolicies : Kind<Table::acl_policies, schema::AclPolicy, ByName> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_policies";
 };
 
 struct AclRoles : Kind<Table::acl_roles, schema::AclRole, ById> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_roles";
 };
 
@@ -250,7 +251,7 @@ struct ByAccessor {
     static bool is_sound(const auto& row) { return Uuid::from_raw(row.accessor_id()).has_value(); }
 };
 struct AclTokens : Kind<Table::acl_tokens, schema::AclToken, ByAccessor> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_tokens";
 };
 
@@ -258,7 +259,7 @@ struct ByOneTimeSecret : ByName {
     static Key key(const auto& row) { return row.one_time_secret_id(); }
 };
 struct OneTimeTokens : Kind<Table::one_time_tokens, schema::OneTimeToken, ByOneTimeSecret> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "one_time_tokens";
 };
 
@@ -269,17 +270,17 @@ struct OnlyRow {
     static bool is_sound(const auto&) { return true; }
 };
 struct AclBootstraps : Kind<Table::acl_bootstrap, schema::AclBootstrap, OnlyRow> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_bootstrap";
 };
 
 struct AuthMethods : Kind<Table::auth_methods, schema::AclAuthMethod, ByName> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "auth_methods";
 };
 
 struct BindingRules : Kind<Table::binding_rules, schema::AclBindingRule, ById> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "binding_rules";
 };
 
@@ -288,12 +289,12 @@ struct ByPath : ByJob {
     static Key key(const auto& row) { return {row.namespace_(), row.path()}; }
 };
 struct Variables : Kind<Table::variables, schema::Variable, ByPath> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "variables";
 };
 
 struct RootKeys : Kind<Table::root_keys, schema::RootKey, ById> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "root_keys";
 };
 
@@ -308,27 +309,27 @@ struct ByService {
     static bool is_sound(const auto& row) { return Uuid::from_raw(row.alloc_id()).has_value(); }
 };
 struct Services : Kind<Table::services, schema::ServiceRegistration, ByService> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "services";
 };
 
 struct AutopilotSettings : Kind<Table::autopilot, schema::AutopilotConfiguration, OnlyRow> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "autopilot";
 };
 
 struct OwnRegion : Kind<Table::region, schema::Region, OnlyRow> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "region";
 };
 
 struct HostVolumes : Kind<Table::host_volumes, schema::HostVolume, ById> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "host_volumes";
 };
 
 struct VolumeClaims : Kind<Table::volume_claims, schema::HostVolumeClaim, ById> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "volume_claims";
 };
 
@@ -340,27 +341,27 @@ struct ByVolumeAndNode : ByJob {
 };
 
 struct CsiAttachments : Kind<Table::csi_attachments, schema::CsiAttachment, ByVolumeAndNode> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_attachments";
 };
 
 struct CsiVolumes : Kind<Table::csi_volumes, schema::CsiVolume, JobItself> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_volumes";
 };
 
 struct CsiNodes : Kind<Table::csi_nodes, schema::CsiNode, ById> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_nodes";
 };
 
 struct CsiOperations : Kind<Table::csi_operations, schema::CsiOperation, ById> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_operations";
 };
 
 struct UnconfirmedNodes : Kind<Table::unconfirmed_nodes, schema::UnconfirmedNode, ById> {
-    static constexpr std::uint32_t since = 5;
+    static constexpr std::uint32_t since = release_0_5_level;
     static constexpr std::string_view name = "unconfirmed_nodes";
 };
 
@@ -404,7 +405,7 @@ struct TableFacts {
 // Indexed by table number.
 inline constexpr std::array<TableFacts, table_count> table_facts = [] {
     std::array<TableFacts, table_count> facts{};
-    facts[static_cast<std::size_t>(Table::settings)] = {"settings", 1};
+    facts[static_cast<std::size_t>(Table::settings)] = {"settings", oldest_level};
     for_each_kind(
         [&](auto kind) { facts[static_cast<std::size_t>(kind.table)] = {kind.name, kind.since}; });
     return facts;

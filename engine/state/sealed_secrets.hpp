@@ -8,11 +8,9 @@
 
 #include "engine/base/result.hpp"
 #include "engine/schema/acl.pb.h"
+#include "engine/state/features.hpp"
 
 namespace drover::state {
-
-// From this feature level on, auth method secrets are encrypted and root keys can be rewrapped.
-inline constexpr std::uint32_t sealed_secrets_level = 4;
 
 [[nodiscard]] inline std::vector<const schema::SealedSecret*> sealed_secrets_of(
     const schema::AclAuthMethod& method) {

@@ -88,7 +88,7 @@ std::vector<std::string> neglected(const state::StateView& view, const control::
     if (view.table_index(state::Table::nodes) > after) {
         for (const auto& node : view.nodes()) visit(*node);
     }
-    const bool launches = state::effective_level(view.feature_level()) >= 2;
+    const bool launches = state::effective_level(view.feature_level()) >= state::launches_level;
     if (launches && view.table_index(state::Table::jobs) > after) {
         for (const auto& job : view.jobs()) {
             if (cron::is_launched_by_time(*job)) visit(*job);

@@ -66,7 +66,7 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
         return draw.percent(percent) && cluster.traits.insert(trait).second;
     };
     if (cluster.servers > 1) cluster.traits.insert("peers");
-    if (cluster.level > 1) cluster.traits.insert("level 2");
+    if (cluster.level > state::oldest_level) cluster.traits.insert("level 2");
     add("crowded", 15);  // its jobs compete for capacity
     // A restore undoes acknowledged writes on purpose, which the clients below would report.
     if (cluster.level == state::newest_level && add("restores", 8)) {

@@ -11,6 +11,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/disconnect.hpp"
+#include "engine/state/features.hpp"
 #include "engine/state/rules/children.hpp"
 #include "sim/checkers/checkers.hpp"
 #include "sim/checkers/dry_run.hpp"
@@ -273,7 +274,7 @@ JobRest::JobRest(const World& world) : began_{world.wall()} {
 }
 
 std::string JobRest::missing_launch(const state::StateView& view, const schema::Job& job) const {
-    if (!cron::is_launched_by_time(job) || view.feature_level() < 2) return {};
+    if (!cron::is_launched_by_time(job) || view.feature_level() < state::launches_level) return {};
     const auto due = cron::Schedule::of(job.periodic(), {}).value().next(began_);
     if (!due || *due - began_ > launch_horizon) return {};
     for (const auto& child : state::children_of(view.tables(), state::key_of(job))) {

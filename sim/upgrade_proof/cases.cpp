@@ -32,7 +32,6 @@ load:
   - client: {kind: cas-register, count: 2, keys: 2}
 )";
 constexpr const char* system_job = "{job: {id: everywhere, type: system, at: 2s}}";
-constexpr std::uint32_t system_jobs_level = 2;  // releases at level 1 schedule no system jobs
 
 // Extra load for releases that have ACLs and the service catalog. An upgrade path proves nothing
 // about these features unless it uses them.
@@ -324,7 +323,8 @@ private:
 
 Result<std::vector<ProofCase>> proof_cases(Proof proof) {
     YAML::Node base = YAML::Load(default_cluster);
-    if (level_of(proof.from) >= system_jobs_level) base["load"].push_back(YAML::Load(system_job));
+    if (level_of(proof.from) >= state::system_jobs_level)
+        base["load"].push_back(YAML::Load(system_job));
     const bool is_secured = proof.like_text.empty() && level_of(proof.from) >= state::access_level;
     if (is_secured) {
         const YAML::Node more = YAML::Load(secured_cluster);

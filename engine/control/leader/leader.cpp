@@ -321,7 +321,7 @@ void Leader::close_evaluations(Moment moment, const state::StateView& applied) {
 // Once a new cluster can write it down; whoever was quicker is right.
 void Leader::begin_configuration(const state::StateView& applied, const Mint& mint) {
     if (configuration_begun_ || !config_.first_scheduler_configuration) return;
-    if (state::effective_level(applied.feature_level()) < 2) return;
+    if (state::effective_level(applied.feature_level()) < state::scheduler_level) return;
     configuration_begun_ = true;
     if (applied.scheduler_configuration()) return;
     auto entry = new_entry(mint);

@@ -154,7 +154,7 @@ private:
     // Nobody can start it again, or ask what it was: its evaluations and their allocations go
     // later, as those of a job that is no more.
     void job(const schema::Job& job) {
-        if (state::effective_level(view_.feature_level()) < 2) return;
+        if (state::effective_level(view_.feature_level()) < state::job_gc_level) return;
         const bool once = job.type() == "batch" || job.type() == "sysbatch";
         const bool is_parent = (job.has_periodic() && job.periodic().enabled()) ||
                                (job.has_parameterized_job() && !job.dispatched());

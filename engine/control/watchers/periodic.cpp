@@ -75,14 +75,14 @@ Periodic::Periodic(std::shared_ptr<const TimeZones> zones) : zones_{std::move(zo
 
 void Periodic::take_over(const state::StateView& view, Moment moment) {
     // Below it, nothing may note when a job was launched.
-    if (state::effective_level(view.feature_level()) < 2) return;
+    if (state::effective_level(view.feature_level()) < state::launches_level) return;
     for (const state::JobPtr& job : view.jobs()) watch(job, view, moment);
     look_at_next(moment);
 }
 
 void Periodic::changed(const schema::Entry& entry, const state::Changes& changes,
                        const state::StateView& after, Moment moment) {
-    if (state::effective_level(after.feature_level()) < 2) return;
+    if (state::effective_level(after.feature_level()) < state::launches_level) return;
     if (entry.has_change_feature_level() || entry.has_restore_state()) {
         watched_.clear();
         due_.clear();

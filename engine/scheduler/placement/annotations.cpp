@@ -2,6 +2,7 @@
 #include "engine/scheduler/placement/annotations.hpp"
 
 #include "engine/schema/job.pb.h"
+#include "engine/state/features.hpp"
 
 namespace drover::scheduler {
 
@@ -27,8 +28,7 @@ void annotate_preemptions(schema::PlanAnnotations& annotations, const schema::Pl
 void annotate_evaluation(schema::Evaluation& evaluation,
                          const std::map<std::string, schema::DesiredUpdates>& desired,
                          const state::StateView& view) {
-    constexpr std::uint32_t annotations_level = 4;
-    if (view.feature_level() < annotations_level) return;
+    if (view.feature_level() < state::annotations_level) return;
     schema::PlanAnnotations& annotations = *evaluation.mutable_plan_annotations();
     annotations.Clear();  // a blocked evaluation has those of its last plan
     for (const auto& [group, counts] : desired) {

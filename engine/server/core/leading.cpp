@@ -25,7 +25,8 @@ bool makes_job_version(const schema::Entry& entry) {
 control::EntryPtr with_settings(control::EntryPtr entry, const Config& config,
                                 const state::StateView& view) {
     if (config.tracked_job_versions == state::usual_tracked_job_versions) return entry;
-    if (state::effective_level(view.feature_level()) < 2 || !makes_job_version(*entry)) {
+    if (state::effective_level(view.feature_level()) < state::versions_level ||
+        !makes_job_version(*entry)) {
         return entry;
     }
     auto told = std::make_shared<schema::Entry>(*entry);

@@ -164,7 +164,7 @@ bool admit_source(const state::StateView& view, const schema::JobSubmission& sub
             "the source of the job is not kept: the cluster has not agreed on its feature "
             "level; see `drover operator upgrade status`");
     }
-    if (view.feature_level() < 3) return false;
+    if (view.feature_level() < state::submissions_level) return false;
     std::size_t size = submission.source().size() + submission.variables().size();
     for (const auto& flag : submission.variable_flags()) size += 1 + flag.ByteSizeLong();
     if (size <= bounds.source_bytes_max) return true;
@@ -192,7 +192,7 @@ Result<std::optional<WallTime>> next_launch(const schema::Job& job, const TimeZo
 
 void note_beginning(const DraftContext& context, schema::JobRegistration& body) {
     // Below the second level nobody could apply it.
-    if (state::effective_level(context.view.feature_level()) < 2) return;
+    if (state::effective_level(context.view.feature_level()) < state::launches_level) return;
     if (!begins_to_be_launched(context.view, body.job())) return;
     body.set_periodic_launch_ns(context.mint.wall.value());
 }

@@ -129,7 +129,7 @@ Result<Draft> draft_scale_job(const DraftContext& context) {
     // It was admitted when it was registered; only its count, which was judged here, is another.
     auto entry = next_version(context, std::move(job), "job-scaling");
     // Below the second level nobody could apply it.
-    if (state::effective_level(context.view.feature_level()) >= 2) {
+    if (state::effective_level(context.view.feature_level()) >= state::scaling_level) {
         auto& body = *entry->mutable_register_job();
         *body.mutable_scaling() = note_of(context);
         if (body.has_evaluation()) {

@@ -161,7 +161,7 @@ void upsert_job(Context& context, schema::Job job) {
 
 void purge_job(Context& context, const JobKey& key) {
     // Below the second level nobody has children, and nobody counts them.
-    const bool counted = effective_level(context.tables().feature_level) >= 2;
+    const bool counted = effective_level(context.tables().feature_level) >= launches_level;
     if (const JobPtr job = context.job(key); job && counted) context.leave_parent(*job);
     std::vector<std::uint64_t> versions;
     for (const JobPtr& row :
@@ -216,7 +216,6 @@ void record_launch(Context& context, const schema::JobRegistration& body) {
     const JobKey key{body.job().namespace_(), is_launch ? parent : body.job().id()};
     const auto* stored = context.tables().of<PeriodicLaunches>().find(key);
     if (stored != nullptr && (*stored)->launch() >= body.periodic_launch_ns()) {
-        constexpr std::uint32_t rewinding_level = 4;
         if (context.tables().feature_level < rewinding_level) return;
         if (!is_in_future(WallTime{(*stored)->launch()}, WallTime{context.wall_ns})) return;
     }

@@ -64,7 +64,7 @@ std::shared_ptr<const Row> capped(const Row& row, std::uint64_t index) {
 AllocationPtr restored(const AllocationRow& row, const JobPtr& job, std::uint64_t index,
                        std::uint32_t level) {
     auto body = *capped(row.body.unpack(), index);
-    if (level >= 2) {
+    if (level >= reindexing_level) {
         body.set_modify_index(index);
         body.set_alloc_modify_index(index);
     }

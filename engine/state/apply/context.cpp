@@ -37,7 +37,6 @@ std::string status_of(const Tables& tables, const schema::Job& job, bool reaped)
     const JobInUse* in_use = tables.derived.jobs_in_use.find(key);
     if (in_use != nullptr && in_use->live > 0) return "running";
     if (!of_job(tables.derived.active_deployments, key).empty()) {
-        constexpr std::uint32_t pending_level = 4;
         return tables.feature_level >= pending_level ? "pending" : "running";
     }
     if (!of_job(tables.derived.waiting_by_job, key).empty()) return "pending";

@@ -4,6 +4,7 @@
 
 #include "engine/schema/objects/placement_scores.hpp"
 #include "engine/schema/objects/task_events.hpp"
+#include "engine/state/features.hpp"
 #include "engine/state/query/query.hpp"
 #include "engine/state/query/read.hpp"
 #include "engine/state/query/shown_csi.hpp"
@@ -39,7 +40,7 @@ IndexSource index_of(const StateView& view, const ReadRequest& question) {
 // snapshot restore below feature level 2.
 bool is_known(const StateView& view, const Query& query, std::uint64_t index) {
     return query.known_index() != 0 && query.known_index() == index && is_list(query) &&
-           view.feature_level() >= 2;
+           view.feature_level() >= reindexing_level;
 }
 
 // Parses the query's filter. Returns nullopt if the query has no filter.

@@ -7,6 +7,7 @@
 
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/state/features.hpp"
 #include "engine/state/rules/catalog.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/view.hpp"
@@ -56,7 +57,7 @@ DisruptionBudget::DisruptionBudget(const StateView& view, JobPtr job, Disruption
                                    const std::set<Uuid>& stopped)
     : job_{std::move(job)}, kind_{kind}, is_system_{job_->type() == "system"} {
     // At feature level 1, a system job has no deployments, and only its stagger paces an update.
-    if (is_system_ ? view.feature_level() < 2 : job_->type() != "service") return;
+    if (is_system_ ? view.feature_level() < system_jobs_level : job_->type() != "service") return;
     std::map<InstanceId, AllocationPtr> ended;  // the newest one of each instance
     for (const AllocationPtr& row : view.allocations_of(key_of(*job_))) {
         if (row->body.job_create_index() != job_->create_index()) continue;

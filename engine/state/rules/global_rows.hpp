@@ -7,11 +7,10 @@
 
 #include "engine/base/result.hpp"
 #include "engine/schema/entry.pb.h"
+#include "engine/state/features.hpp"
 #include "engine/state/tables.hpp"
 
 namespace drover::state {
-
-inline constexpr std::uint32_t regions_level = 4;
 
 // Calls `visit(kind, list, add)` in the order of replication. `list` and `add` are the accessors of
 // the kind's field in schema::GlobalRows.

@@ -5,13 +5,10 @@
 #include <cstdint>
 
 #include "engine/schema/allocation.pb.h"
+#include "engine/state/features.hpp"
 #include "engine/state/types.hpp"
 
 namespace drover::state {
-
-// From this feature level on, `apply` ignores out-of-order reports and never changes a final
-// status.
-inline constexpr std::uint32_t report_order_level = 4;
 
 // Whether the node has reported the allocation's end. "lost" is only the servers' assumption, which
 // a node that reconnects may correct.

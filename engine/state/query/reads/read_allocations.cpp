@@ -6,6 +6,7 @@
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/schema/objects/task_events.hpp"
 #include "engine/schema/server.pb.h"
+#include "engine/state/features.hpp"
 #include "engine/state/node_work.hpp"
 #include "engine/state/query/job_stub.hpp"
 #include "engine/state/query/listing.hpp"
@@ -143,8 +144,9 @@ void list_work(const ReadContext& context) {
     }
     add_csi_work(context.view, id, *context.response.mutable_allocations());
     // Below feature level 2 a restore keeps the snapshot's old indexes, so deltas are unsafe.
-    const std::uint64_t known =
-        context.view.feature_level() >= 2 ? context.query.node_work().known_index() : 0;
+    const std::uint64_t known = context.view.feature_level() >= reindexing_level
+                                    ? context.query.node_work().known_index()
+                                    : 0;
     const NodeWork* const work = context.view.work_of(id);
     if (known == 0 || work == nullptr || !work->only_grew_since(known)) {
         return list_without_metrics(context, context.view.allocations_on(id));
