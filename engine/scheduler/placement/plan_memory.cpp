@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/schema/job.pb.h"
+#include "engine/scheduler/placement/ranking_key.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -20,33 +20,8 @@ std::string what_it_asks(const GroupShape& shape, const PlanInputs& inputs) {
         !shape.dynamic_volumes.empty()) {
         return {};
     }
-    schema::Job asked;
-    *asked.mutable_datacenters() = shape.job->datacenters();
-    asked.set_node_pool(shape.job->node_pool());
-    *asked.mutable_constraints() = shape.job->constraints();
-    *asked.mutable_affinities() = shape.job->affinities();
-    auto& group = *asked.add_task_groups();
-    group.set_name(shape.name);
-    *group.mutable_constraints() = shape.group->constraints();
-    *group.mutable_affinities() = shape.group->affinities();
-    *group.mutable_networks() = shape.group->networks();
-    *group.mutable_volumes() = shape.group->volumes();
-    *group.mutable_ephemeral_disk() = shape.group->ephemeral_disk();
-    for (const auto& service : shape.group->services())
-        group.add_services()->set_provider(service.provider());
-    for (const auto& task : shape.group->tasks()) {
-        auto& one = *group.add_tasks();
-        one.set_driver(task.driver());
-        one.set_user(task.user());
-        for (const auto& service : task.services())
-            one.add_services()->set_provider(service.provider());
-        *one.mutable_secrets() = task.secrets();
-        *one.mutable_constraints() = task.constraints();
-        *one.mutable_affinities() = task.affinities();
-        *one.mutable_resources() = task.resources();
-        if (task.has_lifecycle()) *one.mutable_lifecycle() = task.lifecycle();
-    }
-    return asked.SerializeAsString() + (inputs.algorithm == Algorithm::binpack ? 'b' : 's') +
+    return ranking_key(*shape.job, *shape.group) +
+           (inputs.algorithm == Algorithm::binpack ? 'b' : 's') +
            (inputs.memory_oversubscription ? 'o' : '-');
 }
 
