@@ -1,119 +1,13 @@
 // Maps requests and Raft events to Nomad's metric names. See meter.hpp.
 #include "agent/server/meter.hpp"
 
-#include <span>
-
+#include "engine/schema/objects/declarations.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/server.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::metrics {
 namespace {
-
-// Nomad's metric names for one request type: "nomad.rpc." + rate and "nomad." + timer.
-struct RequestNames {
-    int field;
-    std::string_view rate, timer;
-};
-
-constexpr RequestNames names_of_writes[]{
-    {schema::Request::kRegisterJob, "job.write", "job.register"},
-    {schema::Request::kDeregisterJob, "job.write", "job.deregister"},
-    {schema::Request::kRestartJob, "job.write", "job.restart"},
-    {schema::Request::kCreateHostVolume, "host_volume.write", "host_volume.create"},
-    {schema::Request::kRegisterHostVolume, "host_volume.write", "host_volume.register"},
-    {schema::Request::kDeleteHostVolume, "host_volume.write", "host_volume.delete"},
-    {schema::Request::kDeleteVolumeClaim, "host_volume.write", "host_volume.delete_claim"},
-    {schema::Request::kReportHostVolumes, "host_volume.write", "host_volume.report"},
-    {schema::Request::kCsi, "csi_volume.write", "volume.request"},
-    {schema::Request::kReportCsi, "csi_volume.write", "volume.report"},
-    {schema::Request::kChangeRegion, "region.write", "region.replicate"},
-    {schema::Request::kSetAuthority, "region.write", "region.set_authority"},
-    {schema::Request::kAdvanceDeployment, "deployment.write", "deployment.run"},
-    {schema::Request::kEvaluateJob, "job.write", "job.evaluate"},
-    {schema::Request::kPlanJob, "job.write", "job.plan"},
-    {schema::Request::kDispatchJob, "job.write", "job.dispatch"},
-    {schema::Request::kRevertJob, "job.write", "job.revert"},
-    {schema::Request::kSetJobStability, "job.write", "job.stable"},
-    {schema::Request::kScaleJob, "job.write", "job.scale"},
-    {schema::Request::kTagJobVersion, "job.write", "job.tag_version"},
-    {schema::Request::kForcePeriodicJob, "periodic.write", "periodic.force"},
-    {schema::Request::kStopAllocation, "alloc.write", "alloc.stop"},
-    {schema::Request::kRegisterNode, "node.write", "client.register"},
-    {schema::Request::kUpdateNodeStatus, "node.write", "client.update_status"},
-    {schema::Request::kUpdateNodeEligibility, "node.write", "client.update_eligibility"},
-    {schema::Request::kUpdateNodeDrain, "node.write", "client.update_drain"},
-    {schema::Request::kUpdateAllocations, "node.write", "client.update_alloc"},
-    {schema::Request::kFenceNode, "node.write", "client.fence"},
-    {schema::Request::kPurgeNode, "node.write", "client.deregister"},
-    {schema::Request::kEvaluateNode, "node.write", "client.evaluate"},
-    {schema::Request::kUpdateDeployment, "deployment.write", ""},
-    {schema::Request::kDeleteEvaluations, "eval.write", "eval.delete"},
-    {schema::Request::kUpsertNodePool, "node_pool.write", "node_pool.upsert_node_pools"},
-    {schema::Request::kDeleteNodePool, "node_pool.write", "node_pool.delete_node_pools"},
-    {schema::Request::kUpsertNamespace, "namespace.write", "namespace.upsert_namespaces"},
-    {schema::Request::kDeleteNamespace, "namespace.write", "namespace.delete_namespaces"},
-    {schema::Request::kChangeAcl, "acl.write", ""},
-    {schema::Request::kChangeVariable, "variables.write", "variables.apply"},
-    {schema::Request::kChangeRootKey, "keyring.write", ""},
-    {schema::Request::kRemoveService, "service_registration.write",
-     "service_registration.delete_id"},
-    {schema::Request::kSetSchedulerConfiguration, "operator.write", ""},
-    {schema::Request::kChangeAutopilot, "operator.write", ""},
-    {schema::Request::kRemovePeer, "operator.write", ""},
-    {schema::Request::kTransferLeadership, "operator.write", ""},
-    {schema::Request::kCollectGarbage, "system.write", ""},
-    {schema::Request::kReconcileSummaries, "system.write", ""},
-};
-
-constexpr RequestNames names_of_queries[]{
-    {schema::Query::kListJobs, "job.list", "job.list"},
-    {schema::Query::kJob, "job.read", "job.get_job"},
-    {schema::Query::kJobAllocations, "job.list", "job.allocations"},
-    {schema::Query::kJobEvaluations, "job.list", "job.evaluations"},
-    {schema::Query::kJobDeployments, "job.list", "job.deployments"},
-    {schema::Query::kJobLatestDeployment, "job.read", "job.latest_deployment"},
-    {schema::Query::kJobVersions, "job.read", "job.get_job_versions"},
-    {schema::Query::kJobSummary, "job.read", "job_summary.get_job_summary"},
-    {schema::Query::kJobScale, "job.read", "job.scale_status"},
-    {schema::Query::kJobSubmission, "job.read", "job.get_job_submission"},
-    {schema::Query::kJobServices, "job.list", "job.get_service_registrations"},
-    {schema::Query::kView, "view.read", "view.get"},
-    {schema::Query::kJobStatuses, "job.list", "job.statuses"},
-    {schema::Query::kListNodes, "node.list", "client.list"},
-    {schema::Query::kNode, "node.read", "client.get_node"},
-    {schema::Query::kNodeAllocations, "node.list", "client.get_allocs"},
-    {schema::Query::kNodeWork, "node.list", "client.get_client_allocs"},
-    {schema::Query::kListAllocations, "alloc.list", "alloc.list"},
-    {schema::Query::kAllocation, "alloc.read", "alloc.get_alloc"},
-    {schema::Query::kListEvaluations, "eval.list", "eval.list"},
-    {schema::Query::kEvaluation, "eval.read", "eval.get_eval"},
-    {schema::Query::kEvaluationAllocations, "eval.list", "eval.allocations"},
-    {schema::Query::kListDeployments, "deployment.list", "deployment.list"},
-    {schema::Query::kDeployment, "deployment.read", "deployment.get_deployment"},
-    {schema::Query::kDeploymentAllocations, "deployment.list", "deployment.allocations"},
-    {schema::Query::kListNodePools, "node_pool.list", "node_pool.list"},
-    {schema::Query::kNodePool, "node_pool.read", "node_pool.get_node_pool"},
-    {schema::Query::kListNamespaces, "namespace.list", "namespace.list_namespace"},
-    {schema::Query::kNamespace, "namespace.read", "namespace.get_namespace"},
-    {schema::Query::kListScalingPolicies, "scaling.list", "scaling.list_policies"},
-    {schema::Query::kScalingPolicy, "scaling.read", "scaling.get_policy"},
-    {schema::Query::kListAclPolicies, "acl.list", "acl.list_policies"},
-    {schema::Query::kAclPolicy, "acl.read", "acl.get_policy"},
-    {schema::Query::kListAclRoles, "acl.list", "acl.list_roles"},
-    {schema::Query::kListAclTokens, "acl.list", "acl.list_tokens"},
-    {schema::Query::kAclToken, "acl.read", "acl.get_token"},
-    {schema::Query::kListVariables, "variables.list", "variables.list"},
-    {schema::Query::kVariable, "variables.read", "variables.read"},
-    {schema::Query::kListRootKeys, "keyring.list", "keyring.list"},
-    {schema::Query::kListServices, "service_registration.list", "service_registration.list"},
-    {schema::Query::kService, "service_registration.read", "service_registration.get_service"},
-    {schema::Query::kFuzzySearch, "search.list", "search.fuzzy_search"},
-    {schema::Query::kLeader, "status.read", ""},
-    {schema::Query::kRaftConfiguration, "operator.read", ""},
-    {schema::Query::kSchedulerConfiguration, "operator.read", ""},
-    {schema::Query::kAutopilotConfiguration, "operator.read", ""},
-};
 
 // Nomad times three layers of a snapshot. Drover has one step, and reports it under all three
 // names.
@@ -129,17 +23,18 @@ const char* role_counter(raft::Role role) {
 }  // namespace
 
 ServerMeter::ServerMeter(Intervals intervals) : intervals_{intervals} {
-    const auto prepare = [this](std::span<const RequestNames> all, std::vector<OfRequest>& table) {
-        for (const RequestNames& names : all) {
-            const auto field = static_cast<std::size_t>(names.field);
-            table.resize(std::max(table.size(), field + 1));
-            table[field].rate = &counter("nomad.rpc." + std::string{names.rate});
-            if (!names.timer.empty())
-                table[field].timer = &timer("nomad." + std::string{names.timer});
+    const auto prepare = [this](const schema::OneofFields& fields, std::vector<OfRequest>& table) {
+        for (const auto* const field : fields) {
+            const schema::CallOptions& names = field->options().GetExtension(schema::call);
+            if (names.rate() == "-") continue;
+            const auto number = static_cast<std::size_t>(field->number());
+            table.resize(std::max(table.size(), number + 1));
+            table[number].rate = &counter("nomad.rpc." + names.rate());
+            if (!names.timer().empty()) table[number].timer = &timer("nomad." + names.timer());
         }
     };
-    prepare(names_of_writes, writes_);
-    prepare(names_of_queries, queries_);
+    prepare(schema::write_fields(), writes_);
+    prepare(schema::query_fields(), queries_);
     for (const std::string type : {"service", "batch", "system", "sysbatch"})
         plans_[type] = &timer("nomad.worker.invoke_scheduler." + type);
     for (const raft::Role role : {raft::Role::follower, raft::Role::candidate, raft::Role::leader})

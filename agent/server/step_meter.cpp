@@ -8,44 +8,11 @@
 #include "agent/metrics/series_by_labels.hpp"
 #include "engine/control/leader/leader.hpp"
 #include "engine/schema/entry.pb.h"
+#include "engine/schema/objects/declarations.hpp"
 #include "engine/server/server.hpp"
 
 namespace drover::agent::metrics {
 namespace {
-
-struct EntryName {
-    std::size_t type;
-    const char* name;  // Nomad's metric name, after "nomad.fsm."
-};
-
-// Entry types that are not listed here are counted only in raft.fsm.apply.
-constexpr EntryName names_of_entries[]{
-    {schema::Entry::kRegisterJob, "register_job"},
-    {schema::Entry::kDeregisterJob, "deregister_job"},
-    {schema::Entry::kRegisterNode, "register_node"},
-    {schema::Entry::kChangeNodeStatus, "node_status_update"},
-    {schema::Entry::kChangeNodeEligibility, "node_eligibility_update"},
-    {schema::Entry::kChangeNodeDrain, "node_drain_update"},
-    {schema::Entry::kRestartJob, "restart_job"},
-    {schema::Entry::kChangeHostVolume, "change_host_volume"},
-    {schema::Entry::kChangeCsi, "change_csi"},
-    {schema::Entry::kChangeRegion, "change_region"},
-    {schema::Entry::kFenceNode, "fence_node"},
-    {schema::Entry::kPurgeNode, "batch_deregister_node"},
-    {schema::Entry::kUpsertEvaluations, "update_eval"},
-    {schema::Entry::kApplyPlan, "apply_plan_results"},
-    {schema::Entry::kUpdateAllocations, "alloc_client_update"},
-    {schema::Entry::kTransitionAllocations, "alloc_update_desired_transition"},
-    {schema::Entry::kChangeDeployment, "apply_deployment_status_update"},
-    {schema::Entry::kReap, "delete_eval"},
-    {schema::Entry::kChangeJobStability, "apply_job_stability"},
-    {schema::Entry::kTagJobVersion, "apply_job_version_tag"},
-    {schema::Entry::kNoteScaling, "upsert_scaling_event"},
-    {schema::Entry::kChangeSchedulerConfiguration, "apply_scheduler_config"},
-    {schema::Entry::kChangeVariable, "apply_sv_operation"},
-    {schema::Entry::kRemoveService, "apply_service_registration_delete_id"},
-    {schema::Entry::kChangeAutopilot, "autopilot"},
-};
 
 constexpr std::size_t entry_types = 128;  // the types that fit a one-byte varint
 
@@ -86,8 +53,11 @@ struct StepMeter::Impl {
     };
 
     explicit Impl(Intervals configured) : intervals{configured} {
-        for (const EntryName& one : names_of_entries)
-            of_type.at(one.type) = &timer(std::string{"nomad.fsm."} + one.name);
+        for (const auto* const field : schema::entry_fields()) {
+            const std::string& name = field->options().GetExtension(schema::entry_type).timer();
+            if (name == "-") continue;
+            of_type.at(static_cast<std::size_t>(field->number())) = &timer("nomad.fsm." + name);
+        }
     }
 
     Series& timer(std::string name) {

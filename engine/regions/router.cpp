@@ -4,6 +4,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/regions/gateway.hpp"
 #include "engine/schema/federation.pb.h"
+#include "engine/schema/objects/declarations.hpp"
 #include "engine/schema/objects/failure.hpp"
 
 namespace drover::regions {
@@ -13,6 +14,10 @@ constexpr std::size_t open_requests_max = 16'384;
 constexpr std::size_t open_bytes_max = std::size_t{256} << 20;
 // The response to a forwarded write waits this long for the write to be replicated here.
 constexpr Duration replication_wait = std::chrono::seconds{2};
+
+schema::CallOptions::Reach reach_of(const schema::Request& request) {
+    return schema::declaration_of(request).reach();
+}
 
 bool deletes_name(const schema::Request& request) {
     return request.has_delete_namespace() || request.has_delete_node_pool();
@@ -25,24 +30,21 @@ bool writes_name(const schema::Request& request) {
 
 // Only the gateway of another region may send these.
 bool is_between_regions(const schema::Request& request) {
-    return request.check_only() || request.query().has_replication() ||
-           request.query().has_rollouts() || request.set_authority().authority().epoch() != 0 ||
+    return request.check_only() || reach_of(request) == schema::CallOptions::BETWEEN_REGIONS ||
+           request.set_authority().authority().epoch() != 0 ||
            request.register_job().job().multiregion().has_rollout() ||
            request.plan_job().job().multiregion().has_rollout();
 }
 
 // Only this server's gateway may send these.
 bool is_own_work(const schema::Request& request) {
-    return request.has_change_region() || request.has_advance_deployment();
+    return reach_of(request) == schema::CallOptions::OWN_GATEWAY;
 }
 
 // A node belongs to the region of its servers.
 bool stays_in_region(const schema::Request& request) {
-    return !request.authentication().node_id().empty() || request.has_register_node() ||
-           request.has_update_node_status() || request.has_update_allocations() ||
-           request.has_register_server() || request.has_report_host_volumes() ||
-           request.has_report_csi() || request.query().has_node_work() ||
-           request.query().has_members();
+    return !request.authentication().node_id().empty() ||
+           reach_of(request) == schema::CallOptions::OWN_REGION;
 }
 
 bool names_other_region(const schema::Request& request, const std::string& region) {

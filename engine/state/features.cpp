@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <array>
+#include <vector>
 
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/declarations.hpp"
 #include "engine/schema/objects/services.hpp"
 #include "engine/schema/server.pb.h"
 #include "engine/state/sealed_secrets.hpp"
@@ -15,21 +17,7 @@ namespace drover::state {
 
 namespace {
 
-constexpr std::array<std::uint32_t, 7> second_types{
-    schema::Entry::kChangeNodeDrain,    schema::Entry::kChangeSchedulerConfiguration,
-    schema::Entry::kReconcileSummaries, schema::Entry::kTagJobVersion,
-    schema::Entry::kChangeNodePool,     schema::Entry::kChangeNamespace,
-    schema::Entry::kNoteScaling};
-constexpr std::array<std::uint32_t, 8> third_types{
-    schema::Entry::kNoteDeparture,  schema::Entry::kStageRestoration, schema::Entry::kChangeAcl,
-    schema::Entry::kChangeVariable, schema::Entry::kChangeRootKey,    schema::Entry::kRemoveService,
-    schema::Entry::kPurgeNode,      schema::Entry::kChangeAutopilot};
-constexpr std::array<std::uint32_t, 4> fourth_types{
-    schema::Entry::kRestartJob, schema::Entry::kChangeRegion, schema::Entry::kChangeHostVolume,
-    schema::Entry::kChangeCsi};
-constexpr std::array<std::uint32_t, 1> fifth_types{schema::Entry::kFenceNode};
-constexpr std::array<std::uint32_t, 1> rehearsal_types{schema::Entry::kRehearse};
-
+// feature_levels() adds the entry types, which entry.proto declares.
 constexpr std::array<FeatureLevel, 6> levels{
     FeatureLevel{1, "0.1.0", "all that the first release has", {}},
     FeatureLevel{
@@ -39,14 +27,14 @@ constexpr std::array<FeatureLevel, 6> levels{
         "of system jobs, node pools and namespaces, the scheduler's configuration with preemption, "
         "cores that tasks have to themselves, jobs that stop without their shutdown delay, plans "
         "in batches, and followers that plan for their leader",
-        second_types},
+        {}},
     FeatureLevel{3, "0.3.0",
                  "servers that leave, or are removed because they are dead, and are taken in again "
                  "when they come back, snapshots of any size that are restored into a running "
                  "cluster, access control, variables, the keys of workload identities, the "
                  "catalogue of services, rolling restarts, purges of nodes, and the autopilot's "
                  "configuration",
-                 third_types},
+                 {}},
     FeatureLevel{4,
                  "0.4.0",
                  "the secrets of auth methods are encrypted, a key file also wraps the root "
@@ -55,14 +43,14 @@ constexpr std::array<FeatureLevel, 6> levels{
                  "jobs can be restored, the servers carry out rolling restarts of jobs, "
                  "nodes provide dynamic host volumes and CSI volumes, and "
                  "regions replicate from their authority and run multiregion jobs",
-                 fourth_types},
+                 {}},
     FeatureLevel{5, "0.5.0",
                  "a CSI volume changes its writer only when the old one has ended or is fenced, "
                  "a restore waits for the nodes to confirm what they hold, and rolling restarts "
                  "share the disruption budget of their group",
-                 fifth_types},
+                 {}},
     FeatureLevel{rehearsal_level, "after 0.5.0",
-                 "the rehearsal entry, which tests stand behind this level", rehearsal_types}};
+                 "the rehearsal entry, which tests stand behind this level", {}}};
 
 bool gives_cores(const schema::Plan& plan) {
     return std::ranges::any_of(plan.placements(), [](const auto& node) {
@@ -102,9 +90,34 @@ bool has_parts_of_fourth_level(const schema::Entry& entry) {
 
 static_assert(levels.back().level == rehearsal_level && rehearsal_level == newest_level + 1);
 
+std::vector<std::uint32_t> declared_types(const FeatureLevel& level) {
+    if (level.level == oldest_level) return {};
+    const std::string_view release = level.level == rehearsal_level ? "next" : level.release;
+    std::vector<std::uint32_t> types;
+    for (const auto* const field : schema::entry_fields()) {
+        if (field->options().GetExtension(schema::entry_type).since() == release)
+            types.push_back(static_cast<std::uint32_t>(field->number()));
+    }
+    return types;
+}
+
+struct LevelsWithTypes {
+    LevelsWithTypes() {
+        for (std::size_t i = 0; i < all.size(); ++i) {
+            types[i] = declared_types(all[i]);
+            all[i].entry_types = types[i];
+        }
+    }
+    std::array<FeatureLevel, levels.size()> all = levels;
+    std::array<std::vector<std::uint32_t>, levels.size()> types;
+};
+
 }  // namespace
 
-std::span<const FeatureLevel> feature_levels() { return levels; }
+std::span<const FeatureLevel> feature_levels() {
+    static const LevelsWithTypes complete;
+    return complete.all;
+}
 
 Result<std::uint32_t> supported_level(std::uint32_t configured) {
     if (configured == 0) return newest_level;
@@ -117,12 +130,13 @@ Result<std::uint32_t> supported_level(std::uint32_t configured) {
 }
 
 const FeatureLevel* find_feature_level(std::uint32_t level) {
-    const auto* const found = std::ranges::find(levels, level, &FeatureLevel::level);
-    return found == levels.end() ? nullptr : found;
+    const auto all = feature_levels();
+    const auto found = std::ranges::find(all, level, &FeatureLevel::level);
+    return found == all.end() ? nullptr : &*found;
 }
 
 std::uint32_t level_of_entry_type(std::uint32_t type) {
-    for (const FeatureLevel& one : levels) {
+    for (const FeatureLevel& one : feature_levels()) {
         if (std::ranges::find(one.entry_types, type) != one.entry_types.end()) return one.level;
     }
     return oldest_level;

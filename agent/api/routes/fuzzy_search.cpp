@@ -1,36 +1,23 @@
 // /v1/search/fuzzy: finds objects whose name contains a text. The limits come from the
 // configuration of the agent that receives the request.
-#include <array>
-
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json/body.hpp"
+#include "engine/schema/objects/declarations.hpp"
 
 namespace drover::agent {
 namespace {
 
 using schema::JsonValue;
 
-struct FuzzyContext {
-    const char* name;
-    bool is_by_id;  // Nomad includes these contexts in "Matches" even when they are empty
-};
-constexpr std::array fuzzy_contexts{
-    FuzzyContext{"allocs", false},     FuzzyContext{"deployment", true},
-    FuzzyContext{"evals", true},       FuzzyContext{"host_volumes", false},
-    FuzzyContext{"jobs", false},       FuzzyContext{"namespaces", false},
-    FuzzyContext{"node_pools", false}, FuzzyContext{"nodes", false},
-    FuzzyContext{"plugins", false},    FuzzyContext{"scaling_policy", true},
-    FuzzyContext{"vars", false},       FuzzyContext{"volumes", true}};
-
 void answer_matches(Exchange& exchange, const std::string& requested,
                     const schema::Response& response) {
     JsonValue matches = JsonValue::Object{}, truncations = JsonValue::Object{};
-    for (const FuzzyContext& context : fuzzy_contexts) {
-        if (requested != "all" && requested != context.name) continue;
-        truncations.set(context.name, false);
-        if (context.is_by_id) matches.set(context.name, JsonValue::Array{});
+    for (const schema::SearchContext& context : schema::search_contexts_by_name()) {
+        if (requested != "all" && requested != context.name()) continue;
+        truncations.set(context.name(), false);
+        if (context.options->shown_empty()) matches.set(context.name(), JsonValue::Array{});
     }
     for (const auto& context : response.fuzzy_matches().contexts()) {
         if (context.is_truncated()) truncations.set(context.name(), true);
@@ -70,9 +57,9 @@ void route_fuzzy_search(const ExchangePtr& exchange, const Rest& rest) {
     }
     std::string requested = string_of(*body, "Context"), valid_names = "all";
     if (requested.empty()) requested = "all";
-    for (const FuzzyContext& context : fuzzy_contexts) {
-        valid_names.append(", ").append(context.name);
-        if (requested == "all" || requested == context.name) search.add_contexts(context.name);
+    for (const schema::SearchContext& context : schema::search_contexts_by_name()) {
+        valid_names.append(", ").append(context.name());
+        if (requested == "all" || requested == context.name()) search.add_contexts(context.name());
     }
     if (search.contexts().empty())
         return exchange->fail(

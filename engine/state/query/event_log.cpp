@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/schema/objects/declarations.hpp"
 #include "engine/state/query/events.hpp"
 #include "engine/state/query/read.hpp"
 
@@ -12,49 +13,15 @@ constexpr std::size_t spare_happenings = 1024;
 constexpr std::size_t spare_bytes = std::size_t{8} << 20;
 constexpr std::size_t slice_bytes = std::size_t{256} << 10;  // may be exceeded by one entry
 
-std::string_view type_of_deployment_change(const schema::DeploymentChange& change) {
-    if (change.promote_all() || !change.promoted_groups().empty()) return "DeploymentPromotion";
-    const bool judges =
-        !change.healthy_allocation_ids().empty() || !change.unhealthy_allocation_ids().empty();
-    return judges ? "DeploymentAllocHealth" : "DeploymentStatusUpdate";
-}
-
 // An empty result means that the entry produces events only in topics that have their own event
 // types.
 std::string_view event_type_of(const schema::Entry& entry) {
-    using Entry = schema::Entry;
-    switch (entry.body_case()) {
-        case Entry::kRegisterJob:
-            return "JobRegistered";
-        case Entry::kDeregisterJob:
-            return "JobDeregistered";
-        case Entry::kRegisterNode:
-            return "NodeRegistration";
-        case Entry::kPurgeNode:
-            return "NodeDeregistration";
-        case Entry::kChangeNodeStatus:
-            return "NodeStreamEvent";
-        case Entry::kChangeNodeEligibility:
-            return "NodeEligibility";
-        case Entry::kChangeNodeDrain:
-            return "NodeDrain";
-        case Entry::kUpsertEvaluations:
-        case Entry::kChangeHostVolume:
-        case Entry::kChangeCsi:
-            return "EvaluationUpdated";
-        case Entry::kApplyPlan:
-            return "PlanResult";
-        case Entry::kUpdateAllocations:
-            return "AllocationUpdated";
-        case Entry::kTransitionAllocations:
-        case Entry::kRestartJob:
-        case Entry::kFenceNode:
-            return "AllocationUpdateDesiredStatus";
-        case Entry::kChangeDeployment:
-            return type_of_deployment_change(entry.change_deployment());
-        default:
-            return {};
-    }
+    const schema::DeploymentChange& change = entry.change_deployment();
+    if (change.promote_all() || !change.promoted_groups().empty()) return "DeploymentPromotion";
+    if (!change.healthy_allocation_ids().empty() || !change.unhealthy_allocation_ids().empty())
+        return "DeploymentAllocHealth";
+    const std::string_view declared = schema::declaration_of(entry).event();
+    return declared == "-" ? std::string_view{} : declared;
 }
 
 template <class Visit>
