@@ -1,6 +1,6 @@
 // Describes every kind of stored object: its table's number and name, the feature level that
-// introduced it, its row type and its key. Tables, changes, digests, snapshots, restores and the
-// offline tools all iterate over these descriptions, so a new kind is added only here.
+// introduced it, its row type, its key and its traits. Tables, changes, digests, snapshots,
+// restores, events, search, import and the offline tools all iterate over these descriptions.
 #pragma once
 
 #include <algorithm>
@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "engine/state/features.hpp"
+#include "engine/state/kind_traits.hpp"
 #include "engine/state/types.hpp"
 
 namespace drover::schema {
@@ -130,6 +131,8 @@ struct Kind : FoundBy {
 
 struct Nodes : Kind<Table::nodes, schema::Node, ById> {
     static constexpr std::string_view name = "nodes";
+    static constexpr KindTraits traits{EventTopic{"Node", "", "NodeDeregistration"},
+                                       SearchedAs{"nodes"}, Import::rewritten};
 };
 
 struct JobItself : ByJob {
@@ -137,6 +140,8 @@ struct JobItself : ByJob {
 };
 struct Jobs : Kind<Table::jobs, schema::Job, JobItself> {
     static constexpr std::string_view name = "jobs";
+    static constexpr KindTraits traits{EventTopic{"Job", "", "JobBatchDeregistered"},
+                                       SearchedAs{"jobs"}, Import::rewritten};
 };
 
 struct VersionOfJob : ByJob {
@@ -145,14 +150,18 @@ struct VersionOfJob : ByJob {
 };
 struct JobVersions : Kind<Table::job_versions, schema::Job, VersionOfJob> {
     static constexpr std::string_view name = "job_versions";
+    static constexpr KindTraits traits{no_events, no_search, Import::rewritten};
 };
 
 struct JobSummaries : Kind<Table::job_summaries, schema::JobSummary, ByJob> {
     static constexpr std::string_view name = "job_summaries";
+    static constexpr KindTraits traits{no_events, no_search, Import::copied};
 };
 
 struct Evaluations : Kind<Table::evaluations, schema::Evaluation, ById> {
     static constexpr std::string_view name = "evaluations";
+    static constexpr KindTraits traits{EventTopic{"Evaluation"}, SearchedAs{"evals"},
+                                       Import::rewritten};
 };
 
 // Allocations are stored packed and without their jobs, which are in the AllocationJobs table.
@@ -160,6 +169,8 @@ struct Allocations {
     static constexpr Table table = Table::allocations;
     static constexpr std::uint32_t since = oldest_level;
     static constexpr std::string_view name = "allocations";
+    static constexpr KindTraits traits{EventTopic{"Allocation"}, SearchedAs{"allocs"},
+                                       Import::rewritten};
     using Key = Uuid;
     using Pointer = AllocationPtr;
     using Stored = AllocationPtr;  // hashing is cheap, so no hash is cached
@@ -174,6 +185,7 @@ struct AllocationJobs {
     static constexpr Table table = Table::allocation_jobs;
     static constexpr std::uint32_t since = oldest_level;
     static constexpr std::string_view name = "allocation_jobs";
+    static constexpr KindTraits traits{no_events, no_search, Import::rewritten};
     using Key = AllocationJobKey;
     using Pointer = JobPtr;
     using Stored = AllocationJob;
@@ -181,6 +193,8 @@ struct AllocationJobs {
 
 struct Deployments : Kind<Table::deployments, schema::Deployment, ById> {
     static constexpr std::string_view name = "deployments";
+    static constexpr KindTraits traits{EventTopic{"Deployment"}, SearchedAs{"deployment"},
+                                       Import::copied};
 };
 
 struct ByRaftId {
@@ -190,26 +204,33 @@ struct ByRaftId {
 };
 struct Servers : Kind<Table::servers, schema::ServerInfo, ByRaftId> {
     static constexpr std::string_view name = "servers";
+    static constexpr KindTraits traits{no_events, no_search, Import::rewritten};
 };
 
 struct PeriodicLaunches : Kind<Table::periodic_launches, schema::PeriodicLaunch, ByJob> {
     static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "periodic_launches";
+    static constexpr KindTraits traits{no_events, no_search, Import::copied};
 };
 
 struct NodePools : Kind<Table::node_pools, schema::NodePool, ByName> {
     static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "node_pools";
+    static constexpr KindTraits traits{
+        EventTopic{"NodePool", "NodePoolUpserted", "NodePoolDeleted"}, SearchedAs{"node_pools"},
+        Import::copied};
 };
 
 struct Namespaces : Kind<Table::namespaces, schema::Namespace, ByName> {
     static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "namespaces";
+    static constexpr KindTraits traits{no_events, SearchedAs{"namespaces"}, Import::copied};
 };
 
 struct ScalingEvents : Kind<Table::scaling_events, schema::JobScalingEvents, ByJob> {
     static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "scaling_events";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 // The key of a chunk of a snapshot being restored. Chunks are kept until the last one arrives.
@@ -222,6 +243,7 @@ struct RestorationPieces
     : Kind<Table::restoration_pieces, schema::RestorationPiece, PieceOfRestoration> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "restoration_pieces";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 // The key of a job version's source text, which is deleted together with the version.
@@ -233,16 +255,22 @@ struct SourceOfVersion {
 struct JobSubmissions : Kind<Table::job_submissions, schema::JobSubmission, SourceOfVersion> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "job_submissions";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct AclPolicies : Kind<Table::acl_policies, schema::AclPolicy, ByName> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_policies";
+    static constexpr KindTraits traits{
+        EventTopic{"ACLPolicy", "ACLPolicyUpserted", "ACLPolicyDeleted"}, no_search,
+        Import::omitted};
 };
 
 struct AclRoles : Kind<Table::acl_roles, schema::AclRole, ById> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_roles";
+    static constexpr KindTraits traits{EventTopic{"ACLRole", "ACLRoleUpserted", "ACLRoleDeleted"},
+                                       no_search, Import::omitted};
 };
 
 struct ByAccessor {
@@ -253,6 +281,8 @@ struct ByAccessor {
 struct AclTokens : Kind<Table::acl_tokens, schema::AclToken, ByAccessor> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_tokens";
+    static constexpr KindTraits traits{
+        EventTopic{"ACLToken", "ACLTokenUpserted", "ACLTokenDeleted"}, no_search, Import::omitted};
 };
 
 struct ByOneTimeSecret : ByName {
@@ -261,6 +291,7 @@ struct ByOneTimeSecret : ByName {
 struct OneTimeTokens : Kind<Table::one_time_tokens, schema::OneTimeToken, ByOneTimeSecret> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "one_time_tokens";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct OnlyRow {
@@ -272,16 +303,23 @@ struct OnlyRow {
 struct AclBootstraps : Kind<Table::acl_bootstrap, schema::AclBootstrap, OnlyRow> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_bootstrap";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct AuthMethods : Kind<Table::auth_methods, schema::AclAuthMethod, ByName> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "auth_methods";
+    static constexpr KindTraits traits{
+        EventTopic{"ACLAuthMethod", "ACLAuthMethodUpserted", "ACLAuthMethodDeleted"}, no_search,
+        Import::omitted};
 };
 
 struct BindingRules : Kind<Table::binding_rules, schema::AclBindingRule, ById> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "binding_rules";
+    static constexpr KindTraits traits{
+        EventTopic{"ACLBindingRule", "ACLBindingRuleUpserted", "ACLBindingRuleDeleted"}, no_search,
+        Import::omitted};
 };
 
 // Variables reuse JobKey, with the path as the ID.
@@ -291,11 +329,14 @@ struct ByPath : ByJob {
 struct Variables : Kind<Table::variables, schema::Variable, ByPath> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "variables";
+    static constexpr KindTraits traits{EventTopic{"Variable", "VariableUpdated", "VariableUpdated"},
+                                       SearchedAs{"vars"}, Import::omitted};
 };
 
 struct RootKeys : Kind<Table::root_keys, schema::RootKey, ById> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "root_keys";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct InstanceKey {
@@ -311,26 +352,35 @@ struct ByService {
 struct Services : Kind<Table::services, schema::ServiceRegistration, ByService> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "services";
+    static constexpr KindTraits traits{
+        EventTopic{"Service", "ServiceRegistration", "ServiceDeregistration"}, no_search,
+        Import::omitted};
 };
 
 struct AutopilotSettings : Kind<Table::autopilot, schema::AutopilotConfiguration, OnlyRow> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "autopilot";
+    static constexpr KindTraits traits{no_events, no_search, Import::copied};
 };
 
 struct OwnRegion : Kind<Table::region, schema::Region, OnlyRow> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "region";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct HostVolumes : Kind<Table::host_volumes, schema::HostVolume, ById> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "host_volumes";
+    static constexpr KindTraits traits{
+        EventTopic{"HostVolume", "HostVolumeRegistered", "HostVolumeDeleted"},
+        SearchedAs{"host_volumes"}, Import::copied};
 };
 
 struct VolumeClaims : Kind<Table::volume_claims, schema::HostVolumeClaim, ById> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "volume_claims";
+    static constexpr KindTraits traits{no_events, no_search, Import::copied};
 };
 
 struct ByVolumeAndNode : ByJob {
@@ -343,26 +393,36 @@ struct ByVolumeAndNode : ByJob {
 struct CsiAttachments : Kind<Table::csi_attachments, schema::CsiAttachment, ByVolumeAndNode> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_attachments";
+    static constexpr KindTraits traits{EventTopic{"CSIVolume", "CSIVolumeClaim", "CSIVolumeClaim"},
+                                       no_search, Import::copied};
 };
 
 struct CsiVolumes : Kind<Table::csi_volumes, schema::CsiVolume, JobItself> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_volumes";
+    static constexpr KindTraits traits{
+        EventTopic{"CSIVolume", "CSIVolumeRegistered", "CSIVolumeDeregistered"},
+        SearchedAs{"volumes"}, Import::copied};
 };
 
 struct CsiNodes : Kind<Table::csi_nodes, schema::CsiNode, ById> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_nodes";
+    static constexpr KindTraits traits{
+        EventTopic{"CSIPlugin", "CSIPluginUpdated", "CSIPluginUpdated"}, SearchedAs{"plugins"},
+        Import::copied};
 };
 
 struct CsiOperations : Kind<Table::csi_operations, schema::CsiOperation, ById> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_operations";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct UnconfirmedNodes : Kind<Table::unconfirmed_nodes, schema::UnconfirmedNode, ById> {
     static constexpr std::uint32_t since = release_0_5_level;
     static constexpr std::string_view name = "unconfirmed_nodes";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 template <class... Each>

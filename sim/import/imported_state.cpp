@@ -100,17 +100,9 @@ ImportedStatePtr import_state(const Backup& backup, Scrubber scrubber) {
         to.put<state::JobVersions>(scrubber.job(job));
     copy_allocations(backup.view, scrubber, to);
     copy_evaluations(backup.view, to);
-    copy_table<state::JobSummaries>(from, to);
-    copy_table<state::Deployments>(from, to);
-    copy_table<state::PeriodicLaunches>(from, to);
-    copy_table<state::HostVolumes>(from, to);
-    copy_table<state::VolumeClaims>(from, to);
-    copy_table<state::CsiVolumes>(from, to);
-    copy_table<state::CsiAttachments>(from, to);
-    copy_table<state::CsiNodes>(from, to);
-    copy_table<state::NodePools>(from, to);
-    copy_table<state::Namespaces>(from, to);
-    copy_table<state::AutopilotSettings>(from, to);
+    state::for_each_plain_kind([&]<class Kind>(Kind) {
+        if constexpr (Kind::traits.imported == state::Import::copied) copy_table<Kind>(from, to);
+    });
 
     auto result = std::make_shared<ImportedState>();
     for (const auto& node : backup.view.nodes())

@@ -27,7 +27,7 @@ std::string_view event_type_of(const schema::Entry& entry) {
 template <class Visit>
 void each_changed_topic(const Changes& changes, Visit visit) {
     for_each_kind([&]<class Kind>(Kind) {
-        if constexpr (std::ranges::count(event_topics, Kind::table, &EventTopic::table) != 0) {
+        if constexpr (!Kind::traits.topic.name.empty()) {
             if (!changes.of<Kind>().empty()) visit(Kind::table);
         }
     });
@@ -41,7 +41,7 @@ std::size_t weight_of(const AllocationRow& row) { return sizeof row + row.body.o
 std::size_t keep_topics_only(Changes& changes) {
     std::size_t bytes = 0;
     for_each_kind([&]<class Kind>(Kind) {
-        if constexpr (std::ranges::count(event_topics, Kind::table, &EventTopic::table) != 0) {
+        if constexpr (!Kind::traits.topic.name.empty()) {
             for (const auto& row : changes.of<Kind>()) bytes += weight_of(*row);
         } else {
             changes.of<Kind>() = {};
@@ -82,12 +82,14 @@ std::span<const Read> event_reads() { return event_read_table; }
 
 std::vector<Table> tables_of(const schema::EventSubscription& subscription) {
     std::vector<Table> tables;
-    for (const EventTopic& topic : event_topics) {
+    const auto add = [&](Table table, std::string_view topic) {
         const auto names_it = [&](const auto& one) {
-            return one.name() == "*" || one.name() == topic.name;
+            return one.name() == "*" || one.name() == topic;
         };
-        if (std::ranges::any_of(subscription.topics(), names_it)) tables.push_back(topic.table);
-    }
+        if (!topic.empty() && std::ranges::any_of(subscription.topics(), names_it))
+            tables.push_back(table);
+    };
+    for_each_kind([&]<class Kind>(Kind) { add(Kind::table, Kind::traits.topic.name); });
     return tables;
 }
 

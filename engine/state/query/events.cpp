@@ -109,21 +109,11 @@ void carry(Event& event, const schema::Variable& row) {
 }
 
 // Returns an empty string if the change produces no event, as for garbage collection.
-std::string type_of_event(const EventTopic& topic, const Happening& happening, bool is_removal) {
-    const std::string name{topic.name};
-    if (name.starts_with("ACL") || name == "NodePool") {
-        return name + (is_removal ? "Deleted" : "Upserted");
-    }
-    if (name == "Service") return is_removal ? "ServiceDeregistration" : "ServiceRegistration";
-    if (name == "HostVolume") return name + (is_removal ? "Deleted" : "Registered");
-    if (topic.table == Table::csi_attachments) return "CSIVolumeClaim";
-    if (name == "CSIVolume") return name + (is_removal ? "Deregistered" : "Registered");
-    if (name == "CSIPlugin") return "CSIPluginUpdated";
-    if (name == "Variable") return "VariableUpdated";
-    if (!is_removal) return std::string{happening.type};
-    if (name == "Node") return "NodeDeregistration";
-    if (name != "Job") return {};
-    return happening.type.empty() ? "JobBatchDeregistered" : std::string{happening.type};
+std::string_view type_of_event(const EventTopic& topic, const Happening& happening,
+                               bool is_removal) {
+    if (!is_removal) return topic.written.empty() ? happening.type : topic.written;
+    // A job that a request purges has the event type of that request.
+    return topic.name == "Job" && !happening.type.empty() ? happening.type : topic.removed;
 }
 
 struct EventReader {
@@ -165,7 +155,7 @@ void add_events(const EventTopic& topic, const Happening& happening, const Event
                           event.key() + (is_per_node ? event.filter_keys(1) : ""))
                  .second)
             continue;
-        event.set_type(type_of_event(topic, happening, is_removal));
+        event.set_type(std::string{type_of_event(topic, happening, is_removal)});
         if (event.type().empty()) continue;
         event.set_index(happening.index);
         event.set_is_removal(is_removal);
@@ -186,10 +176,9 @@ void fill_events(const EventSlice& slice, std::string_view namespace_, const sch
     response.set_index(slice.through);
     for (const HappeningPtr& happening : slice.happenings) {
         for_each_kind([&]<class Kind>(Kind) {
-            constexpr auto topic = std::ranges::find(event_topics, Kind::table, &EventTopic::table);
-            if constexpr (topic != event_topics.end()) {
+            if constexpr (!Kind::traits.topic.name.empty()) {
                 if (std::ranges::count(tables, Kind::table) == 0) return;
-                add_events<Kind>(*topic, *happening, reader, list);
+                add_events<Kind>(Kind::traits.topic, *happening, reader, list);
             }
         });
     }

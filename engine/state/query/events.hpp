@@ -25,29 +25,6 @@ class Response;
 
 namespace drover::state {
 
-struct EventTopic {
-    std::string_view name;
-    Table table;
-};
-// The topics that produce events.
-inline constexpr std::array event_topics{EventTopic{"Job", Table::jobs},
-                                         EventTopic{"Evaluation", Table::evaluations},
-                                         EventTopic{"Allocation", Table::allocations},
-                                         EventTopic{"Deployment", Table::deployments},
-                                         EventTopic{"Node", Table::nodes},
-                                         EventTopic{"NodePool", Table::node_pools},
-                                         EventTopic{"Service", Table::services},
-                                         EventTopic{"ACLToken", Table::acl_tokens},
-                                         EventTopic{"ACLPolicy", Table::acl_policies},
-                                         EventTopic{"ACLRole", Table::acl_roles},
-                                         EventTopic{"ACLAuthMethod", Table::auth_methods},
-                                         EventTopic{"ACLBindingRule", Table::binding_rules},
-                                         EventTopic{"HostVolume", Table::host_volumes},
-                                         EventTopic{"CSIVolume", Table::csi_volumes},
-                                         EventTopic{"CSIVolume", Table::csi_attachments},
-                                         EventTopic{"CSIPlugin", Table::csi_nodes},
-                                         EventTopic{"Variable", Table::variables}};
-
 [[nodiscard]] std::vector<Table> tables_of(const schema::EventSubscription& subscription);
 
 // The changes made by one log entry. The rows are shared with the state, and events are built from

@@ -54,6 +54,12 @@ public:
         }
     }
 
+    // Scans the rows in the request's namespace, or all rows if they have no namespace.
+    template <class Rows, class Look>
+    void scan_rows(const char* context, const Rows& rows, Look visit) {
+        scan_rows(context, rows, [this](const auto& row) { return this->is_in_scope(row); }, visit);
+    }
+
     void offer(const char* context, std::string_view name, Scope scope) {
         if (!read.budget.spend_on_search(name.size(), text_.size())) return;
         const std::size_t place = in_lower_case(name).find(text_);
@@ -104,6 +110,12 @@ public:
     const ReadContext& read;
 
 private:
+    template <class Row>
+    [[nodiscard]] bool is_in_scope([[maybe_unused]] const Row& row) const {
+        if constexpr (requires { row.namespace_(); }) return is_in_namespace(row.namespace_());
+        return true;
+    }
+
     struct Match {
         std::size_t place;
         std::string name;
@@ -153,63 +165,89 @@ void search_job(SearchResults& findings, const schema::Job& job) {
     }
 }
 
-void search_context(SearchResults& findings, const std::string& context) {
-    const StateView& view = findings.read.view;
-    const auto any = [](const auto&) { return true; };
-    const auto own_namespace = [](const auto& row) -> std::string_view { return row.namespace_(); };
-    const auto here = [&](const auto& row) { return findings.is_in_namespace(row.namespace_()); };
-    if (context == "jobs") {
-        // Searching inside a job needs read-job; list-jobs is not enough.
-        const auto is_readable = [&](const schema::Job& job) {
-            return here(job) && findings.read.acl_filter.may_read_jobs(job.namespace_());
-        };
-        findings.scan_rows("jobs", view.jobs(), is_readable,
-                           [&](const schema::Job& job) { search_job(findings, job); });
-    } else if (context == "allocs") {
-        findings.scan_rows(
-            "allocs", view.allocations(), [&](const AllocationRow& row) { return here(row.body); },
-            [&](const AllocationRow& row) {
-                findings.offer("allocs", row.body.name(), {row.body.namespace_(), row.id.text()});
-            });
-    } else if (context == "nodes") {
-        findings.scan_rows("nodes", view.nodes(), any, [&](const schema::Node& node) {
-            findings.offer("nodes", node.name(), {to_uuid(node.id()).text()});
+void search_table(SearchResults& findings, const char* context, Jobs) {
+    // Searching inside a job needs read-job; list-jobs is not enough.
+    const auto is_readable = [&](const schema::Job& job) {
+        return findings.is_in_namespace(job.namespace_()) &&
+               findings.read.acl_filter.may_read_jobs(job.namespace_());
+    };
+    findings.scan_rows(context, findings.read.view.jobs(), is_readable,
+                       [&](const schema::Job& job) { search_job(findings, job); });
+}
+
+void search_table(SearchResults& findings, const char* context, Allocations) {
+    findings.scan_rows(
+        context, findings.read.view.allocations(),
+        [&](const AllocationRow& row) { return findings.is_in_namespace(row.body.namespace_()); },
+        [&](const AllocationRow& row) {
+            findings.offer(context, row.body.name(), {row.body.namespace_(), row.id.text()});
         });
-    } else if (context == "node_pools") {
-        findings.scan_rows("node_pools", all_node_pools(view.tables()), any, [&](const auto& pool) {
-            findings.offer("node_pools", pool.name(), {pool.name()});
-        });
-    } else if (context == "namespaces") {
-        findings.scan_rows(
-            "namespaces", all_namespaces(view.tables()), any,
-            [&](const auto& space) { findings.offer("namespaces", space.name(), {}); });
-    } else if (context == "vars") {
-        findings.scan_rows("vars", view.tables().of<Variables>().all(), here,
-                           [&](const schema::Variable& row) {
-                               findings.offer("vars", row.path(), {row.namespace_(), row.path()});
-                           });
-    } else if (context == "host_volumes") {
-        findings.scan_rows("host_volumes", view.tables().derived.volumes_by_name.all(), here,
-                           [&](const schema::HostVolume& row) {
-                               findings.offer("host_volumes", row.name(),
-                                              {row.namespace_(), found_id(row)});
-                           });
-    } else if (context == "volumes") {
-        findings.scan_rows("volumes", view.tables().of<CsiVolumes>().all(), here,
-                           [&](const schema::CsiVolume& row) {
-                               findings.offer("volumes", row.id(), {row.namespace_(), row.id()});
-                           });
-    } else if (context == "plugins") {
-        for (const auto& [id, summary] : csi_plugins(view)) {
-            if (findings.read.acl_filter.sees(summary.plugin)) findings.offer("plugins", id, {});
-        }
-    } else if (context == "evals") {
-        findings.find_ids("evals", view.tables().of<Evaluations>(), own_namespace);
-    } else if (context == "deployment") {
-        findings.find_ids("deployment", view.tables().of<Deployments>(), own_namespace);
-    } else if (context == "scaling_policy") {
-        findings.find_ids("scaling_policy", view.scaling_policies(), namespace_of_target);
+}
+
+void search_table(SearchResults& findings, const char* context, Nodes) {
+    findings.scan_rows(context, findings.read.view.nodes(), [&](const auto& row) {
+        findings.offer(context, row.name(), {found_id(row)});
+    });
+}
+
+void search_table(SearchResults& findings, const char* context, NodePools) {
+    findings.scan_rows(context, all_node_pools(findings.read.view.tables()),
+                       [&](const auto& row) { findings.offer(context, row.name(), {row.name()}); });
+}
+
+void search_table(SearchResults& findings, const char* context, Namespaces) {
+    findings.scan_rows(context, all_namespaces(findings.read.view.tables()),
+                       [&](const auto& row) { findings.offer(context, row.name(), {}); });
+}
+
+void search_table(SearchResults& findings, const char* context, Variables) {
+    findings.scan_rows(context, findings.read.view.tables().of<Variables>().all(),
+                       [&](const auto& row) {
+                           findings.offer(context, row.path(), {row.namespace_(), row.path()});
+                       });
+}
+
+void search_table(SearchResults& findings, const char* context, HostVolumes) {
+    findings.scan_rows(context, findings.read.view.tables().derived.volumes_by_name.all(),
+                       [&](const auto& row) {
+                           findings.offer(context, row.name(), {row.namespace_(), found_id(row)});
+                       });
+}
+
+void search_table(SearchResults& findings, const char* context, CsiVolumes) {
+    findings.scan_rows(
+        context, findings.read.view.tables().of<CsiVolumes>().all(),
+        [&](const auto& row) { findings.offer(context, row.id(), {row.namespace_(), row.id()}); });
+}
+
+void search_table(SearchResults& findings, const char* context, CsiNodes) {
+    for (const auto& [id, summary] : csi_plugins(findings.read.view)) {
+        if (findings.read.acl_filter.sees(summary.plugin)) findings.offer(context, id, {});
     }
+}
+
+// Any other kind is found by a prefix of its UUID.
+template <class Kind>
+void search_table(SearchResults& findings, const char* context, Kind) {
+    findings.find_ids(context, findings.read.view.tables().of<Kind>(),
+                      [](const auto& row) -> std::string_view { return row.namespace_(); });
+}
+
+template <class Visit>
+void for_each_searched_kind(Visit visit) {
+    for_each_kind([&]<class Kind>(Kind) {
+        if constexpr (!Kind::traits.search_context.empty()) visit(Kind{});
+    });
+}
+
+void search_context(SearchResults& findings, const std::string& context) {
+    for_each_searched_kind([&]<class Kind>(Kind kind) {
+        if (context == Kind::traits.search_context) search_table(findings, context.c_str(), kind);
+    });
+    // Scaling policies are parts of jobs, and have no table.
+    if (context == "scaling_policy")
+        findings.find_ids(context.c_str(), findings.read.view.scaling_policies(),
+                          namespace_of_target);
 }
 
 void search_names(const ReadContext& read) {
@@ -220,22 +258,23 @@ void search_names(const ReadContext& read) {
     findings.write_response();
 }
 
-constexpr std::array searched_tables{Table::jobs,        Table::allocations, Table::nodes,
-                                     Table::node_pools,  Table::namespaces,  Table::variables,
-                                     Table::evaluations, Table::deployments, Table::host_volumes,
-                                     Table::csi_volumes, Table::csi_nodes};
+std::vector<Table> searched_tables() {
+    std::vector<Table> tables;
+    for_each_searched_kind([&]<class Kind>(Kind) { tables.push_back(Kind::table); });
+    return tables;
+}
 
 constexpr std::array reads{
     Read{Query::kFuzzySearch, search_names,
          [](const StateView& view, const ReadRequest&) -> IndexSource {
              std::uint64_t index = 0;
-             for (const Table table : searched_tables)
+             for (const Table table : searched_tables())
                  index = std::max(index, view.table_index(table));
              return {index};
          },
          [](const ReadRequest&) {
              std::vector<WatchKey> keys;
-             for (const Table table : searched_tables) keys.push_back(watch_any(table));
+             for (const Table table : searched_tables()) keys.push_back(watch_any(table));
              return keys;
          }},
 };
