@@ -437,6 +437,23 @@ using Kinds =
              AutopilotSettings, OwnRegion, HostVolumes, VolumeClaims, CsiVolumes, CsiAttachments,
              CsiNodes, CsiOperations, UnconfirmedNodes>;
 
+// A subject is a group of related kinds. It defines three tables: NAME_appliers() in apply/,
+// NAME_reads() in query/reads/, and NAME_writes() in engine/server/writes/.
+#define DROVER_SUBJECTS(SUBJECT) \
+    SUBJECT(job)                 \
+    SUBJECT(allocation)          \
+    SUBJECT(evaluation)          \
+    SUBJECT(node)                \
+    SUBJECT(name)                \
+    SUBJECT(scaling)             \
+    SUBJECT(cluster)             \
+    SUBJECT(acl)                 \
+    SUBJECT(variable)            \
+    SUBJECT(service)             \
+    SUBJECT(region)              \
+    SUBJECT(host_volume)         \
+    SUBJECT(csi)
+
 // A plain kind stores its rows as unmodified messages. Only Allocations and AllocationJobs do not.
 template <class Kind>
 concept Plain = requires { typename Kind::Row; };

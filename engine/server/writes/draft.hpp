@@ -85,7 +85,6 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_delete_namespace(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_restore_snapshot(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_stage_restoration(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_change_acl(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_change_variable(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_change_root_key(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_put_host_volume(const DraftContext& context);

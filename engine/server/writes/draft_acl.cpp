@@ -226,8 +226,6 @@ void add_stored_row(const AppliedWrite& written, const typename Kind::Row& reque
     if (const auto row = written.after.find<Kind>(Kind::key(requested))) add(*row);
 }
 
-}  // namespace
-
 Result<Draft> draft_change_acl(const DraftContext& context) {
     auto entry = entry_for(context);
     AclChange& change = *entry->mutable_change_acl() = context.request.change_acl();
@@ -263,6 +261,15 @@ void fill_acl_response(const AppliedWrite& written) {
             written, change.put_binding_rule(),
             [&](const auto& row) { *out.add_binding_rules() = row; });
     }
+}
+
+}  // namespace
+
+std::span<const Write> acl_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kChangeAcl, draft_change_acl, fill_acl_response},
+    };
+    return table;
 }
 
 }  // namespace drover::server

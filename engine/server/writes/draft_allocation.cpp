@@ -13,6 +13,7 @@
 #include "engine/schema/objects/allocation_ends.hpp"
 #include "engine/schema/objects/task_events.hpp"
 #include "engine/server/writes/draft.hpp"
+#include "engine/server/writes/writes.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/packed_allocation.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -252,6 +253,15 @@ Result<Draft> draft_update_allocations(const DraftContext& context) {
     for (auto& [key, evaluation] : evaluations) *body.add_evaluations() = std::move(evaluation);
     if (body.allocations().empty() && body.with_known_tasks().empty()) return Draft{nullptr};
     return Draft{sealed(std::move(entry))};
+}
+
+std::span<const Write> allocation_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kStopAllocation, draft_stop_allocation,
+              fill_stopped_allocation_response},
+        Write{schema::Request::kUpdateAllocations, draft_update_allocations},
+    };
+    return table;
 }
 
 }  // namespace drover::server

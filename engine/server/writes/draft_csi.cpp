@@ -46,4 +46,12 @@ void fill_csi_response(const AppliedWrite& written) {
         state::show_csi_operation(written.after, *operation, out);
 }
 
+std::span<const Write> csi_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kCsi, draft_csi_request, fill_csi_response},
+        Write{schema::Request::kReportCsi, draft_report_csi},
+    };
+    return table;
+}
+
 }  // namespace drover::server

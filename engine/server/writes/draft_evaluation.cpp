@@ -3,6 +3,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/server/writes/draft.hpp"
+#include "engine/server/writes/writes.hpp"
 
 namespace drover::server {
 namespace {
@@ -42,6 +43,19 @@ Result<Draft> draft_delete_evaluations(const DraftContext& context) {
     }
     if (ids.empty()) return Draft{nullptr};
     return Draft{sealed(std::move(entry))};
+}
+
+std::span<const Write> evaluation_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kUpdateDeployment, draft_update_deployment,
+              fill_deployment_response},
+        Write{schema::Request::kDeleteEvaluations, draft_delete_evaluations,
+              [](const AppliedWrite& written) {
+                  written.response.mutable_evaluations_deleted()->set_count(
+                      static_cast<std::uint64_t>(written.entry.reap().evaluation_ids_size()));
+              }},
+    };
+    return table;
 }
 
 }  // namespace drover::server

@@ -179,4 +179,17 @@ void fill_host_volume_response(const AppliedWrite& written) {
         *out.add_volumes() = *volume;
 }
 
+std::span<const Write> host_volume_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kCreateHostVolume, draft_put_host_volume, fill_host_volume_response},
+        Write{schema::Request::kRegisterHostVolume, draft_put_host_volume,
+              fill_host_volume_response},
+        Write{schema::Request::kDeleteHostVolume, draft_delete_host_volume,
+              fill_host_volume_response},
+        Write{schema::Request::kDeleteVolumeClaim, draft_delete_volume_claim},
+        Write{schema::Request::kReportHostVolumes, draft_report_host_volumes},
+    };
+    return table;
+}
+
 }  // namespace drover::server

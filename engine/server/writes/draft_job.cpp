@@ -10,6 +10,7 @@
 #include "engine/jobspec/multiregion.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/server/writes/draft.hpp"
+#include "engine/server/writes/writes.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/global_rows.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -336,6 +337,34 @@ Result<Draft> draft_evaluate_job(const DraftContext& context) {
     }
     *body.add_evaluations() = std::move(evaluation);
     return Draft{sealed(std::move(entry))};
+}
+
+std::span<const Write> job_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kRegisterJob, draft_register_job, fill_registered_job_response},
+        Write{schema::Request::kDeregisterJob, draft_deregister_job,
+              [](const AppliedWrite& written) {
+                  const auto& body = written.entry.deregister_job();
+                  fill_job_response(written, {body.namespace_(), body.job_id()});
+              }},
+        Write{schema::Request::kEvaluateJob, draft_evaluate_job,
+              [](const AppliedWrite& written) {
+                  fill_job_response(written, {namespace_of(written.request),
+                                              written.request.evaluate_job().job_id()});
+              }},
+        Write{schema::Request::kRevertJob, draft_revert_job, fill_registered_job_response},
+        Write{schema::Request::kSetJobStability, draft_set_job_stability,
+              [](const AppliedWrite& written) {
+                  const auto& body = written.entry.change_job_stability();
+                  fill_job_response(written, {body.namespace_(), body.job_id()});
+              }},
+        Write{schema::Request::kTagJobVersion, draft_tag_job_version, fill_tagged_version_response},
+        Write{schema::Request::kRestartJob, draft_restart_job},
+        Write{schema::Request::kDispatchJob, draft_dispatch_job, fill_dispatched_job_response},
+        Write{schema::Request::kForcePeriodicJob, draft_force_periodic_job,
+              fill_registered_job_response},
+    };
+    return table;
 }
 
 }  // namespace drover::server

@@ -10,6 +10,7 @@
 #include "engine/schema/namespace.pb.h"
 #include "engine/schema/node_pool.pb.h"
 #include "engine/server/writes/draft.hpp"
+#include "engine/server/writes/writes.hpp"
 #include "engine/state/rules/names.hpp"
 
 namespace drover::server {
@@ -158,6 +159,16 @@ Result<Draft> draft_delete_namespace(const DraftContext& context) {
     auto entry = entry_for(context);
     entry->mutable_change_namespace()->set_remove(context.request.delete_namespace());
     return Draft{sealed(std::move(entry))};
+}
+
+std::span<const Write> name_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kUpsertNodePool, draft_upsert_node_pool},
+        Write{schema::Request::kDeleteNodePool, draft_delete_node_pool},
+        Write{schema::Request::kUpsertNamespace, draft_upsert_namespace},
+        Write{schema::Request::kDeleteNamespace, draft_delete_namespace},
+    };
+    return table;
 }
 
 }  // namespace drover::server

@@ -12,6 +12,7 @@
 #include "engine/schema/objects/allocation_ends.hpp"
 #include "engine/schema/objects/disk_problem.hpp"
 #include "engine/server/writes/draft.hpp"
+#include "engine/server/writes/writes.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/names.hpp"
 
@@ -346,6 +347,43 @@ Result<Draft> draft_node_eligibility(const DraftContext& context) {
                          *body.mutable_evaluations());
     }
     return Draft{sealed(std::move(entry))};
+}
+
+std::span<const Write> node_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kRegisterNode, draft_register_node,
+              [](const AppliedWrite& written) {
+                  fill_node_response(written, written.entry.register_node().evaluations());
+              }},
+        Write{schema::Request::kUpdateNodeStatus, draft_node_status,
+              [](const AppliedWrite& written) {
+                  fill_node_response(written, written.entry.change_node_status().evaluations());
+              }},
+        Write{schema::Request::kUpdateNodeEligibility, draft_node_eligibility,
+              [](const AppliedWrite& written) {
+                  fill_node_response(written,
+                                     written.entry.change_node_eligibility().evaluations());
+              }},
+        Write{schema::Request::kUpdateNodeDrain, draft_node_drain,
+              [](const AppliedWrite& written) {
+                  fill_node_response(written, written.entry.change_node_drain().evaluations());
+              }},
+        Write{schema::Request::kPurgeNode, draft_purge_node,
+              [](const AppliedWrite& written) {
+                  fill_node_response(written, written.entry.purge_node().evaluations());
+              }},
+        Write{schema::Request::kFenceNode, draft_fence_node,
+              [](const AppliedWrite& written) {
+                  fill_node_response(written,
+                                     written.entry.fence_node().allocations().evaluations());
+                  fill_node_response(written, written.entry.transition_allocations().evaluations());
+              }},
+        Write{schema::Request::kEvaluateNode, draft_evaluate_node,
+              [](const AppliedWrite& written) {
+                  fill_node_response(written, written.entry.upsert_evaluations().evaluations());
+              }},
+    };
+    return table;
 }
 
 }  // namespace drover::server

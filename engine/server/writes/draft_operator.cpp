@@ -1,6 +1,7 @@
 // What operators decide for the whole cluster. See draft.hpp.
 #include "engine/control/watchers/garbage.hpp"
 #include "engine/server/writes/draft.hpp"
+#include "engine/server/writes/writes.hpp"
 #include "engine/state/rules/scheduler_configuration.hpp"
 
 namespace drover::server {
@@ -51,6 +52,35 @@ Result<void> check_registration_allowed(const state::StateView& view) {
     return fail(Errc::permission_denied,
                 "Job registration, dispatch, and scale are disabled by the scheduler "
                 "configuration");
+}
+
+std::span<const Write> cluster_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kCollectGarbage, draft_collect_garbage},
+        Write{schema::Request::kReconcileSummaries, draft_reconcile_summaries},
+        Write{schema::Request::kRegisterServer, draft_register_server},
+        Write{schema::Request::kTransferLeadership},
+        Write{schema::Request::kRemovePeer},
+        Write{schema::Request::kAutopilotHealth},
+        Write{schema::Request::kChangeAutopilot, draft_change_autopilot},
+        Write{schema::Request::kFinalizeUpgrade, draft_finalize_upgrade,
+              [](const AppliedWrite& written) {
+                  written.response.mutable_upgrade_finalized()->set_level(
+                      written.after.feature_level());
+              }},
+        Write{schema::Request::kRehearse, draft_rehearsal},
+        Write{schema::Request::kSetSchedulerConfiguration, draft_scheduler_configuration,
+              [](const AppliedWrite& written) {
+                  written.response.mutable_scheduler_configuration_set()->set_updated(true);
+              }},
+        Write{schema::Request::kStageRestoration, draft_stage_restoration},
+        Write{schema::Request::kRestoreSnapshot, draft_restore_snapshot,
+              [](const AppliedWrite& written) {
+                  written.response.mutable_snapshot_restored()->set_index(
+                      written.after.applied_index());
+              }},
+    };
+    return table;
 }
 
 }  // namespace drover::server

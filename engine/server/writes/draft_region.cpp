@@ -5,6 +5,7 @@
 #include "engine/control/watchers/rollback.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/writes/draft.hpp"
+#include "engine/server/writes/writes.hpp"
 #include "engine/state/rules/global_rows.hpp"
 
 namespace drover::server {
@@ -58,6 +59,15 @@ Result<Draft> draft_advance_deployment(const DraftContext& context) {
             control::deployment_evaluation(*deployment, *job, context.mint);
     }
     return Draft{sealed(std::move(entry))};
+}
+
+std::span<const Write> region_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kChangeRegion, draft_change_region},
+        Write{schema::Request::kSetAuthority, draft_set_authority},
+        Write{schema::Request::kAdvanceDeployment, draft_advance_deployment},
+    };
+    return table;
 }
 
 }  // namespace drover::server

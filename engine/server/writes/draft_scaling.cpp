@@ -8,6 +8,7 @@
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/server/writes/draft.hpp"
+#include "engine/server/writes/writes.hpp"
 #include "engine/state/features.hpp"
 
 namespace drover::server {
@@ -137,6 +138,17 @@ Result<Draft> draft_scale_job(const DraftContext& context) {
         }
     }
     return Draft{sealed(std::move(entry))};
+}
+
+std::span<const Write> scaling_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kScaleJob, draft_scale_job,
+              [](const AppliedWrite& written) {
+                  fill_job_response(written, {namespace_of(written.request),
+                                              written.request.scale_job().job_id()});
+              }},
+    };
+    return table;
 }
 
 }  // namespace drover::server

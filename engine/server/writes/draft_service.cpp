@@ -7,6 +7,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/schema/objects/services.hpp"
 #include "engine/server/writes/draft.hpp"
+#include "engine/server/writes/writes.hpp"
 
 namespace drover::server {
 namespace {
@@ -82,6 +83,13 @@ Result<Draft> draft_remove_service(const DraftContext& context) {
     body = context.request.remove_service();
     body.set_namespace_(namespace_of(context.request));
     return Draft{sealed(std::move(entry))};
+}
+
+std::span<const Write> service_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kRemoveService, draft_remove_service},
+    };
+    return table;
 }
 
 }  // namespace drover::server

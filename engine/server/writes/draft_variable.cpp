@@ -163,4 +163,12 @@ void fill_root_key_response(const AppliedWrite& written) {
         (*out.add_keys() = *row).clear_material();
 }
 
+std::span<const Write> variable_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kChangeVariable, draft_change_variable, fill_variable_response},
+        Write{schema::Request::kChangeRootKey, draft_change_root_key, fill_root_key_response},
+    };
+    return table;
+}
+
 }  // namespace drover::server

@@ -1,7 +1,9 @@
-// The table of write requests: how each becomes a log entry, and how its response is built. To add
-// a write, add a line to the table in writes.cpp and declare its ACL rights. A write without
-// declared rights needs a management token.
+// Describes a write request: how it becomes a log entry, and how its response is built. Each
+// subject has a table of its writes at the end of its draft_*.cpp.
 #pragma once
+
+#include <array>
+#include <span>
 
 #include "engine/server/writes/draft.hpp"
 
@@ -24,6 +26,14 @@ struct Write {
     void (*fill_response)(const AppliedWrite& written) = nullptr;
 };
 
+#define DROVER_DECLARE(subject) [[nodiscard]] std::span<const Write> subject##_writes();
+DROVER_SUBJECTS(DROVER_DECLARE)
+#undef DROVER_DECLARE
+
+#define DROVER_NAME(subject) subject##_writes,
+inline constexpr std::array writes_by_subject{DROVER_SUBJECTS(DROVER_NAME)};
+#undef DROVER_NAME
+
 // Returns null for a read-only request.
 [[nodiscard]] const Write* find_write(const schema::Request& request);
 
@@ -37,7 +47,6 @@ void fill_stopped_allocation_response(const AppliedWrite& written);
 void fill_deployment_response(const AppliedWrite& written);
 void fill_csi_response(const AppliedWrite& written);          // draft_csi.cpp
 void fill_host_volume_response(const AppliedWrite& written);  // draft_host_volume.cpp
-void fill_acl_response(const AppliedWrite& written);          // draft_acl.cpp
 void fill_variable_response(const AppliedWrite& written);  // draft_variable.cpp, like the next two
 void fill_root_key_response(const AppliedWrite& written);
 // Builds the response to a check-and-set or lock conflict, with as much of the stored variable as

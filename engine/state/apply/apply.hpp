@@ -4,10 +4,12 @@
 // touches many times (summaries, deployments) and job statuses are worked out once, at its end.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -164,43 +166,37 @@ void forget_restoration(Context& context);
 // The servers that registered without this level, for a sentence; empty where all support it.
 [[nodiscard]] std::string servers_without(const Tables& tables, std::uint32_t level);
 
-// ---- one per entry type
+// ---- one per entry type; declared here only if another file uses it
 
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::JobRegistration& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::JobDeregistration& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::JobStabilityChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::JobVersionTagging& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::ScalingNote& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::SummaryReconciliation& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::NodeRegistration& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::NodeStatusChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::NodeEligibilityChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::NodeDrainChange& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::AllocationTransition& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::JobRestart& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::PlanResult& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::DeploymentChange& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::NodeFence& body);
 [[nodiscard]] Result<void> apply_body(Context& context,
                                       const schema::SchedulerConfigurationChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::NodePoolChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::NamespaceChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::EvaluationUpsert& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::PlanResult& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::AllocationClientUpdate& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::AllocationTransition& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::DeploymentChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::Reaping& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::ServerRegistration& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::DepartureNote& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::FeatureLevelChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::Rehearsal& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::RestorationPiece& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::AclChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::VariableChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::RootKeyChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::ServiceRemoval& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::NodePurge& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::NodeFence& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::JobRestart& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::RegionChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::HostVolumeChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::CsiChange& body);
-[[nodiscard]] Result<void> apply_body(Context& context, const schema::AutopilotChange& body);
+
+struct Applier {
+    schema::Entry::BodyCase type;
+    Result<void> (*apply)(Context& context, const schema::Entry& entry);
+};
+
+// Passes the entry's field `Body` to the overload of apply_body() for its message.
+template <auto Body>
+constexpr Applier applier(schema::Entry::BodyCase type) {
+    return {type, [](Context& context, const schema::Entry& entry) -> Result<void> {
+                return apply_body(context, (entry.*Body)());
+            }};
+}
+
+#define DROVER_DECLARE(subject) [[nodiscard]] std::span<const Applier> subject##_appliers();
+DROVER_SUBJECTS(DROVER_DECLARE)
+#undef DROVER_DECLARE
+
+#define DROVER_NAME(subject) subject##_appliers,
+inline constexpr std::array appliers_by_subject{DROVER_SUBJECTS(DROVER_NAME)};
+#undef DROVER_NAME
 
 }  // namespace drover::state

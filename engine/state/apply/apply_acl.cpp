@@ -191,4 +191,11 @@ Result<void> apply_body(Context& context, const schema::AclChange& body) {
     return fail(Errc::invalid_argument, "the change of access control names nothing to change");
 }
 
+std::span<const Applier> acl_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::change_acl>(schema::Entry::kChangeAcl),
+    };
+    return table;
+}
+
 }  // namespace drover::state

@@ -268,4 +268,14 @@ Result<void> apply_body(Context& context, const schema::AllocationTransition& bo
     return {};
 }
 
+std::span<const Applier> allocation_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::apply_plan>(schema::Entry::kApplyPlan),
+        applier<&schema::Entry::update_allocations>(schema::Entry::kUpdateAllocations),
+        applier<&schema::Entry::transition_allocations>(schema::Entry::kTransitionAllocations),
+        applier<&schema::Entry::reconcile_summaries>(schema::Entry::kReconcileSummaries),
+    };
+    return table;
+}
+
 }  // namespace drover::state

@@ -89,4 +89,11 @@ Result<void> apply_body(Context& context, const schema::CsiChange& body) {
     return {};
 }
 
+std::span<const Applier> csi_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::change_csi>(schema::Entry::kChangeCsi),
+    };
+    return table;
+}
+
 }  // namespace drover::state

@@ -103,4 +103,13 @@ Result<void> apply_body(Context& context, const schema::Reaping& body) {
     return {};
 }
 
+std::span<const Applier> evaluation_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::upsert_evaluations>(schema::Entry::kUpsertEvaluations),
+        applier<&schema::Entry::reap>(schema::Entry::kReap),
+        applier<&schema::Entry::change_deployment>(schema::Entry::kChangeDeployment),
+    };
+    return table;
+}
+
 }  // namespace drover::state

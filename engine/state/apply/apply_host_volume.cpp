@@ -240,4 +240,11 @@ void erase_claims(Context& context, const JobKey& job) {
     for (const Uuid& id : ids) context.write.erase<VolumeClaims>(id);
 }
 
+std::span<const Applier> host_volume_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::change_host_volume>(schema::Entry::kChangeHostVolume),
+    };
+    return table;
+}
+
 }  // namespace drover::state

@@ -336,4 +336,15 @@ Result<void> apply_body(Context& context, const schema::JobVersionTagging& body)
     return {};
 }
 
+std::span<const Applier> job_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::register_job>(schema::Entry::kRegisterJob),
+        applier<&schema::Entry::deregister_job>(schema::Entry::kDeregisterJob),
+        applier<&schema::Entry::change_job_stability>(schema::Entry::kChangeJobStability),
+        applier<&schema::Entry::tag_job_version>(schema::Entry::kTagJobVersion),
+        applier<&schema::Entry::restart_job>(schema::Entry::kRestartJob),
+    };
+    return table;
+}
+
 }  // namespace drover::state

@@ -128,4 +128,12 @@ Result<void> apply_body(Context& context, const schema::NamespaceChange& body) {
     return {};
 }
 
+std::span<const Applier> name_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::change_node_pool>(schema::Entry::kChangeNodePool),
+        applier<&schema::Entry::change_namespace>(schema::Entry::kChangeNamespace),
+    };
+    return table;
+}
+
 }  // namespace drover::state

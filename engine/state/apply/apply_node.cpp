@@ -320,4 +320,30 @@ Result<void> apply_body(Context& context, const schema::Rehearsal&) {
     return {};
 }
 
+std::span<const Applier> node_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::register_node>(schema::Entry::kRegisterNode),
+        applier<&schema::Entry::change_node_status>(schema::Entry::kChangeNodeStatus),
+        applier<&schema::Entry::change_node_eligibility>(schema::Entry::kChangeNodeEligibility),
+        applier<&schema::Entry::change_node_drain>(schema::Entry::kChangeNodeDrain),
+        applier<&schema::Entry::purge_node>(schema::Entry::kPurgeNode),
+        applier<&schema::Entry::fence_node>(schema::Entry::kFenceNode),
+    };
+    return table;
+}
+
+std::span<const Applier> cluster_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::register_server>(schema::Entry::kRegisterServer),
+        applier<&schema::Entry::note_departure>(schema::Entry::kNoteDeparture),
+        applier<&schema::Entry::change_autopilot>(schema::Entry::kChangeAutopilot),
+        applier<&schema::Entry::change_feature_level>(schema::Entry::kChangeFeatureLevel),
+        applier<&schema::Entry::rehearse>(schema::Entry::kRehearse),
+        applier<&schema::Entry::change_scheduler_configuration>(
+            schema::Entry::kChangeSchedulerConfiguration),
+        applier<&schema::Entry::stage_restoration>(schema::Entry::kStageRestoration),
+    };
+    return table;
+}
+
 }  // namespace drover::state

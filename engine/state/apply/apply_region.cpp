@@ -59,4 +59,11 @@ Result<void> apply_body(Context& context, const schema::RegionChange& body) {
     return {};
 }
 
+std::span<const Applier> region_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::change_region>(schema::Entry::kChangeRegion),
+    };
+    return table;
+}
+
 }  // namespace drover::state

@@ -61,4 +61,11 @@ Result<void> apply_body(Context& context, const schema::ScalingNote& body) {
     return {};
 }
 
+std::span<const Applier> scaling_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::note_scaling>(schema::Entry::kNoteScaling),
+    };
+    return table;
+}
+
 }  // namespace drover::state

@@ -113,4 +113,11 @@ Result<void> apply_body(Context& context, const schema::ServiceRemoval& body) {
     return {};
 }
 
+std::span<const Applier> service_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::remove_service>(schema::Entry::kRemoveService),
+    };
+    return table;
+}
+
 }  // namespace drover::state

@@ -100,4 +100,12 @@ Result<void> apply_body(Context& context, const schema::VariableChange& body) {
     }
 }
 
+std::span<const Applier> variable_appliers() {
+    static constexpr std::array table{
+        applier<&schema::Entry::change_variable>(schema::Entry::kChangeVariable),
+        applier<&schema::Entry::change_root_key>(schema::Entry::kChangeRootKey),
+    };
+    return table;
+}
+
 }  // namespace drover::state

@@ -13,91 +13,14 @@ namespace drover::state {
 
 namespace {
 
-Result<void> dispatch_later_levels(Context& context, const schema::Entry& entry) {
-    using Body = schema::Entry;
-    switch (entry.body_case()) {
-        case Body::kNoteDeparture:
-            return apply_body(context, entry.note_departure());
-        case Body::kStageRestoration:
-            return apply_body(context, entry.stage_restoration());
-        case Body::kChangeAcl:
-            return apply_body(context, entry.change_acl());
-        case Body::kChangeVariable:
-            return apply_body(context, entry.change_variable());
-        case Body::kChangeRootKey:
-            return apply_body(context, entry.change_root_key());
-        case Body::kRemoveService:
-            return apply_body(context, entry.remove_service());
-        case Body::kPurgeNode:
-            return apply_body(context, entry.purge_node());
-        case Body::kChangeAutopilot:
-            return apply_body(context, entry.change_autopilot());
-        case Body::kRestartJob:
-            return apply_body(context, entry.restart_job());
-        case Body::kChangeHostVolume:
-            return apply_body(context, entry.change_host_volume());
-        case Body::kChangeCsi:
-            return apply_body(context, entry.change_csi());
-        case Body::kFenceNode:
-            return apply_body(context, entry.fence_node());
-        case Body::kChangeRegion:
-            return apply_body(context, entry.change_region());
-        default:
-            return fail(Errc::internal, "an entry that no applier takes reached them");
-    }
-}
-
 Result<void> dispatch(Context& context, const schema::Entry& entry) {
     if (auto may = check_authority(context.tables(), entry); !may) return may;
-    using Body = schema::Entry;
-    switch (entry.body_case()) {
-        case Body::kRegisterJob:
-            return apply_body(context, entry.register_job());
-        case Body::kDeregisterJob:
-            return apply_body(context, entry.deregister_job());
-        case Body::kRegisterNode:
-            return apply_body(context, entry.register_node());
-        case Body::kChangeNodeStatus:
-            return apply_body(context, entry.change_node_status());
-        case Body::kChangeNodeEligibility:
-            return apply_body(context, entry.change_node_eligibility());
-        case Body::kUpsertEvaluations:
-            return apply_body(context, entry.upsert_evaluations());
-        case Body::kApplyPlan:
-            return apply_body(context, entry.apply_plan());
-        case Body::kUpdateAllocations:
-            return apply_body(context, entry.update_allocations());
-        case Body::kTransitionAllocations:
-            return apply_body(context, entry.transition_allocations());
-        case Body::kChangeDeployment:
-            return apply_body(context, entry.change_deployment());
-        case Body::kReap:
-            return apply_body(context, entry.reap());
-        case Body::kRegisterServer:
-            return apply_body(context, entry.register_server());
-        case Body::kChangeFeatureLevel:
-            return apply_body(context, entry.change_feature_level());
-        case Body::kChangeJobStability:
-            return apply_body(context, entry.change_job_stability());
-        case Body::kChangeNodeDrain:
-            return apply_body(context, entry.change_node_drain());
-        case Body::kChangeSchedulerConfiguration:
-            return apply_body(context, entry.change_scheduler_configuration());
-        case Body::kReconcileSummaries:
-            return apply_body(context, entry.reconcile_summaries());
-        case Body::kTagJobVersion:
-            return apply_body(context, entry.tag_job_version());
-        case Body::kChangeNodePool:
-            return apply_body(context, entry.change_node_pool());
-        case Body::kChangeNamespace:
-            return apply_body(context, entry.change_namespace());
-        case Body::kRehearse:
-            return apply_body(context, entry.rehearse());
-        case Body::kNoteScaling:
-            return apply_body(context, entry.note_scaling());
-        default:
-            return dispatch_later_levels(context, entry);
+    for (const auto appliers : appliers_by_subject) {
+        for (const Applier& one : appliers()) {
+            if (one.type == entry.body_case()) return one.apply(context, entry);
+        }
     }
+    return fail(Errc::internal, "an entry that no applier takes reached them");
 }
 
 // The level that a server must support to apply the entry. What is behind a level must not be

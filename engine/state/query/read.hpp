@@ -3,6 +3,7 @@
 // them.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -64,23 +65,20 @@ struct Read {
 
 // ---- the reads, by subject
 
-std::span<const Read> job_reads();
-std::span<const Read> allocation_reads();
-std::span<const Read> evaluation_reads();  // and deployments
-std::span<const Read> node_reads();
-std::span<const Read> name_reads();  // node pools and namespaces
-std::span<const Read> scaling_reads();
-std::span<const Read> cluster_reads();
-std::span<const Read> acl_reads();
-std::span<const Read> variable_reads();  // and root keys
-std::span<const Read> service_reads();
-std::span<const Read> event_reads();
-std::span<const Read> search_reads();
-std::span<const Read> status_reads();  // job statuses, for overviews
-std::span<const Read> view_reads();
-[[nodiscard]] std::span<const Read> region_reads();
-[[nodiscard]] std::span<const Read> host_volume_reads();
-[[nodiscard]] std::span<const Read> csi_reads();
+// These read across subjects.
+[[nodiscard]] std::span<const Read> event_reads();
+[[nodiscard]] std::span<const Read> search_reads();
+[[nodiscard]] std::span<const Read> status_reads();
+[[nodiscard]] std::span<const Read> view_reads();
+
+#define DROVER_DECLARE(subject) [[nodiscard]] std::span<const Read> subject##_reads();
+DROVER_SUBJECTS(DROVER_DECLARE)
+#undef DROVER_DECLARE
+
+#define DROVER_NAME(subject) subject##_reads,
+inline constexpr std::array reads_by_subject{DROVER_SUBJECTS(DROVER_NAME) event_reads, search_reads,
+                                             status_reads, view_reads};
+#undef DROVER_NAME
 
 // ---- shared helpers
 

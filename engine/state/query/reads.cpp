@@ -17,12 +17,8 @@ namespace {
 const Read* find_read(const Query& query) {
     static const auto all = [] {
         std::map<Query::KindCase, const Read*> by_kind;
-        for (const auto reads :
-             {job_reads(), allocation_reads(), evaluation_reads(), node_reads(), name_reads(),
-              scaling_reads(), cluster_reads(), acl_reads(), variable_reads(), service_reads(),
-              event_reads(), search_reads(), status_reads(), view_reads(), region_reads(),
-              host_volume_reads(), csi_reads()}) {
-            for (const Read& read : reads) by_kind.emplace(read.kind, &read);
+        for (const auto reads : reads_by_subject) {
+            for (const Read& read : reads()) by_kind.emplace(read.kind, &read);
         }
         return by_kind;
     }();
