@@ -122,6 +122,9 @@ template <Table Number, class Message, class FoundBy>
 struct Kind : FoundBy {
     static constexpr Table table = Number;
     static constexpr std::uint32_t since = oldest_level;  // the level that introduced the table
+    // The capability that lets a caller see a row in the row's namespace. If it is empty, the rule
+    // is an overload of AclFilter::allows().
+    static constexpr std::string_view visible_with{};
     using Row = Message;
     using Pointer = std::shared_ptr<const Message>;
     using Stored = HashedRow<Message>;
@@ -160,6 +163,7 @@ struct JobSummaries : Kind<Table::job_summaries, schema::JobSummary, ByJob> {
 
 struct Evaluations : Kind<Table::evaluations, schema::Evaluation, ById> {
     static constexpr std::string_view name = "evaluations";
+    static constexpr std::string_view visible_with = "read-job";
     static constexpr KindTraits traits{EventTopic{"Evaluation"}, SearchedAs{"evals"},
                                        Import::rewritten};
 };
@@ -193,6 +197,7 @@ struct AllocationJobs {
 
 struct Deployments : Kind<Table::deployments, schema::Deployment, ById> {
     static constexpr std::string_view name = "deployments";
+    static constexpr std::string_view visible_with = "read-job";
     static constexpr KindTraits traits{EventTopic{"Deployment"}, SearchedAs{"deployment"},
                                        Import::copied};
 };
@@ -372,6 +377,7 @@ struct OwnRegion : Kind<Table::region, schema::Region, OnlyRow> {
 struct HostVolumes : Kind<Table::host_volumes, schema::HostVolume, ById> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "host_volumes";
+    static constexpr std::string_view visible_with = "host-volume-read";
     static constexpr KindTraits traits{
         EventTopic{"HostVolume", "HostVolumeRegistered", "HostVolumeDeleted"},
         SearchedAs{"host_volumes"}, Import::copied};
@@ -380,6 +386,7 @@ struct HostVolumes : Kind<Table::host_volumes, schema::HostVolume, ById> {
 struct VolumeClaims : Kind<Table::volume_claims, schema::HostVolumeClaim, ById> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "volume_claims";
+    static constexpr std::string_view visible_with = "host-volume-read";
     static constexpr KindTraits traits{no_events, no_search, Import::copied};
 };
 
@@ -393,6 +400,7 @@ struct ByVolumeAndNode : ByJob {
 struct CsiAttachments : Kind<Table::csi_attachments, schema::CsiAttachment, ByVolumeAndNode> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_attachments";
+    static constexpr std::string_view visible_with = "csi-read-volume";
     static constexpr KindTraits traits{EventTopic{"CSIVolume", "CSIVolumeClaim", "CSIVolumeClaim"},
                                        no_search, Import::copied};
 };

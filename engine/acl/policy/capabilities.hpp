@@ -8,55 +8,9 @@
 namespace drover::acl {
 
 enum class NamespaceCapability : std::uint8_t {
-    deny,
-    // Jobs and their allocations.
-    list_jobs,
-    parse_job,
-    read_job,
-    submit_job,
-    dispatch_job,
-    read_logs,
-    read_fs,
-    alloc_exec,
-    alloc_node_exec,  // exec in tasks that share the node's file system
-    alloc_lifecycle,
-    // Fine-grained parts of submit_job. Each can be granted separately.
-    register_job,
-    revert_job,
-    deregister_job,
-    purge_job,
-    evaluate_job,
-    plan_job,
-    tag_job_version,
-    stable_job,
-    force_periodic_job,
-    fail_deployment,
-    pause_deployment,
-    promote_deployment,
-    unblock_deployment,
-    cancel_deployment,
-    set_alloc_health_deployment,
-    gc_allocation,
-    pause_allocation,
-    delete_service_registration,
-    // Scaling.
-    list_scaling_policies,
-    read_scaling_policy,
-    read_job_scaling,
-    scale_job,
-    submit_recommendation,
-    // Volumes.
-    csi_register_plugin,
-    csi_write_volume,
-    csi_read_volume,
-    csi_list_volume,
-    csi_mount_volume,
-    host_volume_create,
-    host_volume_register,
-    host_volume_read,
-    host_volume_write,
-    host_volume_delete,
-    sentinel_override,
+#define CAPABILITY(name, word) name,
+#include "engine/acl/policy/namespace_capabilities.def"
+#undef CAPABILITY
 };
 
 enum class VariableCapability : std::uint8_t { deny, list, read, write, destroy };

@@ -9,54 +9,6 @@ namespace spaces {
 using enum NamespaceCapability;
 using Set = Capabilities<NamespaceCapability>;
 
-constexpr Word<NamespaceCapability> capabilities[]{
-    {"deny", deny},
-    {"list-jobs", list_jobs},
-    {"parse-job", parse_job},
-    {"read-job", read_job},
-    {"submit-job", submit_job},
-    {"dispatch-job", dispatch_job},
-    {"read-logs", read_logs},
-    {"read-fs", read_fs},
-    {"alloc-exec", alloc_exec},
-    {"alloc-node-exec", alloc_node_exec},
-    {"alloc-lifecycle", alloc_lifecycle},
-    {"register-job", register_job},
-    {"revert-job", revert_job},
-    {"deregister-job", deregister_job},
-    {"purge-job", purge_job},
-    {"evaluate-job", evaluate_job},
-    {"plan-job", plan_job},
-    {"tag-job-version", tag_job_version},
-    {"stable-job", stable_job},
-    {"force-periodic-job", force_periodic_job},
-    {"fail-deployment", fail_deployment},
-    {"pause-deployment", pause_deployment},
-    {"promote-deployment", promote_deployment},
-    {"unblock-deployment", unblock_deployment},
-    {"cancel-deployment", cancel_deployment},
-    {"set-alloc-health-deployment", set_alloc_health_deployment},
-    {"gc-allocation", gc_allocation},
-    {"pause-allocation", pause_allocation},
-    {"delete-service-registration", delete_service_registration},
-    {"list-scaling-policies", list_scaling_policies},
-    {"read-scaling-policy", read_scaling_policy},
-    {"read-job-scaling", read_job_scaling},
-    {"scale-job", scale_job},
-    {"submit-recommendation", submit_recommendation},
-    {"csi-register-plugin", csi_register_plugin},
-    {"csi-write-volume", csi_write_volume},
-    {"csi-read-volume", csi_read_volume},
-    {"csi-list-volume", csi_list_volume},
-    {"csi-mount-volume", csi_mount_volume},
-    {"host-volume-create", host_volume_create},
-    {"host-volume-register", host_volume_register},
-    {"host-volume-read", host_volume_read},
-    {"host-volume-write", host_volume_write},
-    {"host-volume-delete", host_volume_delete},
-    {"sentinel-override", sentinel_override},
-};
-
 constexpr Set read{list_jobs,        parse_job,        read_job,
                    csi_list_volume,  csi_read_volume,  list_scaling_policies,
                    read_job_scaling, host_volume_read, read_scaling_policy};
@@ -107,7 +59,7 @@ constexpr Vocabulary<NamespaceCapability>::Implication implications[]{
     {{host_volume_create}, {host_volume_read}},
 };
 
-constexpr Vocabulary<NamespaceCapability> all{capabilities, policies, implications};
+constexpr Vocabulary<NamespaceCapability> all{namespace_capabilities, policies, implications};
 
 }  // namespace spaces
 

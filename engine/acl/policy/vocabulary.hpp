@@ -15,6 +15,20 @@ struct Word {
     Meaning meaning;
 };
 
+inline constexpr Word<NamespaceCapability> namespace_capabilities[]{
+#define CAPABILITY(name, word) {word, NamespaceCapability::name},
+#include "engine/acl/policy/namespace_capabilities.def"
+#undef CAPABILITY
+};
+static_assert(std::size(namespace_capabilities) <= 64, "Capabilities has one bit for each");
+
+// An unknown word does not compile, because the search runs past the array's end.
+[[nodiscard]] consteval NamespaceCapability namespace_capability(std::string_view text) {
+    const auto* word = namespace_capabilities;
+    while (word->text != text) ++word;
+    return word->meaning;
+}
+
 template <class Capability>
 struct Vocabulary {
     std::span<const Word<Capability>> capabilities;

@@ -23,14 +23,6 @@ bool AclFilter::allows(const AllocationRow& row) const {
     return limited_->permissions->allows(row.body.namespace_(), Capability::read_job);
 }
 
-bool AclFilter::allows(const schema::Evaluation& row) const {
-    return limited_->permissions->allows(row.namespace_(), Capability::read_job);
-}
-
-bool AclFilter::allows(const schema::Deployment& row) const {
-    return limited_->permissions->allows(row.namespace_(), Capability::read_job);
-}
-
 bool AclFilter::allows(const schema::Node&) const {
     return limited_->permissions->may_read(acl::Scope::node);
 }
@@ -48,21 +40,9 @@ bool AclFilter::allows(const schema::ScalingPolicy& row) const {
                                          Capability::list_scaling_policies);
 }
 
-bool AclFilter::allows(const schema::HostVolume& row) const {
-    return limited_->permissions->allows(row.namespace_(), Capability::host_volume_read);
-}
-
-bool AclFilter::allows(const schema::HostVolumeClaim& row) const {
-    return limited_->permissions->allows(row.namespace_(), Capability::host_volume_read);
-}
-
 // A list has no more than stubs. The readers of whole volumes also check csi-read-volume.
 bool AclFilter::allows(const schema::CsiVolume& row) const {
     return limited_->permissions->allows(row.namespace_(), Capability::csi_list_volume);
-}
-
-bool AclFilter::allows(const schema::CsiAttachment& row) const {
-    return may_read_csi_volumes(row.namespace_());
 }
 
 bool AclFilter::allows(const schema::CsiPlugin&) const {

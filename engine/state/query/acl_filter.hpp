@@ -4,12 +4,26 @@
 #pragma once
 
 #include "engine/acl/policy/caller.hpp"
+#include "engine/acl/policy/vocabulary.hpp"
 #include "engine/schema/request.pb.h"
+#include "engine/state/kinds.hpp"
 #include "engine/state/types.hpp"
 
 namespace drover::state {
 
-// Listing a row type that has no allows() overload is a compile error.
+template <class Row, class Kind>
+concept RowOfKind = std::is_same_v<Row, typename Kind::Row>;
+
+template <class Row>
+[[nodiscard]] constexpr std::string_view capability_to_see() {
+    std::string_view word;
+    for_each_kind([&]<class Kind>(Kind) {
+        if constexpr (RowOfKind<Row, Kind>) word = Kind::visible_with;
+    });
+    return word;
+}
+
+// Listing a row type that has neither `visible_with` nor an allows() overload is a compile error.
 class AclFilter {
 public:
     // A null `caller` may see everything.
@@ -34,21 +48,21 @@ public:
     }
 
 private:
+    template <class Row>
+    [[nodiscard]] bool allows(const Row& row) const {
+        constexpr auto capability = acl::namespace_capability(capability_to_see<Row>());
+        return limited_->permissions->allows(row.namespace_(), capability);
+    }
     [[nodiscard]] bool allows(const schema::Job& row) const;
     [[nodiscard]] bool allows(const AllocationRow& row) const;
-    [[nodiscard]] bool allows(const schema::Evaluation& row) const;
-    [[nodiscard]] bool allows(const schema::Deployment& row) const;
     [[nodiscard]] bool allows(const schema::Node& row) const;
     [[nodiscard]] bool allows(const schema::NodePool& row) const;
     [[nodiscard]] bool allows(const schema::Namespace& row) const;
     [[nodiscard]] bool allows(const schema::ScalingPolicy& row) const;
     [[nodiscard]] bool allows(const schema::Variable& row) const;
-    [[nodiscard]] bool allows(const schema::HostVolume& row) const;
     [[nodiscard]] bool allows(const schema::CsiVolume& row) const;
-    [[nodiscard]] bool allows(const schema::CsiAttachment& row) const;
     [[nodiscard]] bool allows(const schema::CsiPlugin& row) const;
     [[nodiscard]] bool allows(const schema::CsiNode& row) const;
-    [[nodiscard]] bool allows(const schema::HostVolumeClaim& row) const;
     [[nodiscard]] bool allows(const schema::ServiceRegistration& row) const;
     [[nodiscard]] bool allows(const schema::AclPolicy& row) const;
     [[nodiscard]] bool allows(const schema::AclRole& row) const;

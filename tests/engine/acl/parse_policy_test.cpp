@@ -110,7 +110,8 @@ void expect_all_words(const std::string& before, const std::string& after, std::
 }
 
 TEST(ParsePolicy, every_capability_has_its_word) {
-    expect_all_words<NamespaceCapability>("namespace \"a\" { ", " }", 45);
+    expect_all_words<NamespaceCapability>("namespace \"a\" { ", " }",
+                                          std::size(namespace_capabilities));
     expect_all_words<VariableCapability>("namespace \"a\" { variables { path \"a\" { ", " } } }",
                                          5);
     expect_all_words<NodePoolCapability>("node_pool \"a\" { ", " }", 4);
