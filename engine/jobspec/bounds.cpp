@@ -90,6 +90,7 @@ private:
     }
 
     Bound bound_of(const FieldDescriptor& field) {
+        if (const auto declared = declared_bound(field)) return *declared;
         if (auto own = take(short_name(*field.containing_type()) + "." + field.name())) return *own;
         if (field.options().GetExtension(schema::uuid)) return uuid_bound;
         return take("*." + field.name()).value_or(Bound{});

@@ -1,9 +1,10 @@
 // The limit of every number, string and list in a job or request, or the reason why it needs no
 // limit. tests/engine/limits fails if a schema field has no row. Booleans and enums need no row,
-// and UUID fields are limited to 64 bytes.
+// nor do fields with the option `(limit_kib)`. UUID fields are limited to 64 bytes.
 #include "engine/jobspec/bounds_table.hpp"
 
 #include "engine/jobspec/bounds.hpp"
+#include "engine/schema/declarations.pb.h"
 
 namespace drover::jobspec {
 namespace {
@@ -244,7 +245,6 @@ constexpr BoundRow rows[]{
     {"UpdateDeploymentRequest", "groups", {.bytes = 64 * kib, .items = 10'000}},
     {"UpdateDeploymentRequest", "healthy_allocation_ids unhealthy_allocation_ids",
      {.bytes = 64, .items = 100'000}},
-    {"Request", "remove_service", stored_as_is(256 * kib)},
 
     // ---- requests of nodes and about them
     {"Request", "update_allocations",
@@ -278,8 +278,6 @@ constexpr BoundRow rows[]{
     {"NodeReservedNetworkResources", "reserved_host_ports", {.bytes = mib}},
 
     // ---- namespaces, node pools, access and secrets
-    {"Request", "upsert_node_pool upsert_namespace", stored_as_is(mib)},
-    {"Request", "delete_node_pool delete_namespace", a_line},
     {"AclChange", "bootstrap put_role put_token put_one_time_token exchange_one_time_token",
      stored_as_is(mib)},
     {"AclChange", "put_binding_rule", stored_as_is(256 * kib)},
@@ -288,7 +286,6 @@ constexpr BoundRow rows[]{
     {"AclChange", "remove_expired", {.reason = "only the leader makes it, in batches"}},
     {"AclPolicy", "name description rules", checked_by_draft},
     {"AclPolicy", "job_acl", stored_as_is(64 * kib)},
-    {"Request", "change_variable change_root_key", stored_as_is(mib)},
 
     // ---- the cluster
     {"ServerInfo", "name address serf_address http_address region datacenter release", a_name},
@@ -304,19 +301,15 @@ constexpr BoundRow rows[]{
      compared},
 
     // ---- volumes
-    {"Request", "create_host_volume register_host_volume", stored_as_is(16 * kib)},
     {"HostVolumeReports", "reports", many_blocks},
     {"HostVolumeReport", "host_path error", a_line},
     {"HostVolumeReport", "capacity_bytes", {.most = std::uint64_t{1} << 52}},
-    {"Request", "csi", stored_as_is(256 * kib)},
-    {"Request", "report_csi", stored_as_is(4 * mib)},
     {"Query", "list_csi_volumes csi_volume csi_plugin", compared},
     {"Node", "csi_controller_plugins csi_node_plugins", stored_as_is(kib)},
     {"Query", "list_host_volumes list_volume_claims", compared},
 
     // ---- regions
     {"Request", "change_region", {.reason = "only the leader makes it, in batches"}},
-    {"Request", "set_authority advance_deployment", stored_as_is(mib)},
     {"Query", "replication rollouts", compared},
 
     // ---- reads
@@ -353,5 +346,11 @@ constexpr BoundRow rows[]{
 }  // namespace
 
 std::span<const BoundRow> bounds_table() { return rows; }
+
+std::optional<Bound> declared_bound(const google::protobuf::FieldDescriptor& field) {
+    const std::uint64_t bytes = field.options().GetExtension(schema::limit_kib) * kib;
+    if (bytes == 0) return std::nullopt;
+    return field.message_type() != nullptr ? stored_as_is(bytes) : Bound{.bytes = bytes};
+}
 
 }  // namespace drover::jobspec

@@ -2,8 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
+
+namespace google::protobuf {
+class FieldDescriptor;
+}
 
 namespace drover::jobspec {
 
@@ -25,5 +30,7 @@ struct BoundRow {
 };
 
 [[nodiscard]] std::span<const BoundRow> bounds_table();
+// Returns the bound that the field's `(limit_kib)` option sets, if it has one.
+[[nodiscard]] std::optional<Bound> declared_bound(const google::protobuf::FieldDescriptor& field);
 
 }  // namespace drover::jobspec

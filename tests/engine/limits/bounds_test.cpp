@@ -26,6 +26,7 @@ TEST(Bounds, every_number_text_and_list_has_a_bound_or_a_reason) {
 }
 
 Bound stated_for(const FieldDescriptor& field) {
+    if (const auto declared = declared_bound(field)) return *declared;
     const std::string message =
         field.containing_type()->full_name().substr(std::string_view{"drover.schema."}.size());
     for (const std::string_view wanted : {std::string_view{message}, std::string_view{"*"}}) {
