@@ -2,9 +2,11 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <fstream>
 
 #include "agent/api/http/gate.hpp"
 #include "agent/api/route_names.hpp"
+#include "engine/base/strings.hpp"
 #include "tests/e2e/security/acl/walked_routes.hpp"
 
 namespace drover::agent::cluster {
@@ -186,6 +188,34 @@ std::vector<WalkedRoute> all_routes(const AclCluster& cluster) {
     return routes;
 }
 
+bool is_below(const WalkedRoute& route, const std::string& prefix) {
+    return (route.target.substr(0, route.target.find('?')) + "/").starts_with(prefix + "/");
+}
+
+bool covers(const std::vector<WalkedRoute>& routes, const std::string& prefix) {
+    return std::ranges::any_of(routes, [&](const auto& one) { return is_below(one, prefix); });
+}
+
+// The endpoints below `prefix` in surface.tsv, with an unknown ID for each parameter.
+std::vector<WalkedRoute> surface_routes(const std::string& prefix) {
+    std::ifstream surface{DROVER_SCHEMA_DIR "/../../tests/compatibility/surface.tsv"};
+    std::vector<WalkedRoute> routes;
+    for (std::string line; std::getline(surface, line);) {
+        if (!line.starts_with("endpoint\t")) continue;
+        const auto words = split(split(line, '\t').at(1), ' ');
+        auto segments = split(words.at(1), '/');
+        for (std::string_view& segment : segments) {
+            if (segment.starts_with(':')) segment = unknown_id;
+        }
+        for (const std::string& method : split<std::string>(words.front(), '/')) {
+            WalkedRoute route{method, joined(segments, "/")};
+            if (method == "PUT" || method == "POST") route.body = "{}";
+            if (is_below(route, prefix)) routes.push_back(std::move(route));
+        }
+    }
+    return routes;
+}
+
 std::vector<WalkedRoute> routes_to_walk(AclCluster& cluster) {
     std::vector<WalkedRoute> routes = all_routes(cluster);
     const std::string id = text(cluster.get("/v1/job/web/deployment"), {"ID"});
@@ -207,6 +237,11 @@ std::vector<WalkedRoute> routes_to_walk(AclCluster& cluster) {
     for (const std::string lock : {"acquire", "renew", "release"})
         routes.push_back(
             {"PUT", "/v1/var/some/path?lock-" + lock, R"({"Lock":{"ID":")" + unknown_id + "\"}}"});
+    // A route without rows above must refuse every caller.
+    for (const std::string& name : route_names()) {
+        if (!covers(routes, name))
+            std::ranges::copy(surface_routes(name), std::back_inserter(routes));
+    }
     return routes;
 }
 
@@ -240,11 +275,15 @@ void expect_guarded(const Machine& agent, const BadCaller& caller, const WalkedR
 
 TEST(Routes, the_table_covers_every_route) {
     const auto routes = routes_to_walk(AclCluster::shared());
-    for (const std::string& name : route_names()) {
-        EXPECT_TRUE(std::ranges::any_of(routes, [&](const WalkedRoute& route) {
-            return (route.target.substr(0, route.target.find('?')) + "/").starts_with(name + "/");
-        })) << name;
+    for (const std::string& name : route_names()) EXPECT_TRUE(covers(routes, name)) << name;
+}
+
+TEST(Routes, the_surface_list_supplies_each_method_of_a_route) {
+    std::vector<std::string> methods;
+    for (const WalkedRoute& route : surface_routes("/v1/node/pool")) {
+        if (route.target == "/v1/node/pool/" + unknown_id) methods.push_back(route.method);
     }
+    EXPECT_EQ(joined(methods, " "), "GET PUT POST DELETE");
 }
 
 TEST(Routes, an_empty_wrong_expired_revoked_or_foreign_token_is_refused_on_server_and_node) {
