@@ -91,7 +91,7 @@ SecretRequest request_of_arguments(const go_template::Arguments& arguments) {
         const std::size_t equals = pair.find('=');
         if (equals == std::string::npos)
             go_template::refuse("argument " + std::to_string(i + 1) + " must be KEY=VALUE");
-        request.data.set(std::string{trimmed(pair.substr(0, equals))},
+        request.data.set(trimmed(pair.substr(0, equals)),
                          std::string{trimmed(pair.substr(equals + 1))});
     }
     return request;

@@ -87,15 +87,6 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_stage_restoration(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_change_variable(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_change_root_key(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_put_host_volume(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_delete_host_volume(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_delete_volume_claim(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_report_host_volumes(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_csi_request(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_report_csi(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_change_region(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_set_authority(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_advance_deployment(const DraftContext& context);
 // Each checks what a request wrote and completes it for the log; draft_login.cpp.
 [[nodiscard]] Result<void> complete_auth_method(const DraftContext& context,
                                                 schema::AclAuthMethod& method);

@@ -8,6 +8,7 @@
 #include "engine/state/query/shown_csi.hpp"
 
 namespace drover::server {
+namespace {
 
 Result<Draft> draft_csi_request(const DraftContext& context) {
     auto entry = entry_for(context);
@@ -45,6 +46,8 @@ void fill_csi_response(const AppliedWrite& written) {
     if (const auto operation = written.after.find<state::CsiOperations>(id))
         state::show_csi_operation(written.after, *operation, out);
 }
+
+}  // namespace
 
 std::span<const Write> csi_writes() {
     static constexpr std::array table{

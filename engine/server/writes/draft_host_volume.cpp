@@ -85,8 +85,6 @@ void warn_of_csi_options(const schema::Job& job, std::vector<std::string>& warni
     warnings.insert(warnings.end(), found.begin(), found.end());
 }
 
-}  // namespace
-
 Result<Draft> draft_put_host_volume(const DraftContext& context) {
     const schema::Request& request = context.request;
     schema::HostVolume volume = request.has_register_host_volume() ? request.register_host_volume()
@@ -141,6 +139,17 @@ Result<Draft> draft_report_host_volumes(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
+void fill_host_volume_response(const AppliedWrite& written) {
+    const schema::HostVolumeChange& change = written.entry.change_host_volume();
+    const std::string& put_id = (change.has_create() ? change.create() : change.update()).id();
+    const Uuid id = state::to_uuid(change.has_remove() ? change.remove().volume_id() : put_id);
+    auto& out = *written.response.mutable_host_volumes();
+    if (const auto volume = written.after.find<state::HostVolumes>(id))
+        *out.add_volumes() = *volume;
+}
+
+}  // namespace
+
 void warn_of_volume_options(const state::StateView& view, const schema::Job& job,
                             std::vector<std::string>& warnings) {
     warn_of_csi_options(job, warnings);
@@ -168,15 +177,6 @@ void warn_of_volume_options(const state::StateView& view, const schema::Job& job
             drover::quoted(static_source) + " yet");
     if (!driver.empty())
         warnings.push_back("selinux_label has no effect with the driver " + drover::quoted(driver));
-}
-
-void fill_host_volume_response(const AppliedWrite& written) {
-    const schema::HostVolumeChange& change = written.entry.change_host_volume();
-    const std::string& put_id = (change.has_create() ? change.create() : change.update()).id();
-    const Uuid id = state::to_uuid(change.has_remove() ? change.remove().volume_id() : put_id);
-    auto& out = *written.response.mutable_host_volumes();
-    if (const auto volume = written.after.find<state::HostVolumes>(id))
-        *out.add_volumes() = *volume;
 }
 
 std::span<const Write> host_volume_writes() {

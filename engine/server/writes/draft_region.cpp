@@ -9,6 +9,7 @@
 #include "engine/state/rules/global_rows.hpp"
 
 namespace drover::server {
+namespace {
 
 Result<Draft> draft_change_region(const DraftContext& context) {
     auto entry = entry_for(context);
@@ -60,6 +61,8 @@ Result<Draft> draft_advance_deployment(const DraftContext& context) {
     }
     return Draft{sealed(std::move(entry))};
 }
+
+}  // namespace
 
 std::span<const Write> region_writes() {
     static constexpr std::array table{

@@ -45,8 +45,6 @@ void fill_dispatched_job_response(const AppliedWrite& written);
 void fill_tagged_version_response(const AppliedWrite& written);
 void fill_stopped_allocation_response(const AppliedWrite& written);
 void fill_deployment_response(const AppliedWrite& written);
-void fill_csi_response(const AppliedWrite& written);          // draft_csi.cpp
-void fill_host_volume_response(const AppliedWrite& written);  // draft_host_volume.cpp
 void fill_variable_response(const AppliedWrite& written);  // draft_variable.cpp, like the next two
 void fill_root_key_response(const AppliedWrite& written);
 // Builds the response to a check-and-set or lock conflict, with as much of the stored variable as
