@@ -11,6 +11,7 @@
 #include "agent/client/network/firewall.hpp"
 #include "agent/client/network/netns.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::network {
 namespace {
@@ -127,13 +128,7 @@ struct Networks::Record {
 };
 
 Folders folders_in(const std::string& path) {
-    Folders folders;
-    for (std::size_t at = 0; at <= path.size();) {
-        const std::size_t end = std::min(path.find(':', at), path.size());
-        if (end > at) folders.push_back(path.substr(at, end - at));
-        at = end + 1;
-    }
-    return folders;
+    return split<std::string>(path, ':', EmptyParts::skip);
 }
 
 Networks::Networks(NetworkOptions options, std::string folder, std::string spaces)
