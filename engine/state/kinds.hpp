@@ -1,6 +1,6 @@
 // Describes every kind of stored object: its table's number and name, the feature level that
-// introduced it, its row type and its key. Tables, changes, digests, snapshots, restores and the
-// offline tools all iterate over these descriptions, so a new kind is added only here.
+// introduced it, its row type, its key and its traits. Tables, changes, digests, snapshots,
+// restores, events, search, import and the offline tools all iterate over these descriptions.
 #pragma once
 
 #include <algorithm>
@@ -11,9 +11,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <utility>
 
+#include "engine/state/features.hpp"
+#include "engine/state/kind_traits.hpp"
 #include "engine/state/types.hpp"
 
 namespace drover::schema {
@@ -120,7 +121,10 @@ struct HashedRow {
 template <Table Number, class Message, class FoundBy>
 struct Kind : FoundBy {
     static constexpr Table table = Number;
-    static constexpr std::uint32_t since = 1;  // the feature level that introduced the table
+    static constexpr std::uint32_t since = oldest_level;  // the level that introduced the table
+    // The capability that lets a caller see a row in the row's namespace. If it is empty, the rule
+    // is an overload of AclFilter::allows().
+    static constexpr std::string_view visible_with{};
     using Row = Message;
     using Pointer = std::shared_ptr<const Message>;
     using Stored = HashedRow<Message>;
@@ -130,6 +134,8 @@ struct Kind : FoundBy {
 
 struct Nodes : Kind<Table::nodes, schema::Node, ById> {
     static constexpr std::string_view name = "nodes";
+    static constexpr KindTraits traits{EventTopic{"Node", "", "NodeDeregistration"},
+                                       SearchedAs{"nodes"}, Import::rewritten};
 };
 
 struct JobItself : ByJob {
@@ -137,6 +143,8 @@ struct JobItself : ByJob {
 };
 struct Jobs : Kind<Table::jobs, schema::Job, JobItself> {
     static constexpr std::string_view name = "jobs";
+    static constexpr KindTraits traits{EventTopic{"Job", "", "JobBatchDeregistered"},
+                                       SearchedAs{"jobs"}, Import::rewritten};
 };
 
 struct VersionOfJob : ByJob {
@@ -145,21 +153,28 @@ struct VersionOfJob : ByJob {
 };
 struct JobVersions : Kind<Table::job_versions, schema::Job, VersionOfJob> {
     static constexpr std::string_view name = "job_versions";
+    static constexpr KindTraits traits{no_events, no_search, Import::rewritten};
 };
 
 struct JobSummaries : Kind<Table::job_summaries, schema::JobSummary, ByJob> {
     static constexpr std::string_view name = "job_summaries";
+    static constexpr KindTraits traits{no_events, no_search, Import::copied};
 };
 
 struct Evaluations : Kind<Table::evaluations, schema::Evaluation, ById> {
     static constexpr std::string_view name = "evaluations";
+    static constexpr std::string_view visible_with = "read-job";
+    static constexpr KindTraits traits{EventTopic{"Evaluation"}, SearchedAs{"evals"},
+                                       Import::rewritten};
 };
 
 // Allocations are stored packed and without their jobs, which are in the AllocationJobs table.
 struct Allocations {
     static constexpr Table table = Table::allocations;
-    static constexpr std::uint32_t since = 1;
+    static constexpr std::uint32_t since = oldest_level;
     static constexpr std::string_view name = "allocations";
+    static constexpr KindTraits traits{EventTopic{"Allocation"}, SearchedAs{"allocs"},
+                                       Import::rewritten};
     using Key = Uuid;
     using Pointer = AllocationPtr;
     using Stored = AllocationPtr;  // hashing is cheap, so no hash is cached
@@ -172,8 +187,9 @@ struct AllocationJob {
 };
 struct AllocationJobs {
     static constexpr Table table = Table::allocation_jobs;
-    static constexpr std::uint32_t since = 1;
+    static constexpr std::uint32_t since = oldest_level;
     static constexpr std::string_view name = "allocation_jobs";
+    static constexpr KindTraits traits{no_events, no_search, Import::rewritten};
     using Key = AllocationJobKey;
     using Pointer = JobPtr;
     using Stored = AllocationJob;
@@ -181,6 +197,9 @@ struct AllocationJobs {
 
 struct Deployments : Kind<Table::deployments, schema::Deployment, ById> {
     static constexpr std::string_view name = "deployments";
+    static constexpr std::string_view visible_with = "read-job";
+    static constexpr KindTraits traits{EventTopic{"Deployment"}, SearchedAs{"deployment"},
+                                       Import::copied};
 };
 
 struct ByRaftId {
@@ -190,26 +209,33 @@ struct ByRaftId {
 };
 struct Servers : Kind<Table::servers, schema::ServerInfo, ByRaftId> {
     static constexpr std::string_view name = "servers";
+    static constexpr KindTraits traits{no_events, no_search, Import::rewritten};
 };
 
 struct PeriodicLaunches : Kind<Table::periodic_launches, schema::PeriodicLaunch, ByJob> {
-    static constexpr std::uint32_t since = 2;
+    static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "periodic_launches";
+    static constexpr KindTraits traits{no_events, no_search, Import::copied};
 };
 
 struct NodePools : Kind<Table::node_pools, schema::NodePool, ByName> {
-    static constexpr std::uint32_t since = 2;
+    static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "node_pools";
+    static constexpr KindTraits traits{
+        EventTopic{"NodePool", "NodePoolUpserted", "NodePoolDeleted"}, SearchedAs{"node_pools"},
+        Import::copied};
 };
 
 struct Namespaces : Kind<Table::namespaces, schema::Namespace, ByName> {
-    static constexpr std::uint32_t since = 2;
+    static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "namespaces";
+    static constexpr KindTraits traits{no_events, SearchedAs{"namespaces"}, Import::copied};
 };
 
 struct ScalingEvents : Kind<Table::scaling_events, schema::JobScalingEvents, ByJob> {
-    static constexpr std::uint32_t since = 2;
+    static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "scaling_events";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 // The key of a chunk of a snapshot being restored. Chunks are kept until the last one arrives.
@@ -220,8 +246,9 @@ struct PieceOfRestoration {
 };
 struct RestorationPieces
     : Kind<Table::restoration_pieces, schema::RestorationPiece, PieceOfRestoration> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "restoration_pieces";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 // The key of a job version's source text, which is deleted together with the version.
@@ -231,18 +258,24 @@ struct SourceOfVersion {
     static bool is_sound(const auto&) { return true; }
 };
 struct JobSubmissions : Kind<Table::job_submissions, schema::JobSubmission, SourceOfVersion> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "job_submissions";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct AclPolicies : Kind<Table::acl_policies, schema::AclPolicy, ByName> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_policies";
+    static constexpr KindTraits traits{
+        EventTopic{"ACLPolicy", "ACLPolicyUpserted", "ACLPolicyDeleted"}, no_search,
+        Import::omitted};
 };
 
 struct AclRoles : Kind<Table::acl_roles, schema::AclRole, ById> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_roles";
+    static constexpr KindTraits traits{EventTopic{"ACLRole", "ACLRoleUpserted", "ACLRoleDeleted"},
+                                       no_search, Import::omitted};
 };
 
 struct ByAccessor {
@@ -251,16 +284,19 @@ struct ByAccessor {
     static bool is_sound(const auto& row) { return Uuid::from_raw(row.accessor_id()).has_value(); }
 };
 struct AclTokens : Kind<Table::acl_tokens, schema::AclToken, ByAccessor> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_tokens";
+    static constexpr KindTraits traits{
+        EventTopic{"ACLToken", "ACLTokenUpserted", "ACLTokenDeleted"}, no_search, Import::omitted};
 };
 
 struct ByOneTimeSecret : ByName {
     static Key key(const auto& row) { return row.one_time_secret_id(); }
 };
 struct OneTimeTokens : Kind<Table::one_time_tokens, schema::OneTimeToken, ByOneTimeSecret> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "one_time_tokens";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct OnlyRow {
@@ -270,18 +306,25 @@ struct OnlyRow {
     static bool is_sound(const auto&) { return true; }
 };
 struct AclBootstraps : Kind<Table::acl_bootstrap, schema::AclBootstrap, OnlyRow> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_bootstrap";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct AuthMethods : Kind<Table::auth_methods, schema::AclAuthMethod, ByName> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "auth_methods";
+    static constexpr KindTraits traits{
+        EventTopic{"ACLAuthMethod", "ACLAuthMethodUpserted", "ACLAuthMethodDeleted"}, no_search,
+        Import::omitted};
 };
 
 struct BindingRules : Kind<Table::binding_rules, schema::AclBindingRule, ById> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "binding_rules";
+    static constexpr KindTraits traits{
+        EventTopic{"ACLBindingRule", "ACLBindingRuleUpserted", "ACLBindingRuleDeleted"}, no_search,
+        Import::omitted};
 };
 
 // Variables reuse JobKey, with the path as the ID.
@@ -289,13 +332,16 @@ struct ByPath : ByJob {
     static Key key(const auto& row) { return {row.namespace_(), row.path()}; }
 };
 struct Variables : Kind<Table::variables, schema::Variable, ByPath> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "variables";
+    static constexpr KindTraits traits{EventTopic{"Variable", "VariableUpdated", "VariableUpdated"},
+                                       SearchedAs{"vars"}, Import::omitted};
 };
 
 struct RootKeys : Kind<Table::root_keys, schema::RootKey, ById> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "root_keys";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct InstanceKey {
@@ -309,28 +355,39 @@ struct ByService {
     static bool is_sound(const auto& row) { return Uuid::from_raw(row.alloc_id()).has_value(); }
 };
 struct Services : Kind<Table::services, schema::ServiceRegistration, ByService> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "services";
+    static constexpr KindTraits traits{
+        EventTopic{"Service", "ServiceRegistration", "ServiceDeregistration"}, no_search,
+        Import::omitted};
 };
 
 struct AutopilotSettings : Kind<Table::autopilot, schema::AutopilotConfiguration, OnlyRow> {
-    static constexpr std::uint32_t since = 3;
+    static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "autopilot";
+    static constexpr KindTraits traits{no_events, no_search, Import::copied};
 };
 
 struct OwnRegion : Kind<Table::region, schema::Region, OnlyRow> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "region";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct HostVolumes : Kind<Table::host_volumes, schema::HostVolume, ById> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "host_volumes";
+    static constexpr std::string_view visible_with = "host-volume-read";
+    static constexpr KindTraits traits{
+        EventTopic{"HostVolume", "HostVolumeRegistered", "HostVolumeDeleted"},
+        SearchedAs{"host_volumes"}, Import::copied};
 };
 
 struct VolumeClaims : Kind<Table::volume_claims, schema::HostVolumeClaim, ById> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "volume_claims";
+    static constexpr std::string_view visible_with = "host-volume-read";
+    static constexpr KindTraits traits{no_events, no_search, Import::copied};
 };
 
 struct ByVolumeAndNode : ByJob {
@@ -341,38 +398,69 @@ struct ByVolumeAndNode : ByJob {
 };
 
 struct CsiAttachments : Kind<Table::csi_attachments, schema::CsiAttachment, ByVolumeAndNode> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_attachments";
+    static constexpr std::string_view visible_with = "csi-read-volume";
+    static constexpr KindTraits traits{EventTopic{"CSIVolume", "CSIVolumeClaim", "CSIVolumeClaim"},
+                                       no_search, Import::copied};
 };
 
 struct CsiVolumes : Kind<Table::csi_volumes, schema::CsiVolume, JobItself> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_volumes";
+    static constexpr KindTraits traits{
+        EventTopic{"CSIVolume", "CSIVolumeRegistered", "CSIVolumeDeregistered"},
+        SearchedAs{"volumes"}, Import::copied};
 };
 
 struct CsiNodes : Kind<Table::csi_nodes, schema::CsiNode, ById> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_nodes";
+    static constexpr KindTraits traits{
+        EventTopic{"CSIPlugin", "CSIPluginUpdated", "CSIPluginUpdated"}, SearchedAs{"plugins"},
+        Import::copied};
 };
 
 struct CsiOperations : Kind<Table::csi_operations, schema::CsiOperation, ById> {
-    static constexpr std::uint32_t since = 4;
+    static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_operations";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
 struct UnconfirmedNodes : Kind<Table::unconfirmed_nodes, schema::UnconfirmedNode, ById> {
-    static constexpr std::uint32_t since = 5;
+    static constexpr std::uint32_t since = release_0_5_level;
     static constexpr std::string_view name = "unconfirmed_nodes";
+    static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
+
+template <class... Each>
+struct KindList {};
 
 // The kinds in table-number order, which is also the order of a snapshot's sections.
 using Kinds =
-    std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations, AllocationJobs,
-               Deployments, Servers, PeriodicLaunches, NodePools, Namespaces, ScalingEvents,
-               RestorationPieces, JobSubmissions, AclPolicies, AclRoles, AclTokens, OneTimeTokens,
-               AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys, Services,
-               AutopilotSettings, OwnRegion, HostVolumes, VolumeClaims, CsiVolumes, CsiAttachments,
-               CsiNodes, CsiOperations, UnconfirmedNodes>;
+    KindList<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations, AllocationJobs,
+             Deployments, Servers, PeriodicLaunches, NodePools, Namespaces, ScalingEvents,
+             RestorationPieces, JobSubmissions, AclPolicies, AclRoles, AclTokens, OneTimeTokens,
+             AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys, Services,
+             AutopilotSettings, OwnRegion, HostVolumes, VolumeClaims, CsiVolumes, CsiAttachments,
+             CsiNodes, CsiOperations, UnconfirmedNodes>;
+
+// A subject is a group of related kinds. It defines three tables: NAME_appliers() in apply/,
+// NAME_reads() in query/reads/, and NAME_writes() in engine/server/writes/.
+#define DROVER_SUBJECTS(SUBJECT) \
+    SUBJECT(job)                 \
+    SUBJECT(allocation)          \
+    SUBJECT(evaluation)          \
+    SUBJECT(node)                \
+    SUBJECT(name)                \
+    SUBJECT(scaling)             \
+    SUBJECT(cluster)             \
+    SUBJECT(acl)                 \
+    SUBJECT(variable)            \
+    SUBJECT(service)             \
+    SUBJECT(region)              \
+    SUBJECT(host_volume)         \
+    SUBJECT(csi)
 
 // A plain kind stores its rows as unmodified messages. Only Allocations and AllocationJobs do not.
 template <class Kind>
@@ -381,7 +469,7 @@ concept Plain = requires { typename Kind::Row; };
 // Calls `visit(kind)` with a value of each kind's type.
 template <class Visit>
 constexpr void for_each_kind(Visit&& visit) {
-    std::apply([&](auto... kind) { (visit(kind), ...); }, Kinds{});
+    [&]<class... Each>(KindList<Each...>) { (visit(Each{}), ...); }(Kinds{});
 }
 template <class Visit>
 constexpr void for_each_plain_kind(Visit&& visit) {
@@ -390,8 +478,10 @@ constexpr void for_each_plain_kind(Visit&& visit) {
     });
 }
 
-inline constexpr std::size_t table_count =
-    static_cast<std::size_t>(std::tuple_element_t<std::tuple_size_v<Kinds> - 1, Kinds>::table) + 1;
+// Table::settings has no kind.
+inline constexpr std::size_t table_count = []<class... Each>(KindList<Each...>) {
+    return sizeof...(Each) + 1;
+}(Kinds{});
 
 struct TableFacts {
     std::string_view name;
@@ -400,35 +490,32 @@ struct TableFacts {
 // Indexed by table number.
 inline constexpr std::array<TableFacts, table_count> table_facts = [] {
     std::array<TableFacts, table_count> facts{};
-    facts[static_cast<std::size_t>(Table::settings)] = {"settings", 1};
+    facts[static_cast<std::size_t>(Table::settings)] = {"settings", oldest_level};
     for_each_kind(
         [&](auto kind) { facts[static_cast<std::size_t>(kind.table)] = {kind.name, kind.since}; });
     return facts;
 }();
 static_assert(std::ranges::none_of(table_facts, [](const auto& one) { return one.name.empty(); }));
 
-// Holds one `List<Kind>` for each kind.
+template <template <class Kind> class List, class Kind>
+struct KindMember {
+    List<Kind> list{};
+};
+
+// Holds one `List<Kind>` for each kind. Base classes compile much faster than a std::tuple.
 template <template <class Kind> class List, class All = Kinds>
 class PerKind;
 template <template <class Kind> class List, class... Each>
-class PerKind<List, std::tuple<Each...>> {
-    template <class Kind>
-    struct Member {
-        List<Kind> list;
-    };
-
+class PerKind<List, KindList<Each...>> : KindMember<List, Each>... {
 public:
     template <class Kind>
     [[nodiscard]] List<Kind>& of() {
-        return std::get<Member<Kind>>(members_).list;
+        return static_cast<KindMember<List, Kind>&>(*this).list;
     }
     template <class Kind>
     [[nodiscard]] const List<Kind>& of() const {
-        return std::get<Member<Kind>>(members_).list;
+        return static_cast<const KindMember<List, Kind>&>(*this).list;
     }
-
-private:
-    std::tuple<Member<Each>...> members_;
 };
 
 }  // namespace drover::state

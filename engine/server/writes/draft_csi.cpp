@@ -8,6 +8,7 @@
 #include "engine/state/query/shown_csi.hpp"
 
 namespace drover::server {
+namespace {
 
 Result<Draft> draft_csi_request(const DraftContext& context) {
     auto entry = entry_for(context);
@@ -44,6 +45,16 @@ void fill_csi_response(const AppliedWrite& written) {
     out.mutable_operation()->set_id(id.raw());
     if (const auto operation = written.after.find<state::CsiOperations>(id))
         state::show_csi_operation(written.after, *operation, out);
+}
+
+}  // namespace
+
+std::span<const Write> csi_writes() {
+    static constexpr std::array table{
+        Write{schema::Request::kCsi, draft_csi_request, fill_csi_response},
+        Write{schema::Request::kReportCsi, draft_report_csi},
+    };
+    return table;
 }
 
 }  // namespace drover::server

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/schema/objects/declarations.hpp"
 #include "engine/state/query/events.hpp"
 #include "engine/state/query/read.hpp"
 
@@ -12,55 +13,21 @@ constexpr std::size_t spare_happenings = 1024;
 constexpr std::size_t spare_bytes = std::size_t{8} << 20;
 constexpr std::size_t slice_bytes = std::size_t{256} << 10;  // may be exceeded by one entry
 
-std::string_view type_of_deployment_change(const schema::DeploymentChange& change) {
-    if (change.promote_all() || !change.promoted_groups().empty()) return "DeploymentPromotion";
-    const bool judges =
-        !change.healthy_allocation_ids().empty() || !change.unhealthy_allocation_ids().empty();
-    return judges ? "DeploymentAllocHealth" : "DeploymentStatusUpdate";
-}
-
 // An empty result means that the entry produces events only in topics that have their own event
 // types.
 std::string_view event_type_of(const schema::Entry& entry) {
-    using Entry = schema::Entry;
-    switch (entry.body_case()) {
-        case Entry::kRegisterJob:
-            return "JobRegistered";
-        case Entry::kDeregisterJob:
-            return "JobDeregistered";
-        case Entry::kRegisterNode:
-            return "NodeRegistration";
-        case Entry::kPurgeNode:
-            return "NodeDeregistration";
-        case Entry::kChangeNodeStatus:
-            return "NodeStreamEvent";
-        case Entry::kChangeNodeEligibility:
-            return "NodeEligibility";
-        case Entry::kChangeNodeDrain:
-            return "NodeDrain";
-        case Entry::kUpsertEvaluations:
-        case Entry::kChangeHostVolume:
-        case Entry::kChangeCsi:
-            return "EvaluationUpdated";
-        case Entry::kApplyPlan:
-            return "PlanResult";
-        case Entry::kUpdateAllocations:
-            return "AllocationUpdated";
-        case Entry::kTransitionAllocations:
-        case Entry::kRestartJob:
-        case Entry::kFenceNode:
-            return "AllocationUpdateDesiredStatus";
-        case Entry::kChangeDeployment:
-            return type_of_deployment_change(entry.change_deployment());
-        default:
-            return {};
-    }
+    const schema::DeploymentChange& change = entry.change_deployment();
+    if (change.promote_all() || !change.promoted_groups().empty()) return "DeploymentPromotion";
+    if (!change.healthy_allocation_ids().empty() || !change.unhealthy_allocation_ids().empty())
+        return "DeploymentAllocHealth";
+    const std::string_view declared = schema::declaration_of(entry).event();
+    return declared == "-" ? std::string_view{} : declared;
 }
 
 template <class Visit>
 void each_changed_topic(const Changes& changes, Visit visit) {
     for_each_kind([&]<class Kind>(Kind) {
-        if constexpr (std::ranges::count(event_topics, Kind::table, &EventTopic::table) != 0) {
+        if constexpr (!Kind::traits.topic.name.empty()) {
             if (!changes.of<Kind>().empty()) visit(Kind::table);
         }
     });
@@ -74,7 +41,7 @@ std::size_t weight_of(const AllocationRow& row) { return sizeof row + row.body.o
 std::size_t keep_topics_only(Changes& changes) {
     std::size_t bytes = 0;
     for_each_kind([&]<class Kind>(Kind) {
-        if constexpr (std::ranges::count(event_topics, Kind::table, &EventTopic::table) != 0) {
+        if constexpr (!Kind::traits.topic.name.empty()) {
             for (const auto& row : changes.of<Kind>()) bytes += weight_of(*row);
         } else {
             changes.of<Kind>() = {};
@@ -115,12 +82,14 @@ std::span<const Read> event_reads() { return event_read_table; }
 
 std::vector<Table> tables_of(const schema::EventSubscription& subscription) {
     std::vector<Table> tables;
-    for (const EventTopic& topic : event_topics) {
+    const auto add = [&](Table table, std::string_view topic) {
         const auto names_it = [&](const auto& one) {
-            return one.name() == "*" || one.name() == topic.name;
+            return one.name() == "*" || one.name() == topic;
         };
-        if (std::ranges::any_of(subscription.topics(), names_it)) tables.push_back(topic.table);
-    }
+        if (!topic.empty() && std::ranges::any_of(subscription.topics(), names_it))
+            tables.push_back(table);
+    };
+    for_each_kind([&]<class Kind>(Kind) { add(Kind::table, Kind::traits.topic.name); });
     return tables;
 }
 

@@ -4,6 +4,7 @@
 
 #include "engine/schema/objects/placement_scores.hpp"
 #include "engine/schema/objects/task_events.hpp"
+#include "engine/state/features.hpp"
 #include "engine/state/query/query.hpp"
 #include "engine/state/query/read.hpp"
 #include "engine/state/query/shown_csi.hpp"
@@ -16,12 +17,8 @@ namespace {
 const Read* find_read(const Query& query) {
     static const auto all = [] {
         std::map<Query::KindCase, const Read*> by_kind;
-        for (const auto reads :
-             {job_reads(), allocation_reads(), evaluation_reads(), node_reads(), name_reads(),
-              scaling_reads(), cluster_reads(), acl_reads(), variable_reads(), service_reads(),
-              event_reads(), search_reads(), status_reads(), view_reads(), region_reads(),
-              host_volume_reads(), csi_reads()}) {
-            for (const Read& read : reads) by_kind.emplace(read.kind, &read);
+        for (const auto reads : reads_by_subject) {
+            for (const Read& read : reads()) by_kind.emplace(read.kind, &read);
         }
         return by_kind;
     }();
@@ -39,7 +36,7 @@ IndexSource index_of(const StateView& view, const ReadRequest& question) {
 // snapshot restore below feature level 2.
 bool is_known(const StateView& view, const Query& query, std::uint64_t index) {
     return query.known_index() != 0 && query.known_index() == index && is_list(query) &&
-           view.feature_level() >= 2;
+           view.feature_level() >= reindexing_level;
 }
 
 // Parses the query's filter. Returns nullopt if the query has no filter.
