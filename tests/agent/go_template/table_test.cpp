@@ -106,7 +106,7 @@ TEST(TemplateTable, every_function_has_a_line) {
 
 TEST(TemplateTable, the_manual_lists_every_kind_of_difference) {
     std::ostringstream page;
-    page << std::ifstream{DROVER_SOURCE_DIR "/docs/reference/template-functions.md"}.rdbuf();
+    page << std::ifstream{DROVER_SOURCE_DIR "/docs/reference/nomad.md"}.rdbuf();
     for (const char* const name : {"functions.tsv", "sources.tsv"}) {
         for (const TableLine& line : read_table(name)) {
             if (line.difference.empty()) continue;
