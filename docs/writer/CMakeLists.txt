@@ -1,8 +1,8 @@
 find_package(CLI11 REQUIRED)
 
-add_library(drover_manual STATIC drover.cpp sim.cpp text.cpp markdown.cpp man.cpp bash.cpp)
+add_library(drover_manual STATIC drover.cpp sim.cpp text.cpp markdown.cpp man.cpp bash.cpp rights.cpp)
 target_include_directories(drover_manual PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(drover_manual PUBLIC drover_cli PRIVATE CLI11::CLI11 project_warnings)
+target_link_libraries(drover_manual PUBLIC drover_cli engine_policy PRIVATE CLI11::CLI11 project_warnings)
 
 add_executable(write_manual main.cpp)
 target_link_libraries(write_manual PRIVATE drover_manual project_warnings)

@@ -1,10 +1,12 @@
-// `write_manual`, the build tool that generates the reference page, man pages and completion.
+// `write_manual`, the build tool that generates parts of the manual, man pages and completion.
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <sstream>
 #include <string>
 
 #include "docs/writer/formats.hpp"
+#include "docs/writer/rights.hpp"
 
 namespace drover::manual {
 namespace {
@@ -32,13 +34,25 @@ bool write_installed(const fs::path& folder) {
     return true;
 }
 
+bool write_rights(const fs::path& path) {
+    std::ostringstream text;
+    text << std::ifstream{path, std::ios::binary}.rdbuf();
+    if (const auto page = with_current_rights(text.str())) return write(path, *page);
+    std::cerr << path.string() << ": cannot be read, or has no table of rights\n";
+    return false;
+}
+
 int main_(const std::vector<std::string>& arguments) {
     if (arguments.size() == 2 && arguments[0] == "page")
         return write(arguments[1], markdown_page({describe_drover(), describe_sim()})) ? 0 : 1;
     if (arguments.size() == 2 && arguments[0] == "installed")
         return write_installed(arguments[1]) ? 0 : 1;
+    if (arguments.size() == 2 && arguments[0] == "rights")
+        return write_rights(arguments[1]) ? 0 : 1;
     std::cerr << "Usage: write_manual page <file>         the reference page, "
                  "docs/reference/command-line.md\n"
+                 "       write_manual rights <file>       the table of ACL rights in "
+                 "docs/guides/access-control.md\n"
                  "       write_manual installed <folder>  man1 and bash-completion, for packages\n";
     return 1;
 }

@@ -1,4 +1,4 @@
-// Tests that the checked-in reference page is current, and that man pages and completion are valid.
+// Tests that the generated pages are current, and that man pages and completion are valid.
 #include <gtest/gtest.h>
 
 #include <cstdio>
@@ -6,6 +6,8 @@
 #include <sstream>
 
 #include "docs/writer/formats.hpp"
+#include "docs/writer/rights.hpp"
+#include "engine/acl/policy/vocabulary.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::manual {
@@ -24,6 +26,32 @@ TEST(Manual, the_page_says_what_the_tables_say) {
         << "A command has changed. Write the page anew:\n"
            "  ninja -C build/dev write_manual && "
            "build/dev/bin/write_manual page docs/reference/command-line.md";
+}
+
+TEST(Manual, the_table_of_rights_is_current) {
+    const std::string page = read_file(DROVER_ACL_PAGE);
+    EXPECT_TRUE(with_current_rights(page) == page)
+        << "A capability has changed. Regenerate the table:\n"
+           "  ninja -C build/dev write_manual && "
+           "build/dev/bin/write_manual rights docs/guides/access-control.md";
+}
+
+TEST(Manual, only_the_rows_of_the_table_of_rights_are_replaced) {
+    const std::string page =
+        with_current_rights("Before\n\n| Block | Rule | Grants |\n| stale |\n\nAfter\n")
+            .value_or("");
+    EXPECT_TRUE(page.starts_with("Before\n\n| Block |"));
+    EXPECT_TRUE(page.ends_with(" |\n\nAfter\n"));
+    EXPECT_NE(page.find("\n| `namespace` | `read-fs` | `read-logs` |\n"), std::string::npos);
+    EXPECT_EQ(page.find("stale"), std::string::npos);
+    EXPECT_FALSE(with_current_rights("No table\n\n").has_value());
+}
+
+// The generated table lacks a capability that no shorthand grants and that implies no other.
+TEST(Manual, the_page_on_access_control_names_every_namespace_capability) {
+    const std::string page = read_file(DROVER_ACL_PAGE);
+    for (const auto& word : acl::vocabulary<acl::NamespaceCapability>().capabilities)
+        EXPECT_NE(page.find("`" + std::string{word.text} + "`"), std::string::npos) << word.text;
 }
 
 TEST(Manual, every_noun_says_what_its_commands_are_for) {
