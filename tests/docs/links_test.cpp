@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <regex>
 #include <set>
 #include <string>
@@ -45,6 +46,7 @@ TEST(Links, lead_to_a_page_and_a_heading_that_exist) {
     std::vector<fs::path> pages{DROVER_SOURCE "/README.md"};
     for (const auto& entry : fs::recursive_directory_iterator{DROVER_SOURCE "/docs"})
         if (entry.path().extension() == ".md") pages.push_back(entry.path());
+    std::map<fs::path, std::set<std::string>> anchors;  // cached, because std::regex is slow
     for (const auto& page : pages) {
         const std::string text = content_of(page);
         for (std::sregex_iterator found{text.begin(), text.end(), link}, end; found != end;
@@ -53,8 +55,9 @@ TEST(Links, lead_to_a_page_and_a_heading_that_exist) {
             const fs::path target = name.empty() ? page : page.parent_path() / name;
             EXPECT_TRUE(fs::exists(target)) << page << ": " << found->str();
             if (const std::string anchor = (*found)[3]; !anchor.empty()) {
-                EXPECT_TRUE(anchors_of(content_of(target)).contains(anchor))
-                    << page << ": " << found->str();
+                const auto [entry, is_new] = anchors.try_emplace(target.lexically_normal());
+                if (is_new) entry->second = anchors_of(content_of(target));
+                EXPECT_TRUE(entry->second.contains(anchor)) << page << ": " << found->str();
             }
         }
     }
