@@ -7,7 +7,6 @@
 #include <map>
 #include <regex>
 #include <set>
-#include <sstream>
 #include <string>
 
 namespace drover::docs {
@@ -35,13 +34,10 @@ std::string anchor_of(const std::string& heading) {
 }
 
 std::set<std::string> anchors_of(const std::string& page) {
+    static const std::regex heading{"(^|\n)#+ ([^\n]+)"};
     std::set<std::string> anchors;
-    std::istringstream lines{page};
-    for (std::string line; std::getline(lines, line);) {
-        const auto space = line.find(' ');
-        if (line.starts_with('#') && line.find_first_not_of('#') == space)
-            anchors.insert(anchor_of(line.substr(space + 1)));
-    }
+    for (std::sregex_iterator found{page.begin(), page.end(), heading}, end; found != end; ++found)
+        anchors.insert(anchor_of((*found)[2]));
     return anchors;
 }
 

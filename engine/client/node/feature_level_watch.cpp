@@ -1,11 +1,11 @@
 #include "engine/client/node/feature_level_watch.hpp"
 
 #include "engine/client/instants.hpp"
+#include "engine/state/features.hpp"
 
 namespace drover::client {
 namespace {
 
-constexpr std::uint32_t jobs_apart_level = 3;
 constexpr Duration request_timeout = std::chrono::seconds{30};
 constexpr Duration interval = std::chrono::minutes{5};
 
@@ -22,7 +22,7 @@ void FeatureLevelWatch::advance(Post& post, Turn& turn) {
 bool FeatureLevelWatch::on(const ResponseReceived& event, Turn& turn) {
     if (asked_ != event.ticket) return false;
     asked_.reset();
-    jobs_apart_ = event.response->upgrade_status().level() >= jobs_apart_level;
+    jobs_apart_ = event.response->upgrade_status().level() >= state::jobs_apart_level;
     // Retry soon if the server could not answer.
     if (event.response->has_failure()) again_at_ = after(turn.now, turn.config.registration_retry);
     return true;

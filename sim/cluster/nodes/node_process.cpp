@@ -20,8 +20,6 @@ namespace drover::sim {
 namespace {
 
 constexpr std::uint32_t gc_disk_percent = 80;   // the agent's default
-constexpr std::uint32_t completions_level = 4;  // of the first release that has them
-constexpr std::uint32_t elapsed_run_limit_level = 5;
 
 }  // namespace
 
@@ -48,7 +46,7 @@ NodeProcess::NodeProcess(std::uint32_t number, std::shared_ptr<const schema::Nod
       prng_{root.stream("node", number)} {}
 
 bool NodeProcess::is_current() const {
-    return release_.empty() || level_of_release(release_) >= completions_level;
+    return release_.empty() || level_of_release(release_) >= state::completions_level;
 }
 
 const std::string& NodeProcess::datacenter() const { return node_->datacenter(); }
@@ -85,7 +83,7 @@ Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
                                        prng_.stream("agent", agent_incarnation_))
             .map([](client::Client engine) { return Engine{std::move(engine)}; });
     }
-    if (level_of_release(release_) < elapsed_run_limit_level) tasks.note_wall_run_limits();
+    if (level_of_release(release_) < state::elapsed_run_limit_level) tasks.note_wall_run_limits();
     const auto table = Releases::all().find(release_);
     if (!table) return tl::unexpected{table.error()};
     return ReleasedClient::create(**table, config, durable, now,
