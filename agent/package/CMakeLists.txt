@@ -88,7 +88,7 @@ file(GLOB_RECURSE packaged CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/* ${PRO
      ${PROJECT_SOURCE_DIR}/scenarios/*)
 add_custom_command(OUTPUT ${deb}
   COMMAND ${CMAKE_CPACK_COMMAND} --config ${CMAKE_BINARY_DIR}/CPackConfig.cmake -B ${CMAKE_BINARY_DIR}/package
-          -D CPACK_DEBIAN_COMPRESSION_TYPE=none -D CPACK_DEBIAN_FILE_NAME=drover.deb
+          -D CPACK_DEBIAN_COMPRESSION_TYPE=none -D CPACK_DEBIAN_FILE_NAME=drover.deb -D CPACK_DEBIAN_PACKAGE_SHLIBDEPS=OFF
   DEPENDS drover sim ${CMAKE_BINARY_DIR}/manual/written ${packaged} ${built_engine}
   COMMENT "Packaging for tests" VERBATIM)
 add_custom_target(deb DEPENDS ${deb})

@@ -20,7 +20,7 @@ def batches(root: Path, top: Path, paths: list[Path], max_lines: int) -> list[li
     large = []
     shared: dict[tuple[Path, bool], list[Path]] = defaultdict(list)
     for folder, own in by_folder.items():
-        if lines_of(own) >= max_lines / 2:
+        if lines_of(own) >= max_lines * 0.4:
             large.append(own)
             continue
         is_parent = any(other.parent == folder for other in by_folder)
