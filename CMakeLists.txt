@@ -89,6 +89,7 @@ if(DROVER_INLINE_THRESHOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
 endif()
 
 include(tests/unity/precompiled.cmake)
+include(tests/unity/link_order.cmake)
 
 # drover_protos(NAME FILE...): a static library of the code that protoc generates, compiled without our warnings.
 # Import paths start at the repository's root, which CMake's protobuf_generate cannot do.
