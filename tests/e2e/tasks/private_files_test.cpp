@@ -130,7 +130,7 @@ protected:
 };
 
 TEST_F(PrivateFiles, whatever_the_umask_nothing_of_an_agent_is_readable_for_others) {
-    for (const mode_t umask : {0, 0077}) {
+    for (const mode_t umask : {0U, 0077U}) {
         start(umask);
         run_job("web", replaced(replaced(service, "NAME", "web"), "USER", ""));
         run_job("called", called);

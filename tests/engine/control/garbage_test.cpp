@@ -276,7 +276,7 @@ TEST(Garbage, small_looks_find_what_a_large_one_finds) {
     const WallTime wall{world.wall_ns};
     const schema::Reaping whole = all_of(world.state.view(), {}, wall);
     EXPECT_EQ(whole.jobs_size(), 27);
-    for (const std::size_t rows : {1, 2, 7}) {
+    for (const std::size_t rows : {1U, 2U, 7U}) {
         GarbageWalk walk;
         schema::Reaping parts;
         std::size_t looks = 0;

@@ -55,7 +55,7 @@ schema::Request departure(const std::string& name, schema::Departure why) {
 
 TEST(Removal, a_shared_name_selects_the_silent_server) {
     SeenGroup seen{{RaftId{1}, RaftId{2}, RaftId{3}}};
-    for (const std::uint64_t id : {1, 2}) seen.add_row(id);
+    for (const std::uint64_t id : {1U, 2U}) seen.add_row(id);
     schema::ServerInfo successor = server_info(3);
     successor.set_name("s2.global");
     seen.add_row(successor);
@@ -76,7 +76,7 @@ TEST(Removal, a_shared_name_selects_the_silent_server) {
 
 TEST(Removal, a_leader_transfers_first_and_a_pruned_server_must_have_stopped) {
     SeenGroup seen{{RaftId{1}, RaftId{2}}};
-    for (const std::uint64_t id : {1, 2}) seen.add_row(id);
+    for (const std::uint64_t id : {1U, 2U}) seen.add_row(id);
     const auto way = [&](const std::string& name, schema::Departure why, Instant now) {
         return decide_removal(seen.group(), now, departure(name, why))->way;
     };
@@ -87,7 +87,7 @@ TEST(Removal, a_leader_transfers_first_and_a_pruned_server_must_have_stopped) {
     EXPECT_EQ(way("s2", schema::STAYS, Instant{3s}), Removal::Way::row_first);
 
     SeenGroup alone{{RaftId{1}}};
-    for (const std::uint64_t id : {1, 2}) alone.add_row(id);
+    for (const std::uint64_t id : {1U, 2U}) alone.add_row(id);
     alone.set_level(3);
     alone.mark(2, schema::LEFT);
     EXPECT_EQ(decide_removal(alone.group(), Instant{}, departure("s2", schema::LEFT))->way,
@@ -101,7 +101,7 @@ TEST(Removal, a_peer_is_named_as_its_raft_protocol_knows_it) {
     old.set_raft_protocol(2);
     seen.add_row(old);
     seen.add_row(3);
-    for (const std::uint64_t id : {2, 3}) {
+    for (const std::uint64_t id : {2U, 3U}) {
         schema::Request by_id;
         by_id.mutable_remove_peer()->set_id(Uuid::from_raw(server_info(id).id())->text());
         schema::Request by_address;
@@ -120,7 +120,7 @@ MemberReconciler steering() { return {{control::AutopilotConfig{}, 100ms, Instan
 
 TEST(MemberReconciler, a_new_server_votes_at_once_only_with_raft_protocol_2) {
     using Kind = raft::ConfChangeKind;
-    for (const std::uint32_t protocol : {2, 3}) {
+    for (const std::uint32_t protocol : {2U, 3U}) {
         SeenGroup seen{{RaftId{1}}};
         schema::ServerInfo self = server_info(1);
         self.set_raft_protocol(protocol);
@@ -140,7 +140,7 @@ TEST(MemberReconciler, a_new_server_votes_at_once_only_with_raft_protocol_2) {
 
 TEST(MemberReconciler, a_member_marked_as_departed_is_removed) {
     SeenGroup seen{{RaftId{1}, RaftId{2}, RaftId{3}}};
-    for (const std::uint64_t id : {1, 2, 3}) seen.add_row(id);
+    for (const std::uint64_t id : {1U, 2U, 3U}) seen.add_row(id);
     seen.set_level(3);
     seen.mark(2, schema::LEFT);
     EXPECT_EQ(steering().difference(Instant{}, seen.group()),
@@ -148,9 +148,9 @@ TEST(MemberReconciler, a_member_marked_as_departed_is_removed) {
 }
 
 TEST(MemberReconciler, dead_servers_are_removed_only_if_they_can_rejoin) {
-    for (const std::uint32_t level : {2, 3}) {
+    for (const std::uint32_t level : {2U, 3U}) {
         SeenGroup seen{{RaftId{1}}, {RaftId{2}}};
-        for (const std::uint64_t id : {1, 2}) seen.add_row(id);
+        for (const std::uint64_t id : {1U, 2U}) seen.add_row(id);
         seen.set_level(level);
         seen.lead();
         MemberReconciler members = steering();

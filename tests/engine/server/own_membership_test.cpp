@@ -140,7 +140,7 @@ TEST(Registration, a_server_that_moves_tells_the_others) {
 
 TEST(Registration, a_removed_or_stranded_server_asks_each_server_in_turn) {
     SeenGroup seen{{RaftId{2}, RaftId{3}}, {RaftId{1}}};
-    for (const std::uint64_t id : {1, 2, 3}) seen.add_row(id);
+    for (const std::uint64_t id : {1U, 2U, 3U}) seen.add_row(id);
     const schema::ServerInfo self = server_info(1);
     OwnMembership belonging;
     Registration registration{Instant{}};
@@ -150,7 +150,7 @@ TEST(Registration, a_removed_or_stranded_server_asks_each_server_in_turn) {
     belonging.take_out(true, "by a test");
     EXPECT_EQ(registration.due(Instant{}, seen.group(), belonging, self), Need::nothing);
     EXPECT_EQ(registration.due(Instant{1s}, seen.group(), belonging, self), Need::question);
-    for (const std::uint64_t id : {2, 3, 2}) {
+    for (const std::uint64_t id : {2U, 3U, 2U}) {
         EXPECT_EQ(registration.next_server_to_ask(seen.group()), RaftId{id});
     }
     belonging.take_out(false, "by a test");

@@ -31,7 +31,8 @@ raft::Message announcement(std::uint64_t index, std::string file) {
 
 std::string file_of(std::size_t size, char first = 'a') {
     std::string file;
-    for (std::size_t i = 0; i < size; ++i) file += static_cast<char>(first + i % 23);
+    for (std::size_t i = 0; i < size; ++i)
+        file += static_cast<char>(first + static_cast<int>(i % 23));
     return file;
 }
 

@@ -204,7 +204,7 @@ RC_GTEST_PROP(PackedAllocation, IsChangedAsTheMessageIs, (std::uint64_t seed)) {
         RC_ASSERT(AllocationChange{}.applied_to(one.packed).canonical_bytes() ==
                   one.packed.canonical_bytes());
         // The second change takes back some of the first.
-        for (const std::uint64_t change : {1, 2}) {
+        for (const std::uint64_t change : {1U, 2U}) {
             change_both(one, random_allocation(seed + change));
             RC_ASSERT(one.packed.canonical_bytes() == schema::canonical_bytes(one.message));
             says_what_the_message_says(one.packed, one.message);

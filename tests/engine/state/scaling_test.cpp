@@ -118,7 +118,7 @@ TEST(ScaleStatus, CountsWhatStandsAndNeitherWhatEndsNorCanaries) {
     world.place(judged(4, true));        // told to stop, and still running
     world.place(judged(5, true));        // over
     world.place(judged(6, true, true));  // a canary
-    for (std::uint32_t i : {1, 2, 4, 6}) world.report(i, "running");
+    for (std::uint32_t i : {1U, 2U, 4U, 6U}) world.report(i, "running");
     world.report(5, "complete");
     world.stop(4);
     const schema::GroupScaleStatus group = world.group();

@@ -42,7 +42,7 @@ std::vector<std::string> open_to_others(const fs::path& directory) {
 }
 
 TEST(PrivateFiles, nothing_that_is_made_here_is_open_to_other_users_whatever_the_umask) {
-    for (const mode_t mask : {0, 0077}) {
+    for (const mode_t mask : {0U, 0077U}) {
         const TemporaryDirectory directory;
         const fs::path root = directory.path() / "made" / "here";
         const mode_t before = ::umask(mask);

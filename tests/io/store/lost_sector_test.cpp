@@ -53,11 +53,12 @@ protected:
             if (number != 0) fs::remove_all(crashed());
             const auto store = *RocksStore::open(directory(), GetParam().options);
             for (const int end = number + count; number < end; ++number) {
+                const std::string entry(static_cast<std::size_t>(number % 7 * 60), 'e');
                 KvBatch batch;
-                batch.put("entry " + std::to_string(number), std::string(number % 7 * 60U, 'e'));
+                batch.put("entry " + std::to_string(number), entry);
                 batch.put("vote", std::to_string(number));
                 EXPECT_TRUE(store->write(std::move(batch)));
-                content["entry " + std::to_string(number)] = std::string(number % 7 * 60U, 'e');
+                content["entry " + std::to_string(number)] = entry;
                 content["vote"] = std::to_string(number);
             }
             crashed_copy(directory());

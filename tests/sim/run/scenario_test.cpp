@@ -30,7 +30,7 @@ Scenario named(const char* name) {
 // Rare histories that random runs have found: one of a thousand is like them.
 TEST(Scenarios, runs_that_once_showed_a_fault_end_well) {
     const Scenario scenario = named("swarm-of-placements");
-    for (const std::uint64_t seed : {9, 353, 921, 944, 1196, 1771, 5118, 5786}) {
+    for (const std::uint64_t seed : {9U, 353U, 921U, 944U, 1196U, 1771U, 5118U, 5786U}) {
         const RunReport report = run(scenario, seed, nullptr);
         EXPECT_TRUE(report.as_expected) << seed << ": " << report.check << ": " << report.message;
     }
@@ -40,7 +40,7 @@ TEST(Scenarios, runs_that_once_showed_a_fault_end_well) {
 // failed without a verdict.
 TEST(Scenarios, operators_at_work_among_failing_machines_end_well) {
     const Scenario scenario = named("swarm-of-operators");
-    for (const std::uint64_t seed : {18, 24, 63, 93, 105}) {
+    for (const std::uint64_t seed : {18U, 24U, 63U, 93U, 105U}) {
         const RunReport report = run(scenario, seed, nullptr);
         EXPECT_TRUE(report.as_expected) << seed << ": " << report.check << ": " << report.message;
     }

@@ -100,7 +100,7 @@ TEST(AllocDir, a_user_is_let_into_the_allocation_of_its_task_and_into_no_other) 
 }
 
 TEST(Files, are_closed_to_other_users_whatever_the_umask) {
-    for (const mode_t mask : {0, 0077}) {
+    for (const mode_t mask : {0U, 0077U}) {
         const mode_t before = ::umask(mask);
         TemporaryDirectory root;
         ASSERT_TRUE(make_directories(root.path() + "/a/b"));
