@@ -70,6 +70,22 @@ bool has_missed_volume_change(const schema::Evaluation& evaluation, const state:
     return job && std::ranges::any_of(job->task_groups(), &schema::TaskGroup::volumes_size);
 }
 
+// Under distinct_hosts and distinct_property, the end of one of the job's allocations can help on
+// another node, or allow an in-place update on an ineligible one. Its own plan may have caused it.
+bool has_missed_own_end(const EvaluationPtr& evaluation, const state::StateView& view) {
+    const auto was_kept_apart = [](const auto& failed) {
+        return std::ranges::any_of(failed.value().constraint_filtered(), [](const auto& reason) {
+            return reason.key().starts_with("distinct_");
+        });
+    };
+    const EvaluationPtr planned = with_last_results(evaluation, view);
+    if (std::ranges::none_of(planned->failed_tg_allocs(), was_kept_apart)) return false;
+    for (const state::AllocationPtr& row : view.allocations_of(job_of(*evaluation))) {
+        if (row->terminal() && row->body.modify_index() > evaluation->snapshot_index()) return true;
+    }
+    return false;
+}
+
 void raise(state::Usage& to, const state::Usage& by) {
     to.cpu_mhz = std::max(to.cpu_mhz, by.cpu_mhz);
     to.memory_mb = std::max(to.memory_mb, by.memory_mb);
@@ -394,6 +410,7 @@ void BlockedEvaluations::offer_what_it_missed(const Uuid& id, const state::State
         if (auto pass = begin_pass(next->second, view, rooms)) consider(*pass, id);
         if (const state::NodePtr node = view.node(next->second)) explain_by(*node, id, view);
     }
+    if (blocked_.contains(id) && has_missed_own_end(blocked_.at(id).evaluation, view)) wake(id);
 }
 
 void BlockedEvaluations::wake_system_jobs(const Uuid& node, const state::StateView& view) {

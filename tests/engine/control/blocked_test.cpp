@@ -248,7 +248,8 @@ TEST(Unblocking, new_leader_wakes_what_the_one_before_had_woken) {
 constexpr std::uint32_t property_nodes = 4;
 
 schema::Job random_job(int number, Prng& prng) {
-    auto job = sized_job("job-" + std::to_string(number), static_cast<int>(prng.between(1, 4)),
+    const auto count = static_cast<int>(prng.between(1, 4));
+    auto job = sized_job("job-" + std::to_string(number), count,
                          static_cast<int>(250 * prng.between(1, 10)));
     if (prng.chance(1, 2)) job.set_type("service");
     job.set_priority(static_cast<int>(prng.between(1, 3)) * 20);
@@ -312,7 +313,7 @@ void nobody_waits_in_vain(const Led& led) {
     }
 }
 
-RC_GTEST_PROP(Unblocking, nothing_that_would_be_placed_stays_blocked, (std::uint64_t seed)) {
+void check_random_history(std::uint64_t seed) {
     Prng prng{seed};
     Harness harness;
     for (std::uint32_t number = 1; number <= property_nodes; ++number) {
@@ -336,6 +337,16 @@ RC_GTEST_PROP(Unblocking, nothing_that_would_be_placed_stays_blocked, (std::uint
     }
     led.settle();
     nobody_waits_in_vain(led);
+}
+
+RC_GTEST_PROP(Unblocking, nothing_that_would_be_placed_stays_blocked, (std::uint64_t seed)) {
+    check_random_history(seed);
+}
+
+// A job gains distinct_hosts. Its plan moves one of two allocations off an ineligible node, and the
+// other one can then be updated in place.
+TEST(Unblocking, an_end_in_the_jobs_own_plan_unblocks_it) {
+    EXPECT_NO_THROW(check_random_history(1047576964880818));
 }
 
 }  // namespace
