@@ -241,8 +241,8 @@ private:
 
 TEST(AgentChaos, never_breaks_a_rule_and_ends_well) {
     int starts = 0, recoveries = 0;
-    const unsigned seeds = quick_or_long(100U, 500U);
-    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const unsigned stride = quick_or_long(5U, 1U), seeds = 500 / stride;
+    for (std::uint64_t seed = 1; seed <= 500; seed += stride) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Chaos chaos{seed};
         chaos.run(static_cast<int>(75 + seed % 600));

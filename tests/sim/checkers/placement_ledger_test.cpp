@@ -109,8 +109,8 @@ TEST(PlacementLedger, a_system_job_has_one_name_on_every_node) {
     ASSERT_EQ(rows.size(), 3U);
     PlacementLedger ledger;
     EXPECT_TRUE(ledger.move(harness.view(), ids_of(rows)).empty());
-    EXPECT_EQ(ledger.move(harness.view(), {store_twin(harness, rows.front(), 1)}).size(), 1U)
-        << "but not twice on one";
+    const Uuid twin = store_twin(harness, rows.front(), 1);
+    EXPECT_EQ(ledger.move(harness.view(), {twin}).size(), 1U) << "but not twice on one";
 }
 
 // One entry ends an allocation and stores what replaces it: whichever of the two is told first.
