@@ -60,6 +60,10 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
         cluster.traits.contains("current") &&
         storage.percent(cluster.traits.contains("restores") ? 50 : 30))
         cluster.traits.insert(storage.text("<volume|csi|csi>-operator"));
+    // A scenario opens with one handover, so the trio joins only those that have no other.
+    if (meets(cluster.traits, "current,!singleton,!csi-operator") &&
+        drawer("trio").percent(cluster.traits.contains("slow plans") ? 80 : 15))
+        cluster.traits.insert("trio");
     const std::vector<DrawnJob> jobs = draw_jobs(drawer("jobs"), cluster);
 
     std::string text = "format: sim/1\nname: " + schema::print_json(swarm.name) +
@@ -71,6 +75,7 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     for (const DrawnJob& job : jobs) text += job.yaml;
     if (cluster.traits.contains("csi-operator")) text += draw_csi_jobs(drawer("csi jobs"));
     if (has_singleton) text += draw_singleton(drawer("singleton job"));
+    if (cluster.traits.contains("trio")) text += draw_trio(drawer("trio job"));
     for (const auto& [kind, keys] : client_patterns) {
         if (cluster.traits.contains(kind))
             text +=

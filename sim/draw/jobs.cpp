@@ -93,4 +93,15 @@ std::string draw_singleton(Drawer draw) {
     return "  - job:\n" + indented("may_wait: true;hcl: |", 6) + indented(draw.text(job), 8);
 }
 
+std::string draw_trio(Drawer draw) {
+    constexpr std::string_view job =
+        "job 'trio' {;group 'main' {;count = 3;"
+        "reschedule {;attempts = 0;unlimited = true;<@backoff>;};"
+        "update {;<@health>;progress_deadline = '50s';};migrate {;<@health>;};"
+        "task 'app' {;<@helper>;};};}";
+    define_job_blocks(draw);
+    draw.define("health", "min_healthy_time = '<1..4>s';healthy_deadline = '30s'");
+    return "  - job:\n" + indented("may_wait: true;hcl: |", 6) + indented(draw.text(job), 8);
+}
+
 }  // namespace drover::sim

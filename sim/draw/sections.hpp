@@ -37,6 +37,8 @@ struct DrawnJob {
 [[nodiscard]] std::string draw_csi_jobs(Drawer draw);
 // Returns an item of `load`: a job that must never run twice. Only a handover changes it.
 [[nodiscard]] std::string draw_singleton(Drawer draw);
+// The job "trio" has three small instances, of which one may be down at a time.
+[[nodiscard]] std::string draw_trio(Drawer draw);
 // Returns the sections `timeline` and `phases`.
 [[nodiscard]] std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
                                         const std::vector<DrawnJob>& jobs);

@@ -180,6 +180,10 @@ constexpr StepKind step_table[]{
 };
 
 constexpr StepKind handover_table[]{
+    // A restart and a drain take the disruption budget while an update is being planned.
+    {1, "trio",
+     "register-job, job: trio + restart-job, job: trio ~ restart-job, job: trio + register-job, "
+     "job: trio ~ register-job, job: trio + drain, target: 'holder(alloc=trio[2])', for: <5..20>s"},
     {1, "singleton,current,!cas-register",
      "partition, target: <@single>, for: 200s ~ stop-job, job: single, purge: true ~ "
      "collect-garbage ~ collect-garbage + register-job, job: single"},
