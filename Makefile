@@ -23,7 +23,7 @@ PORTABLE_PACKAGES = rpm unicode-data $(if $(filter $(HOST_ARCH),$(ARCH)),,$(CROS
 MINGW_PACKAGE = g++-mingw-w64-x86-64-posix
 CROSS_PACKAGES = autoconf automake libtool unicode-data
 CLANG_PACKAGES = libclang-rt-19-dev
-LINT_PACKAGES = clang-format-19 clang-tidy-19 eslint mypy pyflakes3
+LINT_PACKAGES = clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev eslint mypy pyflakes3
 ENGINE_PACKAGES = docker.io podman runc crun conmon netavark aardvark-dns golang-github-containers-common \
 	default-jdk-headless qemu-system-x86 qemu-utils busybox-static
 
