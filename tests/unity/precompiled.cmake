@@ -7,6 +7,7 @@ if(DROVER_TESTS)
   find_package(rapidcheck CONFIG REQUIRED)
 endif()
 
+set(CMAKE_PCH_PROLOGUE "")  # CMake would mark our headers as system headers, which hides them from warnings and lint
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   set(DROVER_PCH_SUFFIX gch)
 else()
@@ -37,7 +38,7 @@ function(drover_header name)
     target_link_libraries(pch_${name} PRIVATE engine_schema_generated)
   endif()
   target_precompile_headers(pch_${name} PRIVATE ${headers})
-  target_compile_options(pch_${name} PRIVATE ${its_OPTIONS} -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
+  target_compile_options(pch_${name} PRIVATE ${its_OPTIONS})
   target_link_libraries(pch_${name} PRIVATE tl::expected project_warnings ${its_LINK})
   # The result names the files of this clone, so it must not come from the compiler cache.
   set_property(TARGET pch_${name} PROPERTY CXX_COMPILER_LAUNCHER ${DROVER_FAST_LAUNCHER})
