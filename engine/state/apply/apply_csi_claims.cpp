@@ -133,6 +133,13 @@ private:
             const bool has_ended =
                 !row || row->client_terminal() || (has_no_node && row->terminal());
             if (claim.state() == CsiClaim::GRANTED && has_ended) claim.set_state(CsiClaim::ENDING);
+            // A restore has revived the allocation, and no fence has taken the volume away.
+            if (claim.state() == CsiClaim::ENDING && row && !row->terminal() &&
+                context_.tables().feature_level >= holders_level) {
+                claim.set_state(CsiClaim::GRANTED);
+                claim.clear_waits_for();
+                attachment.clear_fence();
+            }
         }
         drop_claims(attachment, [&](const CsiClaim& claim) {
             const AllocationPtr row = context_.allocation(to_uuid(claim.alloc_id()));

@@ -78,19 +78,6 @@ private:
     std::map<Uuid, Entry> entries_;
 };
 
-// The snapshot may want an allocation to run that has ended since. Its node may start it again.
-schema::CsiAttachment with_revived_claims(const Context& context,
-                                          schema::CsiAttachment attachment) {
-    if (attachment.fence() != schema::CsiAttachment::NO_FENCE) return attachment;
-    for (schema::CsiClaim& claim : *attachment.mutable_claims()) {
-        const AllocationPtr row = context.allocation(to_uuid(claim.alloc_id()));
-        if (claim.state() != schema::CsiClaim::ENDING || !row || row->terminal()) continue;
-        claim.set_state(schema::CsiClaim::GRANTED);
-        claim.clear_waits_for();
-    }
-    return attachment;
-}
-
 // Where a volume is attached is a fact of the provider, so the snapshot's attachments are outdated.
 // Its allocations queue up behind today's claims, which end as their nodes unmount the volume.
 void keep_attachments(Context& context, const Tables& before, const Tables& snapshot,
@@ -100,7 +87,7 @@ void keep_attachments(Context& context, const Tables& before, const Tables& snap
         wake_csi_node(context, old->node_id());
     }
     for (const auto& current : attachments_of(before, volume)) {
-        put_attachment(context, with_revived_claims(context, *current));
+        put_attachment(context, *current);
         context.touch_csi(CsiAttachments::key(*current));
     }
     for (const auto& old : attachments_of(snapshot, volume)) {
