@@ -41,6 +41,11 @@ CheckResults check_results(const StateView& view, const AllocationRow& row,
     return results;
 }
 
+// One plan may place a canary and a replacement with the same name. The one stopped last counts.
+std::pair<std::uint64_t, std::uint64_t> age_order(const AllocationRow& row) {
+    return {row.body.create_index(), row.body.alloc_modify_index()};
+}
+
 }  // namespace
 
 std::int64_t disruption_limit(const schema::TaskGroup& group, Disruption kind) {
@@ -64,7 +69,7 @@ DisruptionBudget::DisruptionBudget(const StateView& view, JobPtr job, Disruption
         if (row->terminal() || stopped.contains(row->id)) {
             if (!row->body.next_allocation().empty() || is_extra(*row)) continue;
             AllocationPtr& newest = ended[id_of(*row)];
-            if (!newest || newest->body.create_index() < row->body.create_index()) newest = row;
+            if (!newest || age_order(*newest) < age_order(*row)) newest = row;
         } else if (row->client_status != ClientStatus::unknown) {
             // A healthy canary counts, because a promotion can put it in service at any moment.
             if (!is_extra(*row) || row->body.deployment_status().healthy())
