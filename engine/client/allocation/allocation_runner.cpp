@@ -251,6 +251,9 @@ void AllocationRunner::settle_tasks(Turn& turn) {
         const bool may_start = setup_.is_ready() && !setup_.awaits_volumes() && !may_be_replaced &&
                                !awaits_registration();
         for (auto& [name, task] : tasks_) {
+            // A poststop task whose start is repeated after a reboot needs its volumes again.
+            if (setup_.awaits_volumes() && task.is_about_to_run() && is_poststop(task.facts()))
+                continue;
             const bool admitted = may_start && tasks_.admits(task) &&
                                   (!shutdown_.has_begun() || is_poststop(task.facts()));
             task.advance(admitted, assignment_, turn);

@@ -56,6 +56,7 @@ public:
     // It ran before the agent was restarted, and is gone.
     [[nodiscard]] bool is_lost() const { return is<Lost>(); }
 
+    [[nodiscard]] bool is_about_to_run() const { return is<Announcing>() && !kill_; }
     [[nodiscard]] bool is_recovering() const { return is<Recovering>(); }
     // It runs, and has not been asked to stop.
     [[nodiscard]] bool serves() const { return is<Running>(); }
