@@ -7,6 +7,7 @@
 
 #include "engine/base/text.hpp"
 #include "engine/client/records/assignment.hpp"
+#include "engine/schema/node.pb.h"
 #include "engine/schema/wire/decoding.hpp"
 
 namespace drover::client::quarantine {
