@@ -72,6 +72,7 @@ test: deps-test ## build and run every test with few seeds, or those of one fold
 
 .PHONY: test-long
 test-long: deps-test ## run the long forms of the tests: more seeds, inputs and faults
+	$(if $(FOLDER),$(error FOLDER is "$(FOLDER)", but only `make test` takes a folder; leave it out))
 	$(COMPILE) all benchmarks
 	ctest --preset $(PRESET) -j $(JOBS) -C long -L long
 
