@@ -112,7 +112,11 @@ private:
         const state::AllocationRow& row) const {
         const std::int32_t parallel = group_.update().max_parallel();
         if (is_told_to_leave(row)) {
-            if (is_drained_before_deadline(row)) return group_.migrate().max_parallel();
+            // One change may hold several entries: a restart, and a drain of the restarting
+            // instance.
+            const std::int32_t restarts = is_told_to_restart(row) ? parallel : 0;
+            if (is_drained_before_deadline(row))
+                return std::max(group_.migrate().max_parallel(), restarts);
         } else if (is_told_to_restart(row)) {
             if (change_.level >= state::holders_level) return std::max(parallel, 1);
         } else if (row.server_terminal() && parallel > 0 && !row.body.next_allocation().empty() &&
