@@ -91,10 +91,13 @@ void Backups::step_performed(World& world, const Step& step, std::optional<std::
     if (step.verb != Verb::collect_allocations || !machine) return;
     const NodeProcess& node = world.nodes[*machine - world.servers.size()];
     if (!node.agent_runs()) return;
-    for (const client::AllocationSummary& one : node.allocations()) unowned_.erase(one.id);
+    for (const client::AllocationSummary& one : node.allocations()) {
+        if (unowned_.erase(one.id) > 0) collected_.insert(one.id);
+    }
 }
 
 void Backups::allocation_files_deleted(World& world, const Uuid& allocation) {
+    if (collected_.erase(allocation) > 0) unowned_.erase(allocation);
     if (!unowned_.contains(allocation)) return;
     world.fail("ownership", "the files of allocation " + allocation.text() +
                                 " were deleted, but the current cluster state never had it");

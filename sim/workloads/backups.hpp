@@ -38,6 +38,7 @@ private:
     std::uint32_t saves_in_progress_{};
     std::uint64_t generation_{};
     std::set<Uuid> unowned_;
+    std::set<Uuid> collected_;  // `node gc` removes their files once their tasks have stopped
 };
 
 }  // namespace drover::sim
