@@ -26,6 +26,9 @@ using state::ClientStatus;
 
 // A run waits for a periodic job's next launch only if that is due so soon.
 constexpr Duration launch_horizon = std::chrono::minutes{1};
+// A periodic job may launch as fast as the cluster works, so only its launches within this time
+// must come to rest together.
+constexpr Duration launch_window = std::chrono::minutes{7};
 constexpr Duration reason_lifetime = std::chrono::seconds{5};
 
 bool takes_work(const schema::Node& node) {
@@ -268,7 +271,8 @@ private:
 
 }  // namespace
 
-JobRest::JobRest(const World& world) : began_{world.wall()} {
+JobRest::JobRest(const World& world)
+    : began_{world.wall()}, launches_end_{world.now() + launch_window} {
     if (const ServerProcess* const server = world.most_advanced())
         first_index_ = server->view().applied_index();
 }
@@ -285,6 +289,8 @@ std::string JobRest::missing_launch(const state::StateView& view, const schema::
 }
 
 std::string JobRest::missing(const World& world, const state::StateView& view, bool in_full) {
+    if (world.now() <= launches_end_ || last_launch_index_ == 0)
+        last_launch_index_ = view.applied_index();
     if (!in_full && view.applied_index() == reason_index_ && world.now() < reason_expires_)
         return reason_;
     for (const JobLoad& load : world.scenario.jobs) {
@@ -294,6 +300,8 @@ std::string JobRest::missing(const World& world, const state::StateView& view, b
         jobs.push_back(top);
         for (const state::JobPtr& job : jobs) {
             if (is_as_imported(world, view, *job)) continue;
+            if (job != top && top->has_periodic() && job->create_index() > last_launch_index_)
+                continue;
             // A system job's child that has ended is not run on nodes that come later.
             if (job != top && job->status() == "dead" && runs_on_every_node(*job)) continue;
             const std::string reason =

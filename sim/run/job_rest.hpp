@@ -28,6 +28,8 @@ private:
 
     WallTime began_;
     std::uint64_t first_index_{};
+    Instant launches_end_;
+    std::uint64_t last_launch_index_{};  // periodic launches up to this index must come to rest
     // The answer depends on little but the state, so a negative one is kept for a while.
     std::string reason_;
     std::uint64_t reason_index_{};
