@@ -3,6 +3,7 @@
 
 #include <poll.h>
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 
@@ -21,9 +22,12 @@ inline void pause_for(std::chrono::milliseconds time) {
 template <class Condition>
 bool eventually(Condition condition) {
     const auto deadline = Clock::now() + patience;
-    while (!condition()) {
+    for (auto began = Clock::now(); !condition(); began = Clock::now()) {
         if (Clock::now() > deadline) return false;
-        pause_for(std::chrono::milliseconds{10});
+        // A condition that starts a program must leave the cores to what it waits for.
+        using std::chrono::milliseconds;
+        const auto cost = std::chrono::duration_cast<milliseconds>(Clock::now() - began);
+        pause_for(std::clamp(4 * cost, milliseconds{10}, milliseconds{200}));
     }
     return true;
 }

@@ -9,6 +9,7 @@
 #include "io/store/wal_end.hpp"
 #include "tests/io/crashed_copy.hpp"
 #include "tests/io/temporary_directory.hpp"
+#include "tests/long_form.hpp"
 
 namespace drover::io {
 namespace {
@@ -128,7 +129,7 @@ TEST(Wal, ends_where_the_zeros_begin) {
 
 // A power failure keeps any of the sectors that were under way, and none of the others.
 TEST(Wal, a_torn_last_record_is_cut_whatever_is_missing_of_it) {
-    for (const std::size_t size : std::vector<std::size_t>{300, 2000, 100'000}) {
+    for (const std::size_t size : {300U, 2000U, quick_or_long(34'000U, 100'000U)}) {
         const Crashed crashed{{700, size}};
         const std::size_t end = crashed.end(1);
         for (std::size_t at = crashed.begin(1); at < end; at = next_sector(at)) {
@@ -168,7 +169,8 @@ TEST(Wal, a_last_record_that_lacks_nothing_but_rotted_is_refused) {
 
 TEST(Wal, damage_with_good_records_after_it_is_refused) {
     const Crashed crashed{{700, 2000, 40'000, 5}};
-    for (std::size_t at = 0; at < crashed.begin(3); at += at < 2 * header ? 1 : 211) {
+    const std::size_t stride = quick_or_long(1009U, 211U);
+    for (std::size_t at = 0; at < crashed.begin(3); at += at < 2 * header ? 1 : stride) {
         SCOPED_TRACE(at);
         expect_refused(crashed.start_with(flipped(crashed.sound(), at)), "good ones follow it");
         const std::size_t next = std::min(next_sector(at), crashed.begin(3));

@@ -8,6 +8,7 @@
 
 #include "sim/run/run.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
+#include "tests/long_form.hpp"
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 constexpr bool sanitized = true;
@@ -52,7 +53,7 @@ protected:
         const auto scenario =
             read_scenario("format: sim/1\nname: releases\n" + text, "releases.yaml");
         ASSERT_TRUE(scenario) << scenario.error().message;
-        for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+        for (std::uint64_t seed = 1; seed <= quick_or_long<std::uint64_t>(1, seeds); ++seed) {
             const RunReport report = run(*scenario, seed, nullptr);
             ASSERT_TRUE(report.as_expected)
                 << "seed " << seed << ", " << report.check << " at "

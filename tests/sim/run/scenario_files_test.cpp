@@ -10,6 +10,7 @@
 #include <sstream>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "engine/client/boundary.hpp"
 #include "engine/consul_vault/boundary.hpp"
@@ -22,6 +23,8 @@
 
 namespace drover::sim {
 namespace {
+
+constexpr unsigned seeds_max = 10;
 
 std::set<std::string> scenario_names() {
     std::set<std::string> names;
@@ -49,6 +52,18 @@ std::string outcome_of(const RunReport& report) {
     return "seed " + std::to_string(report.seed) + ": " + report.check + ": " + report.message;
 }
 
+void expect_each_sometimes(const Scenario& scenario, std::vector<bool> seen) {
+    std::uint64_t seed = 1;
+    for (std::size_t wanted = 0; wanted < seen.size(); ++wanted) {
+        while (!seen[wanted] && seed < seeds_max) {
+            const RunReport report = run(scenario, ++seed, nullptr);
+            ASSERT_TRUE(report.as_expected) << outcome_of(report);
+            for (std::size_t i = 0; i < seen.size(); ++i) seen[i] = seen[i] || report.sometimes[i];
+        }
+        EXPECT_TRUE(seen[wanted]) << "never seen: " << scenario.checks.sometimes.at(wanted).text;
+    }
+}
+
 using ScenarioFile = testing::TestWithParam<std::string>;
 
 TEST_P(ScenarioFile, ends_as_expected) {
@@ -61,10 +76,10 @@ TEST_P(ScenarioFile, ends_as_expected) {
         const RunReport own = run(*scenario, *scenario->seed, nullptr);
         EXPECT_TRUE(own.as_expected) << outcome_of(own);
     }
-    if (!is_long_form()) return;
-    // Only a sweep checks what `sometimes` asks for.
+    // The quick form needs more seeds only where the first one misses a `sometimes`.
+    if (!is_long_form()) return expect_each_sometimes(*scenario, first.sometimes);
     const bool takes_seconds = GetParam() == "two-hundred-tasks-restart-in-turns";
-    const SweepReport all = sweep(*scenario, {1, takes_seconds ? 2U : 10U}, {.threads = 2});
+    const SweepReport all = sweep(*scenario, {1, takes_seconds ? 2U : seeds_max}, {.threads = 2});
     EXPECT_FALSE(all.failure) << outcome_of(*all.failure);
 }
 

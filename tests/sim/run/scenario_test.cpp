@@ -8,6 +8,7 @@
 
 #include "sim/run/sweep.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
+#include "tests/long_form.hpp"
 
 namespace drover::sim {
 namespace {
@@ -33,6 +34,7 @@ TEST(Scenarios, runs_that_once_showed_a_fault_end_well) {
     for (const std::uint64_t seed : {9U, 353U, 921U, 944U, 1196U, 1771U, 5118U, 5786U}) {
         const RunReport report = run(scenario, seed, nullptr);
         EXPECT_TRUE(report.as_expected) << seed << ": " << report.check << ": " << report.message;
+        if (!is_long_form()) break;
     }
 }
 
@@ -43,6 +45,7 @@ TEST(Scenarios, operators_at_work_among_failing_machines_end_well) {
     for (const std::uint64_t seed : {18U, 24U, 63U, 93U, 105U}) {
         const RunReport report = run(scenario, seed, nullptr);
         EXPECT_TRUE(report.as_expected) << seed << ": " << report.check << ": " << report.message;
+        if (!is_long_form()) break;
     }
 }
 
@@ -66,15 +69,16 @@ TEST(Scenarios, a_run_is_a_function_of_its_seed) {
 
 TEST(Scenarios, the_number_of_threads_changes_nothing) {
     const Scenario scenario = named("swarm");
-    EXPECT_EQ(sweep(scenario, {1, 6}, {.threads = 1}).hash,
-              sweep(scenario, {1, 6}, {.threads = 3}).hash);
+    const unsigned seeds = quick_or_long(2U, 6U);
+    EXPECT_EQ(sweep(scenario, {1, seeds}, {.threads = 1}).hash,
+              sweep(scenario, {1, seeds}, {.threads = 3}).hash);
 }
 
 // Where steps take time, threads compute them while the world goes on.
 TEST(Scenarios, the_number_of_threads_changes_nothing_within_a_run) {
     Scenario scenario = named("swarm");
     scenario.world.step = std::chrono::milliseconds{1};
-    for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    for (std::uint64_t seed = 1; seed <= quick_or_long(1U, 4U); ++seed) {
         const RunReport alone = run(scenario, seed, nullptr);
         const RunReport helped = run(scenario, seed, nullptr, {}, 4);
         EXPECT_EQ(alone.hash, helped.hash);
