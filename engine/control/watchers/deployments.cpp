@@ -364,7 +364,9 @@ void Deployments::note_awaited(const schema::Deployment& deployment, const Rows&
         awaited.emplace_back(row->body.name());
         if (row->job->type() == "system") awaited.back() += row->node_id.raw();
     }
-    if (std::exchange(watch.awaited, awaited) == awaited) return;
+    if (watch.awaited == awaited) return;
+    // An instance in a crash loop goes down and comes up for ever, which is no progress.
+    if (!watch.awaited_steps.emplace(std::exchange(watch.awaited, awaited), awaited).second) return;
     SOMETIMES("control.deployment_awaits_budget");
     for (const auto& group : deployment.task_groups()) {
         const Instant until = saturating_add(now, Duration{group.progress_deadline()});
@@ -383,7 +385,10 @@ std::optional<Instant> Deployments::progress_due(const schema::Deployment& deplo
         progress.second += group.healthy_allocs();
         allowed = std::max(allowed, Duration{group.progress_deadline()});
     }
-    if (std::exchange(watch.progress, progress) != progress) watch.progress_seen = moment.now;
+    if (std::exchange(watch.progress, progress) != progress) {
+        watch.progress_seen = moment.now;
+        watch.awaited_steps.clear();
+    }
     const Instant stored = saturating_add(moment.now, deadline - moment.wall);
     if (allowed <= Duration::zero()) return stored;
     const Instant latest = saturating_add(watch.progress_seen, allowed);

@@ -45,6 +45,8 @@ private:
         Instant extended_until{};          // the progress deadline does not pass before this
         std::pair<std::uint64_t, std::int64_t> budget_use{};  // see state::UpdateWaits
         std::uint64_t budget_allowed_at{};                    // as of the last change of that use
+        // The changes of `awaited` since the deployment's own last progress.
+        std::set<std::pair<std::vector<std::string>, std::vector<std::string>>> awaited_steps;
     };
     static void note_awaited(const schema::Deployment& deployment,
                              const std::vector<state::AllocationPtr>& users, Watch& watch,
