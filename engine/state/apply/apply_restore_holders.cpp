@@ -6,6 +6,7 @@
 #include "engine/schema/objects/disconnect.hpp"
 #include "engine/state/apply/apply_csi.hpp"
 #include "engine/state/rules/holding.hpp"
+#include "engine/state/rules/names.hpp"
 
 namespace drover::state {
 namespace {
@@ -99,6 +100,20 @@ void keep_attachments(Context& context, const Tables& before, const Tables& snap
     }
 }
 
+// Without its row, the storage could be registered again and get a second writer.
+void keep_volume(Context& context, const Tables& before, const schema::CsiVolume& volume) {
+    SOMETIMES("state.restore_keeps_later_volume");
+    if (const auto creation = pending_change(context.tables(), CsiVolumes::key(volume)))
+        context.write.erase<CsiOperations>(to_uuid(creation->id()));
+    const auto keep = [&]<class Kind, class Row>(Kind, Row row) {
+        row.set_modify_index(context.index());
+        context.write.put<Kind>(std::make_shared<Row>(std::move(row)));
+    };
+    const auto home = find_namespace(before, volume.namespace_());
+    if (home && !find_namespace(context.tables(), home->name())) keep(Namespaces{}, *home);
+    keep(CsiVolumes{}, volume);
+}
+
 bool share_a_server(const Tables& one, const Tables& other) {
     for (const auto& server : one.of<Servers>().all()) {
         if (other.of<Servers>().contains(server->raft_id())) return true;
@@ -113,10 +128,12 @@ void keep_holders(Context& context, const Tables& before, const Tables& snapshot
     nodes.add_dropped_allocations(before, snapshot);
     if (!share_a_server(before, snapshot)) nodes.add_unknown_nodes(before, snapshot);
     nodes.store(context);
-    for (const auto& volume : snapshot.of<CsiVolumes>().all()) {
+    for (const auto& volume : before.of<CsiVolumes>().all()) {
         const JobKey key = CsiVolumes::key(*volume);
-        const auto* const current = before.of<CsiVolumes>().find(key);
-        if (current != nullptr && (*current)->uid() == volume->uid())
+        const auto* const saved = snapshot.of<CsiVolumes>().find(key);
+        if (saved == nullptr && !attachments_of(before, key).empty())
+            keep_volume(context, before, *volume);
+        if (saved == nullptr || (*saved)->uid() == volume->uid())
             keep_attachments(context, before, snapshot, key);
     }
 }
