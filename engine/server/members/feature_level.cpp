@@ -49,6 +49,7 @@ Result<void> check_departure(const state::StateView& view) {
 bool needs_first_level(const state::StateView& view, const schema::Request& request) {
     return view.feature_level() == 0 &&
            (!request.register_job().submission().source().empty() ||
+            request.has_restore_snapshot() ||
             request.register_node().node().scheduling_eligibility() == "ineligible");
 }
 

@@ -25,8 +25,8 @@ inline constexpr Duration first_level_timeout = std::chrono::seconds{2};
 // Checks that servers may leave and rejoin. A leader of an earlier release would treat such a
 // request as a permanent removal.
 [[nodiscard]] Result<void> check_departure(const state::StateView& view);
-// Whether the cluster has no feature level yet, and would therefore drop the job's source or
-// ignore that a new node is to be ineligible.
+// Whether the cluster has no feature level yet, and would therefore drop the job's source, refuse
+// a restore, or ignore that a new node is to be ineligible.
 [[nodiscard]] bool needs_first_level(const state::StateView& view, const schema::Request& request);
 // Fails with Errc::conflict unless the supported levels of every member are known.
 [[nodiscard]] Result<void> check_finalization(const Group& group);

@@ -15,6 +15,11 @@ namespace {
 constexpr std::size_t file_bytes_max = std::size_t{30} << 20;
 
 Result<void> check_feature_level(const state::StateView& view, std::uint32_t level) {
+    if (view.feature_level() == 0) {  // nodes would take the restore for a collection
+        return fail(Errc::conflict,
+                    "the new cluster has not agreed on its feature level yet; start all of its "
+                    "servers, and try again");
+    }
     if (level <= view.feature_level()) return {};
     return fail(Errc::unsupported, "the snapshot was taken at feature level " +
                                        std::to_string(level) + " and this cluster is at " +
