@@ -81,6 +81,10 @@ endif()
 # takes longer to optimise than it runs.
 set(DROVER_QUICK_OPTIONS "" CACHE STRING "Compiler options for tests, agent and drivers, after those for all code")
 
+if(DROVER_QUICK_OPTIONS AND LINUX)
+  add_link_options(-Wl,--build-id=none)  # the hash takes a quarter of a link's time
+endif()
+
 # Inlining only tiny functions saves a third of clang's time.
 set(DROVER_INLINE_THRESHOLD "" CACHE STRING "The largest cost of a function that clang inlines; empty for its default")
 if(DROVER_INLINE_THRESHOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
@@ -89,6 +93,7 @@ endif()
 
 include(tests/unity/precompiled.cmake)
 include(tests/unity/link_order.cmake)
+include(tests/unity/protos.cmake)
 
 # drover_protos(NAME FILE...): a static library of the code that protoc generates, compiled without our warnings.
 # Import paths start at the repository's root, which CMake's protobuf_generate cannot do.
@@ -111,6 +116,7 @@ function(drover_protos name)
     list(APPEND generated ${stem}.pb.cc ${stem}.pb.h)
   endforeach()
   add_library(${name} STATIC ${generated})
+  drover_unite_protos(${name} ${out})
   target_link_libraries(${name} PUBLIC protobuf::libprotobuf)
   target_include_directories(${name} SYSTEM PUBLIC ${out})
 endfunction()
@@ -192,6 +198,12 @@ enable_testing()
 add_subdirectory(engine)
 add_subdirectory(sim)
 add_subdirectory(io)
+foreach(tool IN ITEMS sim drover_import drover_real drover_releases drover_replay io_recording)
+  get_target_property(type ${tool} TYPE)
+  if(NOT type STREQUAL "INTERFACE_LIBRARY")  # it has no sources for this system
+    target_compile_options(${tool} PRIVATE ${DROVER_QUICK_OPTIONS})
+  endif()
+endforeach()
 add_compile_options(${DROVER_QUICK_OPTIONS})
 add_subdirectory(drivers)
 add_subdirectory(agent)

@@ -73,7 +73,7 @@ private:
             put_number(value.size());
             for (const auto& item : value) put(item);
         } else if constexpr (!std::is_function_v<std::remove_pointer_t<Type>>) {
-            std::apply(*this, boost::pfr::structure_tie(value));
+            boost::pfr::for_each_field(value, [this](const auto& field) { this->put(field); });
         }
     }
 
@@ -150,7 +150,7 @@ private:
         } else if constexpr (std::ranges::range<Type>) {
             take_items<typename Type::value_type>(value);
         } else if constexpr (!std::is_function_v<std::remove_pointer_t<Type>>) {
-            std::apply(*this, boost::pfr::structure_tie(value));
+            boost::pfr::for_each_field(value, [this](auto& field) { this->take(field); });
         }
     }
 
