@@ -77,7 +77,7 @@ if(LINUX)
   add_compile_options(-fPIC -fno-semantic-interposition)
 endif()
 
-# The dev preset optimises only the engine, the simulator and io, where tests spend their time. All other code
+# The dev preset optimises only the engine, the simulated world and most of io, where tests spend their time. All other code
 # takes longer to optimise than it runs.
 set(DROVER_QUICK_OPTIONS "" CACHE STRING "Compiler options for tests, agent and drivers, after those for all code")
 

@@ -24,7 +24,7 @@ bool eventually(Condition condition) {
     const auto deadline = Clock::now() + patience;
     for (auto began = Clock::now(); !condition(); began = Clock::now()) {
         if (Clock::now() > deadline) return false;
-        // A condition that starts a program must leave the cores to what it waits for.
+        // An expensive condition is polled less often, so that the agents get the CPU.
         using std::chrono::milliseconds;
         const auto cost = std::chrono::duration_cast<milliseconds>(Clock::now() - began);
         pause_for(std::clamp(4 * cost, milliseconds{10}, milliseconds{200}));
