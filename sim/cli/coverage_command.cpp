@@ -5,6 +5,7 @@
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
 #include "sim/coverage/boundary_coverage.hpp"
+#include "sim/coverage/check_coverage.hpp"
 #include "sim/coverage/probes.hpp"
 
 namespace drover::sim {
@@ -39,6 +40,8 @@ void print_coverage(const Coverage& seen, std::uint64_t runs, const Arguments& a
                 std::to_string(items.size()) + " reached\n" + lines;
         json.emplace_back(kind, JsonValue::Object{{"reached", reached}, {"never_reached", missed}});
     }
+    json.emplace_back("checks", checks_as_json(seen.checks));
+    text += "\n" + checks_as_text(seen.checks) + "\n";
     std::cout << (arguments.json ? schema::print_json(json, true)
                                  : text + std::to_string(runs) + " runs\n");
 }

@@ -261,6 +261,13 @@ const ServerProcess* World::most_advanced() const {
     return found;
 }
 
+bool World::excuses(std::string_view name, Instant since) {
+    const Excuse& excuse = excuse_named(name);
+    if (now_ - since > excuse.bound) return false;
+    coverage.checks.count(excuse);
+    return true;
+}
+
 void World::fail(CheckName judge, std::string message) {
     if (failure_) return;
     trace.event(now_, "failure", 0, fingerprint(judge.form().name), 0, message);

@@ -142,6 +142,11 @@ public:
     // Returns "server-2" or "node-7".
     [[nodiscard]] std::string machine_name(Endpoint machine) const;
 
+    // A check counts each case that it looks at, whether it then passes, excuses or fails it.
+    void judge(CheckName check, std::uint64_t cases = 1) { coverage.checks.count(check, cases); }
+    // A check asks this about a case that it would otherwise fail. Returns true, and counts the
+    // excuse, if its cause at `since` is still within the bound in scenario/excuses.cpp.
+    [[nodiscard]] bool excuses(std::string_view name, Instant since);
     // The first failure stands; later ones are its consequences.
     void fail(CheckName judge, std::string message);
     [[nodiscard]] const std::optional<Failure>& failure() const { return failure_; }

@@ -1,8 +1,11 @@
-// Records which inputs, effects and requests of the two engines have occurred in a run.
+// Records which inputs, effects and requests of the two engines have occurred in a run, and what
+// the checks have judged.
 #pragma once
 
 #include <bitset>
 #include <set>
+
+#include "sim/kernel/tally.hpp"
 
 namespace drover::sim {
 
@@ -13,6 +16,7 @@ struct Coverage {
     Alternatives integration_inputs, integration_effects;  // of engine/consul_vault
     // These hold the field numbers of the oneofs in schema::Request and schema::Query.
     std::set<int> requests, queries;
+    Tally checks;
 
     void add(const Coverage& other) {
         server_inputs |= other.server_inputs;
@@ -23,6 +27,7 @@ struct Coverage {
         integration_effects |= other.integration_effects;
         requests.insert(other.requests.begin(), other.requests.end());
         queries.insert(other.queries.begin(), other.queries.end());
+        checks.add(other.checks);
     }
 };
 

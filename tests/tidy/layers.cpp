@@ -48,9 +48,10 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "time_zones system_ca archive_names > os"},
         {"sim/",
          "cli > what_if upgrade_plan replay real > upgrade_proof shrink timeline crash_points "
-         "coverage > run > regions > faults checkers "
-         "narration > workloads draw > cluster > kernel > scenario releases > import"},
-        {"sim/checkers/", ". > rollouts > placement raft"},
+         "explore coverage > run > regions > faults checkers "
+         "narration > workloads draw > cluster > kernel > scenario releases > import model"},
+        {"sim/model/", "placement tasks access > ."},
+        {"sim/checkers/", ". > rollouts tasks > placement raft"},
         {"sim/cluster/", "nodes servers > external network > ."},
         {"sim/scenario/", "reader > ."},
     };

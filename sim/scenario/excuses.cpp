@@ -1,0 +1,35 @@
+// See excuses.hpp.
+#include "sim/scenario/excuses.hpp"
+
+#include <algorithm>
+
+#include "engine/base/ensure.hpp"
+
+namespace drover::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Excuse excuse_table[]{
+    // ---- placement and rollouts
+
+    {"converge", "new-launch", 10min, "A periodic job launches as fast as the cluster works."},
+
+    // ---- tasks on nodes
+
+    // ---- access and data
+
+    // ---- regions
+};
+
+}  // namespace
+
+std::span<const Excuse> all_excuses() { return excuse_table; }
+
+const Excuse& excuse_named(std::string_view name) {
+    const auto* const found = std::ranges::find(excuse_table, name, &Excuse::name);
+    ENSURE(found != std::end(excuse_table));
+    return *found;
+}
+
+}  // namespace drover::sim
