@@ -193,6 +193,10 @@ real: build ## run every scenario that real agents can carry out, in network nam
 mutants: build ## plant known faults one after another, and time how soon a scenario finds each
 	tests/mutants/run build/mutants $(JOBS)
 
+.PHONY: drawn-mutants
+drawn-mutants: build ## draw 200 changes of the engine by SEED=N, and count how many the swarms find
+	tests/mutants/draw --jobs $(JOBS) --seed $(or $(SEED),1)
+
 .PHONY: clean
 clean: ## remove build/
 	rm -rf build

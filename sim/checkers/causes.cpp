@@ -96,6 +96,7 @@ void CauseChecker::check(World& world) {
                   cause_delay_per_allocation * std::ssize(view.tables().of<state::Allocations>());
     for (const state::JobPtr& job : view.jobs()) {
         if (job->stop() || views::is_parent(*job)) continue;
+        world.judge("cause");
         if (const std::string violation = ExpectedCauses{view, job}.violation(); !violation.empty())
             return world.fail("cause", "job " + job->id() + " " + violation);
     }

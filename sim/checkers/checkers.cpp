@@ -133,7 +133,6 @@ void Checkers::poll(World& world) {
     drains_.check(world);
     rolling_restarts_.check(world);
     liveness_.check(world);
-    blocked_.check(world);
     causes_.check(world);
     check_catalog(world);
     world.part<ListReaders>().check(world);

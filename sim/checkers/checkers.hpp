@@ -11,7 +11,6 @@
 
 #include "engine/client/boundary.hpp"
 #include "engine/server/boundary.hpp"
-#include "sim/checkers/blocked_evaluations.hpp"
 #include "sim/checkers/causes.hpp"
 #include "sim/checkers/liveness.hpp"
 #include "sim/checkers/placement/placement_checker.hpp"
@@ -83,7 +82,6 @@ private:
     JobChangeChecker job_changes_;
     CauseChecker causes_;
     LivenessChecker liveness_;
-    BlockedEvaluationChecker blocked_;
     VariableKeyChecker variable_keys_;
     std::map<raft::RaftId, std::uint64_t> snapshot_rounds_;  // the last that was seen, by receiver
 };

@@ -129,6 +129,7 @@ void check_catalog(World& world) {
     if (server == nullptr) return;
     for (const auto& instance : server->view().tables().of<state::Services>().all()) {
         const std::string why = why_outlived(world, server->view(), *instance);
+        world.judge("catalog");
         if (!why.empty()) world.fail("catalog", instance->id() + " is registered, but " + why);
     }
 }

@@ -134,6 +134,8 @@ public:
 
     // Crashes the server for the rest of the run: no fault restarts a frozen server.
     void freeze(std::uint32_t server);
+    // Convergence ignores the server like a frozen one, although it may run.
+    void leave_out(std::uint32_t server) { frozen_.insert(server); }
     [[nodiscard]] bool frozen(std::uint32_t server) const { return frozen_.contains(server); }
 
     // Counts a crash point of the machine. If the result is not empty, the caller must crash.

@@ -13,8 +13,11 @@ constexpr std::string_view cluster_pattern = R"(
 cluster:
   servers: {count: <@servers>, <@server keys>}
   nodes:
-    - {count: <@large>, class: large, cpu: 4, racks: 2, memory_nodes: <1|2>, devices: <2|4>}
-    - {count: <@small>, class: small, cpu: 2, mem: 4GiB, racks: 2, datacenter: <dc1|dc2>}
+    - {count: <@large>, class: large, cpu: 4, racks: 2, memory_nodes: <1|2>, devices: <2|4>,
+       <20%sick_devices: 1, ><15%system_cores: 1, >meta: {fast: 'yes', flags: 'a,b', slots: '10',
+       tool: 1.10.0}}
+    - {count: <@small>, class: small, cpu: 2, mem: 4GiB, racks: 2, datacenter: <dc1|dc2>,
+       <@small pool>meta: {flags: 'b,c', slots: '9', tool: 1.9.3}}
   knobs:
     election_timeout: <1s|2s|2s|3s>
     tick: 500ms
@@ -67,7 +70,7 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
     };
     if (cluster.servers > 1) cluster.traits.insert("peers");
     if (cluster.level > state::oldest_level) cluster.traits.insert("level 2");
-    add("crowded", 15);  // its jobs compete for capacity
+    add("crowded", 20);  // its jobs compete for capacity
     // A restore undoes acknowledged writes on purpose, which the clients below would report.
     if (cluster.level == state::newest_level && add("restores", 8)) {
         cluster.traits.insert("current");
@@ -76,7 +79,7 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
     add("cas-register", 15);
     add("watcher", 10);
     add("operator", 12);
-    add("administrator", 25);
+    add("administrator", cluster.traits.contains("crowded") ? 70 : 25);
     if (cluster.level < state::newest_level) return;
     cluster.traits.insert("current");
     if (cluster.servers > 3) add("spare server", 70);
@@ -109,6 +112,7 @@ DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases,
     draw.define("servers", std::to_string(cluster.servers));
     draw.define("large", std::to_string(large));
     draw.define("small", std::to_string(cluster.nodes - large));
+    draw.define("small pool", cluster.traits.contains("current") ? "<8%pool: edge, >" : "");
     draw.define("server keys", server_keys(cluster));
     const bool is_crowded = cluster.traits.contains("crowded");
     draw.define("lanes", is_crowded ? "nodes_per_lane: 1" : "<25%nodes_per_lane: 1>");

@@ -7,7 +7,9 @@ namespace {
 using Scope = JobFeature::Scope;
 
 constexpr JobFeature feature_table[]{
-    {"priority", 35, "", Scope::job, "priority = <20|50|70|90>"},
+    {"priority", 90, "crowded", Scope::job, "priority = <20|30|41|50|60|90>"},
+    {"priority", 35, "", Scope::job, "priority = <20|45|60|70|90>"},
+    {"all at once", 30, "crowded", Scope::job, "all_at_once = true"},
     {"all at once", 6, "", Scope::job, "all_at_once = true"},
     {"datacenters", 10, "", Scope::job, "datacenters = [<'dc1'|'dc*'|'dc1', 'dc2'>]"},
     {"namespace", 10, "current", Scope::job, "namespace = 'team'"},
@@ -16,7 +18,8 @@ constexpr JobFeature feature_table[]{
      "meta {;owner = 'shop';};ui {;description = 'A drawn job';link {;label = 'Docs';"
      "url = 'https://example.com';};}"},
     {"periodic", 25, "finite,level 2", Scope::job,
-     "periodic {;crons = ['<*/30|0> * * * * * *'];prohibit_overlap = <true|false>;}"},
+     "periodic {;crons = ['<*/30|0> * * * * * *'];prohibit_overlap = <true|false>;"
+     "<10%enabled = false>;}"},
     {"parameterized", 20, "finite,level 2,!periodic", Scope::job,
      "parameterized {;payload = '<optional|required>';meta_required = ['input'];"
      "meta_optional = ['note'];}"},
@@ -29,6 +32,7 @@ constexpr JobFeature feature_table[]{
      "value = 'r1';}"},
     {"name", 5, "", Scope::task,
      "constraint {;attribute = '${node.unique.name}';operator = '!=';value = 'node-2';}"},
+    {"condition", 22, "", Scope::group, "constraint {;<@condition>;}"},
     {"distinct", 12, "counted", Scope::job,
      "constraint {;operator = 'distinct_hosts';value = 'true';}"},
     {"distinct", 6, "counted", Scope::group,
@@ -36,14 +40,18 @@ constexpr JobFeature feature_table[]{
     {"distinct", 6, "counted", Scope::group,
      "constraint {;operator = 'distinct_property';attribute = '${meta.rack}';"
      "value = '<1|2>';}"},
-    {"affinity", 5, "counted", Scope::job, "<@affinity>"},
-    {"affinity", 5, "counted", Scope::group, "<@affinity>"},
+    {"distinct", 3, "counted", Scope::job,
+     "constraint {;distinct_property = '${node.class}';value = '<1|2|3>';}"},
+    {"job affinity", 8, "counted", Scope::job, "<@affinity>"},
+    {"affinity", 8, "counted", Scope::group, "<@affinity>"},
     {"affinity", 4, "counted", Scope::task, "<@affinity>"},
-    {"spread", 7, "counted", Scope::job, "spread {;attribute = '${node.datacenter}';}"},
+    {"job spread", 9, "counted", Scope::job, "spread {;attribute = '${node.datacenter}';}"},
     {"spread", 7, "counted", Scope::group,
-     "spread {;attribute = '${meta.rack}';weight = 80;target 'r1' {;percent = 70;};}"},
+     "spread {;attribute = '${meta.rack}';weight = 80;target 'r1' {;percent = <30|70>;};"
+     "<40%target 'r2' {;percent = <20|30>;}>;}"},
     {"canary", 35, "!finite", Scope::group,
      "update {;canary = <1|1|2>;auto_promote = <true|true|false>;<@update>;}"},
+    {"update", 6, "!finite,!canary", Scope::group, "update {;max_parallel = 0;}"},
     {"update", 100, "!finite,!canary", Scope::group, "update {;<@update>;}"},
     {"rolling", 25, "service,current", Scope::task,
      "template {;data = 'settings';destination = 'local/settings';rolling = true;}"},
@@ -53,7 +61,7 @@ constexpr JobFeature feature_table[]{
      "<20%render_templates = true>;}"},
     {"reschedule", 8, "counted", Scope::group, "reschedule {;attempts = 0;unlimited = false;}"},
     {"reschedule", 30, "counted", Scope::group,
-     "reschedule {;attempts = <1|2|3>;interval = '1h';unlimited = false;<@backoff>;}"},
+     "reschedule {;attempts = <1|2|3>;interval = '<1h|2m>';unlimited = false;<@backoff>;}"},
     {"reschedule", 100, "counted", Scope::group,
      "reschedule {;attempts = 0;unlimited = true;<@backoff>;}"},
     {"migrate", 100, "service", Scope::group,
@@ -69,13 +77,12 @@ constexpr JobFeature feature_table[]{
      "prevent_reschedule_on_lost = false>"},
     {"disk", 12, "", Scope::group,
      "ephemeral_disk {;sticky = true;migrate = <true|false>;size = <500|40000>;}"},
-    // The launches of a periodic job would queue up for a volume without limit.
-    {"volume", 70, "volume-operator,!periodic", Scope::group,
+    {"volume", 70, "volume-operator", Scope::group,
      "volume 'data' {;type = 'host';source = 'data';<|read_only = true|"
      "access_mode = 'single-node-<single|multi>-writer'>;}"},
-    {"volume", 70, "volume-operator,counted,!periodic", Scope::group,
+    {"volume", 70, "volume-operator,counted", Scope::group,
      "volume 'data' {;type = 'host';source = 'own';sticky = true;}"},
-    {"volume", 80, "csi-operator,!periodic", Scope::group,
+    {"volume", 80, "csi-operator", Scope::group,
      "volume 'data' {;type = 'csi';source = 'data';attachment_mode = 'file-system';"
      "access_mode = <'multi-node-multi-writer'|'single-node-multi-writer'|"
      "'multi-node-reader-only';read_only = true>;}"},
@@ -89,7 +96,9 @@ constexpr JobFeature feature_table[]{
      "network {;mode = 'bridge';<20%hostname = 'app';dns {;servers = ['10.0.0.53'];}>;"
      "port 'http' {;to = 80;<30%static = 8080>;};}"},
     {"port", 45, "", Scope::group,
-     "network {;port 'http' {;<30%static = <8080|8081>>;};<30%port 'admin' {;}>;}"},
+     "network {;port 'http' {;<30%static = <8080|8081>>;};"
+     "<30%port 'admin' {;<|to = -1|host_network = 'inner'<50%;static = 8080>|static = 9090;"
+     "<70%ignore_collision = true>>;}>;}"},
     {"port", 80, "rolling", Scope::group, "network {;port 'http' {;};}"},
     {"catalog", 70, "port,rolling", Scope::task,
      "service {;name = 'web';provider = 'nomad';port = 'http';check {;type = 'tcp';"
@@ -129,15 +138,17 @@ constexpr JobFeature feature_table[]{
      "vault: {token_ttl: <20..60>s<60%, token_max_ttl: <60..90>s>, lease_ttl: <15..40>s}"},
     {"template", 60, "vault", Scope::task, "<@template>"},
     {"template", 60, "variable-writer", Scope::task, "<@template>"},
-    {"cpu", 100, "crowded", Scope::resources, "cpu = <2500|3500>"},
+    {"cpu", 100, "crowded", Scope::resources, "cpu = <900|1300|2000|2500|3500>"},
     {"cpu", 50, "!level 2", Scope::resources, "cores = 1"},
     {"cpu", 8, "", Scope::resources, "cores = <1|2>;<40%numa {;affinity = '<prefer|require>';}>"},
     {"cpu", 100, "", Scope::resources, "cpu = <100|100|500|900|1500|1900>"},
-    {"memory", 100, "", Scope::resources, "memory = <64|64|256|1500|3000>;<10%memory_max = 3500>"},
-    {"device", 8, "", Scope::resources, "device 'gpu' {;count = <1|2>;}"},
+    {"memory", 100, "", Scope::resources,
+     "memory = <64|64|256|1500|3000>;<20%memory_max = 3500>;<6%secrets = 8>"},
+    {"device", 8, "", Scope::resources,
+     "device '<gpu|acme/gpu|acme/gpu/one>' {;count = <1|2>;"
+     "<25%constraint {;attribute = '${device.model}';value = '<one|two>';}>;}"},
     {"run time", 100, "finite", Scope::load, "run_for: <1..40>s"},
-    // The launches of a failing periodic job would pile up without limit.
-    {"failing", 10, "finite,!periodic", Scope::load, "exit_code: 1"},
+    {"failing", 10, "finite", Scope::load, "exit_code: 1"},
 };
 
 }  // namespace
@@ -145,8 +156,22 @@ constexpr JobFeature feature_table[]{
 std::span<const JobFeature> job_features() { return feature_table; }
 
 void define_job_blocks(Drawer& draw) {
+    // A pattern cannot hold the characters of the operators < and >, so these use HCL's escapes.
+    draw.define("order", R"(<\u003c|\u003e><|=>)");
+    draw.define(
+        "condition",
+        "<attribute = '${meta.slots}';operator = '<@order>';value = '<9|10|9.5>'|"
+        "attribute = '${meta.rack}';operator = '<@order>';value = 'r<1|2>'|"
+        "attribute = '${meta.tool}';operator = '<version|semver>';value = '<<@order>|=|!=> "
+        "<1.9.3|1.10.0>'|"
+        R"(attribute = '${meta.tool}';version = '~\u003e <1.9.0|1.10>'|)"
+        "attribute = '${meta.flags}';operator = 'set_contains<|_any>';value = '<a,b|c|b, c>'|"
+        "attribute = '${meta.fast}';operator = '<is_set|is_not_set>'|"
+        "attribute = '${meta.fast}';operator = '<=|!=>';value = 'yes'|"
+        "attribute = '${node.unique.name}';regexp = 'e-[<13|23>]$'>");
     draw.define("affinity",
-                "affinity {;attribute = '${meta.rack}';value = 'r2';weight = <50|-50>;}");
+                "affinity {;<attribute = '${meta.rack}';value = 'r2'|attribute = '${node.class}';"
+                "value = 'small'>;weight = <100|30|-50>;}");
     draw.define("update",
                 "max_parallel = <1|1|2|3>;auto_revert = <true|false>;stagger = '3s';"
                 "min_healthy_time = '<1..5>s';healthy_deadline = '30s';progress_deadline = '50s';"

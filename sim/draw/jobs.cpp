@@ -56,7 +56,7 @@ std::vector<DrawnJob> draw_jobs(Drawer draw, const DrawnCluster& cluster) {
     constexpr std::array job_counts{1U, 1U, 2U, 2U, 2U, 3U, 4U};
     define_job_blocks(draw);
     const std::uint64_t count =
-        std::max(draw.one_of(job_counts), cluster.traits.contains("crowded") ? 2U : 1U);
+        std::max(draw.one_of(job_counts), cluster.traits.contains("crowded") ? 3U : 1U);
     std::vector<DrawnJob> jobs;
     while (jobs.size() < count) jobs.push_back(draw_job(draw, cluster, jobs.size() + 1));
     return jobs;

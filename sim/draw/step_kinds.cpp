@@ -41,8 +41,11 @@ constexpr StepKind step_table[]{
     {1, "", "<make-ineligible|make-eligible>, target: <@node>"},
     {6, "", "register-job, job: <@job>"},
     {2, "", "register-job, job: <@job>, in_place: true"},
+    {25, "",
+     "register-job, job: <@job>, change: "
+     "<cpu|memory|disk|port|user|meta|artifact|logs|action|constraint>"},
     {3, "counted", "register-job, job: <@job>, count: <0|1|2|3|4|5>, in_place: <true|true|false>"},
-    {3, "!finite", "register-job, job: <@job>, broken: true<70% & register-job, job: <@job>>"},
+    {12, "!finite", "register-job, job: <@job>, broken: true<70% & register-job, job: <@job>>"},
     {4, "", "stop-job, job: <@job>, purge: <true|false><70% & register-job, job: <@job>>"},
     {3, "service", "scale-job, job: <@job>, count: <0|1|2|3|4|5>"},
     {1, "service,level 2", "note-scaling, job: <@job>"},
@@ -125,6 +128,7 @@ constexpr StepKind step_table[]{
      "save-snapshot + drain, target: <@writer>, ignore_system: true, for: 10s ~ restore-snapshot"},
     {15, "administrator,current",
      "partition, target: <@node>, for: <60..200>s ~ purge-node, target: <@node>"},
+    {40, "disconnect", "partition, target: <@holder>, for: <40..200>s"},
     {6, "disconnect",
      "partition, target: <@holder>, for: <60..240>s & kill, target: nodes & kill, target: nodes"},
     {4, "",
@@ -173,6 +177,12 @@ constexpr StepKind step_table[]{
     {40, "crowded",
      "stop-job, job: <@job>, purge: true + register-job, job: <@other job> ~ register-job, job: "
      "<@job> + stop-job, job: <@other job>"},
+    {40, "crowded",
+     "stop-job, job: <@job> + stop-job, job: <@other job> ~ register-job, job: <@job> + "
+     "register-job, job: <@other job> + make-<in|>eligible, target: <@node>"},
+    {10, "!finite",
+     "register-job, job: <@job>, broken: true ~ register-job, job: <@job> + fail-deployment, job: "
+     "<@job>"},
     {3, "level 2", "register-job, job: <@job> + drain, target: <@node>, for: <@time>"},
     {3, "counted", "register-job, job: <@job>, count: 5 + register-job, job: <@other job>"},
     {8, "finite",

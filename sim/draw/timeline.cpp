@@ -159,7 +159,10 @@ std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
         timeline += round.steps();
         phases += "  - {name: chaos, for: " + std::to_string(round.seconds()) + "s}\n";
         phases += std::string{"  - {name: "} + (number < rounds ? "rest" : "liveness") +
-                  ", converge: " + limit + "}\n";
+                  ", converge: " + limit;
+        if (number == rounds && meets(cluster.traits, "peers,!upgrade"))
+            phases += draw.text("<30%, core: random-quorum, others: cut-off>");
+        phases += "}\n";
     }
     return timeline + phases;
 }

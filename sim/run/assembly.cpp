@@ -2,6 +2,12 @@
 #include "sim/run/assembly.hpp"
 
 #include "sim/checkers/checkers.hpp"
+#include "sim/checkers/decisions/commit_checker.hpp"
+#include "sim/checkers/decisions/due_checker.hpp"
+#include "sim/checkers/decisions/heartbeat_log.hpp"
+#include "sim/checkers/decisions/model_reader.hpp"
+#include "sim/checkers/decisions/plan_checker.hpp"
+#include "sim/checkers/placement/failure_log.hpp"
 #include "sim/checkers/placement/machine_resources.hpp"
 #include "sim/checkers/placement/single_instances.hpp"
 #include "sim/cluster/external/simulated_storage.hpp"
@@ -42,6 +48,12 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add<FaultInjector>(Faults{scenario, root});
     parts.add<Perturbations>(SwarmFaults{scenario, root});
     parts.add(Checkers{});
+    parts.add(ModelReader{});
+    parts.add(FailureLog{});
+    parts.add(HeartbeatLog{});
+    parts.add(PlanChecker{});
+    parts.add(CommitChecker{});
+    parts.add(DueChecker{});
     parts.add(Backups{});
     parts.add(VariableWriters{scenario, root});
     parts.add(Operators{scenario, root});

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "sim/faults/faults.hpp"
+#include "sim/faults/lasting_partition.hpp"
 #include "sim/faults/swarm.hpp"
 #include "sim/import/imported_state.hpp"
 #include "sim/run/assembly.hpp"
@@ -56,6 +57,9 @@ void ClusterRun::freeze_all_but_a_quorum() {
     const std::size_t minority = (world.servers.size() - 1) / 2;
     while (others.size() < minority)
         others.insert(static_cast<std::uint32_t>(prng.below(world.servers.size())));
+    // The healing that follows must not remove the cut.
+    if (world.scenario.phases.cuts_off_others)
+        return world.after({}, [others](World& later) { cut_off_minority(later, others); });
     for (const std::uint32_t server : others) world.freeze(server);
 }
 

@@ -72,16 +72,6 @@ std::string nodes_ready(const World& world, const state::StateView& view) {
     return {};
 }
 
-std::string evaluations_done(const state::StateView& view) {
-    for (const auto& evaluation : view.evaluations()) {
-        if (evaluation->status() == "pending" && evaluation->wait_until() == 0) {
-            return "evaluation " + state::to_uuid(evaluation->id()).text() + " of " +
-                   evaluation->job_id() + " is still pending";
-        }
-    }
-    return {};
-}
-
 // What one node owes each group of a system job: one running allocation, of this version; of a
 // sysbatch job: one that ended well or still runs.
 std::string node_serves(const state::StateView& view, const schema::Job& job,
@@ -202,7 +192,7 @@ std::string job_settled(const Sight& sight, const JobLoad& load) {
         if (row->body.job_version() != job->version()) ++outdated;
     }
     const bool given_up = deployment && deployment->status() == "failed";
-    // What has failed in a failed rollout is not placed again, until somebody decides.
+    // JobRest has asked the model which allocations a failed rollout may lack.
     const bool may_lack = given_up && running < wanted;
     if (job->type() == "service" && running != wanted && !may_lack) {
         return "job " + load.id + " runs " + std::to_string(running) + " of " +
@@ -265,12 +255,11 @@ std::string Convergence::missing(const World& world, bool in_full) {
     if (auto reason = unfinished_key_work(world, view); !reason.empty()) return reason;
     const Standing standing = standing_of(world, view.applied_index());
     if (settled_ == standing) return {};
-    if (auto reason = evaluations_done(view); !reason.empty()) return reason;
+    if (auto reason = jobs_.missing(world, view, in_full); !reason.empty()) return reason;
     const Sight sight{world, view, in_full};
     for (const auto& load : world.scenario.jobs) {
         if (auto reason = job_settled(sight, load); !reason.empty()) return reason;
     }
-    if (auto reason = job_files_.missing(world, view, in_full); !reason.empty()) return reason;
     if (world.scenario.checks.orphans) {
         if (auto reason = no_orphans(sight); !reason.empty()) return reason;
     }

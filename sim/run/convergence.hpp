@@ -16,11 +16,13 @@ class World;
 class Convergence {
 public:
     // The faults have ended at this moment.
-    explicit Convergence(const World& world) : job_files_{world} {}
+    explicit Convergence(const World& world) : jobs_{world} {}
 
     // Empty when everything is as it should be; else the first thing that is not. Asked again and
     // again, it says so in few words; `in_full`, with what is known of the jobs that it is about.
     [[nodiscard]] std::string missing(const World& world, bool in_full = false);
+    // Counts the cases and the excuses of a world that has converged.
+    void conclude(World& world) const { jobs_.conclude(world); }
 
 private:
     // While this stays as it is, so do jobs and tasks: a large world is not counted again.
@@ -33,7 +35,7 @@ private:
     static Standing standing_of(const World& world, std::uint64_t applied_index);
 
     std::optional<Standing> settled_;
-    JobRest job_files_;
+    JobRest jobs_;
 };
 
 }  // namespace drover::sim

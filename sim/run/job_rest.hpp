@@ -1,8 +1,8 @@
-// Decides whether the jobs that come from job files have converged. Such a job may have any block,
-// so two tests complement each other: the allocations are counted without the scheduler, and a dry
-// run of the scheduler must find nothing left to do. The dry run finds every missed evaluation.
+// Decides whether jobs have converged: their allocations really run, and the model in sim/model
+// finds nothing left for the servers to do.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 
@@ -21,15 +21,22 @@ public:
     // job's allocations and evaluations.
     [[nodiscard]] std::string missing(const World& world, const state::StateView& view,
                                       bool in_full);
+    // Counts the cases and the excuses of the last look, which has found the jobs at rest.
+    void conclude(World& world) const;
 
 private:
     [[nodiscard]] std::string missing_launch(const state::StateView& view,
                                              const schema::Job& job) const;
+    [[nodiscard]] std::string first_unrest(const World& world, const state::StateView& view,
+                                           bool in_full);
+    [[nodiscard]] bool is_new_launch(const World& world, const state::StateView& view,
+                                     const state::JobKey& key);
 
     WallTime began_;
     std::uint64_t first_index_{};
-    Instant launches_end_;
-    std::uint64_t last_launch_index_{};  // periodic launches up to this index must come to rest
+    std::map<state::JobKey, Instant> launches_;  // when each of this phase was first seen
+    std::uint64_t judged_jobs_{};
+    std::map<state::JobKey, Instant> excused_launches_;
     // The answer depends on little but the state, so a negative one is kept for a while.
     std::string reason_;
     std::uint64_t reason_index_{};

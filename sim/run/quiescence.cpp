@@ -3,7 +3,9 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/state/view.hpp"
+#include "sim/checkers/placement/stored_job.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/scenario/task_environment.hpp"
 
 #include <algorithm>
 
@@ -35,6 +37,21 @@ bool signals_periodically(const JobLoad& job) {
 bool is_periodic(const std::string& kind, const Scenario& scenario) {
     if (kind == "change_root_key") return scenario.cluster.knobs.key_rotation.has_value();
     return kind == "update_allocations" && std::ranges::any_of(scenario.jobs, signals_periodically);
+}
+
+// The scenario asks for tasks that end or restart again and again.
+bool is_restless(const Scenario& scenario, const schema::Job& job) {
+    const auto load = std::ranges::find(scenario.jobs, job.id(), &JobLoad::id);
+    if (load == scenario.jobs.end() || load->is_imported || signals_periodically(*load))
+        return true;
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        for (const schema::Task& task : group.tasks()) {
+            if (task.has_schedule() || !variable_of(task, "SIM_HANGS_AFTER_NS").empty())
+                return true;
+        }
+    }
+    return job.type().ends_with("batch") || is_meant_to_fail(job) ||
+           scenario.world.tasks.exit_chance.ppm > 0;
 }
 
 // Returns when the first delayed evaluation is due, such as one that checks whether a disconnected
@@ -69,9 +86,27 @@ IdleCheck::Activity IdleCheck::activity_of(const World& world) {
     return all;
 }
 
+bool IdleCheck::have_tasks_changed(const World& world) const {
+    const Activity now = activity_of(world);
+    return now.tasks_started != before_.tasks_started || now.tasks_running != before_.tasks_running;
+}
+
+std::string IdleCheck::restarted_task(const World& world, const state::StateView& view) const {
+    for (const auto& row : view.allocations()) {
+        if (row->body.modify_index() <= applied_ || is_restless(world.scenario, *row->job))
+            continue;
+        for (const schema::TaskState& task : row->body.task_states()) {
+            if (task.restarts() > 0 && !row->server_terminal())
+                return "the restarts of " + std::string{row->body.name()};
+        }
+    }
+    return {};
+}
+
 std::string IdleCheck::work_done(const World& world) const {
     const ServerProcess* const leader = world.leader();
-    if (leader == nullptr || !(activity_of(world) == before_)) return {};
+    if (leader == nullptr || leader->term() != before_.term) return {};
+    if (have_tasks_changed(world)) return restarted_task(world, leader->view());
     if (due_ && *due_ <= world.wall()) return {};
     std::string work;
     for (std::uint64_t i = applied_ + 1; i <= leader->view().applied_index(); ++i) {

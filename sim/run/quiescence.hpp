@@ -8,6 +8,7 @@
 
 #include "engine/base/time.hpp"
 #include "engine/raft/types.hpp"
+#include "engine/state/view.hpp"
 
 namespace drover::sim {
 
@@ -21,14 +22,17 @@ public:
     // Describes the log entries written without cause since the observation began, or returns an
     // empty string.
     [[nodiscard]] std::string work_done(const World& world) const;
+    [[nodiscard]] bool have_tasks_changed(const World& world) const;
 
 private:
-    // A change in any of these values is a legitimate cause of log entries.
+    // Names a task that restarts although the scenario gives it no reason to.
+    [[nodiscard]] std::string restarted_task(const World& world,
+                                             const state::StateView& view) const;
+
     struct Activity {
         raft::Term term;  // the leader's term
         std::uint64_t tasks_started{};
         std::uint64_t tasks_running{};
-        friend bool operator==(const Activity&, const Activity&) = default;
     };
     static Activity activity_of(const World& world);
 

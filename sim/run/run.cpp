@@ -184,7 +184,10 @@ private:
                 continue;
             }
             if (!since) since = first().now();
-            if (first().now() - *since >= rest) return;
+            if (first().now() - *since < rest) continue;
+            for (auto one = convergences.begin(); ClusterRun& cluster : clusters_)
+                one++->conclude(cluster.world);
+            return;
         }
         if (!goes_on()) return;
         const auto [world, reason] = unrest(convergences, true);
@@ -194,7 +197,9 @@ private:
 
     void stay_idle() {
         std::string work;
-        for (int attempt = 0; attempt < idle_attempts && goes_on(); ++attempt) {
+        const Instant end = *healed_at_ + scenario_.phases.converge;
+        first().judge("idle");
+        for (int attempt = 0; attempt < idle_attempts && goes_on();) {
             std::vector<IdleCheck> checks;
             for (const ClusterRun& cluster : clusters_) checks.emplace_back(cluster.world);
             live_until(first().now() + idle_time);
@@ -203,6 +208,8 @@ private:
                 if (work.empty()) work = since++->work_done(cluster.world);
             }
             if (work.empty()) return;
+            // Tasks may still take their turns in a rolling restart, until the phase's time is up.
+            if (!checks.front().have_tasks_changed(first()) || first().now() > end) ++attempt;
         }
         if (goes_on()) first().fail("idle", "the idle cluster wrote these log entries: " + work);
     }

@@ -14,6 +14,8 @@ constexpr Excuse excuse_table[]{
     // ---- placement and rollouts
 
     {"converge", "new-launch", 10min, "A periodic job launches as fast as the cluster works."},
+    {"due", "clock-step", 5min,
+     "A leader's timers count elapsed time, so they lag behind a step of its wall clock."},
 
     // ---- tasks on nodes
 

@@ -121,6 +121,7 @@ struct Phases {
     Duration chaos{std::chrono::seconds{60}};
     Duration converge{std::chrono::minutes{2}};
     bool core_is_quorum{};  // liveness: a random quorum alone must make it; the others stay dead
+    bool cuts_off_others{};  // they run instead, but cannot reach that quorum
     // A further chaos phase. It begins when the cluster has converged after the one before.
     struct Round {
         Duration converge{std::chrono::minutes{2}};

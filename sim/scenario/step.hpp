@@ -201,6 +201,7 @@ struct Step {
     Outage outage{};          // fail-vault, fail-consul
     bool full{};              // rotate-key: re-encrypts all variables
     bool purge{};             // stop-job
+    std::string change;       // register-job: the only attribute that changes
     bool in_place{};          // register-job: the change replaces no task
     bool is_optional{};       // the run is not vacuous if the step finds nothing to act on
     bool all_tasks{};         // restart-tasks: also those that have ended

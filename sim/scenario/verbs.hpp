@@ -73,7 +73,7 @@ inline constexpr std::array verb_forms{
     VerbForm{"register-job",
              Verb::register_job,
              Actors::nobody,
-             {"job", "count", "pool", "broken", "in_place"}},
+             {"job", "count", "pool", "broken", "in_place", "change"}},
     VerbForm{"stop-job", Verb::stop_job, Actors::nobody, {"job", "purge"}},
     VerbForm{"scale-job", Verb::scale_job, Actors::nobody, {"job", "count"}},
     VerbForm{"revert-job", Verb::revert_job, Actors::nobody, {"job", "version"}},

@@ -7,6 +7,7 @@
 #include "engine/schema/request.pb.h"
 #include "sim/cluster/world.hpp"
 #include "sim/workloads/job_builder.hpp"
+#include "sim/workloads/job_edits.hpp"
 
 namespace drover::sim {
 namespace {
@@ -96,7 +97,8 @@ void Workload::register_again(World& world, const Step& step) {
     const std::size_t load = load_of(step.job);
     jobs_[load].count = step.count.value_or(jobs_[load].count);
     jobs_[load].stopped = false;
-    if (step.in_place) ++jobs_[load].in_place;
+    if (step.in_place || !step.change.empty()) ++jobs_[load].in_place;
+    if (!step.change.empty()) ++jobs_[load].edits[step.change];
     jobs_[load].broken = step.broken;
     ++jobs_[load].revision;
     if (!step.pool.empty()) jobs_[load].pool = step.pool;
@@ -134,6 +136,7 @@ void Workload::try_job(World& world, std::size_t load, std::uint64_t revision) {
                                                                    revision - job.in_place,
                                                                    job.broken),
                                                   job.in_place);
+    if (!job.stopped) request = edited(std::move(request), job.edits);
     if (told.spec && !job.stopped && lacks_names(world, told)) {
         create_names(world, told);
         return job_answered(world, load, revision, {});

@@ -62,6 +62,7 @@ private:
         bool purged{}, was_purged{};  // by the latest stop, and by any
         bool stopped{};
         bool broken{};
+        std::map<std::string, std::int32_t> edits;  // see job_edits.hpp
         std::string pool;  // of the next registration
     };
     struct RegisterClient {

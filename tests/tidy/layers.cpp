@@ -50,8 +50,8 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "cli > what_if upgrade_plan replay real > upgrade_proof shrink timeline crash_points "
          "explore coverage > run > regions > faults checkers "
          "narration > workloads draw > cluster > kernel > scenario releases > import model"},
-        {"sim/model/", "placement tasks access > ."},
-        {"sim/checkers/", ". > rollouts tasks > placement raft"},
+        {"sim/model/", "jobs > placement tasks access > ."},
+        {"sim/checkers/", ". > decisions rollouts tasks > placement raft"},
         {"sim/cluster/", "nodes servers > external network > ."},
         {"sim/scenario/", "reader > ."},
     };

@@ -28,6 +28,7 @@ void CompletionChecker::check(World& world, const state::StateView& view,
             limits_[id] = limit;
         if (row->client_status != state::ClientStatus::complete) continue;
         if (row->server_terminal() || row->body.create_index() <= checked_after_) continue;
+        world.judge("complete");
         const NodeProcess& node = world.nodes[nodes_.at(row->node_id)];
         if (node.tasks.has_exited_with_zero(id)) continue;
         const bool is_imported = row->body.create_index() <= world.imported_index();

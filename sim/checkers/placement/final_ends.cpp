@@ -22,6 +22,7 @@ void FinalStatusChecker::check(World& world, const state::StateView& view,
         const auto row = view.allocation(id);
         if (!row) continue;
         const ClientStatus status = row->client_status;
+        if (ended_.contains(id)) world.judge("final-end");
         if (const auto end = ended_.find(id); end != ended_.end() && end->second != status) {
             world.fail("final-end",
                        "allocation " + id.text() + " (" + std::string{row->body.name()} + ") was " +
@@ -30,6 +31,7 @@ void FinalStatusChecker::check(World& world, const state::StateView& view,
                            std::to_string(view.applied_index()));
         }
         const std::uint64_t sequence = row->body.report_sequence();
+        if (sequence != 0) world.judge("report-order");
         if (sequence != 0 && std::exchange(sequences_[id], sequence) > sequence) {
             world.fail("report-order",
                        "an older report has overwritten a newer one of allocation " + id.text() +

@@ -6,20 +6,21 @@
 #include "engine/schema/job.pb.h"
 #include "sim/cluster/job_revision.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/model/jobs/updates.hpp"
 
 namespace drover::sim {
 namespace {
 
 // A revert brings an earlier revision back, and that asks for its work again.
 bool is_unchanged_since(const state::StateView& view, const schema::Job& job,
-                        std::uint64_t version) {
+                        std::string_view group, std::uint64_t version) {
     std::uint64_t same = 0;
     for (const auto& one : view.job_versions(state::key_of(job))) {
-        if (one->version() > version && one->version() <= job.version() &&
-            revision_of(*one) == revision_of(job))
+        if (one->version() >= version && one->version() <= job.version() &&
+            model::find_group(*one, group) != nullptr && model::has_same_tasks(*one, job, group))
             ++same;
     }
-    return version + same == job.version();
+    return version + same == job.version() + 1;
 }
 
 }  // namespace
@@ -34,9 +35,10 @@ void FinishedWorkChecker::check(World& world, const state::StateView& view,
         if (!row || row->job->type() != "batch") continue;
         const Work work{row->job->id(), row->job->create_index(), revision_of(*row->job),
                         std::string{row->body.name()}};
+        world.judge("finished-work");
         const auto done = done_.find(work);
         if (done != done_.end() && row->body.create_index() > done->second.index &&
-            is_unchanged_since(view, *row->job, done->second.version)) {
+            is_unchanged_since(view, *row->job, row->body.task_group(), done->second.version)) {
             world.fail("finished-work", "allocation " + id.text() + " was placed as \"" +
                                             std::string{row->body.name()} + "\" after index " +
                                             std::to_string(done->second.index) +

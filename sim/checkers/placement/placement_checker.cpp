@@ -14,11 +14,13 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "engine/schema/task.pb.h"
+#include "sim/checkers/placement/failure_log.hpp"
 #include "sim/checkers/placement/ports.hpp"
 #include "sim/checkers/placement/stored_job.hpp"
 #include "sim/checkers/placement/summaries.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/import/imported_state.hpp"
+#include "sim/model/placement/placer.hpp"
 
 namespace drover::sim {
 
@@ -127,12 +129,13 @@ void PlacementChecker::check(World& world, const state::StateView& view,
     if (checks.double_placement) finished_work_.check(world, view, changed);
     final_ends_.check(world, view, changed);
     completions_.check(world, view, changed);
+    if (checks.double_placement) world.judge("no-double-place", changed.size());
     std::set<Uuid> nodes;
     for (const Uuid& id : changed) {
         const auto row = view.allocation(id);
         if (!row) continue;
         if (row->client_status == state::ClientStatus::failed &&
-            failed_.emplace(id, row->job->id()).second && runs_on_every_node(*row->job))
+            world.part<FailureLog>().note(row) && runs_on_every_node(*row->job))
             system_failures_[{row->job->id(), row->node_id}] = world.now();
         if (row->desired_status == state::DesiredStatus::evict) check_preemption(world, view, *row);
         if (row->terminal()) continue;
@@ -244,6 +247,7 @@ void PlacementChecker::check_capacity(World& world, const state::StateView& view
                                       const Uuid& id) const {
     const auto node = view.node(id);
     if (!node) return;
+    world.judge("capacity");
     const state::Usage usage = ledger_.used(id);
     const std::int64_t cpu = node->node_resources().cpu().cpu_shares();
     const std::int64_t memory = node->node_resources().memory().memory_mb();
@@ -282,6 +286,7 @@ void PlacementChecker::check_devices(World& world, const state::StateView& view,
         std::uint64_t asked = 0;
         const schema::Resources sum = resources_asked_by(*row);
         for (const auto& device : sum.devices()) asked += device.count();
+        if (asked > 0) world.judge("devices");
         if (given == asked) continue;
         world.fail("devices", "allocation " + std::string{row->body.name()} + " has " +
                                   std::to_string(given) + " devices instead of " +
@@ -349,6 +354,7 @@ void PlacementChecker::check_cores(World& world, const state::StateView& view, c
         const std::string fault =
             fault_of_cores(row->body.allocated_resources(), resources_asked_by(*row),
                            static_cast<std::uint32_t>(topology.nodes_size()), free);
+        world.judge("cores");
         if (fault.empty()) continue;
         world.fail("cores", "allocation " + std::string{row->body.name()} + " on node " +
                                 id.text() + " has " + fault);
@@ -360,10 +366,11 @@ void PlacementChecker::check_constraints(World& world, const state::StateView& v
                                          const state::AllocationRow& row) {
     const auto node = view.node(row.node_id);
     if (!node) return;
+    world.judge("constraints");
     const bool shared =
         needs_distinct_hosts(*row.job) && ledger_.count(row.job->id(), row.node_id) > 1;
     const schema::TaskGroup& group = *group_named(*row.job, row.body.task_group());
-    if (!shared && node_fits(*row.job, group, *node) != Fit::no) return;
+    if (!shared && model::suits(*node, *row.job, group).answer != model::Fit::no) return;
     world.fail("constraints", "allocation " + std::string{row.body.name()} + " stands on node " +
                                   row.node_id.text() +
                                   (shared ? " beside another one of its job"
@@ -378,6 +385,7 @@ void PlacementChecker::check_preemption(World& world, const state::StateView& vi
         view.allocation(state::to_uuid(evicted.body.unpack().preempted_by_allocation()));
     if (!by) return;
     world.marks.add("allocation.evicted");
+    world.judge("preemption");
     if (by->job->priority() - evicted.job->priority() >= 10) return;
     world.fail("preemption", "allocation " + std::string{evicted.body.name()} + " of priority " +
                                  std::to_string(evicted.job->priority()) + " gave way to " +
@@ -388,6 +396,7 @@ void PlacementChecker::check_preemption(World& world, const state::StateView& vi
 void PlacementChecker::task_started(World& world, const NodeProcess& node,
                                     const schema::Allocation& allocation,
                                     const client::TaskKey& key) {
+    world.judge("one-process");
     const auto other = node.tasks.other_attempt_at(key);
     if (!other) return;
     world.fail("one-process", "task \"" + key.task + "\" of " + allocation.name() +

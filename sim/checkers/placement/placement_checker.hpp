@@ -46,8 +46,6 @@ public:
     // When an allocation of a system job has last failed, by job and node.
     using Failures = std::map<std::pair<std::string, Uuid>, Instant>;
     [[nodiscard]] const Failures& system_failures() const { return system_failures_; }
-    // Every allocation that has failed, with the id of its job.
-    [[nodiscard]] const std::map<Uuid, std::string>& failed() const { return failed_; }
 
 private:
     // The allocations that entries up to this view changed; all of them, and an account begun
@@ -74,7 +72,6 @@ private:
 
     std::uint64_t checked_index_{0};  // of the allocations table, over all servers
     PlacementLedger ledger_;
-    std::map<Uuid, std::string> failed_;
     Failures system_failures_;
     FinishedWorkChecker finished_work_;
     FinalStatusChecker final_ends_;

@@ -18,6 +18,7 @@ void check_ports(World& world, const state::StateView& view, const Uuid& node) {
         const schema::AllocatedResources resources = row->body.allocated_resources();
         std::map<std::string, std::int32_t> given;
         for (const schema::PortMapping& port : resources.shared().ports()) {
+            world.judge("ports");
             given[port.label()] = port.value();
             if (port.ignore_collision()) continue;
             const auto [holder, is_first] =

@@ -60,6 +60,7 @@ void SingleInstances::task_started(World& world, const NodeProcess& node,
     if (poststops_.contains({key.allocation, key.task})) return;
     std::string name = allocation.namespace_() + "/" + allocation.name();
     if (instances_.at(key.allocation).is_on_every_node) name += " on " + node.name();
+    world.judge("alone");
     std::set<Uuid>& started = started_[name];
     std::erase_if(started,
                   [&](const Uuid& id) { return id == key.allocation || !runs(world, id); });

@@ -26,10 +26,4 @@ namespace drover::sim {
 // Returns true if the job's simulated tasks exit with a non-zero code.
 [[nodiscard]] bool is_meant_to_fail(const schema::Job& job);
 
-// Compares the pool, the datacenters and the constraints with = and !=. Other requirements make the
-// result unknown.
-enum class Fit : std::uint8_t { no, unknown, yes };
-[[nodiscard]] Fit node_fits(const schema::Job& job, const schema::TaskGroup& group,
-                            const schema::Node& node);
-
 }  // namespace drover::sim

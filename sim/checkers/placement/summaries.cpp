@@ -52,6 +52,7 @@ void check_tracker(World& world, const state::StateView& view, const state::Allo
     if (!world.scenario.cluster.release.empty()) return;  // earlier releases lose some attempts
     const auto previous = view.allocation(state::to_uuid(row.body.previous_allocation()));
     if (!previous || previous->body.job_version() != row.body.job_version()) return;
+    world.judge("tracker");
     if (keeps_history(*previous, row)) return;
     world.fail("tracker", "allocation " + row.id.text() + " replaces " + previous->id.text() +
                               " and has lost its reschedule attempts");
@@ -75,6 +76,7 @@ void check_summaries(World& world) {
             if (row->body.job_create_index() != job->create_index()) continue;
             if (row->client_status == state::ClientStatus::running) ++running;
         }
+        world.judge("summary");
         if (counted == running) continue;
         world.fail("summary",
                    "the summary of job " + job->id() + " counts " + std::to_string(counted) +
@@ -92,6 +94,7 @@ void DrainChecker::check(World& world) {
     for (const auto& node : view.nodes()) {
         if (node->modify_index() <= checked || !has_just_drained(*node)) continue;
         for (const auto& row : view.allocations_on(state::to_uuid(node->id()))) {
+            world.judge("drained");
             if (!holds_up_drain(*row)) continue;
             world.fail("drained", "the drain of " + node->name() + " is complete, but allocation " +
                                       row->id.text() + " has not stopped");

@@ -23,6 +23,7 @@ void TaskOrderChecker::task_started(World& world, const NodeProcess& node,
     };
     for (const schema::Task& other : tasks) {
         const auto require = [&](bool holds, const char* event) {
+            world.judge("lifecycle");
             if (!holds)
                 world.fail("lifecycle", "task " + key.task + " of " +
                                             std::string{row->body.name()} + " starts before task " +

@@ -65,6 +65,7 @@ public:
 
     void judge() {
         if (stopped_.empty()) return;
+        world_.judge("disruption-budget");
         std::set<std::string> names;
         for (const JobSnapshot* const snapshot : {&change_.before, &change_.after}) {
             for (const auto& row : snapshot->rows) {

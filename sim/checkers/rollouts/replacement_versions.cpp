@@ -10,6 +10,7 @@
 #include "engine/schema/job.pb.h"
 #include "sim/checkers/placement/stored_job.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/model/jobs/updates.hpp"
 
 namespace drover::sim {
 namespace {
@@ -27,17 +28,8 @@ std::string rollout_status(const JobSnapshot& snapshot, std::string_view group) 
                                                              : deployment->status();
 }
 
-// The simulator makes a version that needs new tasks by changing their environment.
-std::string environment_of(const schema::TaskGroup& group) {
-    std::string text;
-    for (const schema::Task& task : group.tasks()) {
-        for (const auto& pair : task.env()) text += pair.SerializeAsString();
-    }
-    return text;
-}
-
-std::string environment_of(const state::AllocationRow& row) {
-    return environment_of(*group_named(*row.job, row.body.task_group()));
+bool has_tasks_of(const state::AllocationRow& row, const schema::Job& version) {
+    return model::has_same_tasks(*row.job, version, row.body.task_group());
 }
 
 // Whether the replacement has the tasks of its predecessor, or of a later, successful rollout.
@@ -46,10 +38,10 @@ bool has_proven_tasks(const JobChange& change, const state::AllocationRow& row,
     for (const state::JobPtr& version : change.view.job_versions(state::job_of(row))) {
         const schema::TaskGroup* const group = group_named(*version, row.body.task_group());
         if (group != nullptr && version->stable() && version->version() > previous.job->version() &&
-            environment_of(*group) == environment_of(row))
+            has_tasks_of(row, *version))
             return true;
     }
-    return environment_of(row) == environment_of(previous);
+    return has_tasks_of(row, *previous.job);
 }
 
 bool was_stopped_or_stable_since(const JobChange& change, const state::AllocationRow& row) {
@@ -87,6 +79,7 @@ void check_replacement_versions(World& world, const JobChange& change) {
         const std::int32_t parallel = group_named(job, group)->update().max_parallel();
         const std::string status = rollout_status(change.after, group);
         if (parallel == 0 || status != rollout_status(change.before, group)) continue;
+        world.judge("replacement-version");
         // A halted rollout still updates in place, and a system allocation stays on its node.
         if (runs_on_every_node(job) && has_proven_tasks(change, *row, *previous)) continue;
         const auto violate = [&](const std::string& why) {
@@ -98,7 +91,7 @@ void check_replacement_versions(World& world, const JobChange& change) {
         if (status == "paused" || status == "failed" || status == "pending" ||
             status == "not promoted")
             return violate("is " + status);
-        if (status != "running" || environment_of(*row) == environment_of(*previous) ||
+        if (status != "running" || has_tasks_of(*row, *previous->job) ||
             was_stopped_or_stable_since(change, *previous))
             continue;
         if (!steps.contains(group)) steps[group] = steps_under_way(change, group);

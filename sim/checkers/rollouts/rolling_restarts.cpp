@@ -104,6 +104,7 @@ void RollingRestartChecker::check_job(World& world, const state::StateView& view
         const schema::TaskGroup* const group = state::indexed_group(job, name);
         if (!is_same_job || group == nullptr) continue;
         const std::int32_t most = std::max(group->update().max_parallel(), 1);
+        world.judge("rolling-restart");
         if (held[name] <= most) continue;
         world.fail("rolling-restart", "the rolling restart of job " + job->id() + " occupies " +
                                           std::to_string(held[name]) +

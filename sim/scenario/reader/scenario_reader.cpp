@@ -355,7 +355,9 @@ void read_phase(const YAML::Node& item, Phases& phases) {
     } else if (name == "liveness") {
         phases.converge = section.parsed("converge", parse_duration).value_or(phases.converge);
         phases.core_is_quorum = section.choice("core", {"all", "random-quorum"}) == "random-quorum";
-        (void)section.choice("others", {"frozen"});
+        phases.cuts_off_others = section.choice("others", {"frozen", "cut-off"}) == "cut-off";
+        if (phases.cuts_off_others && !phases.core_is_quorum)
+            section.refuse("others", "\"cut-off\" leaves no server out; set core to random-quorum");
     } else {
         section.refuse("name", "unknown phase \"" + name + "\"; known: chaos, liveness, rest");
     }

@@ -201,6 +201,9 @@ void read_details(Section& section, const VerbForm& form, Step& step) {
         section.refuse("for", "a data loss has no duration");
     step.purge = section.boolean("purge").value_or(false);
     step.in_place = section.boolean("in_place").value_or(false);
+    const std::vector<std::string> attributes{"cpu",  "memory",   "disk", "port",   "user",
+                                              "meta", "artifact", "logs", "action", "constraint"};
+    step.change = section.choice("change", attributes).value_or("");
     step.full = section.boolean("full").value_or(false);
     step.chance = section.parsed("p", parse_chance).value_or(Chance{});
     step.distribution = section.parsed("delay", parse_distribution);

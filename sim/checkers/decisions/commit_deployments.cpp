@@ -1,0 +1,181 @@
+// Judges failures, reverts, promotions and counters of deployments. See commit.hpp.
+#include <algorithm>
+#include <set>
+
+#include "engine/base/saturating.hpp"
+#include "sim/checkers/decisions/commit.hpp"
+#include "sim/checkers/decisions/model_reader.hpp"
+#include "sim/model/jobs/failures.hpp"
+#include "sim/model/jobs/updates.hpp"
+
+namespace drover::sim {
+namespace {
+
+class DeploymentChange {
+public:
+    DeploymentChange(const Commit& commit, const schema::Deployment& was,
+                     const schema::Deployment& now)
+        : commit_{commit}, was_{was}, now_{now}, key_{now.namespace_(), now.job_id()} {}
+
+    void check() const {
+        for (const schema::DeploymentState& group : now_.task_groups()) {
+            const auto old = std::ranges::find(was_.task_groups(), group.group(),
+                                               &schema::DeploymentState::group);
+            const schema::DeploymentState& earlier =
+                old != was_.task_groups().end() ? *old
+                                                : schema::DeploymentState::default_instance();
+            check_progress(earlier, group);
+            if (model::awaits_promotion(earlier) && group.promoted()) check_promotion(group);
+        }
+        const std::string& from = was_.status();
+        if (from == now_.status()) return;
+        require(from != "failed" && from != "successful" && from != "cancelled",
+                "was " + from + ", and becomes " + now_.status());
+        if (from == "paused" && now_.status() == "running")
+            require(!commit_.is_automatic(), "resumes by itself");
+        if (const auto version = commit_.after.job_version(key_, now_.job_version());
+            version && now_.status() == "successful")
+            require(version->stable(), "succeeds, but its version is not stable");
+        if (now_.status() != "failed" || now_.is_multiregion()) return;
+        const auto has_cause = [&](const state::StateView& view) { return may_fail(view); };
+        if (commit_.is_automatic())
+            require(std::ranges::any_of(commit_.bases, has_cause), "fails without a cause");
+        check_revert();
+    }
+
+private:
+    void require(bool holds, std::string_view violation) const {
+        commit_.require("deployment", holds, "the deployment of job " + key_.id, violation);
+    }
+
+    [[nodiscard]] model::Instances members(const state::StateView& view,
+                                           const std::string& group) const {
+        model::Instances found;
+        for (const state::AllocationPtr& row : view.allocations_of(key_)) {
+            if (row->body.deployment_id() == now_.id() && row->body.task_group() == group)
+                found.push_back(commit_.world.part<ModelReader>().instance(row));
+        }
+        return found;
+    }
+
+    void check_progress(const schema::DeploymentState& earlier,
+                        const schema::DeploymentState& group) const {
+        std::int32_t placed = earlier.placed_allocs(), healthy = earlier.healthy_allocs();
+        std::int64_t latest = commit_.entry.wall_ns();
+        for (const model::Instance& one : members(commit_.after, group.group())) {
+            latest = std::max({latest, one->modify_time(), one->deployment_status().timestamp()});
+            const state::AllocationPtr old = commit_.before.allocation(state::to_uuid(one->id()));
+            if (!old || old->body.deployment_id() != now_.id()) {
+                ++placed;
+            } else if (old->body.deployment_status().healthy() && !one.is_healthy()) {
+                --healthy;
+            } else if (!old->body.deployment_status().has_healthy() && one.is_healthy()) {
+                ++healthy;
+                require(group.progress_deadline() == 0 ||
+                            group.require_progress_by() - group.progress_deadline() >=
+                                one->deployment_status().timestamp(),
+                        "keeps its deadline despite progress");
+            }
+        }
+        require(group.placed_allocs() == placed && group.healthy_allocs() == healthy,
+                "miscounts its allocations");
+        require(placed == 0 || group.progress_deadline() == 0 || group.require_progress_by() != 0,
+                "has no progress deadline");
+        if (group.require_progress_by() == earlier.require_progress_by()) return;
+        latest = std::max(latest, now_.create_time());
+        require(group.require_progress_by() <= saturating_add(latest, group.progress_deadline()) ||
+                    placed == 0,
+                "gets more time than progress_deadline");
+        if (earlier.require_progress_by() != 0)
+            require(!commit_.entry.has_apply_plan(), "gets a new deadline without progress");
+    }
+
+    void check_promotion(const schema::DeploymentState& group) const {
+        const auto is_ready = [](const model::Instance& one) {
+            return one.is_live() && one.is_canary() && one.is_healthy();
+        };
+        require(std::ranges::count_if(members(commit_.before, group.group()), is_ready) >=
+                    group.desired_canaries(),
+                "is promoted before its canaries are healthy");
+        require(std::ranges::none_of(members(commit_.after, group.group()), is_ready),
+                "keeps canaries after the promotion");
+        require(group.auto_promote() || !commit_.is_automatic(),
+                "promotes itself without auto_promote");
+    }
+
+    [[nodiscard]] bool may_fail(const state::StateView& view) const {
+        const state::DeploymentPtr seen = view.deployment(state::to_uuid(now_.id()));
+        if (!seen) return false;
+        bool is_late = false, lacks_health = false;
+        for (const schema::DeploymentState& group : seen->task_groups()) {
+            std::set<std::string> healthy;
+            for (const model::Instance& one : members(view, group.group())) {
+                const bool counts = one.is_canary() || !model::awaits_promotion(group);
+                if (one.is_live() && one.is_healthy() && counts)
+                    healthy.insert(one->name() +
+                                   (model::is_per_node(*one.job) ? one->node_id() : ""));
+                const bool is_unhealthy =
+                    one->deployment_status().has_healthy() && !one.is_healthy();
+                if (is_unhealthy && (group.progress_deadline() == 0 ||
+                                     !model::has_attempt_left(one, commit_.time())))
+                    return true;
+            }
+            is_late = is_late || commit_.has_reached(group.require_progress_by());
+            lacks_health = lacks_health || std::ssize(healthy) < (model::awaits_promotion(group)
+                                                                      ? group.desired_canaries()
+                                                                      : group.desired_total());
+        }
+        return is_late && lacks_health && seen->status() != "paused";
+    }
+
+    [[nodiscard]] state::JobPtr last_stable(const state::StateView& view) const {
+        state::JobPtr last;
+        for (const state::JobPtr& version : view.job_versions(key_)) {
+            const std::string& pool = version->node_pool();
+            if (version->stable() &&
+                (pool == "default" || pool == "all" || view.find<state::NodePools>(pool)))
+                last = version;
+        }
+        return last;
+    }
+
+    void check_revert() const {
+        const state::JobPtr failed = commit_.before.job(key_), next = commit_.after.job(key_);
+        if (!failed || !next) return;
+        const auto reverts = [](const schema::DeploymentState& one) { return one.auto_revert(); };
+        const bool is_current = failed->version() == now_.job_version(),
+                   has_reverted = next->version() != failed->version();
+        if (has_reverted) {
+            require(std::ranges::any_of(now_.task_groups(), reverts),
+                    "reverts without auto_revert");
+            require(is_current, "reverts a newer version, which has not failed");
+        } else if (!is_current || !std::ranges::all_of(now_.task_groups(), reverts)) {
+            return;
+        }
+        require(std::ranges::any_of(commit_.bases,
+                                    [&](const state::StateView& view) {
+                                        const state::JobPtr stable = last_stable(view);
+                                        return stable ? model::specification_of(*stable) ==
+                                                            model::specification_of(*next)
+                                                      : !has_reverted;
+                                    }),
+                "does not revert to the last stable version");
+    }
+
+    const Commit& commit_;
+    const schema::Deployment& was_;
+    const schema::Deployment& now_;
+    state::JobKey key_;
+};
+
+}  // namespace
+
+void check_deployment_changes(const Commit& commit) {
+    commit.for_each_change<state::Deployments>([&](const auto& was, const auto& now) {
+        if (now)
+            DeploymentChange{commit, was ? *was : schema::Deployment::default_instance(), *now}
+                .check();
+    });
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,108 @@
+// Judges the versions of jobs, and the launches of periodic jobs. See commit.hpp.
+#include <algorithm>
+
+#include "engine/cron/schedule.hpp"
+#include "engine/schema/periodic_launch.pb.h"
+#include "sim/checkers/decisions/commit.hpp"
+#include "sim/model/jobs/updates.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr std::size_t default_tracked_versions = 6;
+
+void check_new_version(const Commit& commit, const state::JobPtr& was, const schema::Job& now) {
+    const std::string subject = "job " + now.id();
+    const state::JobKey key = state::key_of(now);
+    commit.require(
+        "records",
+        !was || (now.version() > was->version() && now.create_index() == was->create_index()),
+        subject, "changes without a higher version");
+    std::size_t untagged = 0, dropped = 0;
+    for (const state::JobPtr& one : commit.after.job_versions(key))
+        untagged += one->has_version_tag() ? 0U : 1U;
+    state::JobPtr stable;
+    for (const state::JobPtr& one : commit.before.job_versions(key)) {
+        if (one->stable()) stable = one;
+        if (commit.after.job_version(key, one->version())) continue;
+        ++dropped;
+        commit.require("records", !one->has_version_tag(), subject, "loses a tagged version");
+    }
+    const std::size_t limit = commit.entry.tracked_job_versions() != 0
+                                  ? commit.entry.tracked_job_versions()
+                                  : default_tracked_versions;
+    commit.require("records", untagged <= limit && (dropped == 0 || untagged == limit), subject,
+                   "keeps the wrong number of versions");
+    commit.require("records",
+                   !stable || now.stable() || commit.after.job_version(key, stable->version()),
+                   subject, "loses its last stable version");
+}
+
+bool has_running_child(const state::StateView& view, const schema::Job& parent) {
+    for (const state::AllocationPtr& row : view.allocations()) {
+        if (row->job->parent_id() == parent.id() && row->job->namespace_() == parent.namespace_() &&
+            !row->client_terminal() && view.node(row->node_id) &&
+            view.node(row->node_id)->status() == "ready")
+            return true;
+    }
+    return false;
+}
+
+std::string wrong_launch(const Commit& commit, const state::StateView& view,
+                         const schema::Job& child) {
+    const state::JobKey key{child.namespace_(), child.parent_id()};
+    const state::JobPtr parent = view.job(key);
+    if (!parent || parent->stop() || !parent->periodic().enabled())
+        return "is launched, although its parent is off";
+    if (parent->periodic().prohibit_overlap() && has_running_child(view, *parent))
+        return "overlaps an earlier launch";
+    const auto bytes = [](const schema::TaskGroup& group) { return group.SerializeAsString(); };
+    if (!std::ranges::equal(parent->task_groups(), child.task_groups(), {}, bytes, bytes) ||
+        parent->priority() != child.priority())
+        return "differs from its parent";
+    const auto schedule = cron::Schedule::of(parent->periodic(), {});
+    const auto last = view.periodic_launch(key);
+    if (!schedule || !last) return {};
+    const auto due = schedule->next(WallTime{last->launch()});
+    return due && commit.has_reached(due->value()) ? "" : "is launched before its time";
+}
+
+void check_launch(const Commit& commit, const schema::Job& child) {
+    const auto allows = [&](const state::StateView& view) {
+        return wrong_launch(commit, view, child).empty();
+    };
+    commit.require("launch", std::ranges::any_of(commit.bases, allows), "job " + child.id(),
+                   wrong_launch(commit, commit.before, child));
+}
+
+}  // namespace
+
+void check_job_changes(const Commit& commit) {
+    commit.for_each_change<state::Jobs>([&](const state::JobPtr& was, const state::JobPtr& now) {
+        if (!now)
+            return commit.require("records",
+                                  commit.entry.deregister_job().purge() ||
+                                      commit.entry.has_reap() ||
+                                      commit.entry.has_change_namespace(),
+                                  "job " + was->id(), "is gone without a purge");
+        if (!was || was->job_modify_index() != now->job_modify_index())
+            check_new_version(commit, was, *now);
+        if (!was && commit.is_automatic() && !now->parent_id().empty()) check_launch(commit, *now);
+        if (!was || !now->stable() || (was->stable() && was->version() == now->version()) ||
+            now->stop())
+            return;
+        const state::DeploymentPtr deployment = commit.after.latest_deployment(state::key_of(*now));
+        commit.require("deployment",
+                       commit.entry.has_change_job_stability() ||
+                           (deployment && deployment->status() == "successful" &&
+                            deployment->job_version() == now->version()),
+                       "job " + now->id(), "becomes stable without a successful deployment");
+    });
+    if (!commit.entry.has_deregister_job()) return;
+    const schema::JobDeregistration& stop = commit.entry.deregister_job();
+    const state::JobPtr job = commit.after.job({stop.namespace_(), stop.job_id()});
+    commit.require("records", !job || (job->stop() && !stop.purge()), "job " + stop.job_id(),
+                   "outlives its stop or purge");
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,167 @@
+// See due_checker.hpp.
+#include "sim/checkers/decisions/due_checker.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "engine/control/leader/leader.hpp"
+#include "engine/cron/schedule.hpp"
+#include "engine/schema/periodic_launch.pb.h"
+#include "engine/schema/scheduler_configuration.pb.h"
+#include "engine/state/features.hpp"
+#include "sim/checkers/decisions/heartbeat_log.hpp"
+#include "sim/checkers/decisions/model_reader.hpp"
+#include "sim/checkers/placement/failure_log.hpp"
+#include "sim/cluster/world.hpp"
+#include "sim/model/jobs/failures.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr Duration sample_interval = std::chrono::seconds{2};
+constexpr Duration reaction_time = std::chrono::seconds{8};
+
+// A leader that wrongly claims to be busy only postpones its verdict to the check "converge".
+bool is_idle(const World& world, const ServerProcess& server) {
+    const control::Leader* const leader = server.leader_work();
+    if (leader == nullptr || server.paused(world.now()) ||
+        server.view().applied_index() < server.last_index().value())
+        return false;
+    if (const auto& settings = server.view().scheduler_configuration();
+        settings && settings->pause_eval_broker())
+        return false;
+    for (const auto& one : server.view().tables().derived.waiting_by_job.all()) {
+        const bool is_delayed =
+            one->status() == "pending" && WallTime{one->wait_until()} > world.wall(server.number());
+        if (!is_delayed && !leader->blocked().knows(state::to_uuid(one->id()))) return false;
+    }
+    return true;
+}
+
+std::optional<model::Duty> next_launch(const state::StateView& view, const schema::Job& job) {
+    const auto last = view.periodic_launch(state::key_of(job));
+    const auto schedule = cron::Schedule::of(job.periodic(), {});
+    if (!last || !schedule || job.stop() || job.has_parameterized_job()) return std::nullopt;
+    const auto due = schedule->next(WallTime{last->launch()});
+    if (!due) return std::nullopt;
+    model::Duty duty{
+        "launch job " + job.id() + " after index " + std::to_string(last->modify_index()), *due};
+    if (!job.periodic().prohibit_overlap()) return duty;
+    // A launch that would have overlapped is skipped, so the next one is a period away.
+    for (const state::JobPtr& child : view.jobs()) {
+        if (child->parent_id() == job.id() && child->status() != "dead") return std::nullopt;
+    }
+    for (const state::AllocationPtr& row : view.allocations()) {
+        if (row->job->parent_id() == job.id() && row->server_terminal()) return std::nullopt;
+    }
+    duty.grace = schedule->next(*due).value_or(*due) - *due;
+    return duty;
+}
+
+// A timer retries a job whose plans were rejected or whose evaluation has failed.
+bool awaits_retry(const model::JobRecords& records) {
+    return std::ranges::any_of(records.waiting, [](const auto& one) {
+        return one->triggered_by() == "max-plan-attempts" ||
+               one->triggered_by() == "failed-follow-up";
+    });
+}
+
+}  // namespace
+
+model::JobRecords remembered_records(const World& world, const state::StateView& view,
+                                     const state::JobKey& key) {
+    const auto& reader = world.part<ModelReader>();
+    model::JobRecords records = reader.records(view, key);
+    for (const state::AllocationPtr& row : world.part<FailureLog>().of(key)) {
+        if (view.allocation(row->id)) continue;
+        const model::Instance one = reader.instance(row);
+        if (!model::has_attempt_left(one,
+                                     std::min(model::failed_at(one), WallTime{one->modify_time()})))
+            records.instances.push_back(one);
+    }
+    std::ranges::stable_sort(records.instances, {},
+                             [](const auto& one) { return one->create_index(); });
+    return records;
+}
+
+bool has_blocked_evaluation(const model::JobRecords& records) {
+    return std::ranges::any_of(records.waiting,
+                               [](const auto& one) { return one->status() == "blocked"; });
+}
+
+void DueChecker::poll(World& world) {
+    note_clock_steps(world);
+    const ServerProcess* const leader = world.now() < next_sample_ ? nullptr : world.leader();
+    if (leader == nullptr || !is_modelled(world, leader->view()) || !is_idle(world, *leader))
+        return;
+    const state::StateView& view = leader->view();
+    next_sample_ = world.now() + sample_interval;
+    auto earlier = std::exchange(waits_, {});
+    const std::pair epoch{leader->term(), view.table_index(state::Table::restoration_pieces)};
+    if (std::exchange(epoch_, epoch) != epoch) earlier.clear();
+    if (std::exchange(listed_index_, view.applied_index()) != view.applied_index())
+        list_duties(world, view);
+    const auto sample = [&](const Item& item) {
+        if (item.duty.due <= world.wall(leader->number()))
+            judge_wait(world, item, waits_[item.duty.action] = earlier[item.duty.action]);
+    };
+    std::ranges::for_each(items_, sample);
+    for (const state::NodePtr& node : view.nodes()) {
+        if (node->status() == "ready" &&
+            world.part<HeartbeatLog>().is_overdue(world, *leader, state::to_uuid(node->id())))
+            sample(
+                {"heartbeat",
+                 {"notice that " + node->name() + " is silent", {}, {}, std::chrono::minutes{1}}});
+    }
+}
+
+void DueChecker::note_clock_steps(const World& world) {
+    clock_offsets_.resize(world.servers.size());
+    for (Endpoint server = 0; server < world.servers.size(); ++server) {
+        const Duration offset =
+            world.wall(server) - first_wall_time - world.now(server).time_since_epoch();
+        if (std::exchange(clock_offsets_[server], offset) != offset)
+            clock_stepped_at_ = world.now();
+    }
+}
+
+void DueChecker::list_duties(World& world, const state::StateView& view) {
+    items_.clear();
+    const model::Fleet fleet = world.part<ModelReader>().fleet(view);
+    std::set<state::JobKey> keys;
+    for (const auto& [id, host] : fleet.hosts) {
+        for (model::Duty& duty : model::duties_of(host)) items_.push_back({"due", std::move(duty)});
+        for (const model::Instance& one : host.live) keys.insert(state::key_of(*one.job));
+    }
+    for (const state::JobPtr& job : view.jobs()) {
+        keys.insert(state::key_of(*job));
+        if (!job->periodic().enabled()) continue;
+        if (auto duty = next_launch(view, *job)) items_.push_back({"due", std::move(*duty)});
+    }
+    for (const state::JobKey& key : keys) {
+        const model::JobRecords records = remembered_records(world, view, key);
+        const CheckName check =
+            has_blocked_evaluation(records) ? CheckName{"blocked"} : CheckName{"due"};
+        world.judge(check);
+        for (model::Duty& duty : model::duties_of(fleet, records)) {
+            if (duty.fit.answer != model::Fit::yes) continue;
+            if (awaits_retry(records)) duty.grace += std::chrono::minutes{6};
+            duty.action += " of job " + key.id + " version " +
+                           std::to_string(records.job ? records.job->version() : 0);
+            items_.push_back({check, std::move(duty)});
+        }
+    }
+}
+
+void DueChecker::judge_wait(World& world, const Item& item, int& samples) const {
+    if (sample_interval * samples++ < reaction_time + item.duty.grace) return;
+    if (item.duty.due != WallTime{} && clock_stepped_at_ &&
+        world.excuses("clock-step", *clock_stepped_at_)) {
+        samples = 0;
+        return;
+    }
+    world.fail(item.check, "the leader is idle, but must " + item.duty.action);
+}
+
+}  // namespace drover::sim

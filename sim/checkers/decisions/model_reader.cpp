@@ -1,0 +1,73 @@
+// See model_reader.hpp.
+#include "sim/checkers/decisions/model_reader.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+
+bool is_modelled(const World& world, const state::StateView& view) {
+    constexpr std::size_t nodes_max = 32, rows_max = 400;
+    return !world.scenario.cluster.state && world.nodes.size() <= nodes_max &&
+           view.tables().of<state::Allocations>().size() + view.tables().of<state::Jobs>().size() <=
+               rows_max;
+}
+
+model::Instance ModelReader::instance(const state::AllocationPtr& row) const {
+    model::Instance& unpacked = unpacked_[row];
+    if (!unpacked.row)
+        unpacked = {std::make_shared<schema::Allocation>(row->body.unpack()), row->job};
+    return unpacked;
+}
+
+model::Fleet ModelReader::fleet(const state::StateView& view) const {
+    const state::Tables& tables = view.tables();
+    std::erase_if(unpacked_, [](const auto& one) { return one.first.use_count() == 1; });
+    model::Fleet fleet;
+    fleet.feature_level = view.feature_level();
+    for (const state::NodePtr& node : view.nodes()) {
+        model::Host& host = fleet.hosts[node->id()];
+        host.node = node;
+        host.plugins = view.find<state::CsiNodes>(state::to_uuid(node->id()));
+    }
+    for (const state::AllocationPtr& row : view.allocations()) {
+        const auto host =
+            row->client_terminal() ? fleet.hosts.end() : fleet.hosts.find(row->node_id.raw());
+        if (host == fleet.hosts.end()) continue;
+        if (row->server_terminal()) {
+            host->second.has_stopping = true;
+        } else {
+            host->second.live.push_back(instance(row));
+        }
+    }
+    for (const auto& volume : tables.of<state::HostVolumes>().all()) {
+        if (fleet.hosts.contains(volume->node_id()))
+            fleet.hosts[volume->node_id()].volumes.push_back(volume);
+    }
+    for (const auto& claim : tables.of<state::VolumeClaims>().all()) fleet.claims.push_back(claim);
+    for (const auto& volume : tables.of<state::CsiVolumes>().all())
+        fleet.csi_volumes.push_back(volume);
+    return fleet;
+}
+
+model::JobRecords ModelReader::records(const state::StateView& view,
+                                       const state::JobKey& key) const {
+    model::JobRecords records;
+    records.job = view.job(key);
+    for (const state::JobPtr& version : view.job_versions(key)) records.versions.push_back(version);
+    for (const state::AllocationPtr& row : view.allocations_of(key))
+        records.instances.push_back(instance(row));
+    std::ranges::stable_sort(records.instances, {},
+                             [](const auto& one) { return one->create_index(); });
+    for (const state::EvaluationPtr& one : view.waiting_evaluations_of(key))
+        records.waiting.push_back(one);
+    const state::DeploymentPtr latest = view.latest_deployment(key);
+    if (records.job && latest && latest->job_create_index() == records.job->create_index() &&
+        latest->job_version() == records.job->version())
+        records.deployment = latest;
+    return records;
+}
+
+}  // namespace drover::sim

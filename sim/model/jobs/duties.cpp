@@ -1,0 +1,223 @@
+// See duties.hpp.
+#include "sim/model/jobs/duties.hpp"
+
+#include <algorithm>
+
+#include "sim/model/jobs/failures.hpp"
+#include "sim/model/jobs/updates.hpp"
+#include "sim/model/jobs/vacancies.hpp"
+#include "sim/model/placement/conditions.hpp"
+#include "sim/model/placement/placer.hpp"
+
+namespace drover::sim::model {
+namespace {
+
+bool is_in_service(const Instance& one) {
+    const bool is_judged = one.job->type() == "service" || !one->deployment_id().empty();
+    return one.is("running") && (one.is_healthy() || !is_judged) && !one.must_migrate() &&
+           !away_since(one) && one->restart_wish() == 0 && one->job_restart() == 0;
+}
+
+std::optional<Duty> duty_to_stop(const Fleet& fleet, const JobRecords& records,
+                                 const Instance& one) {
+    if (records.group_for(one) == nullptr) {
+        if (records.deployment_is("pending")) return std::nullopt;
+        return Duty{"stop " + one.text()};
+    }
+    const Host* const host = fleet.host_of(one);
+    const std::string status = host != nullptr ? host->node->status() : "down";
+    const bool is_away = status == "down" || status == "disconnected";
+    if (is_away && one.is("running")) return Duty{"mark " + one.text() + " as unknown or lost"};
+    // A system job's allocation has no replacement, so it follows its node's status.
+    if (const auto due = lost_from(fleet, one); due && (status == "down" || !is_per_node(*one.job)))
+        return Duty{"mark " + one.text() + " as lost", *due};
+    if (status != "ready") return std::nullopt;
+    if (one.must_migrate()) return Duty{"migrate " + one.text()};
+    if (one.is("running") && away_since(one)) return Duty{"take back or stop " + one.text()};
+    if (!is_per_node(*one.job) && one.is_canary() &&
+        (!records.is_deployed(one) || records.deployment_is("failed")))
+        return Duty{"stop the canary " + one.text()};
+    return std::nullopt;
+}
+
+class GroupDuties {
+public:
+    GroupDuties(const Fleet& fleet, const JobRecords& records, const schema::TaskGroup& group)
+        : fleet_{fleet},
+          records_{records},
+          job_{*records.job},
+          group_{group},
+          progress_{records.progress_of(group)},
+          all_{records.instances_of(group)} {
+        for (const Instance& one : all_) {
+            if (one.is_live() && (!one.is_canary() || is_per_node(job_))) live_.push_back(one);
+        }
+    }
+
+    void add_to(Duties& duties) const {
+        const Duties vacancies = vacancies_of(fleet_, records_, group_);
+        duties.insert(duties.end(), vacancies.begin(), vacancies.end());
+        if (records_.deployment_is("pending")) return;
+        const auto present =
+            std::ranges::count_if(live_, [](const Instance& one) { return !away_since(one); });
+        if (!is_per_node(job_) && present > group_.count())
+            duties.push_back({"scale down group " + group_.name()});
+        const bool has_budget = vacancies.empty() && is_whole();
+        add_updates(duties, has_budget);
+        if (has_budget) add_migration(duties);
+        if (progress_ == nullptr || !records_.deployment_is("running")) return;
+        add_canary(duties);
+        add_deadline(duties);
+    }
+
+    [[nodiscard]] bool has_healthy_canaries() const {
+        return progress_ == nullptr || std::ranges::count_if(all_, [&](const Instance& one) {
+                                           return one.is_live() && one.is_canary() &&
+                                                  records_.is_deployed(one) && is_in_service(one);
+                                       }) >= progress_->desired_canaries();
+    }
+
+    [[nodiscard]] bool is_rolled_out() const {
+        return is_whole() && (!live_.empty() || group_.count() == 0) &&
+               !records_.is_halted(group_) && std::ranges::all_of(live_, [&](const Instance& one) {
+                   return records_.is_current(one);
+               });
+    }
+
+private:
+    // Nothing uses the group's disruption budget.
+    [[nodiscard]] bool is_whole() const {
+        if (!is_per_node(job_) && std::ssize(live_) != group_.count()) return false;
+        return std::ranges::all_of(all_, [](const Instance& one) {
+            return one.is_live()
+                       ? is_in_service(one)
+                       : !one.is("failed") || !one.is_wanted() || !one->next_allocation().empty();
+        });
+    }
+
+    void add_updates(Duties& duties, bool has_budget) const {
+        const bool is_paced = group_.update().max_parallel() > 0 && !job_.type().ends_with("batch");
+        const bool may_replace = !records_.is_halted(group_) && (has_budget || !is_paced);
+        std::optional<Duty> replacement;  // the servers choose which allocation goes first
+        for (const Instance& one : live_) {
+            const Host* const host = fleet_.host_of(one);
+            if (records_.is_current(one) || host == nullptr || away_since(one)) continue;
+            if (is_per_node(job_) && !takes_work(*host->node)) continue;
+            if (may_stay(fleet_, one, job_) == Fit::yes) {
+                if (progress_ == nullptr || !awaits_promotion(*progress_))
+                    return duties.push_back({"update " + one.text() + " in place"});
+            } else if (may_replace && (!replacement || replacement->fit.answer == Fit::yes)) {
+                const Fleet rest = fleet_.without(one);
+                const Ask ask{job_, group_, one->name()};
+                const Fit fit = is_per_node(job_) ? fits_on(rest, *rest.host_of(one), ask)
+                                                  : fits_anywhere(rest, ask);
+                if (!replacement)
+                    replacement = Duty{"replace the old version of group " + group_.name()};
+                replacement->fit.limit(fit.answer, fit.obstacle);
+            }
+        }
+        if (!replacement) return;
+        if (is_per_node(job_) && !records_.deployment_is("running"))
+            replacement->grace = Duration{group_.update().stagger()};
+        duties.push_back(*replacement);
+    }
+
+    void add_migration(Duties& duties) const {
+        for (const Instance& one : live_) {
+            const Host* const host = fleet_.host_of(one);
+            if (host != nullptr && host->node->has_drain_strategy() && job_.type() == "service" &&
+                !leaves_last(one) && group_.migrate().max_parallel() > 0)
+                return duties.push_back({"drain " + one.text()});
+        }
+    }
+
+    void add_canary(Duties& duties) const {
+        const auto placed = std::ranges::count_if(all_, [&](const Instance& one) {
+            return one.is_wanted() && one.is_canary() && records_.is_deployed(one);
+        });
+        if (is_per_node(job_) || !awaits_promotion(*progress_) ||
+            placed >= progress_->desired_canaries())
+            return;
+        Duty duty{"place a canary of group " + group_.name(), end_of_stop_waits(records_, group_)};
+        // A canary may get any name, and its volumes may depend on the name.
+        for (std::int32_t index = 0; index < group_.count() + group_.update().canary(); ++index) {
+            const Fit fit =
+                fits_anywhere(fleet_, {job_, group_, instance_name(job_, group_, index)});
+            duty.fit.limit(fit.answer, fit.obstacle);
+            if (group_.volumes().empty()) break;
+        }
+        duties.push_back(duty);
+    }
+
+    void add_deadline(Duties& duties) const {
+        const std::int32_t wanted = awaits_promotion(*progress_) ? progress_->desired_canaries()
+                                                                 : progress_->desired_total();
+        if (progress_->require_progress_by() == 0 || progress_->healthy_allocs() >= wanted) return;
+        Duty duty{"end the deployment at its progress deadline",
+                  WallTime{progress_->require_progress_by()}};
+        // The deadline starts again with each instance that a drain or a restart finishes.
+        for (const Instance& one : records_.instances) {
+            const bool is_new = one->modify_index() > records_.deployment->create_index();
+            if (records_.is_deployed(one) ? one.must_migrate() || one->restart_granted() != 0
+                                          : is_new || !is_in_service(one))
+                duty.grace += 2 * Duration{progress_->progress_deadline()};
+        }
+        duties.push_back(duty);
+    }
+
+    const Fleet& fleet_;
+    const JobRecords& records_;
+    const schema::Job& job_;
+    const schema::TaskGroup& group_;
+    const schema::DeploymentState* progress_;
+    Instances all_;
+    Instances live_;  // without the canaries that run beside an old version
+};
+
+// One group without auto_promote makes the promotion of all groups manual.
+bool promotes_itself(const JobRecords& records) {
+    const auto& groups = records.deployment->task_groups();
+    return std::ranges::any_of(groups, awaits_promotion) &&
+           std::ranges::all_of(groups, [&](const auto& one) {
+               return one.desired_canaries() == 0 ||
+                      find_group(*records.job, one.group())->update().auto_promote();
+           });
+}
+
+}  // namespace
+
+Duties duties_of(const Fleet& fleet, const JobRecords& records) {
+    Duties duties;
+    for (const Instance& one : records.instances) {
+        if (!one.is_live()) continue;
+        if (auto duty = duty_to_stop(fleet, records, one)) duties.push_back(std::move(*duty));
+    }
+    if (!records.should_run()) return duties;
+    bool is_rolled_out = true, has_healthy_canaries = true;
+    for (const schema::TaskGroup& group : records.job->task_groups()) {
+        const GroupDuties own{fleet, records, group};
+        own.add_to(duties);
+        is_rolled_out = is_rolled_out && own.is_rolled_out();
+        has_healthy_canaries = has_healthy_canaries && own.has_healthy_canaries();
+    }
+    if (!records.deployment_is("running")) return duties;
+    if (has_healthy_canaries && promotes_itself(records))
+        duties.push_back({"promote the canaries"});
+    if (is_rolled_out && duties.empty()) duties.push_back({"complete the deployment"});
+    return duties;
+}
+
+Duties duties_of(const Host& host) {
+    if (!host.node->has_drain_strategy()) return {};
+    const std::string action = "end the drain of " + host.node->name();
+    if (!host.has_stopping && std::ranges::all_of(host.live, leaves_last)) return {{action}};
+    const WallTime deadline{host.node->drain_strategy().force_deadline()};
+    return deadline == WallTime{} ? Duties{} : Duties{{action + " at its deadline", deadline}};
+}
+
+bool leaves_last(const Instance& one) {
+    return is_per_node(*one.job) ||
+           std::ranges::any_of(one.group().tasks(), &schema::Task::has_csi_plugin_config);
+}
+
+}  // namespace drover::sim::model

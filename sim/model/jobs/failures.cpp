@@ -1,0 +1,74 @@
+// See failures.hpp.
+#include "sim/model/jobs/failures.hpp"
+
+#include <algorithm>
+
+#include "engine/base/saturating.hpp"
+
+namespace drover::sim::model {
+
+WallTime failed_at(const Instance& one) {
+    std::int64_t last = 0;
+    for (const schema::TaskState& task : one->task_states())
+        last = std::max(last, task.finished_at());
+    return WallTime{last > 0 ? last : one->modify_time()};
+}
+
+Duration reschedule_delay(const Instance& one) {
+    const schema::ReschedulePolicy& policy = one.group().reschedule_policy();
+    const auto& attempts = one->reschedule_tracker().events();
+    if (attempts.empty() || policy.delay_function() == "constant") return Duration{policy.delay()};
+    const schema::RescheduleEvent& last = *attempts.rbegin();
+    std::int64_t growth = last.delay();
+    if (policy.delay_function() == "fibonacci") {
+        growth = attempts.size() > 1 ? attempts.rbegin()[1].delay() : 0;
+        if (growth > last.delay()) growth = 0;  // the series has started again
+    }
+    const std::int64_t delay = saturating_add(last.delay(), growth);
+    if (policy.max_delay() == 0 || delay <= policy.max_delay()) return Duration{delay};
+    const bool has_run_long = failed_at(one).value() - last.reschedule_time() > policy.max_delay();
+    return Duration{has_run_long ? policy.delay() : policy.max_delay()};
+}
+
+bool has_attempt_left(const Instance& one, WallTime at) {
+    const schema::ReschedulePolicy& policy = one.group().reschedule_policy();
+    const auto is_recent = [&](const auto& attempt) {
+        return at.value() - attempt.reschedule_time() < policy.interval();
+    };
+    return policy.unlimited() ||
+           std::ranges::count_if(one->reschedule_tracker().events(), is_recent) < policy.attempts();
+}
+
+DisconnectRules disconnect_rules_of(const Instance& one) {
+    const schema::TaskGroup& group = one.group();
+    if (!group.has_disconnect())
+        return {Duration{group.max_client_disconnect()}, !group.prevent_reschedule_on_lost(),
+                group.stop_after_client_disconnect() > 0};
+    const schema::DisconnectStrategy& block = group.disconnect();
+    return {Duration{block.lost_after()}, !block.has_replace() || block.replace(),
+            block.stop_on_client_after() > 0};
+}
+
+std::optional<WallTime> away_since(const Instance& one) {
+    const auto& changes = one->alloc_states();
+    if (changes.empty() || changes.rbegin()->value() != "unknown") return std::nullopt;
+    return WallTime{changes.rbegin()->time()};
+}
+
+std::optional<WallTime> lost_from(const Fleet& fleet, const Instance& one) {
+    constexpr WallTime at_once{};
+    const Host* const host = fleet.host_of(one);
+    if (host == nullptr) return at_once;
+    const std::string& status = host->node->status();
+    const DisconnectRules rules = disconnect_rules_of(one);
+    const bool replaces = rules.replaces || is_per_node(*one.job);
+    const bool has_limit = rules.lost_after > Duration{};
+    if (status == "down" || status == "disconnected") {
+        if (one.is("pending") || (replaces && (status == "down" || !has_limit))) return at_once;
+    }
+    const auto since = away_since(one);
+    if (!one.is("unknown") || !since || (!has_limit && !replaces)) return std::nullopt;
+    return *since + rules.lost_after;
+}
+
+}  // namespace drover::sim::model

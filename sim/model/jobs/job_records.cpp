@@ -1,0 +1,47 @@
+// See job_records.hpp.
+#include "sim/model/jobs/job_records.hpp"
+
+namespace drover::sim::model {
+
+bool JobRecords::should_run() const {
+    return job && !job->stop() && !job->has_periodic() &&
+           (!job->has_parameterized_job() || job->dispatched());
+}
+
+const schema::TaskGroup* JobRecords::group_for(const Instance& one) const {
+    if (!should_run() || one.job->create_index() != job->create_index()) return nullptr;
+    const schema::TaskGroup* const group = find_group(*job, one->task_group());
+    return group != nullptr && group->count() > 0 ? group : nullptr;
+}
+
+Instances JobRecords::instances_of(const schema::TaskGroup& group) const {
+    Instances own;
+    for (const Instance& one : instances) {
+        if (one->task_group() == group.name() && one.job->create_index() == job->create_index())
+            own.push_back(one);
+    }
+    return own;
+}
+
+const Instance* JobRecords::find(const std::string& id) const {
+    for (const Instance& one : instances) {
+        if (one->id() == id) return &one;
+    }
+    return nullptr;
+}
+
+const schema::DeploymentState* JobRecords::progress_of(const schema::TaskGroup& group) const {
+    if (!deployment) return nullptr;
+    for (const schema::DeploymentState& one : deployment->task_groups()) {
+        if (one.group() == group.name()) return &one;
+    }
+    return nullptr;
+}
+
+bool JobRecords::is_halted(const schema::TaskGroup& group) const {
+    const schema::DeploymentState* const progress = progress_of(group);
+    return deployment_is("paused") || deployment_is("failed") || deployment_is("pending") ||
+           (progress != nullptr && awaits_promotion(*progress));
+}
+
+}  // namespace drover::sim::model

@@ -1,0 +1,47 @@
+// Everything that the servers store about one job.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/base/time.hpp"
+#include "engine/schema/deployment.pb.h"
+#include "engine/schema/evaluation.pb.h"
+#include "sim/model/placement/fleet.hpp"
+
+namespace drover::sim::model {
+
+struct JobRecords {
+    Shared<schema::Job> job;  // null after a purge
+    std::vector<Shared<schema::Job>> versions;
+    Instances instances;                    // the oldest first, also those of a purged job
+    Shared<schema::Deployment> deployment;  // of the current version; may be null
+    std::vector<Shared<schema::Evaluation>> waiting;  // the pending and the blocked ones
+
+    // The job exists, is not stopped, and is no parent of periodic or dispatched jobs.
+    [[nodiscard]] bool should_run() const;
+    // Returns the allocation's group in the current version, or null if it has no place there.
+    [[nodiscard]] const schema::TaskGroup* group_for(const Instance& one) const;
+    [[nodiscard]] Instances instances_of(const schema::TaskGroup& group) const;
+    [[nodiscard]] const Instance* find(const std::string& id) const;
+    [[nodiscard]] bool is_current(const Instance& one) const {
+        return one.job->version() == job->version();
+    }
+    [[nodiscard]] bool is_deployed(const Instance& one) const {
+        return deployment && one->deployment_id() == deployment->id();
+    }
+    [[nodiscard]] bool deployment_is(std::string_view status) const {
+        return deployment && deployment->status() == status;
+    }
+    // Returns null if the group is in no deployment.
+    [[nodiscard]] const schema::DeploymentState* progress_of(const schema::TaskGroup& group) const;
+    // The deployment is paused or has failed, or it awaits a promotion or its region's turn.
+    [[nodiscard]] bool is_halted(const schema::TaskGroup& group) const;
+};
+
+[[nodiscard]] inline bool awaits_promotion(const schema::DeploymentState& group) {
+    return group.desired_canaries() > 0 && !group.promoted();
+}
+
+}  // namespace drover::sim::model

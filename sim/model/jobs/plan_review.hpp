@@ -1,0 +1,62 @@
+// Judges one plan of the scheduler against the state from which it was made. Each of the files
+// review_*.cpp has the rules for one part of a plan.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "engine/schema/entry.pb.h"
+#include "engine/schema/scheduler_configuration.pb.h"
+#include "sim/model/jobs/job_records.hpp"
+
+namespace drover::sim::model {
+
+struct PlanCase {
+    const Fleet& fleet;
+    const JobRecords& records;
+    const schema::SchedulerOutput& output;
+    schema::SchedulerConfiguration settings;  // for the job's node pool
+    WallTime now;
+    bool sees_all_nodes{};  // a plan that runs beside others gets only a part of them
+    Instances placed{};     // in the order in which the scheduler has placed them
+    Instances updated{};    // as they are after the plan
+    Instances stopped{};    // as they were before it; only live ones
+
+    [[nodiscard]] bool stops(const Instance& one) const {
+        return std::ranges::any_of(stopped,
+                                   [&](const Instance& other) { return other->id() == one->id(); });
+    }
+    [[nodiscard]] bool replaces(const Instance& one) const {
+        return std::ranges::any_of(
+            placed, [&](const Instance& next) { return next->previous_allocation() == one->id(); });
+    }
+};
+
+struct Finding {
+    enum Promise : std::uint8_t {
+        constraints,
+        grant,
+        preference,
+        preemption,
+        stop_cause,
+        count,
+        reschedule,
+        deployment
+    };
+    Promise promise{};
+    std::string violation;  // empty if the plan keeps the promise in this case
+};
+using Findings = std::vector<Finding>;
+
+// Is each allocation on the right node, with the right resources and the fewest evictions?
+void review_nodes(const PlanCase& plan, Findings& findings);
+// Does each stop have a cause?
+void review_stops(const PlanCase& plan, Findings& findings);
+// Is each new allocation needed now?
+void review_additions(const PlanCase& plan, Findings& findings);
+// Do updates and deployments follow the `update` block?
+void review_rollout(const PlanCase& plan, Findings& findings);
+
+}  // namespace drover::sim::model

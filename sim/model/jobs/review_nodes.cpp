@@ -1,0 +1,187 @@
+// Replays a plan's placements one by one on the model's fleet. See plan_review.hpp.
+#include <algorithm>
+
+#include "sim/model/jobs/failures.hpp"
+#include "sim/model/jobs/plan_review.hpp"
+#include "sim/model/jobs/vacancies.hpp"
+#include "sim/model/placement/conditions.hpp"
+#include "sim/model/placement/placer.hpp"
+#include "sim/model/placement/resources.hpp"
+#include "sim/model/placement/scores.hpp"
+
+namespace drover::sim::model {
+namespace {
+
+constexpr double score_tolerance = 0.002;  // the scheduler computes with integers
+constexpr std::int32_t preemption_distance = 10;
+
+bool may_preempt(const PlanCase& plan) {
+    const auto& enabled = plan.settings.preemption_config();
+    const std::string& type = plan.records.job->type();
+    if (plan.fleet.feature_level < 2) return false;
+    if (type == "service") return enabled.service_scheduler_enabled();
+    if (type == "batch") return enabled.batch_scheduler_enabled();
+    return type == "system" ? enabled.system_scheduler_enabled()
+                            : enabled.sys_batch_scheduler_enabled();
+}
+
+bool has_preferences(const Ask& ask) {
+    return !ask.job.affinities().empty() || !ask.job.spreads().empty() ||
+           !ask.group.affinities().empty() || !ask.group.spreads().empty();
+}
+
+// Preemption frees resources. It does not free a volume.
+Host without_priorities_up_to(std::int32_t priority, Host host, const schema::Job& job) {
+    std::erase_if(host.live, [&](const Instance& one) {
+        return one.job->priority() <= priority && !is_same_job(*one.job, job) &&
+               one.group().volumes().empty();
+    });
+    return host;
+}
+
+class Replay {
+public:
+    Replay(const PlanCase& plan, Findings& findings)
+        : plan_{plan}, findings_{findings}, fleet_{plan.fleet} {
+        // An update stops an allocation only once its replacement has a place.
+        for (const Instance& one : plan.stopped) {
+            if (!plan.replaces(one) || one.must_migrate() ||
+                lost_from(fleet_, one).value_or(plan.now + Duration{1}) <= plan.now)
+                fleet_.remove(one->node_id(), one->id());
+            has_absent_rival_ = has_absent_rival_ || away_since(one) ||
+                                disconnect_rules_of(one).lost_after > Duration{};
+        }
+    }
+
+    void place(const Instance& one) {
+        const Instance* const previous = plan_.records.find(one->previous_allocation());
+        if (previous != nullptr && plan_.stops(*previous))
+            fleet_.remove((*previous)->node_id(), (*previous)->id());
+        const Host* const host = fleet_.host_of(one);
+        if (host == nullptr) return note(Finding::constraints, one, "is on an unknown node");
+        if (!one->preempted_allocations().empty()) {
+            note(Finding::preemption, one, needless_eviction(one, *host));
+        } else if (!is_per_node(*one.job) &&
+                   (plan_.sees_all_nodes || has_preferences(ask_of(one))) && !has_absent_rival_) {
+            note(Finding::preference, one, better_node(one, previous, *host));
+        }
+        for (const std::string& victim : one->preempted_allocations())
+            fleet_.remove(one->node_id(), victim);
+        const Fit fit = fits_on(fleet_, *host, ask_of(one));
+        note(Finding::constraints, one,
+             fit.answer == Fit::no ? "does not fit: " + fit.obstacle : "");
+        const std::string wrong =
+            wrong_grant(*host, one, plan_.settings.memory_oversubscription_enabled());
+        const bool may_avoid_stopping = wrong == "numa" && host->has_stopping;
+        note(Finding::grant, one,
+             wrong.empty() || may_avoid_stopping ? "" : "gets the wrong " + wrong);
+        fleet_.add(one);
+    }
+
+private:
+    void note(Finding::Promise promise, const Instance& one, const std::string& violation) {
+        findings_.push_back({promise, violation.empty() ? "" : one.text() + " " + violation});
+    }
+
+    [[nodiscard]] std::string needless_eviction(const Instance& one, const Host& host) const {
+        const Ask ask = ask_of(one);
+        if (!may_preempt(plan_)) return "preempts, although preemption is off for its job type";
+        if ((is_per_node(ask.job) ? fits_on(fleet_, host, ask) : fits_anywhere(fleet_, ask))
+                .answer == Fit::yes)
+            return "preempts, although it fits without that";
+        const auto is_victim = [&](const Instance& other) {
+            return std::ranges::count(one->preempted_allocations(), other->id()) > 0;
+        };
+        for (const Instance& victim : host.live) {
+            if (!is_victim(victim)) continue;
+            Host spared = host;
+            std::erase_if(spared.live, [&](const Instance& other) {
+                return is_victim(other) && other->id() != victim->id();
+            });
+            if (fits_on(fleet_, spared, ask).answer == Fit::yes)
+                return "preempts " + victim->name() + ", whose resources it does not need";
+            if (fits_on(fleet_, without_priorities_up_to(victim.job->priority() - 1, host, ask.job),
+                        ask)
+                    .answer == Fit::yes)
+                return "preempts " + victim->name() + ", although jobs of lower priority would do";
+        }
+        return {};
+    }
+
+    [[nodiscard]] std::string better_node(const Instance& one, const Instance* previous,
+                                          const Host& chosen) const {
+        const Ask ask = ask_of(one);
+        ScoreRules rules{plan_.settings.scheduler_algorithm() != "spread", {}};
+        if (previous != nullptr) {
+            if (const Host* const home = sticky_host(ask, *previous)) {
+                if (home == &chosen) return {};
+                if (fits_on(fleet_, *home, ask).answer == Fit::yes)
+                    return "leaves its sticky disk on " + home->node->name();
+            }
+            if (previous->is("failed")) rules.failed_nodes.insert((*previous)->node_id());
+            for (const auto& attempt : (*previous)->reschedule_tracker().events())
+                rules.failed_nodes.insert(attempt.prev_node_id());
+        }
+        // Allocations that are still stopping count against a node as long as another one has room.
+        const auto own = chosen.has_stopping ? std::nullopt : score_of(fleet_, chosen, ask, rules);
+        for (const auto& [id, host] : fleet_.hosts) {
+            if (!own || &host == &chosen || host.has_stopping ||
+                fits_on(fleet_, host, ask).answer != Fit::yes)
+                continue;
+            const double score = score_of(fleet_, host, ask, rules).value_or(*own);
+            if (score > *own + score_tolerance)
+                return "scores " + std::to_string(*own) + ", but would score " +
+                       std::to_string(score) + " on " + host.node->name();
+        }
+        return {};
+    }
+
+    [[nodiscard]] const Host* sticky_host(const Ask& ask, const Instance& previous) const {
+        const bool keeps_disk =
+            ask.group.ephemeral_disk().sticky() || ask.group.ephemeral_disk().migrate();
+        const bool has_same_reach =
+            previous.job->node_pool() == ask.job.node_pool() &&
+            std::ranges::equal(previous.job->datacenters(), ask.job.datacenters());
+        return keeps_disk && has_same_reach ? fleet_.host_of(previous) : nullptr;
+    }
+
+    const PlanCase& plan_;
+    Findings& findings_;
+    Fleet fleet_;
+    bool has_absent_rival_{};  // the plan stops an allocation that may or may not count as present
+};
+
+// A change of the settings creates no evaluation, so a missed preemption shows only in a plan.
+std::string missed_preemption(const PlanCase& plan, const schema::TaskGroup& group) {
+    const schema::Job& job = *plan.records.job;
+    Fleet fleet = plan.fleet;
+    for (auto& [id, host] : fleet.hosts)
+        host = without_priorities_up_to(job.priority() - preemption_distance, host, job);
+    for (const Instance& one : plan.placed) fleet.add(one);
+    JobRecords after = plan.records;
+    after.instances.insert(after.instances.end(), plan.placed.begin(), plan.placed.end());
+    for (const Duty& duty : vacancies_of(fleet, after, group)) {
+        if (duty.fit.answer == Fit::yes && duty.due == WallTime{})
+            return "the plan does not " + duty.action + ", although preemption would make room";
+    }
+    return {};
+}
+
+}  // namespace
+
+void review_nodes(const PlanCase& plan, Findings& findings) {
+    if (!plan.records.should_run()) return;
+    if (!plan.placed.empty()) {
+        Replay replay{plan, findings};
+        for (const Instance& one : plan.placed) replay.place(one);
+    }
+    if (!plan.sees_all_nodes || !may_preempt(plan) || !plan.stopped.empty() ||
+        plan.output.plan().has_deployment())
+        return;
+    for (const auto& failure : plan.output.evaluation().failed_tg_allocs()) {
+        if (const schema::TaskGroup* const group = find_group(*plan.records.job, failure.key()))
+            findings.push_back({Finding::preemption, missed_preemption(plan, *group)});
+    }
+}
+
+}  // namespace drover::sim::model

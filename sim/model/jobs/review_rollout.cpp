@@ -1,0 +1,93 @@
+// Judges a plan's updates and its changes to deployments. See plan_review.hpp.
+#include <algorithm>
+
+#include "sim/model/jobs/failures.hpp"
+#include "sim/model/jobs/plan_review.hpp"
+#include "sim/model/jobs/updates.hpp"
+
+namespace drover::sim::model {
+namespace {
+
+// Counts the reachable allocations that need new tasks, and that the plan does not merely stop.
+std::int64_t outdated_count(const PlanCase& plan, const schema::TaskGroup& group) {
+    return std::ranges::count_if(plan.records.instances_of(group), [&](const Instance& one) {
+        const Host* const host = plan.fleet.host_of(one);
+        return one.is_live() && !one.must_migrate() && !away_since(one) && host != nullptr &&
+               host->node->status() == "ready" && (!plan.stops(one) || plan.replaces(one)) &&
+               !has_same_tasks(*one.job, *plan.records.job, group.name());
+    });
+}
+
+std::string wrong_start(const PlanCase& plan, const schema::TaskGroup& group) {
+    const schema::Job& job = *plan.records.job;
+    const schema::UpdateStrategy& update = group.update();
+    const auto& groups = plan.output.plan().deployment().task_groups();
+    const auto own = std::ranges::find(groups, group.name(), &schema::DeploymentState::group);
+    const std::int64_t outdated = outdated_count(plan, group);
+    const bool deploys = update.max_parallel() > 0 && !job.type().ends_with("batch");
+    if (own == groups.end())
+        return deploys && outdated > 0 && job.type() == "service"
+                   ? "is updated without a deployment"
+                   : "";
+    if (!deploys) return "gets a deployment, although it has none";
+    if (own->auto_revert() != update.auto_revert() ||
+        own->auto_promote() != update.auto_promote() ||
+        own->progress_deadline() != update.progress_deadline())
+        return "gets a deployment that differs from its update block";
+    if (outdated == 0) return {};
+    const std::int64_t canaries =
+        is_per_node(job)
+            ? std::min<std::int64_t>((outdated * update.canary() + 99) / 100, update.max_parallel())
+            : update.canary();
+    const bool is_right = is_per_node(job) && update.canary() > 0
+                              ? own->desired_canaries() >= canaries
+                              : own->desired_canaries() == canaries;
+    return is_right ? "" : "needs " + std::to_string(canaries) + " canaries";
+}
+
+std::string early_success(const PlanCase& plan, const schema::TaskGroup& group) {
+    const schema::DeploymentState* const progress = plan.records.progress_of(group);
+    if (progress == nullptr) return {};
+    std::int32_t healthy = 0;
+    for (const Instance& one : plan.records.instances_of(group)) {
+        if (!plan.records.is_deployed(one) || !one.is_wanted() || plan.stops(one)) continue;
+        if (one.is_healthy()) ++healthy;
+        if (one.is_live() && !one.is_healthy() && !away_since(one))
+            return "succeeds before " + one.text() + " is healthy";
+    }
+    if (is_per_node(*plan.records.job)) return {};
+    if (awaits_promotion(*progress)) return "succeeds without a promotion";
+    if (outdated_count(plan, group) > 0) return "succeeds while an old version runs";
+    return healthy < std::min(progress->desired_total(), group.count())
+               ? "succeeds with too few healthy allocations"
+               : "";
+}
+
+}  // namespace
+
+void review_rollout(const PlanCase& plan, Findings& findings) {
+    const JobRecords& records = plan.records;
+    if (!records.should_run()) return;
+    const auto note = [&](const std::string& subject, const std::string& violation) {
+        findings.push_back(
+            {Finding::deployment, violation.empty() ? "" : subject + " " + violation});
+    };
+    for (const Instance& after : plan.updated) {
+        const Instance& before = *records.find(after->id());
+        if (before.job->version() == after.job->version()) continue;
+        note(before.text(), may_stay(plan.fleet, before, *after.job) == Fit::no
+                                ? "is updated in place, but needs a replacement"
+                                : "");
+    }
+    for (const schema::TaskGroup& group : records.job->task_groups()) {
+        if (!records.deployment) note("group " + group.name(), wrong_start(plan, group));
+        for (const auto& update : plan.output.plan().deployment_updates()) {
+            if (!records.deployment || update.deployment_id() != records.deployment->id()) continue;
+            if (update.status() == "cancelled") note("the current deployment", "is cancelled");
+            if (update.status() == "successful")
+                note("the deployment of group " + group.name(), early_success(plan, group));
+        }
+    }
+}
+
+}  // namespace drover::sim::model

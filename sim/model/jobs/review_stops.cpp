@@ -1,0 +1,107 @@
+// Looks for the cause of each stop in a plan. See plan_review.hpp.
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "sim/model/jobs/failures.hpp"
+#include "sim/model/jobs/plan_review.hpp"
+#include "sim/model/jobs/updates.hpp"
+#include "sim/model/placement/conditions.hpp"
+#include "sim/model/placement/placer.hpp"
+
+namespace drover::sim::model {
+namespace {
+
+// Returns when the leader task has started, or else the first task. 0 means never.
+std::int64_t running_since(const Instance& one) {
+    const auto& tasks = one.group().tasks();
+    const auto leader = std::ranges::find_if(tasks, &schema::Task::leader);
+    std::int64_t first = 0;
+    for (const schema::TaskState& task : one->task_states()) {
+        if (task.started_at() == 0 || (leader != tasks.end() && task.task() != leader->name()))
+            continue;
+        first = first == 0 ? task.started_at() : std::min(first, task.started_at());
+    }
+    return first;
+}
+
+// Both allocations have the same name, so only one of them may stay.
+bool may_lose(const Instance& one, const Instance& rival, const std::string& strategy) {
+    if (rival.is("complete")) return rival.job->type() == "batch";
+    if (one.job->version() != rival.job->version())
+        return one.job->version() < rival.job->version();
+    if (!rival.is_live() || rival.is("unknown")) return false;
+    const bool is_original = away_since(one).has_value();
+    if (is_original == away_since(rival).has_value()) return true;
+    if (strategy == "keep_original") return !is_original;
+    if (strategy == "keep_replacement") return is_original;
+    if (strategy != "longest_running" || running_since(one) == 0) return true;
+    return running_since(rival) != 0 && running_since(rival) <= running_since(one);
+}
+
+bool has_lower_index(const Instance& one, const Instance& other) {
+    return std::pair{one->name().size(), one->name()} <
+           std::pair{other->name().size(), other->name()};
+}
+
+// Scaling down takes the highest names of the allocations that are in order.
+bool is_surplus(const PlanCase& plan, const Instance& one, const schema::TaskGroup& group) {
+    std::set<std::string> names;
+    for (const Instance& other : plan.records.instances_of(group)) {
+        const bool stays = other.is_wanted()
+                               ? !plan.stops(other) || plan.replaces(other) ||
+                                     lost_from(plan.fleet, other) || other.must_migrate()
+                               : other.job->type() == "batch";
+        if (stays && !other.is_canary() && other->id() != one->id() &&
+            (one.is("unknown") || has_lower_index(other, one)))
+            names.insert(other->name());
+    }
+    return std::ssize(names) >= group.count();
+}
+
+bool has_cause_per_node(const PlanCase& plan, const Instance& one, const schema::TaskGroup& group) {
+    const schema::Job& job = *plan.records.job;
+    const Fleet rest = plan.fleet.without(one);
+    const Host& host = *rest.host_of(one);
+    if (!is_in_reach(job, *host.node)) return true;
+    // As in Nomad, an old version leaves a node that cannot take the new one.
+    if (plan.records.is_current(one)) return false;
+    return !takes_work(*host.node) ||
+           (may_stay(plan.fleet, one, job) != Fit::yes &&
+            fits_on(rest, host, {job, group, one->name()}).answer != Fit::yes);
+}
+
+bool has_cause(const PlanCase& plan, const Instance& one) {
+    const JobRecords& records = plan.records;
+    const schema::TaskGroup* const group = records.group_for(one);
+    if (group == nullptr || one.must_migrate()) return true;
+    if (const auto lost = lost_from(plan.fleet, one); lost && *lost <= plan.now) return true;
+    const bool is_absent =
+        plan.fleet.host_of(one)->node->status() == "disconnected" || away_since(one);
+    if (!records.is_current(one) && plan.replaces(one) &&
+        (is_absent || may_stay(plan.fleet, one, *records.job) != Fit::yes))
+        return true;
+    if (is_per_node(*records.job)) return has_cause_per_node(plan, one, *group);
+    if (one.is_canary() && (!records.is_deployed(one) || records.deployment_is("failed")))
+        return true;
+    for (const Instance& rival : records.instances_of(*group)) {
+        const bool competes = rival.is_wanted() || is_drained_work(rival) || rival.is("complete");
+        if (!competes || rival->id() == one->id() || rival->name() != one->name() ||
+            rival.is_canary() != one.is_canary())
+            continue;
+        if (is_drained_work(rival) || may_lose(one, rival, group->disconnect().reconcile()))
+            return true;
+    }
+    return !one.is_canary() && is_surplus(plan, one, *group);
+}
+
+}  // namespace
+
+void review_stops(const PlanCase& plan, Findings& findings) {
+    for (const Instance& one : plan.stopped)
+        findings.push_back(
+            {Finding::stop_cause,
+             has_cause(plan, one) ? "" : "the plan stops " + one.text() + " without a cause"});
+}
+
+}  // namespace drover::sim::model

@@ -1,0 +1,97 @@
+// The nodes of a cluster with their allocations and volumes, as the schema's plain messages.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/csi.pb.h"
+#include "engine/schema/host_volume.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/node.pb.h"
+#include "engine/schema/task.pb.h"
+
+namespace drover::sim::model {
+
+template <class Message>
+using Shared = std::shared_ptr<const Message>;
+
+// Returns null if the job has no such group.
+[[nodiscard]] const schema::TaskGroup* find_group(const schema::Job& job, std::string_view name);
+[[nodiscard]] bool is_same_job(const schema::Job& one, const schema::Job& other);
+[[nodiscard]] inline bool is_per_node(const schema::Job& job) {
+    return job.type().starts_with("sys");
+}
+[[nodiscard]] bool takes_work(const schema::Node& node);
+
+// An allocation with its own version of the job.
+struct Instance {
+    Shared<schema::Allocation> row;
+    Shared<schema::Job> job;
+
+    const schema::Allocation* operator->() const { return row.get(); }
+    [[nodiscard]] const schema::TaskGroup& group() const {
+        return *find_group(*job, row->task_group());
+    }
+    [[nodiscard]] bool is(std::string_view client_status) const {
+        return row->client_status() == client_status;
+    }
+    [[nodiscard]] bool is_wanted() const { return row->desired_status() == "run"; }
+    [[nodiscard]] bool has_ended() const { return is("complete") || is("failed") || is("lost"); }
+    [[nodiscard]] bool is_live() const { return is_wanted() && !has_ended(); }
+    [[nodiscard]] bool is_canary() const { return row->deployment_status().canary(); }
+    [[nodiscard]] bool is_healthy() const { return row->deployment_status().healthy(); }
+    [[nodiscard]] bool must_migrate() const { return row->desired_transition().migrate(); }
+    [[nodiscard]] std::string text() const { return row->name() + " on " + row->node_name(); }
+};
+using Instances = std::vector<Instance>;
+
+struct Host {
+    Shared<schema::Node> node;
+    Instances live;
+    bool has_stopping{};  // an allocation was told to stop, and has not ended yet
+    std::vector<Shared<schema::HostVolume>> volumes;
+    Shared<schema::CsiNode> plugins;  // may be null
+};
+
+struct Fleet {
+    std::map<std::string, Host> hosts;  // by the node's ID
+    std::vector<Shared<schema::HostVolumeClaim>> claims;
+    std::vector<Shared<schema::CsiVolume>> csi_volumes;
+    std::uint32_t feature_level{};
+
+    // Returns null for a node that was purged.
+    [[nodiscard]] const Host* host_of(const Instance& instance) const;
+    void add(const Instance& instance);
+    void remove(const std::string& node_id, const std::string& allocation_id);
+    [[nodiscard]] Fleet without(const Instance& instance) const;
+};
+
+// A request for one more allocation of a group.
+struct Ask {
+    const schema::Job& job;
+    const schema::TaskGroup& group;
+    std::string name;
+};
+[[nodiscard]] inline Ask ask_of(const Instance& one) {
+    return {*one.job, one.group(), one->name()};
+}
+
+// The model answers `unknown` where a job uses something that it leaves out. README.md lists these.
+struct Fit {
+    enum Answer : std::uint8_t { no, unknown, yes };
+    Answer answer{yes};
+    std::string obstacle{};
+
+    // Keeps the less favourable answer.
+    void limit(Answer other, std::string_view what) {
+        if (other < answer) *this = {other, std::string{what}};
+    }
+    void need(bool holds, std::string_view what) { limit(holds ? yes : no, what); }
+};
+
+}  // namespace drover::sim::model

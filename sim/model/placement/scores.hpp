@@ -1,0 +1,22 @@
+// Scores a node for an allocation: the mean of its packing, the job's anti-affinity, the penalty
+// for an earlier failure, and the `affinity` and `spread` blocks.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "sim/model/placement/fleet.hpp"
+
+namespace drover::sim::model {
+
+struct ScoreRules {
+    bool packs{};                        // the scheduler algorithm is `binpack`, and not `spread`
+    std::set<std::string> failed_nodes;  // the IDs of the nodes where predecessors have failed
+};
+
+// Returns nothing if the job has a preference that the model leaves out.
+[[nodiscard]] std::optional<double> score_of(const Fleet& fleet, const Host& host, const Ask& ask,
+                                             const ScoreRules& rules);
+
+}  // namespace drover::sim::model
