@@ -6,6 +6,7 @@
 #include "engine/scheduler/placement/annotations.hpp"
 #include "engine/scheduler/placement/failed_plan.hpp"
 #include "engine/scheduler/placement/placer.hpp"
+#include "engine/scheduler/reconcile/job_to_place.hpp"
 #include "engine/scheduler/reconcile/reconcile.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/scheduler/reconcile/updates.hpp"
@@ -32,16 +33,6 @@ bool is_known_trigger(const std::string& trigger) {
 // An evaluation can outlive its job, and meet one of another type that has the same id.
 const std::string& scheduler_type(const state::JobPtr& job, const schema::Evaluation& evaluation) {
     return job ? job->type() : evaluation.type();
-}
-
-// Null also for a periodic or parameterized job: only its children have allocations. A dry run
-// shows what one child would place.
-state::JobPtr job_to_place(const state::StateView& view, const state::JobKey& key,
-                           const schema::Evaluation& evaluation) {
-    state::JobPtr job = view.job(key);
-    const bool is_parent =
-        job && (job->has_periodic() || (job->has_parameterized_job() && !job->dispatched()));
-    return is_parent && !evaluation.annotate_plan() ? nullptr : job;
 }
 
 // One evaluation of a service or batch job, from the view to the output.

@@ -6,6 +6,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/state/features.hpp"
 #include "engine/state/rules/names.hpp"
 
 namespace drover::control {
@@ -52,6 +53,8 @@ Rollback rollback_of(const state::StateView& view, const schema::Deployment& dep
     const state::JobPtr current = view.job(key);
     const state::JobPtr stable = newest_stable(view, key);
     if (!current || !stable) return {nullptr, " - no stable job version to auto revert to"};
+    if (current->version() != deployment.job_version())
+        return {nullptr, " - not rolling back as the job has a newer version"};
     const std::string number = std::to_string(stable->version());
     if (same_specification(*current, *stable)) {
         SOMETIMES("control.rollback_to_same_job");
@@ -84,6 +87,9 @@ void fill_failure(schema::DeploymentChange& change, const state::StateView& view
     change.set_deployment_id(deployment.id());
     if (rollback.job) {
         SOMETIMES("control.deployment_rolls_back");
+        // The state then refuses the entry if a newer version is committed before it.
+        if (view.feature_level() >= state::regions_level && status.expected_status().empty())
+            status.set_expected_status(deployment.status());
         schema::Job& job = *change.mutable_revert_to();
         job = *rollback.job;
         job.set_stable(false);

@@ -112,7 +112,7 @@ void NodeRun::look_at(const state::AllocationPtr& row) {
     }
     if (is_expired(*row, inputs_.now)) return stop(row, lost_node, "lost");
     held_.insert(slot);
-    if (row->client_status == ClientStatus::unknown) return ignore(*row);
+    if (row->client_status == ClientStatus::unknown && !gone) return ignore(*row);
     if (is_tainted && (node == nullptr || node->status() != "ready")) {
         return look_at_tainted(row, node);
     }

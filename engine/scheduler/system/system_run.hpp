@@ -15,6 +15,7 @@
 #include "engine/scheduler/placement/node_explanation.hpp"
 #include "engine/scheduler/placement/plan_writer.hpp"
 #include "engine/scheduler/placement/preemption.hpp"
+#include "engine/scheduler/reconcile/job_to_place.hpp"
 #include "engine/scheduler/system/reconcile_nodes.hpp"
 #include "engine/scheduler/system/system_rollout.hpp"
 
@@ -48,7 +49,7 @@ public:
           evaluation_{evaluation},
           inputs_{inputs},
           key_{evaluation.namespace_(), evaluation.job_id()},
-          job_{view.job(key_)},
+          job_{job_to_place(view, key_, evaluation)},
           ids_{Prng{inputs.seed}.stream("ids")},
           ports_{Prng{inputs.seed}.stream("ports")},
           writer_{evaluation, inputs.wall},

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "engine/base/saturating.hpp"
+#include "engine/state/features.hpp"
 #include "sim/checkers/decisions/commit.hpp"
 #include "sim/checkers/decisions/model_reader.hpp"
 #include "sim/model/jobs/failures.hpp"
@@ -139,6 +140,16 @@ private:
         return last;
     }
 
+    [[nodiscard]] bool has_raced_at_old_level() const {
+        const auto was_current = [&](const state::StateView& view) {
+            const state::JobPtr job = view.job(key_);
+            return view.feature_level() < state::regions_level && job &&
+                   job->version() == now_.job_version();
+        };
+        return std::ranges::any_of(commit_.bases, was_current) &&
+               commit_.world.excuses("revert-race", commit_.proposed_at);
+    }
+
     void check_revert() const {
         const state::JobPtr failed = commit_.before.job(key_), next = commit_.after.job(key_);
         if (!failed || !next) return;
@@ -148,7 +159,8 @@ private:
         if (has_reverted) {
             require(std::ranges::any_of(now_.task_groups(), reverts),
                     "reverts without auto_revert");
-            require(is_current, "reverts a newer version, which has not failed");
+            require(is_current || has_raced_at_old_level(),
+                    "reverts a newer version, which has not failed");
         } else if (!is_current || !std::ranges::all_of(now_.task_groups(), reverts)) {
             return;
         }

@@ -12,6 +12,7 @@
 #include "engine/state/features.hpp"
 #include "sim/checkers/decisions/heartbeat_log.hpp"
 #include "sim/checkers/decisions/model_reader.hpp"
+#include "sim/checkers/decisions/records_text.hpp"
 #include "sim/checkers/placement/failure_log.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/model/jobs/failures.hpp"
@@ -149,7 +150,7 @@ void DueChecker::list_duties(World& world, const state::StateView& view) {
             if (awaits_retry(records)) duty.grace += std::chrono::minutes{6};
             duty.action += " of job " + key.id + " version " +
                            std::to_string(records.job ? records.job->version() : 0);
-            items_.push_back({check, std::move(duty)});
+            items_.push_back({check, std::move(duty), key});
         }
     }
 }
@@ -161,7 +162,10 @@ void DueChecker::judge_wait(World& world, const Item& item, int& samples) const 
         samples = 0;
         return;
     }
-    world.fail(item.check, "the leader is idle, but must " + item.duty.action);
+    const state::StateView& view = world.leader()->view();
+    const std::string details = records_text(world.part<ModelReader>().fleet(view),
+                                             remembered_records(world, view, item.job));
+    world.fail(item.check, "the leader is idle, but must " + item.duty.action + details);
 }
 
 }  // namespace drover::sim

@@ -29,6 +29,7 @@ private:
     struct Item {
         CheckName check;
         model::Duty duty;
+        state::JobKey job{};
     };
     void note_clock_steps(const World& world);
     void list_duties(World& world, const state::StateView& view);

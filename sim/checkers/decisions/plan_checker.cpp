@@ -8,6 +8,7 @@
 #include "engine/schema/node_pool.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "sim/checkers/decisions/model_reader.hpp"
+#include "sim/checkers/decisions/records_text.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/model/jobs/plan_review.hpp"
 
@@ -145,8 +146,8 @@ void PlanChecker::review(World& world, const server::ComputePlan& order,
         if (promise == model::Finding::constraints && !world.scenario.checks.constraints) continue;
         world.judge(plan_checks.at(promise));
         if (!violation.empty())
-            world.fail(plan_checks.at(promise),
-                       "job " + order.evaluation->job_id() + ": " + violation);
+            world.fail(plan_checks.at(promise), "job " + order.evaluation->job_id() + ": " +
+                                                    violation + records_text(fleet, records));
     }
 }
 

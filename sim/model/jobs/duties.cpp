@@ -104,7 +104,10 @@ private:
             if (records_.is_current(one) || host == nullptr || away_since(one)) continue;
             if (is_per_node(job_) && !takes_work(*host->node)) continue;
             if (may_stay(fleet_, one, job_) == Fit::yes) {
-                if (progress_ == nullptr || !awaits_promotion(*progress_))
+                // The replacement of an older allocation keeps its version for now.
+                const bool is_replacement =
+                    records_.is_halted(group_) && one->create_index() > job_.job_modify_index();
+                if (!is_replacement && (progress_ == nullptr || !awaits_promotion(*progress_)))
                     return duties.push_back({"update " + one.text() + " in place"});
             } else if (may_replace && (!replacement || replacement->fit.answer == Fit::yes)) {
                 const Fleet rest = fleet_.without(one);

@@ -1,6 +1,8 @@
 // See fleet.hpp.
 #include "sim/model/placement/fleet.hpp"
 
+#include <algorithm>
+
 namespace drover::sim::model {
 
 const schema::TaskGroup* find_group(const schema::Job& job, std::string_view name) {
@@ -15,8 +17,11 @@ bool is_same_job(const schema::Job& one, const schema::Job& other) {
 }
 
 bool takes_work(const schema::Node& node) {
+    const bool has_full_disk = std::ranges::any_of(node.attributes(), [](const auto& one) {
+        return one.key() == "unique.storage.problem" && !one.value().empty();
+    });
     return node.status() == "ready" && !node.has_drain_strategy() &&
-           node.scheduling_eligibility() == "eligible";
+           node.scheduling_eligibility() == "eligible" && !has_full_disk;
 }
 
 const Host* Fleet::host_of(const Instance& instance) const {

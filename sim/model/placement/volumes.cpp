@@ -38,7 +38,8 @@ public:
 
     [[nodiscard]] bool has_host_volume() const {
         for (const auto& volume : host_.volumes) {
-            if (volume->name() != source_ || volume->namespace_() != ask_.job.namespace_())
+            if (volume->name() != source_ || volume->state() == "failed" ||
+                volume->namespace_() != ask_.job.namespace_())
                 continue;
             return volume->state() == "ready" && has_capability(*volume, request_) &&
                    !has_rival_writer(*volume) && follows_claims(*volume);
