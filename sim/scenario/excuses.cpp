@@ -16,6 +16,8 @@ constexpr Excuse excuse_table[]{
     {"converge", "new-launch", 10min, "A periodic job launches as fast as the cluster works."},
     {"deployment", "revert-race", 5min,
      "Below feature level 4, the log cannot tie a revert to the version that has failed."},
+    {"due", "deleted-evaluation", 30min,
+     "An operator has deleted the evaluation that would do the work."},
     {"due", "clock-step", 5min,
      "A leader's timers count elapsed time, so they lag behind a step of its wall clock."},
 

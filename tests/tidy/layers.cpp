@@ -110,6 +110,13 @@ std::string_view why_misplaced(const std::string& path) {
                   : "is in an unknown folder; give the folder a layer in tests/tidy/layers.cpp";
 }
 
+// The simulator's model must not share the engine's mistakes, so it knows only the messages.
+bool is_open_to_the_model(const std::string& header) {
+    if (header.starts_with("sim/")) return header.starts_with("sim/model/");
+    return !header.starts_with("engine/") || header.starts_with("engine/base/") ||
+           header.ends_with(".pb.h");
+}
+
 }  // namespace
 
 std::vector<std::string> layer_violations(const Includes& sources) {
@@ -119,6 +126,14 @@ std::vector<std::string> layer_violations(const Includes& sources) {
         if (!layers_by_parent().contains(path.substr(0, path.find('/') + 1))) continue;
         if (const std::string_view why = why_misplaced(path); !why.empty())
             violations.push_back(path + " " + std::string{why});
+        for (const std::string& header : headers) {
+            const bool asks_scheduler =
+                header.starts_with("engine/scheduler/") &&
+                (path.starts_with("sim/checkers/") || path.starts_with("sim/run/"));
+            if (asks_scheduler || (path.starts_with("sim/model/") && !is_open_to_the_model(header)))
+                violations.push_back(path + " includes " + header +
+                                     ", but the engine must not be its own judge");
+        }
         for (const auto& [parent, layers] : layers_by_parent()) {
             const auto from = position_of(path, parent);
             // The world owns the machines and the network, and they all act on the world.

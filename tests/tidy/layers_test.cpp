@@ -35,6 +35,14 @@ TEST(Layers, an_include_within_a_layer_is_reported) {
     EXPECT_EQ(with_include("drivers/docker/a.cpp", "drivers/podman/b.hpp").size(), 1U);
 }
 
+TEST(Layers, the_model_includes_only_messages_of_the_engine) {
+    EXPECT_EQ(with_include("sim/model/jobs/a.cpp", "engine/schema/job.pb.h"), Lines{});
+    for (const std::string folder :
+         {"scheduler", "control", "client", "acl", "state", "schema/objects"})
+        EXPECT_EQ(with_include("sim/model/jobs/a.cpp", "engine/" + folder + "/b.hpp").size(), 1U);
+    EXPECT_EQ(with_include("sim/checkers/a.cpp", "engine/scheduler/plan.hpp").size(), 1U);
+}
+
 TEST(Layers, a_loose_source_file_is_reported) {
     for (const std::string folder : {"agent", "sim", "io", "drivers", "drivers/shared"}) {
         EXPECT_EQ(with_file(folder + "/a.cpp"),

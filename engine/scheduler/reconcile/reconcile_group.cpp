@@ -88,10 +88,7 @@ bool GroupRun::run() {
 
     auto place = awaits_clients() ? std::vector<Placement>{} : missing_placements();
     if (!existing_) {
-        // A rollout that begins now also includes the placements that still wait.
-        const bool counts_waiting = awaits_clients() && state_.desired_total() > 0;
-        const std::size_t more = counts_waiting ? missing_placements().size() : place.size();
-        state_.set_desired_total(state_.desired_total() + static_cast<std::int32_t>(more));
+        state_.set_desired_total(state_.desired_total() + static_cast<std::int32_t>(place.size()));
     }
     const bool ready = !job_.paused && !job_.failed && !canarying();
     placed_ = place.size();

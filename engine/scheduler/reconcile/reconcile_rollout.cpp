@@ -125,6 +125,11 @@ void GroupRun::create_deployment() {
         state_.set_require_progress_by(
             saturating_add(job_.inputs.now.value(), state_.progress_deadline()));
     }
+    // The deployment also awaits the replacements that migrate now or are placed later.
+    AllocationSet untouched = without(without(untainted_, destructive_), in_place_);
+    for (const RescheduleLater& one : reschedule_later_) untouched.erase(one.allocation->id);
+    const auto awaited = static_cast<std::int32_t>(count_ - std::min(untouched.size(), count_));
+    state_.set_desired_total(std::max(state_.desired_total(), awaited));
     *result.current->add_task_groups() = state_;
 }
 

@@ -117,6 +117,10 @@ void DueChecker::poll(World& world) {
     }
 }
 
+void DueChecker::step_performed(World& world, const Step& step, std::optional<std::uint32_t>) {
+    if (step.verb == Verb::delete_evaluations) deletions_[step.job] = world.now();
+}
+
 void DueChecker::note_clock_steps(const World& world) {
     clock_offsets_.resize(world.servers.size());
     for (Endpoint server = 0; server < world.servers.size(); ++server) {
@@ -157,8 +161,10 @@ void DueChecker::list_duties(World& world, const state::StateView& view) {
 
 void DueChecker::judge_wait(World& world, const Item& item, int& samples) const {
     if (sample_interval * samples++ < reaction_time + item.duty.grace) return;
-    if (item.duty.due != WallTime{} && clock_stepped_at_ &&
-        world.excuses("clock-step", *clock_stepped_at_)) {
+    const bool may_lag = item.duty.due != WallTime{} && clock_stepped_at_;
+    const auto deletion = deletions_.find(item.job.id);
+    if ((may_lag && world.excuses("clock-step", *clock_stepped_at_)) ||
+        (deletion != deletions_.end() && world.excuses("deleted-evaluation", deletion->second))) {
         samples = 0;
         return;
     }

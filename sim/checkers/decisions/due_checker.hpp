@@ -24,6 +24,8 @@ namespace drover::sim {
 class DueChecker final : public Observer {
 public:
     void poll(World& world) override;
+    void step_performed(World& world, const Step& step,
+                        std::optional<std::uint32_t> machine) override;
 
 private:
     struct Item {
@@ -42,6 +44,7 @@ private:
     std::map<std::string, int> waits_;     // how many samples in a row have found each action due
     std::vector<Duration> clock_offsets_;  // of each server's wall clock from its monotonic clock
     std::optional<Instant> clock_stepped_at_;
+    std::map<std::string, Instant> deletions_;  // when a step has last deleted a job's evaluations
 };
 
 }  // namespace drover::sim

@@ -90,6 +90,7 @@ void PlanChecker::server_stepped(World& world, const ServerProcess& server,
 
 void PlanChecker::step_begins(World& world, const ServerProcess& server,
                               std::span<const server::Input> inputs) {
+    applied_before_step_ = server.view().applied_index();
     for (const server::Input& input : inputs) {
         const auto* const result = std::get_if<server::PlanComputed>(&input);
         if (result == nullptr) continue;
@@ -108,7 +109,8 @@ void PlanChecker::check_turn(World& world, const ServerProcess& server,
         order.evaluation->create_index() < own->job_modify_index())
         return;
     for (const state::JobPtr& job : server.view().jobs()) {
-        if (job->priority() <= own->priority()) continue;
+        if (job->priority() <= own->priority() || job->job_modify_index() > applied_before_step_)
+            continue;
         bool is_new = false, is_untouched = true;
         for (const state::EvaluationPtr& one :
              server.view().waiting_evaluations_of(state::key_of(*job))) {

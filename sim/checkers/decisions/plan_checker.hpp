@@ -32,6 +32,7 @@ private:
 
     std::map<std::pair<std::uint32_t, server::WorkId>, server::ComputePlan> orders_;  // by server
     std::map<std::string, std::size_t> plan_sizes_;
+    std::uint64_t applied_before_step_{};
     std::set<std::string> begun_;  // the IDs of evaluations
 };
 

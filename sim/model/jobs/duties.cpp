@@ -115,7 +115,8 @@ private:
                 const Fit fit = is_per_node(job_) ? fits_on(rest, *rest.host_of(one), ask)
                                                   : fits_anywhere(rest, ask);
                 if (!replacement)
-                    replacement = Duty{"replace the old version of group " + group_.name()};
+                    replacement =
+                        Duty{"update group " + group_.name() + " after " + all_.back().text()};
                 replacement->fit.limit(fit.answer, fit.obstacle);
             }
         }
@@ -197,16 +198,18 @@ Duties duties_of(const Fleet& fleet, const JobRecords& records) {
     }
     if (!records.should_run()) return duties;
     bool is_rolled_out = true, has_healthy_canaries = true;
+    WallTime waits_end{};
     for (const schema::TaskGroup& group : records.job->task_groups()) {
         const GroupDuties own{fleet, records, group};
         own.add_to(duties);
+        waits_end = std::max(waits_end, end_of_stop_waits(records, group));
         is_rolled_out = is_rolled_out && own.is_rolled_out();
         has_healthy_canaries = has_healthy_canaries && own.has_healthy_canaries();
     }
     if (!records.deployment_is("running")) return duties;
     if (has_healthy_canaries && promotes_itself(records))
         duties.push_back({"promote the canaries"});
-    if (is_rolled_out && duties.empty()) duties.push_back({"complete the deployment"});
+    if (is_rolled_out && duties.empty()) duties.push_back({"complete the deployment", waits_end});
     return duties;
 }
 

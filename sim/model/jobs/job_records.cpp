@@ -38,6 +38,11 @@ const schema::DeploymentState* JobRecords::progress_of(const schema::TaskGroup& 
     return nullptr;
 }
 
+bool JobRecords::has_missed_promotion(const Instance& one) const {
+    const schema::DeploymentState* const progress = progress_of(one.group());
+    return one.is_canary() && is_deployed(one) && progress != nullptr && progress->promoted();
+}
+
 bool JobRecords::is_halted(const schema::TaskGroup& group) const {
     const schema::DeploymentState* const progress = progress_of(group);
     return deployment_is("paused") || deployment_is("failed") || deployment_is("pending") ||

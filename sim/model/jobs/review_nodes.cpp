@@ -151,6 +151,33 @@ private:
     bool has_absent_rival_{};  // the plan stops an allocation that may or may not count as present
 };
 
+// The plan of a system job does not tell in which order a node has got its groups, so any order
+// will do.
+Findings replayed(const PlanCase& plan) {
+    constexpr int orders_max = 24;
+    const auto by_name = [](const Instance& one) { return one->name(); };
+    std::map<std::string, Instances> sequences;
+    for (const Instance& one : plan.placed)
+        sequences[is_per_node(*one.job) ? one->node_id() : ""].push_back(one);
+    Findings all;
+    for (auto& [node, sequence] : sequences) {
+        if (!node.empty()) std::ranges::sort(sequence, {}, by_name);
+        Findings findings;
+        for (int order = 0; order < orders_max; ++order) {
+            findings.clear();
+            Replay replay{plan, findings};
+            for (const Instance& one : sequence) replay.place(one);
+            const bool holds = std::ranges::all_of(
+                findings, [](const Finding& one) { return one.violation.empty(); });
+            if (holds || node.empty() ||
+                !std::ranges::next_permutation(sequence, {}, by_name).found)
+                break;
+        }
+        all.insert(all.end(), findings.begin(), findings.end());
+    }
+    return all;
+}
+
 // A change of the settings creates no evaluation, so a missed preemption shows only in a plan.
 std::string missed_preemption(const PlanCase& plan, const schema::TaskGroup& group) {
     const schema::Job& job = *plan.records.job;
@@ -172,8 +199,8 @@ std::string missed_preemption(const PlanCase& plan, const schema::TaskGroup& gro
 void review_nodes(const PlanCase& plan, Findings& findings) {
     if (!plan.records.should_run()) return;
     if (!plan.placed.empty()) {
-        Replay replay{plan, findings};
-        for (const Instance& one : plan.placed) replay.place(one);
+        const Findings own = replayed(plan);
+        findings.insert(findings.end(), own.begin(), own.end());
     }
     if (!plan.sees_all_nodes || !may_preempt(plan) || !plan.stopped.empty() ||
         plan.output.plan().has_deployment())

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -55,6 +56,7 @@ struct Host {
     Instances live;
     bool has_stopping{};  // an allocation was told to stop, and has not ended yet
     std::vector<Shared<schema::HostVolume>> volumes;
+    std::set<std::string> attached;   // the IDs of the CSI volumes that the node has a claim on
     Shared<schema::CsiNode> plugins;  // may be null
 };
 

@@ -116,6 +116,8 @@ private:
             const bool is_shared = mode == "multi-node-multi-writer" ||
                                    mode == "multi-node-reader-only" ||
                                    (mode == "single-node-multi-writer" && id == host_.node->id());
+            if (mode == "single-node-multi-writer" && !is_shared && host.attached.contains(source_))
+                return true;
             for (const Instance& other : host.live) {
                 for (const schema::VolumeRequest& theirs : other.group().volumes()) {
                     if (source_of(theirs, other->name()) == source_ &&
