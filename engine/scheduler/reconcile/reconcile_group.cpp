@@ -405,8 +405,9 @@ void GroupRun::require_canaries() {
     // Once a rollout has begun with canaries it needs them until their promotion, also while
     // everything of the version before is on its way to another node. One that began without them,
     // since nothing else ran, is not put on trial by somebody who comes back.
+    const bool begins = !job_.result.current || job_.result.create;
     requires_canaries_ = has_update(group_) && canaries_.size() < wanted && !state_.promoted() &&
-                         (canarying() || (!existing_ && !outdated.empty()));
+                         (canarying() || (begins && !outdated.empty()));
     if (!requires_canaries_) return;
     state_.set_desired_canaries(static_cast<std::int32_t>(wanted));
     if (job_.paused || job_.failed || awaits_clients()) return;

@@ -6,6 +6,7 @@
 #include "engine/base/saturating.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
+#include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
 
 namespace drover::scheduler {
@@ -127,7 +128,10 @@ void GroupRun::create_deployment() {
     }
     // The deployment also awaits the replacements that migrate now or are placed later.
     AllocationSet untouched = without(without(untainted_, destructive_), in_place_);
-    for (const RescheduleLater& one : reschedule_later_) untouched.erase(one.allocation->id);
+    std::erase_if(untouched, [](const auto& one) {
+        const auto next = next_reschedule(*one.second);
+        return next && next->eligible;
+    });
     const auto awaited = static_cast<std::int32_t>(count_ - std::min(untouched.size(), count_));
     state_.set_desired_total(std::max(state_.desired_total(), awaited));
     *result.current->add_task_groups() = state_;

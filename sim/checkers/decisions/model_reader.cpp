@@ -46,10 +46,8 @@ model::Fleet ModelReader::fleet(const state::StateView& view) const {
         if (fleet.hosts.contains(volume->node_id()))
             fleet.hosts[volume->node_id()].volumes.push_back(volume);
     }
-    for (const auto& one : tables.of<state::CsiAttachments>().all()) {
-        if (fleet.hosts.contains(one->node_id()))
-            fleet.hosts[one->node_id()].attached.insert(one->volume_id());
-    }
+    for (const auto& one : tables.of<state::CsiAttachments>().all())
+        fleet.attachments.push_back(one);
     for (const auto& claim : tables.of<state::VolumeClaims>().all()) fleet.claims.push_back(claim);
     for (const auto& volume : tables.of<state::CsiVolumes>().all())
         fleet.csi_volumes.push_back(volume);

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -56,7 +55,6 @@ struct Host {
     Instances live;
     bool has_stopping{};  // an allocation was told to stop, and has not ended yet
     std::vector<Shared<schema::HostVolume>> volumes;
-    std::set<std::string> attached;   // the IDs of the CSI volumes that the node has a claim on
     Shared<schema::CsiNode> plugins;  // may be null
 };
 
@@ -64,6 +62,7 @@ struct Fleet {
     std::map<std::string, Host> hosts;  // by the node's ID
     std::vector<Shared<schema::HostVolumeClaim>> claims;
     std::vector<Shared<schema::CsiVolume>> csi_volumes;
+    std::vector<Shared<schema::CsiAttachment>> attachments;
     std::uint32_t feature_level{};
 
     // Returns null for a node that was purged.

@@ -112,12 +112,15 @@ private:
     // Such an allocation may wait before or after its placement. The check `volumes` judges mounts.
     [[nodiscard]] bool may_await_claim() const {
         const std::string& mode = request_.access_mode();
+        for (const auto& one : fleet_.attachments) {
+            if (one->volume_id() != source_ || one->node_id() == host_.node->id()) continue;
+            if (mode == "single-node-multi-writer" || !fleet_.hosts.contains(one->node_id()))
+                return true;
+        }
         for (const auto& [id, host] : fleet_.hosts) {
             const bool is_shared = mode == "multi-node-multi-writer" ||
                                    mode == "multi-node-reader-only" ||
                                    (mode == "single-node-multi-writer" && id == host_.node->id());
-            if (mode == "single-node-multi-writer" && !is_shared && host.attached.contains(source_))
-                return true;
             for (const Instance& other : host.live) {
                 for (const schema::VolumeRequest& theirs : other.group().volumes()) {
                     if (source_of(theirs, other->name()) == source_ &&
