@@ -144,7 +144,7 @@ CheckedPlan check_plan(const state::StateView& view, schema::Plan plan, std::uin
         refused.insert(node);
         checked.refusals.push_back({node, std::move(reason)});
     }
-    if (!refused.empty() && plan.all_at_once()) {
+    if ((checked.overtaken || !refused.empty()) && plan.all_at_once()) {
         plan.clear_stops();
         plan.clear_placements();
         plan.clear_placement_batches();

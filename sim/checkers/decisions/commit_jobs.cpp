@@ -91,12 +91,12 @@ void check_job_changes(const Commit& commit) {
         if (!was || !now->stable() || (was->stable() && was->version() == now->version()) ||
             now->stop())
             return;
-        const state::DeploymentPtr deployment = commit.after.latest_deployment(state::key_of(*now));
-        commit.require("deployment",
-                       commit.entry.has_change_job_stability() ||
-                           (deployment && deployment->status() == "successful" &&
-                            deployment->job_version() == now->version()),
-                       "job " + now->id(), "becomes stable without a successful deployment");
+        bool has_cause = commit.entry.has_change_job_stability();
+        for (const auto& one : commit.after.deployments_of(state::key_of(*now)))
+            has_cause = has_cause ||
+                        (one->status() == "successful" && one->job_version() == now->version());
+        commit.require("deployment", has_cause, "job " + now->id(),
+                       "becomes stable without a successful deployment");
     });
     if (!commit.entry.has_deregister_job()) return;
     const schema::JobDeregistration& stop = commit.entry.deregister_job();

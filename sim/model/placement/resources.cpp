@@ -78,7 +78,10 @@ void need_port(Fit& fit, const Host& host, const schema::Port& port) {
     for (const Instance& other : host.live) {
         for (const schema::Port& held : ports_of(other.group())) {
             if (held.value() == port.value() && addresses_for(held, *host.node) == addresses)
-                fit.need(held.ignore_collision() && port.ignore_collision(), what);
+                fit.limit(port.ignore_collision()   ? Fit::yes
+                          : held.ignore_collision() ? Fit::unknown
+                                                    : Fit::no,
+                          what);
         }
     }
 }
