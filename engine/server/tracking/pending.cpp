@@ -87,6 +87,8 @@ void Requests::move(RequestKey key, Phase phase) {
     by_phase_.emplace(phase, key);
     now = phase;
     if (phase != Phase::proposed) return;
+    // A retry has used up its timer.
+    if (!timers_.contains(key)) wake_at(key, at(key).deadline);
     if (const auto subject = kind_and_node(at(key))) last_proposed_[*subject] = key;
 }
 
