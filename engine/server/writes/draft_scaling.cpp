@@ -61,6 +61,16 @@ Result<void> check_total(const schema::Job& job, const schema::ScaleJobRequest& 
                     " allocations of the job, and job_max_count is " + std::to_string(max_count));
 }
 
+// A registration has the same rule. A count that an earlier release has accepted may still fall.
+Result<void> check_single_writer(const schema::TaskGroup& group, std::int64_t count) {
+    if (count <= std::max(group.count(), 1)) return {};
+    for (const schema::VolumeRequest& volume : group.volumes()) {
+        if (volume.type() != "csi" || volume.access_mode() != "single-node-writer" || volume.read_only() || volume.per_alloc()) continue;
+        return fail(Errc::invalid_argument, "volume \"" + volume.name() + "\" is for a single writer and cannot serve a count of " + std::to_string(count) + "; set per_alloc, or another access_mode");
+    }
+    return {};
+}
+
 // A rollout that counts its allocations must not find others wanted under it.
 Result<void> check_no_deployment(const DraftContext& context, const schema::Job& job) {
     const state::DeploymentPtr latest = context.view.latest_deployment(state::key_of(job));
@@ -122,7 +132,7 @@ Result<Draft> draft_scale_job(const DraftContext& context) {
     }
     for (const auto& checked : {check_index(job, request), check_count(job, request),
                                 check_total(job, request, context.job_max_count),
-                                check_policy(*group, request), check_no_deployment(context, job)}) {
+                                check_policy(*group, request), check_single_writer(*group, request.count()), check_no_deployment(context, job)}) {
         if (!checked) return tl::unexpected{checked.error()};
     }
     group->set_count(static_cast<std::int32_t>(request.count()));
