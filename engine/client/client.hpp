@@ -21,6 +21,7 @@
 #include "engine/base/time_zone.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/client/boundary.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::schema {
 class Node;
@@ -158,6 +159,8 @@ public:
     [[nodiscard]] Conditions conditions() const;
     // A failed write of its state: no further task is started until a write has succeeded.
     [[nodiscard]] bool refuses_starts() const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     class Core;

@@ -39,6 +39,12 @@ public:
         return ids;
     }
 
+    [[nodiscard]] std::optional<Instant> of(const Uuid& id) const {
+        const auto found = of_.find(id);
+        return found == of_.end() ? std::nullopt : std::optional{found->second};
+    }
+    [[nodiscard]] std::size_t size() const { return order_.size(); }
+
 private:
     std::map<Uuid, Instant> of_;
     std::set<std::pair<Instant, Uuid>> order_;

@@ -11,6 +11,7 @@
 #include <utility>
 #include <variant>
 
+#include "engine/base/invariant.hpp"
 #include "engine/consul_vault/boundary.hpp"
 
 namespace drover::consul_vault {
@@ -46,6 +47,11 @@ public:
     }
     void run_timers(Turn& turn);
     [[nodiscard]] std::optional<Instant> next_deadline() const;
+
+    [[nodiscard]] bool is_open(EffectId id) const {
+        return effects_.contains(id) || due_.contains(id);
+    }
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     EffectId last_id_{};

@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "engine/base/invariant.hpp"
 #include "engine/consul_vault/parts.hpp"
 
 namespace drover::consul_vault {
@@ -25,6 +26,8 @@ public:
     }
     // Returns true if no service is registered and no revocation is open.
     [[nodiscard]] bool has_left() const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     // Returns null if the cluster is not configured on this node.

@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/consul_vault/logins.hpp"
 
 namespace drover::consul_vault {
@@ -28,6 +29,8 @@ public:
     void release_all(Turn& turn);
 
     [[nodiscard]] std::optional<Token> token_of(const TaskName& name, Product product) const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant(const Agenda& agenda) const;
 
 private:
     struct Holder {

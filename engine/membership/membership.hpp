@@ -17,6 +17,7 @@
 #include "engine/membership/boundary.hpp"
 #include "engine/membership/member_table.hpp"
 #include "engine/membership/silent_addresses.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::membership {
 
@@ -40,6 +41,8 @@ public:
 
     [[nodiscard]] bool member() const { return phase_ == Phase::member; }
     [[nodiscard]] std::vector<Card> known() const { return known_.all(); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     // outside: it has state, and was a member.

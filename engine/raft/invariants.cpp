@@ -5,13 +5,11 @@
 namespace drover::raft {
 namespace {
 
-using Broken = std::optional<std::string>;
-
 std::string name(const char* what, Index index) {
     return std::string{what} + " (index " + std::to_string(index.value()) + ")";
 }
 
-Broken broken_log(const Raft& raft) {
+BrokenInvariant broken_log(const Raft& raft) {
     const Log& log = raft.log();
     const Index last = log.last_index();
     if (log.stable() < log.base().index || log.stable() > last)
@@ -37,7 +35,7 @@ Broken broken_log(const Raft& raft) {
     return std::nullopt;
 }
 
-Broken broken_progress(const Raft& raft, RaftId member, const Progress& progress) {
+BrokenInvariant broken_progress(const Raft& raft, RaftId member, const Progress& progress) {
     const std::string who = " of server " + std::to_string(member.value());
     if (!raft.conf().contains(member)) return "progress" + who + ", which is not a member";
     if (progress.match >= progress.next) return "match is not below next" + who;
@@ -52,7 +50,7 @@ Broken broken_progress(const Raft& raft, RaftId member, const Progress& progress
     return std::nullopt;
 }
 
-Broken broken_leader(const Raft& raft, const Leader& leader) {
+BrokenInvariant broken_leader(const Raft& raft, const Leader& leader) {
     if (raft.vote() != raft.id()) return "a leader did not vote for itself";
     if (leader.first_own > raft.last_index()) return "a leader has no entry of its term";
     if (leader.first_own >= raft.first_index() && raft.term_at(leader.first_own) != raft.term()) {
@@ -80,7 +78,7 @@ Broken broken_leader(const Raft& raft, const Leader& leader) {
 
 }  // namespace
 
-std::optional<std::string> broken_invariant(const Raft& raft) {
+BrokenInvariant broken_invariant(const Raft& raft) {
     if (raft.violation()) return raft.violation();
     if (auto broken = broken_log(raft)) return broken;
     if (const auto sound = validate(raft.conf()); !sound) return sound.error().message;
@@ -91,7 +89,7 @@ std::optional<std::string> broken_invariant(const Raft& raft) {
     return leader != nullptr ? broken_leader(raft, *leader) : std::nullopt;
 }
 
-std::optional<std::string> broken_invariant(const Raft& before, const Raft& after) {
+BrokenInvariant broken_invariant(const Raft& before, const Raft& after) {
     if (after.term() < before.term()) return "the term fell";
     if (after.commit_index() < before.commit_index()) return "the commit index fell";
     if (after.applied_index() < before.applied_index()) return "the applied index fell";

@@ -7,6 +7,7 @@
 #include <set>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/regions/context.hpp"
 
 namespace drover::regions {
@@ -41,6 +42,9 @@ public:
     // Starts the calls that are waiting.
     void dispatch();
     [[nodiscard]] bool has_waiting_calls() const { return !waiting_.empty(); }
+
+    [[nodiscard]] bool is_open(Handle handle) const { return outgoing_.contains(handle); }
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Outgoing {

@@ -58,6 +58,11 @@ public:
 
     [[nodiscard]] std::optional<Instant> next_deadline() const { return next_tick_; }
 
+    [[nodiscard]] BrokenInvariant broken_invariant() const {
+        if (forwarder_.has_waiting_calls() && !next_tick_) return "a call waits without a timer";
+        return first_broken(forwarder_, router_, replicator_);
+    }
+
 private:
     // The parts of the server's state whose change the gateway acts on at once.
     using Seen = std::tuple<bool, std::uint32_t, std::uint64_t, std::uint64_t>;
@@ -137,5 +142,7 @@ void Gateway::step(Instant now, WallTime wall, const state::StateView& view, boo
 }
 
 std::optional<Instant> Gateway::next_deadline() const { return parts_->next_deadline(); }
+
+BrokenInvariant Gateway::broken_invariant() const { return parts_->broken_invariant(); }
 
 }  // namespace drover::regions

@@ -8,6 +8,7 @@
 #include <span>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/regions/boundary.hpp"
 #include "engine/state/view.hpp"
 
@@ -29,6 +30,8 @@ public:
               std::span<const Input> inputs, std::vector<Effect>& effects);
     // A cluster that has met no other region has no deadline.
     [[nodiscard]] std::optional<Instant> next_deadline() const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     class Parts;

@@ -5,6 +5,7 @@
 #include <deque>
 #include <optional>
 
+#include "engine/base/invariant.hpp"
 #include "engine/regions/forwarder.hpp"
 #include "engine/schema/federation.pb.h"
 
@@ -18,6 +19,8 @@ public:
     void step();
     // Returns nothing unless this server leads a replica.
     [[nodiscard]] std::optional<schema::ReplicationStatus> status() const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     // Lasts while this server leads and follows the same authority.

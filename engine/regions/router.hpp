@@ -5,6 +5,7 @@
 #include <list>
 #include <map>
 
+#include "engine/base/invariant.hpp"
 #include "engine/regions/authority.hpp"
 #include "engine/regions/multiregion_jobs.hpp"
 
@@ -22,6 +23,8 @@ public:
     void on(const RequestAbandoned& abandoned);
     // Responds to the forwarded writes that have been replicated, or have waited long enough.
     void step();
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Open {

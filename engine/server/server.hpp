@@ -21,6 +21,7 @@
 #include "engine/server/boundary.hpp"
 #include "engine/server/transfer_limits.hpp"
 #include "engine/state/view.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::schema {
 class RaftState;
@@ -135,6 +136,9 @@ public:
     // in again. A host may have it asked for by the join handshake too, which knows other
     // addresses.
     [[nodiscard]] bool wants_to_return() const;
+
+    // Covers all but the tables, which cost more: see state/invariants.hpp.
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     class Core;

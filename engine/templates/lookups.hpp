@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "engine/base/invariant.hpp"
 #include "engine/templates/boundary.hpp"
 
 namespace drover::templates {
@@ -28,6 +29,8 @@ public:
     [[nodiscard]] std::optional<Instant> next_deadline() const;
     [[nodiscard]] std::size_t size() const { return by_key_.size(); }
     [[nodiscard]] std::size_t cached_bytes() const { return cached_bytes_; }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Flight {

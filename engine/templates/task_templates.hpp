@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/templates/gaps.hpp"
 #include "engine/templates/lookups.hpp"
 #include "engine/templates/wait.hpp"
@@ -39,6 +40,8 @@ public:
 
     [[nodiscard]] std::optional<Instant> deadline() const;
     [[nodiscard]] bool is_over() const { return stage_ == Stage::over; }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     // The minimum time between two "Missing" task events. The first event also waits this long

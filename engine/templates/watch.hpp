@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/invariant.hpp"
 #include "engine/templates/task_templates.hpp"
 
 namespace drover::templates {
@@ -34,6 +35,8 @@ public:
     [[nodiscard]] std::optional<Instant> next_deadline() const;
     [[nodiscard]] std::size_t lookup_count() const { return lookups_.size(); }
     [[nodiscard]] std::size_t cached_bytes() const { return lookups_.cached_bytes(); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Entry {

@@ -120,6 +120,7 @@ void LivenessChecker::check(World& world) {
 void LivenessChecker::check_leader(World& world, const ServerProcess& server,
                                    const control::Leader& leader) {
     const state::StateView& view = server.view();
+    world.judge("waits");
     for (const std::string& what : unexplained(view, checked_index_))
         world.fail("waits", "no reason is recorded for this wait: " + what);
     std::map<std::string, Neglected> still;
@@ -150,6 +151,7 @@ void LivenessChecker::check_next_agent(World& world) {
     if (!node.agent_runs()) return;
     for (const auto& allocation : node.allocations()) {
         const bool waits = allocation.client_status == "pending" && !allocation.stopping;
+        if (waits) world.judge("waits");
         if (!waits || explains_wait(allocation)) {
             silent_.erase(allocation.id);
             continue;

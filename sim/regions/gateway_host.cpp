@@ -7,6 +7,7 @@
 #include "engine/membership/admission.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/features.hpp"
+#include "sim/cluster/invariants.hpp"
 
 namespace drover::sim {
 namespace {
@@ -149,6 +150,7 @@ void GatewayHost::step_gateway(std::span<const regions::Input> inputs) {
     process_->gateway->step(now, world().wall(place_.server), server().view(), server().leads(),
                             inputs, effects);
     if (effects.empty() && deadline == process_->gateway->next_deadline()) return;
+    judge_invariants(world(), place_.server, process_->gateway->broken_invariant());
     for (const regions::Effect& effect : effects) {
         std::visit(Match{[&](const regions::AskLocal& ask) {
                              ask_server(*ask.request, ask.as_server,

@@ -4,6 +4,7 @@
 #include "sim/checkers/checkers.hpp"
 #include "sim/checkers/placement/machine_resources.hpp"
 #include "sim/checkers/placement/single_instances.hpp"
+#include "sim/checkers/server_invariants.hpp"
 #include "sim/cluster/external/simulated_storage.hpp"
 #include "sim/faults/disk_faults.hpp"
 #include "sim/faults/faults.hpp"
@@ -42,6 +43,7 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add<FaultInjector>(Faults{scenario, root});
     parts.add<Perturbations>(SwarmFaults{scenario, root});
     parts.add(Checkers{});
+    parts.add(ServerInvariants{});
     parts.add(Backups{});
     parts.add(VariableWriters{scenario, root});
     parts.add(Operators{scenario, root});

@@ -123,6 +123,7 @@ inline constexpr std::array mark_forms{
     MarkForm{"pool.deleted", true},
     MarkForm{"raft.leader.deposed"},
     MarkForm{"raft.leader.elected"},
+    MarkForm{"raft.leader.elected_late"},
     MarkForm{"raft.snapshot.resumed"},
     MarkForm{"raft.snapshot.sent"},
     MarkForm{"region.authority.moved"},

@@ -17,6 +17,7 @@
 #include "engine/client/records/assignment.hpp"
 #include "engine/client/records/records.hpp"
 #include "engine/client/turn.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::client {
 
@@ -122,6 +123,8 @@ public:
     // What the servers should know: only the fields that a client owns, and the identity.
     [[nodiscard]] schema::Allocation report() const;
     [[nodiscard]] AllocationSummary summary() const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     enum class Removal : std::uint8_t { none, requested, done };

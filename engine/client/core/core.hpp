@@ -27,6 +27,7 @@
 #include "engine/client/records/job_store.hpp"
 #include "engine/client/volumes/csi.hpp"
 #include "engine/client/volumes/host_volumes.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::client {
 
@@ -46,6 +47,8 @@ public:
     [[nodiscard]] bool registered() const { return registration_.registered(); }
     [[nodiscard]] Conditions conditions() const;
     [[nodiscard]] bool refuses_starts() const { return journal_.failure().has_value(); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     using Runners = std::map<Uuid, AllocationRunner>;

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 
+#include "engine/base/invariant.hpp"
 #include "engine/client/post.hpp"
 
 namespace drover::client {
@@ -32,6 +33,8 @@ public:
     // Return true if the event belongs to a request that this class sent.
     bool on(const ResponseReceived& event, Turn& turn);
     bool on(const RequestFailed& event, Turn& turn);
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Handover {

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/client/allocation/allocation_runner.hpp"
 #include "engine/schema/objects/resource_amounts.hpp"
 
@@ -29,6 +30,9 @@ public:
 
     [[nodiscard]] bool is_ending(const Uuid& id) const { return ending_.contains(id); }
     [[nodiscard]] std::vector<Uuid> ending() const;
+
+    [[nodiscard]] bool holds(const Uuid& id) const { return held_.contains(id); }
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     void release(const Uuid& id);

@@ -30,6 +30,7 @@ public:
     void wake(std::set<Uuid>& allocations);
 
     [[nodiscard]] HeldResources& held() { return held_; }
+    [[nodiscard]] const HeldResources& held() const { return held_; }
 
 private:
     HeldResources held_;

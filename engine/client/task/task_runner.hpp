@@ -19,6 +19,7 @@
 #include "engine/client/task/task_setup.hpp"
 #include "engine/client/turn.hpp"
 #include "engine/schema/client_state.pb.h"
+#include "engine/base/invariant.hpp"
 
 namespace drover::client {
 
@@ -121,6 +122,10 @@ public:
     // Does what is due: starts when `admitted`, ends delays, asks again for stops.
     void advance(bool admitted, const Assignment& assignment, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline() const;
+
+    // Its share of Turn::starting_bytes.
+    [[nodiscard]] std::size_t starting_bytes() const;
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Waiting {};  // for its turn

@@ -12,6 +12,7 @@ class Csi {
 public:
     explicit Csi(const schema::ClientAgentRecord& stored) : mounts_{stored} {}
     [[nodiscard]] CsiMounts& mounts() { return mounts_; }
+    [[nodiscard]] const CsiMounts& mounts() const { return mounts_; }
 
     void add_allocation(const Assignment& assignment, const Config& config);
     void note_running(const TaskKey& key, bool is_recovered, Instant now);

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "engine/base/invariant.hpp"
 #include "engine/client/volumes/csi_plugins.hpp"
 #include "engine/schema/client_state.pb.h"
 
@@ -39,6 +40,8 @@ public:
     [[nodiscard]] bool empty() const { return mounts_.empty() && users_.empty(); }
     // Whether a volume of the plugin is about to leave this node. With `counts_all`, every one is.
     [[nodiscard]] bool has_leaving_volume(const std::string& plugin, bool counts_all) const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Action {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/client/post.hpp"
 #include "engine/schema/request.pb.h"
 
@@ -38,6 +39,8 @@ public:
     [[nodiscard]] bool has_other_writer(const Uuid& id) const;
     // Returns the allocations for which the last two results may have changed.
     [[nodiscard]] std::vector<Uuid> take_woken();
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Volume {

@@ -19,6 +19,7 @@
 #include "engine/base/time.hpp"
 #include "engine/control/evaluations/broker.hpp"
 #include "engine/control/evaluations/room.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 
@@ -54,6 +55,8 @@ public:
 
     [[nodiscard]] std::size_t count() const { return blocked_.size(); }
     [[nodiscard]] bool knows(const Uuid& id) const { return blocked_.contains(id); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant(const state::StateView& applied) const;
 
 private:
     struct Blocked {

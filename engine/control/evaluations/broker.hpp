@@ -18,6 +18,7 @@
 #include "engine/base/uuid.hpp"
 #include "engine/control/config.hpp"
 #include "engine/state/types.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 
@@ -68,6 +69,8 @@ public:
     [[nodiscard]] std::size_t known_count() const { return known_.size(); }
     // By the names of their gauges: "total_ready", "batch.unacked".
     [[nodiscard]] std::map<std::string, std::size_t> counts() const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     enum class Place : std::uint8_t { waiting, pending, ready, out, given_up };

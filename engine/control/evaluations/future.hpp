@@ -10,6 +10,7 @@
 #include "engine/control/mint.hpp"
 #include "engine/state/state.hpp"
 #include "engine/state/view.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 
@@ -34,6 +35,8 @@ public:
     // applied().
     [[nodiscard]] std::optional<Foreseen> take(std::uint64_t index, const schema::Entry& entry);
     [[nodiscard]] std::size_t pending() const { return pending_.size(); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant(const state::StateView& applied) const;
 
 private:
     struct Pending {

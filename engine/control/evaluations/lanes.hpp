@@ -21,6 +21,7 @@
 #include "engine/control/evaluations/workers.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/state/view.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::schema {
 class SchedulerOutput;
@@ -80,6 +81,8 @@ public:
     [[nodiscard]] std::optional<Instant> next_deadline() const;
 
     [[nodiscard]] bool working_on(const Uuid& evaluation) const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Run {

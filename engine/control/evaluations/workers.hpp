@@ -41,6 +41,7 @@ public:
     void end(const Worker& worker) { busy_.erase(worker); }
     // It did not answer in time: it is left alone for a while.
     void give_up(const Worker& worker, Instant now);
+    [[nodiscard]] const std::set<Worker>& busy() const { return busy_; }
 
 private:
     [[nodiscard]] std::uint32_t lanes(std::size_t nodes) const;

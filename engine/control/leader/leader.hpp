@@ -24,6 +24,7 @@
 #include "engine/control/watchers/garbage.hpp"
 #include "engine/control/watchers/heartbeats.hpp"
 #include "engine/control/watchers/periodic.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 
@@ -91,6 +92,8 @@ public:
         doings_.refusing_nodes.clear();
         doings_.served.clear();
     }
+
+    [[nodiscard]] BrokenInvariant broken_invariant(const state::StateView& applied) const;
 
 private:
     struct Computed {

@@ -14,6 +14,7 @@
 #include "engine/control/mint.hpp"
 #include "engine/state/view.hpp"
 #include "engine/state/watch.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 
@@ -31,6 +32,8 @@ public:
     [[nodiscard]] bool watches(const Uuid& id) const {
         return watches_.contains(id) || dirty_.contains(id);
     }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Watch {

@@ -13,6 +13,7 @@
 #include "engine/control/mint.hpp"
 #include "engine/state/view.hpp"
 #include "engine/state/watch.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 
@@ -30,6 +31,8 @@ public:
                                              Prng& prng);
     [[nodiscard]] std::optional<Instant> next_deadline() const;
     [[nodiscard]] bool watches(const Uuid& node) const { return nodes_.contains(node); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant(const state::StateView& applied) const;
 
 private:
     // When a stored deadline passes at the latest, by this leader's monotonic clock.

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/control/config.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/state/state.hpp"
@@ -28,6 +29,8 @@ public:
     [[nodiscard]] std::vector<EntryPtr> work(const state::StateView& view, Instant now,
                                              const Mint& mint);
     [[nodiscard]] std::optional<Instant> next_deadline() const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Contact {

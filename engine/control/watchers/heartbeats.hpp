@@ -13,6 +13,7 @@
 #include "engine/base/time.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/control/config.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 
@@ -35,6 +36,8 @@ public:
     [[nodiscard]] std::size_t count() const { return timers_.size(); }
     [[nodiscard]] bool watches(const Uuid& node) const { return timers_.contains(node); }
     [[nodiscard]] std::optional<Instant> next_deadline() const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     void set(const Uuid& node, Instant at);

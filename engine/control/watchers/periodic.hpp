@@ -18,6 +18,7 @@
 #include "engine/cron/schedule.hpp"
 #include "engine/state/view.hpp"
 #include "engine/state/watch.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 
@@ -36,6 +37,8 @@ public:
                                              Prng& prng);
     [[nodiscard]] std::optional<Instant> next_deadline() const { return next_look_; }
     [[nodiscard]] bool watches(const state::JobKey& job) const { return watched_.contains(job); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant(const state::StateView& applied) const;
 
 private:
     struct Watched {

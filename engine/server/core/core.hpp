@@ -46,6 +46,7 @@
 #include "engine/state/query/events.hpp"
 #include "engine/state/state.hpp"
 #include "engine/state/watch.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::server {
 
@@ -69,6 +70,8 @@ public:
     [[nodiscard]] const control::Leader* leader_work() const {
         return leadership_ ? &leadership_->leader : nullptr;
     }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     // What it has once it leads and has applied an entry of its own term. All of it can be worked

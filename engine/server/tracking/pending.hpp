@@ -16,6 +16,7 @@
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "engine/server/boundary.hpp"
+#include "engine/base/invariant.hpp"
 
 namespace drover::server {
 
@@ -118,6 +119,8 @@ public:
 
     [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
     [[nodiscard]] std::size_t size() const { return pending_.size(); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     RequestKey last_;

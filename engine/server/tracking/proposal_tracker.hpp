@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/raft/types.hpp"
 #include "engine/server/tracking/pending.hpp"
@@ -31,6 +32,8 @@ public:
     // Drops the proposals up to `index`, whose outcome is unknown because that part of the log is
     // gone. Returns their requests.
     std::vector<RequestKey> drop_through(std::uint64_t index);
+
+    [[nodiscard]] BrokenInvariant broken_invariant(const Requests& requests) const;
 
 private:
     struct Place {

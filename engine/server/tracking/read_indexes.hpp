@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/raft/types.hpp"
 #include "engine/server/tracking/pending.hpp"
 
@@ -35,6 +36,8 @@ public:
     std::vector<RequestKey> confirm(const raft::ReadState& answer);
     void forget_confirmed(RequestKey read, std::uint64_t index) { confirmed_.erase({index, read}); }
     std::optional<RequestKey> take_ready(std::uint64_t applied);
+
+    [[nodiscard]] BrokenInvariant broken_invariant(const Requests& requests) const;
 
 private:
     std::uint64_t last_request_;

@@ -54,6 +54,7 @@ void check_entry_levels(World& world, const ServerProcess& server, const raft::W
         if (written.term != server.term() || written.kind != raft::EntryKind::normal ||
             !entry.ParseFromString(std::string{written.payload()}))
             continue;
+        world.judge("feature-level");
         const auto check = [&](std::string_view what, std::uint32_t needed) {
             if (needed <= level) return;
             world.fail("feature-level",

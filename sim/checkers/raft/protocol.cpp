@@ -9,6 +9,7 @@ namespace drover::sim {
 namespace {
 
 void report_violation(World& world, const ServerProcess& server, std::string_view fault) {
+    world.judge("protocol");
     if (fault.empty()) return;
     world.fail("protocol", "server " + std::to_string(server.number() + 1) + " " +
                                std::string{fault} + " (term " +

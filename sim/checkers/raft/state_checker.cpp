@@ -16,6 +16,7 @@ void StateChecker::server_stepped(World& world, const ServerProcess& server) {
     const state::Digest digest = view.digest();
     world.trace.event(world.now(), "applied", server.number() + 1, index, digest.low);
     const auto [seen, first] = digests_.try_emplace(index, Seen{digest, server.number()});
+    if (!first) world.judge("digest");
     if (!first && seen->second.digest != digest) {
         world.fail("digest", "at index " + std::to_string(index) + " server " +
                                  std::to_string(server.number() + 1) + " has the digest " +

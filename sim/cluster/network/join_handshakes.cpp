@@ -11,6 +11,7 @@
 #include "engine/schema/server.pb.h"
 #include "engine/state/features.hpp"
 #include "engine/state/view.hpp"
+#include "sim/cluster/invariants.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -96,6 +97,7 @@ void JoinHandshakes::poll(World& world) {
 void JoinHandshakes::step(World& world, std::uint32_t server, const membership::Input& input) {
     std::vector<membership::Effect> effects;
     participants_.at(server).handshake.step(world.now(server), input, effects);
+    judge_invariants(world, server, participants_.at(server).handshake.broken_invariant());
     ServerProcess& process = world.servers[server];
     const Match carry_out{
         [&](const membership::SendMessage& one) { send(world, server, one); },

@@ -5,6 +5,7 @@
 
 #include "engine/base/match.hpp"
 #include "engine/schema/request.pb.h"
+#include "sim/cluster/invariants.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -114,6 +115,7 @@ void NodeIntegrations::step(World& world, const consul_vault::Input& input) {
     consul_vault::Effects effects;
     const Endpoint self = world.endpoint_of_node(node_);
     agent_.engine->step(world.now(self), world.wall(self), input, effects);
+    judge_node_invariants(world, node_, *agent_.engine);
     finish_step(world, effects);
 }
 

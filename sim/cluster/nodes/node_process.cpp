@@ -15,6 +15,7 @@
 #include "sim/cluster/external/simulated_storage.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/releases/releases.hpp"
+#include "sim/cluster/invariants.hpp"
 
 namespace drover::sim {
 namespace {
@@ -231,6 +232,7 @@ void NodeProcess::step(World& world, std::vector<client::Input> inputs) {
 }
 
 void NodeProcess::finish_step(World& world, std::vector<client::Effect> effects) {
+    if (const auto* const today = engine_->today()) judge_node_invariants(world, number_, *today);
     for (auto& effect : effects) {
         carry_out(world, effect);
         if (std::holds_alternative<client::WriteState>(effect) ||

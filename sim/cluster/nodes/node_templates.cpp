@@ -9,6 +9,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/state/view.hpp"
+#include "sim/cluster/invariants.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -86,6 +87,7 @@ void NodeTemplates::remove_files(const Uuid& allocation) {
 // No effect steps an engine before this function returns.
 void NodeTemplates::step(World& world, templates::Effects effects) {
     agent_.watch.step(world.now(world.endpoint_of_node(node_)), effects);
+    judge_node_invariants(world, node_, agent_.watch);
     for (const templates::Effect& effect : effects) carry_out(world, effect);
     const std::optional<Instant> deadline =
         world.true_time(world.endpoint_of_node(node_), agent_.watch.next_deadline());

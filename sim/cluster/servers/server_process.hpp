@@ -119,7 +119,8 @@ public:
     [[nodiscard]] raft::Index last_index() const;
     [[nodiscard]] std::optional<raft::Term> term_at(raft::Index index) const;
     [[nodiscard]] const raft::ConfState& conf() const;
-    // Null where it runs the engine of another release.
+    // Both are null where it runs the engine of another release.
+    [[nodiscard]] const server::Server* engine() const { return engine_->today(); }
     [[nodiscard]] const raft::Raft* consensus() const {
         const server::Server* const today = engine_->today();
         return today != nullptr ? &today->raft() : nullptr;
