@@ -12,8 +12,8 @@
 namespace drover::sim {
 namespace {
 
-constexpr std::array state_tables{"servers",     "agents",      "nodes",       "jobs",
-                                  "deployments", "evaluations", "allocations", "tasks"};
+constexpr std::array state_tables{"servers",     "agents",      "nodes", "jobs",   "deployments",
+                                  "evaluations", "allocations", "tasks", "claims", "variables"};
 
 std::vector<StateLine> lines_of_world(const World& world, const Arguments& arguments) {
     const ServerProcess* const server =

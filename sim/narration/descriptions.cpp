@@ -2,6 +2,7 @@
 #include "sim/narration/descriptions.hpp"
 
 #include "engine/schema/objects/placement_batch.hpp"
+#include "engine/state/rows.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -78,6 +79,70 @@ StateLine line_for(const state::AllocationRow& row) {
             one.job_id(),  text,          one.modify_index()};
 }
 
+StateLine line_for(const schema::Variable& variable) {
+    std::string text = "written by entry " + to_string(variable.modify_index());
+    if (variable.has_lock()) text += ", locked";
+    const std::string name = "variable " + variable.namespace_() + "/" + variable.path();
+    return {"variables", name, name, "", text, variable.modify_index(), {variable.path()}};
+}
+
+std::string node_label(const state::StateView& view, const std::string& raw_id) {
+    const auto node = view.node(state::to_uuid(raw_id));
+    return node ? node->name() : with_short_id("node", state::to_uuid(raw_id));
+}
+
+StateLine line_for(const state::StateView& view, const schema::CsiAttachment& attachment) {
+    constexpr std::array attachment_states{"detached", "attaching", "attached", "detaching"};
+    constexpr std::array claim_states{"waits to ", "may ", "must unmount and cease to ",
+                                      "may no longer "};
+    const std::string volume = "volume " + attachment.volume_id();
+    StateLine line{
+        "claims",
+        attachment.namespace_() + "/" + volume + "/" + state::to_uuid(attachment.node_id()).text(),
+        volume + " on " + node_label(view, attachment.node_id()),
+        "",
+        attachment_states.at(static_cast<std::size_t>(attachment.state())),
+        attachment.modify_index(),
+        {volume}};
+    if (attachment.fence() == schema::CsiAttachment::FENCING) line.text += ", fencing";
+    if (attachment.fence() == schema::CsiAttachment::FENCE_FAILED) line.text += ", not fenced";
+    for (const schema::CsiClaim& claim : attachment.claims()) {
+        const Uuid id = state::to_uuid(claim.alloc_id());
+        line.text += with_detail("; " + with_short_id(claim.alloc_name(), id) + " " +
+                                     claim_states.at(static_cast<std::size_t>(claim.state())) +
+                                     (claim.usage().writes() ? "write" : "read"),
+                                 claim.waits_for());
+        line.aliases.push_back(id.text());
+        if (const auto row = view.allocation(id)) line.job = row->body.job_id();
+    }
+    return line;
+}
+
+StateLine line_for(const state::StateView& view, const schema::HostVolumeClaim& claim) {
+    const auto volume = view.find<state::HostVolumes>(state::to_uuid(claim.volume_id()));
+    const std::string name = "volume " + claim.volume_name();
+    return {"claims",
+            state::to_uuid(claim.id()).text(),
+            name + " of " + claim.alloc_name(),
+            claim.job_id(),
+            "held by " + allocation_label(view, state::to_uuid(claim.alloc_id())) +
+                (volume ? " on " + node_label(view, volume->node_id()) : ""),
+            claim.modify_index(),
+            {name}};
+}
+
+std::vector<StateLine> claim_lines(const state::StateView& view, std::uint64_t after) {
+    std::vector<StateLine> lines;
+    const auto add = [&](const auto& table) {
+        for (const auto& row : table.all()) {
+            if (row->modify_index() > after) lines.push_back(line_for(view, *row));
+        }
+    };
+    add(view.tables().of<state::CsiAttachments>());
+    add(view.tables().of<state::VolumeClaims>());
+    return lines;
+}
+
 // Collects the objects that a message mentions. It works by reflection, so a new request needs no
 // change here.
 class Mentions {
@@ -138,6 +203,7 @@ private:
         const std::string value = reflection.GetString(message, &field);
         const std::string& name = field.name();
         if (name == "job_id") add("job " + value);
+        if (name == "volume_id" && field.type() == field.TYPE_STRING) add("volume " + value);
         if (name == "status" || name == "eligibility" || name == "path" || name == "name")
             add(value);
         if (name == "allocation_id") add(allocation_label(view_, state::to_uuid(value)));
@@ -164,6 +230,9 @@ std::vector<StateLine> state_lines(const state::StateView& view, std::uint64_t a
     add(state::Table::jobs, view.jobs());
     add(state::Table::deployments, view.deployments());
     add(state::Table::evaluations, view.evaluations());
+    add(state::Table::variables, view.tables().of<state::Variables>().all());
+    if (last_data_change(view, "claims") > after)
+        std::ranges::move(claim_lines(view, after), std::back_inserter(lines));
     if (view.table_index(state::Table::allocations) <= after) return lines;
     for (const auto& row : view.allocations()) {
         if (row->body.modify_index() > after) lines.push_back(line_for(*row));
@@ -171,7 +240,22 @@ std::vector<StateLine> state_lines(const state::StateView& view, std::uint64_t a
     return lines;
 }
 
+std::uint64_t last_data_change(const state::StateView& view, std::string_view table) {
+    using enum state::Table;
+    if (table == "variables") return view.table_index(variables);
+    if (table != "claims") return 0;
+    return std::max(view.table_index(csi_attachments), view.table_index(volume_claims));
+}
+
 bool is_stored(const state::StateView& view, const StateLine& line) {
+    if (line.table == "claims")
+        return std::ranges::count(claim_lines(view, 0), line.id, &StateLine::id) != 0;
+    if (line.table == "variables") {
+        const std::string key = line.id.substr(line.id.find(' ') + 1);
+        const std::size_t slash = key.find('/');
+        return view.find<state::Variables>({key.substr(0, slash), key.substr(slash + 1)}) !=
+               nullptr;
+    }
     if (line.table == "jobs")
         return view.job({line.id.substr(0, line.id.find('/')), line.job}) != nullptr;
     const Uuid id = Uuid::from_text(line.id).value_or(Uuid{});

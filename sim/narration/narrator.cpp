@@ -36,6 +36,15 @@ bool is_routine(const schema::Request& request) {
     return request.has_query() || request.has_update_node_status();
 }
 
+// Of many candidates, the latest ones are the likeliest causes.
+void add_latest(std::vector<NoteId>& causes, std::vector<NoteId> candidates) {
+    const std::size_t most = causes.size() + 3;
+    std::ranges::sort(candidates, std::greater{});
+    for (const NoteId id : candidates) {
+        if (causes.size() < most && std::ranges::count(causes, id) == 0) causes.push_back(id);
+    }
+}
+
 }  // namespace
 
 NoteId Narrator::add(World& world, RunNote note) {
@@ -64,11 +73,32 @@ void Narrator::change(World& world, const StateLine& line, RunNote note) {
 
 void Narrator::machine_changed(World& world, std::uint32_t machine) {
     change(world, machine_line(world, machine),
-           {NoteKind::machine, machine, {}, {faults_[machine]}});
+           {NoteKind::machine, machine, {}, {faults_[machine], partition_of(machine)}});
+}
+
+// A step is announced before it acts, so its cuts show only at the next step or poll.
+void Narrator::follow_partitions(const World& world) {
+    const auto is_cut_off = [&](Endpoint machine) {
+        return std::ranges::any_of(world.servers, [&](const ServerProcess& server) {
+            return world.network.cut(machine, server.number()) ||
+                   world.network.cut(server.number(), machine);
+        });
+    };
+    std::erase_if(partitions_, [&](const auto& one) { return !is_cut_off(one.first); });
+    const NoteId partition = std::exchange(new_partition_, 0);
+    for (Endpoint machine = 0; partition != 0 && machine < world.hardware.size(); ++machine) {
+        if (is_cut_off(machine)) partitions_.try_emplace(machine, partition);
+    }
+}
+
+NoteId Narrator::partition_of(std::optional<std::uint32_t> machine) const {
+    const auto found = machine ? partitions_.find(*machine) : partitions_.end();
+    return found == partitions_.end() ? 0 : found->second;
 }
 
 // The end of a node's pause has no hook.
 void Narrator::poll(World& world) {
+    follow_partitions(world);
     for (std::size_t node = 0; node < world.nodes.size(); ++node) {
         if (world.nodes[node].resumes_at() != Instant{})
             machine_changed(world, world.endpoint_of_node(node));
@@ -80,6 +110,8 @@ void Narrator::step_performed(World& world, const Step& step,
     RunNote note{NoteKind::fault, machine, step.text};
     note.length = step.lasting.value_or(step.restart.value_or(Duration{}));
     faults_[machine] = add(world, std::move(note));
+    follow_partitions(world);
+    if (step.verb == Verb::partition) new_partition_ = faults_[machine];
 }
 
 void Narrator::swarm_struck(World& world, const std::string& text) {
@@ -137,7 +169,7 @@ void Narrator::request_closed(World& world, std::uint64_t id, const schema::Resp
                     sent->second.from,
                     response == nullptr ? "the request gets no answer"
                                         : "the request fails: " + response->failure().message(),
-                    {sent->second.note}});
+                    {sent->second.note, partition_of(sent->second.from)}});
     }
     if (response != nullptr) requests_.erase(sent);  // an unanswered one may still be taken up
 }
@@ -209,8 +241,13 @@ void Narrator::add_entry(World& world, const ServerProcess& server, const raft::
     if (entry.has_apply_plan())
         note.causes.push_back(
             latest_of(state::to_uuid(entry.apply_plan().plan().evaluation_id()).text()));
-    if (const auto node = server.view().node(state::to_uuid(entry.change_node_status().node_id())))
+    if (const auto node =
+            server.view().node(state::to_uuid(entry.change_node_status().node_id()))) {
         note.causes.push_back(latest_of(node->name()));
+        for (const auto& [machine, partition] : partitions_) {
+            if (world.machine_name(machine) == node->name()) note.causes.push_back(partition);
+        }
+    }
     if (entry.has_reap() || entry.has_deregister_job() || entry.has_purge_node() ||
         entry.has_restore_state())
         last_removal_ = written.index.value();
@@ -238,12 +275,23 @@ void Narrator::follow_state(World& world, const ServerProcess& server) {
     view_ = server.view();
     for (const StateLine& line : state_lines(*view_, before))
         change(world, line, {NoteKind::state, std::nullopt, {}, {entries_[line.modify_index]}});
-    if (last_removal_ <= before) return;
+    follow_removals(world, before);
+}
+
+// Any change to their tables may remove claims and variables.
+void Narrator::follow_removals(World& world, std::uint64_t before) {
+    const auto removal_in = [&](std::string_view table) {
+        return std::max(last_removal_, last_data_change(*view_, table));
+    };
+    if (std::max(removal_in("claims"), removal_in("variables")) <= before) return;
     for (const auto& [id, subject] : subjects_) {
-        if (subject.line.modify_index == 0 || is_stored(*view_, subject.line)) continue;
+        const std::uint64_t removal = removal_in(subject.line.table);
+        if (removal <= before || subject.line.modify_index == 0 || subject.line.text == "removed" ||
+            is_stored(*view_, subject.line))
+            continue;
         StateLine removed = subject.line;
         removed.text = "removed";
-        change(world, removed, {NoteKind::state, std::nullopt, {}, {entries_[last_removal_]}});
+        change(world, removed, {NoteKind::state, std::nullopt, {}, {entries_[removal]}});
     }
 }
 
@@ -256,24 +304,24 @@ void Narrator::conclude(World& world) {
     if (!world.failure()) return;
     const std::string& message = world.failure()->message;
     const auto says = [&](const std::string& text) { return message.find(text) != message.npos; };
-    std::vector<NoteId> by_id, by_name;
+    std::vector<NoteId> by_id, by_name, by_alias;
     for (const auto& [id, subject] : subjects_) {
         const StateLine& line = subject.line;
         if (says(id)) by_id.push_back(subject.note);
+        if (std::ranges::any_of(line.aliases, says)) by_alias.push_back(subject.note);
         if (line.table == "servers" && says("server " + id.substr(id.find('-') + 1)))
             by_name.push_back(subject.note);
         if (!line.job.empty() && line.table != "evaluations" &&
             (says("job " + line.job) || says("(" + line.job + ")") || says(line.job + ".")))
             by_name.push_back(subject.note);
     }
-    // Of many objects, those that changed last are the likeliest causes.
-    constexpr std::size_t causes_max = 3;
-    std::vector<NoteId> causes = by_id.empty() ? by_name : by_id;
-    if (causes.empty()) {
-        for (const auto& [machine, fault] : faults_) causes.push_back(fault);
+    std::vector<NoteId> objects = by_id.empty() ? by_name : by_id, partitions, causes;
+    if (objects.empty() && by_alias.empty()) {
+        for (const auto& [machine, fault] : faults_) objects.push_back(fault);
     }
-    std::ranges::sort(causes, std::greater{});
-    causes.resize(std::min(causes.size(), causes_max));
+    follow_partitions(world);
+    for (const auto& [machine, partition] : partitions_) partitions.push_back(partition);
+    for (const auto& candidates : {objects, by_alias, partitions}) add_latest(causes, candidates);
     add(world,
         {NoteKind::violation, std::nullopt, world.failure()->check + ": " + message, causes});
 }

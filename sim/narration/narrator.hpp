@@ -35,7 +35,7 @@ public:
     void poll(World& world) override;
 
     // Adds the run's failure, if any. Its causes are the objects and machines that its message
-    // names.
+    // names, and the partitions that are in effect.
     void conclude(World& world);
 
 private:
@@ -58,6 +58,10 @@ private:
     void take_up(World& world, std::uint32_t server, const schema::Request& request,
                  const Sent& sent);
     void follow_state(World& world, const ServerProcess& server);
+    void follow_removals(World& world, std::uint64_t before);
+    void follow_partitions(const World& world);
+    // Returns the partition that cuts the machine off from a server, or 0.
+    [[nodiscard]] NoteId partition_of(std::optional<std::uint32_t> machine) const;
     [[nodiscard]] NoteId latest_of(const std::string& id) const;
 
     Sink sink_;
@@ -71,6 +75,8 @@ private:
     std::map<std::uint64_t, NoteId> entries_;    // by index
     std::map<std::string, NoteId> task_events_;  // by allocation
     std::map<std::optional<std::uint32_t>, NoteId> faults_;  // the latest of each machine
+    NoteId new_partition_{};                                 // its machines are not known yet
+    std::map<std::uint32_t, NoteId> partitions_;             // by the machines that they cut off
 };
 
 // Writes a note as a line of the text trace.

@@ -47,7 +47,8 @@ function fillState(run: Run, view: View): void {
     note.text !== "up" && (note.table !== "evaluations" || /^(pending|blocked)/.test(note.text)));
   const order = new Intl.Collator("en", { numeric: true });
   element("state-title").textContent = `State at ${seconds(view.cursor)}`;
-  const tables = ["servers", "agents", "jobs", "allocations", "deployments", "evaluations", "nodes"];
+  const tables = ["servers", "agents", "jobs", "allocations", "claims", "deployments", "evaluations", "nodes",
+    "variables"];
   element("state").replaceChildren(...tables.flatMap((table) => {
     const notes = state.filter((note) => note.table === table).sort((a, b) => order.compare(a.actor, b.actor));
     const lines = notes.slice(0, most).map((note) => make("p", make("b", note.actor), " ", note.text));
