@@ -17,6 +17,7 @@ struct Arguments {
     std::string at, job, limit;
     unsigned server{};  // counts from 1
     std::uint64_t most{};
+    std::uint64_t cases_max{5000};
     std::string from, to, like, keep;  // used by upgrade-proof; `keep` also by --real
     unsigned threads{std::max(1U, std::thread::hardware_concurrency())};
     Question question;

@@ -118,6 +118,19 @@ inline void describe_searches(CLI::App& app, Arguments& arguments) {
     points.add_flag("--json", arguments.json, "print JSON");
     describe_threads(points, arguments);
     points.footer(exit_codes_text());
+
+    auto& explore = describe_single_run(
+        app, arguments, "explore", "Try every action and fault, then pairs, wherever a job waits");
+    explore
+        .add_option("--max", arguments.cases_max,
+                    "try at most this many cases, or all with 0 (default: 5000)")
+        ->check(CLI::Range(0, 1'000'000'000).description(""));
+    explore.add_flag("--keep-going", arguments.keep_going, "continue after a failure");
+    explore.add_option("-o,--output", arguments.output, "write the first failure as a scenario");
+    explore.add_flag("-v,--verbose", arguments.verbose, "also list the waiting states");
+    explore.add_flag("--json", arguments.json, "print JSON");
+    describe_threads(explore, arguments);
+    explore.footer(exit_codes_text());
     auto& coverage = *app.add_subcommand(
         "coverage", "List the probes, requests and inputs that scenarios never reach");
     coverage.add_option("FILE", arguments.files, "scenario files (format sim/1)")->required();

@@ -8,6 +8,7 @@ namespace drover::sim {
 [[nodiscard]] int coverage_command(const Arguments& arguments);
 [[nodiscard]] int crash_points_command(const Arguments& arguments);
 [[nodiscard]] int expand_command(const Arguments& arguments);
+[[nodiscard]] int explore_command(const Arguments& arguments);
 [[nodiscard]] int import_command(const Arguments& arguments);
 [[nodiscard]] int real_check_command(const Arguments& arguments);
 [[nodiscard]] int real_run_command(const Arguments& arguments);

@@ -6,8 +6,8 @@
 namespace drover::sim {
 
 int expand_command(const Arguments& arguments) {
-    const auto one = read_one_run(arguments);
-    if (!one || !has_one_cluster(one->file.scenario)) return exit_usage;
+    const auto one = read_one_run(arguments, RegionsSeen::all);
+    if (!one) return exit_usage;
     const std::string text =
         text_for_file(expand(one->file, one->seed), one->file.scenario.file, arguments.output);
     return write_output(arguments, text) ? 0 : exit_usage;

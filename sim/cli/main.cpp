@@ -227,6 +227,7 @@ int main_(int argc, char** argv) {
     if (app.got_subcommand("coverage")) return coverage_command(arguments);
     if (app.got_subcommand("crash-points")) return crash_points_command(arguments);
     if (app.got_subcommand("expand")) return expand_command(arguments);
+    if (app.got_subcommand("explore")) return explore_command(arguments);
     if (app.got_subcommand("shrink")) return shrink_command(arguments);
     if (app.got_subcommand("state")) return state_command(arguments);
     if (app.got_subcommand("timeline")) return timeline_command(arguments);

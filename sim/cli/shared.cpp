@@ -132,7 +132,7 @@ Progress progress_reporter(const std::string& name) {
     };
 }
 
-std::optional<OneRun> read_one_run(const Arguments& arguments) {
+std::optional<OneRun> read_one_run(const Arguments& arguments, RegionsSeen seen) {
     auto file = read_scenario_file(arguments.files.front());
     if (!file) {
         std::cerr << file.error().message << "\n";
@@ -141,22 +141,16 @@ std::optional<OneRun> read_one_run(const Arguments& arguments) {
     const auto seeds = seeds_for(file->scenario, arguments);
     if (!seeds || !find_releases({file->scenario})) return std::nullopt;
     print_warnings(file->scenario);
-    if (file->scenario.regions) {
+    if (file->scenario.swarm.draws_everything) file = drawn_scenario(file->scenario, seeds->first);
+    if (!file) {
+        std::cerr << file.error().message << "\n";
+        return std::nullopt;
+    }
+    if (file->scenario.regions && seen == RegionsSeen::first) {
         std::cerr << "sim: this command sees only the first region, "
                   << file->scenario.cluster.region << "\n";
     }
-    if (file->scenario.swarm.draws_everything) file = drawn_scenario(file->scenario, seeds->first);
-    if (file) return OneRun{std::move(*file), seeds->first};
-    std::cerr << file.error().message << "\n";
-    return std::nullopt;
-}
-
-bool has_one_cluster(const Scenario& scenario) {
-    if (scenario.regions) {
-        std::cerr << "sim: this command does not support scenarios with regions; use sim run "
-                     "--trace, which lists every step\n";
-    }
-    return !scenario.regions;
+    return OneRun{std::move(*file), seeds->first};
 }
 
 bool write_output(const Arguments& arguments, std::string_view text) {

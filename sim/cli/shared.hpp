@@ -30,10 +30,10 @@ struct OneRun {
     ScenarioFile file;  // if the file draws its scenario, this is the drawn one
     std::uint64_t seed{};
 };
+enum class RegionsSeen : std::uint8_t { first, all };
 // Reads the FILE and --seed of a subcommand that works on a single run.
-[[nodiscard]] std::optional<OneRun> read_one_run(const Arguments& arguments);
-// Prints an error if the scenario has regions.
-[[nodiscard]] bool has_one_cluster(const Scenario& scenario);
+[[nodiscard]] std::optional<OneRun> read_one_run(const Arguments& arguments,
+                                                 RegionsSeen seen = RegionsSeen::first);
 // Reads the FILE of a subcommand that works on a snapshot.
 [[nodiscard]] std::optional<Backup> read_backup_argument(const Arguments& arguments);
 // Prints the message, and returns exit_usage.

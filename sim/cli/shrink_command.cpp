@@ -33,11 +33,11 @@ Outcome isolated_run(const Scenario& scenario, std::uint64_t seed, Duration limi
     return outcome;
 }
 
-std::string size_text(Document scenario) {
+std::string size_text(const Document& scenario) {
     // The faults of a remaining family are not among the steps.
-    const std::size_t families = scenario.at("swarm").at("families").children.size();
-    return "steps=" + std::to_string(scenario.at("timeline").children.size()) +
-           " loads=" + std::to_string(scenario.at("load").children.size()) +
+    const std::size_t families = scenario.count_items("families");
+    return "steps=" + std::to_string(scenario.count_items("timeline")) +
+           " loads=" + std::to_string(scenario.count_items("load") + scenario.count_items("jobs")) +
            (families > 0 ? " families=" + std::to_string(families) : "");
 }
 
@@ -56,8 +56,8 @@ std::string failure_comment(const Outcome& outcome) {
 int shrink_command(const Arguments& arguments) {
     const auto limit = sim::parse_duration(arguments.limit.empty() ? "4m" : arguments.limit);
     if (!limit) std::cerr << "sim: --limit: " << limit.error().message << "\n";
-    const auto one = limit ? read_one_run(arguments) : std::nullopt;
-    if (!one || !has_one_cluster(one->file.scenario)) return exit_usage;
+    const auto one = limit ? read_one_run(arguments, RegionsSeen::all) : std::nullopt;
+    if (!one) return exit_usage;
     const Scenario& scenario = one->file.scenario;
     const auto elapsed = [began = std::chrono::steady_clock::now()] {
         return std::chrono::steady_clock::now() - began;
@@ -81,7 +81,7 @@ int shrink_command(const Arguments& arguments) {
                                             << " after " << best.runs << " runs\n";
                               return elapsed() < *limit;
                           }};
-    if (scenario.swarm.enabled) {
+    if (scenario.swarm.enabled || scenario.regions) {
         const auto plain =
             in_child_process(run_limit, [&] { return expand(one->file, one->seed).yaml(); });
         if (plain) options.expanded = Document::parse(*plain);

@@ -29,6 +29,8 @@ public:
     void start(World& world) override { begin_round(world, 1); }
     // Schedules the steps of one chaos phase.
     void begin_round(World& world, std::uint32_t round);
+    // Schedules the steps that were appended to the timeline during the first chaos phase.
+    void take_new_steps(World& world);
     // Performs the first step whose condition has come true; false if there is none.
     bool look(World& world, const Facts& facts);
     // The chaos is over: the network is whole, and every server that crashed comes back.

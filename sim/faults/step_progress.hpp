@@ -17,6 +17,7 @@ public:
     using RoundId = std::uint64_t;
 
     explicit StepProgress(const std::vector<Step>& steps);
+    void take_new_steps() { outcomes_.resize(steps_->size()); }
 
     // If `lacks_target` is true, the round acts on the targets that exist but cannot finish its
     // step.

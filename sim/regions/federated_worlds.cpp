@@ -108,11 +108,12 @@ void FederatedWorlds::start(const std::vector<World*>& worlds) {
                          [host = region.hosts.front().get()](World&) { host->join({}); });
     }
     std::vector<RegionStep> steps = scenario_.timeline;
-    if (scenario_.has_swarm) {
-        std::ranges::move(draw_region_steps(scenario_, prng_.stream("swarm")),
-                          std::back_inserter(steps));
-    }
+    if (scenario_.has_swarm) std::ranges::move(drawn_steps(), std::back_inserter(steps));
     operator_.start(steps);
+}
+
+std::vector<RegionStep> FederatedWorlds::drawn_steps() const {
+    return draw_region_steps(scenario_, prng_.stream("swarm"));
 }
 
 void FederatedWorlds::server_stepped(SimulatedRegion& region, const ServerProcess& server) {

@@ -18,6 +18,8 @@ public:
     // The worlds have the order of the scenario's regions, and must not move afterwards.
     void start(const std::vector<World*>& worlds);
     void heal();
+    // Returns the steps that `federation.swarm` adds with this seed.
+    [[nodiscard]] std::vector<RegionStep> drawn_steps() const;
     // Returns what keeps the federation from being at rest, or "".
     [[nodiscard]] std::string missing() const;
     void finish() const { replicas_.check_nothing_lost(); }

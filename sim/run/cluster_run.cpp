@@ -29,6 +29,13 @@ ClusterRun::ClusterRun(const Scenario& scenario, std::uint64_t seed, Trace trace
       assertions{scenario.checks},
       look_interval{look_interval_of(scenario)} {}
 
+ClusterRun::ClusterRun(const ClusterRun& other)
+    : world{other.world},
+      facts{world},
+      assertions{other.assertions},
+      look_interval{other.look_interval},
+      next_look_{other.next_look_} {}
+
 void ClusterRun::poll() {
     if (world.next_event_at() < next_look_) return;
     world.notify(&Observer::poll);

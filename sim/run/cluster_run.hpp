@@ -13,7 +13,7 @@ class ClusterRun {
 public:
     ClusterRun(const Scenario& scenario, std::uint64_t seed, Trace trace, Background& background,
                const std::function<void(Parts&)>& add_parts);
-    ClusterRun(const ClusterRun&) = delete;
+    ClusterRun(const ClusterRun& other);
     ClusterRun& operator=(const ClusterRun&) = delete;
 
     void look() { assertions.look(world, facts); }

@@ -28,6 +28,8 @@ constexpr std::uint64_t moment_events_max = 1'000'000;
 
 using WallClock = std::chrono::steady_clock;
 
+}  // namespace
+
 class Run {
 public:
     Run(const Scenario& scenario, std::uint64_t seed, const RunOptions& options)
@@ -35,21 +37,50 @@ public:
           options_{options},
           seed_{seed},
           began_{WallClock::now()},
-          background_{options.threads - 1} {
+          background_{std::make_shared<Background>(options.threads - 1)} {
         if (scenario.regions) {
             add_regions(*scenario.regions);
             return;
         }
-        clusters_.emplace_back(scenario, seed, Trace{options.trace}, background_,
+        clusters_.emplace_back(scenario, seed, Trace{options.trace}, *background_,
                                options.add_parts);
     }
 
     RunReport report() {
+        start();
+        return finish();
+    }
+
+    void start() {
         if (options_.at_start) options_.at_start(first());
         for (ClusterRun& cluster : clusters_) {
             cluster.world.boot();
             cluster.world.start_parts();
         }
+    }
+
+    void run_events(Instant end) {
+        for (ClusterRun& cluster : clusters_) cluster.look();
+        while (ClusterRun* const next = next_due(end)) {
+            next->poll();
+            if (next->world.next_event_at() != next->world.now()) at_this_moment_ = 0;
+            next->advance();
+            check_budget(next->world);
+        }
+    }
+
+    [[nodiscard]] RunReport finish_copy() const {
+        ENSURE(!federation_);
+        Run copy{*this};
+        copy.restart_wall_budget();
+        copy.first().part<Faults>().take_new_steps(copy.first());
+        return copy.finish();
+    }
+
+    void restart_wall_budget() { began_ = WallClock::now(); }
+
+private:
+    RunReport finish() {
         live_until(Instant{scenario_.phases.chaos});
         live_later_rounds();
         if (goes_on()) heal();
@@ -64,18 +95,16 @@ public:
         return make_report();
     }
 
-private:
-    // The options' hooks see the first region.
     void add_regions(const RegionsScenario& all) {
-        federation_ = std::make_unique<FederatedWorlds>(all, seed_);
+        federation_ = std::make_shared<FederatedWorlds>(all, seed_);
         std::vector<World*> worlds;
         for (const RegionSpec& region : all.regions) {
             const auto add_parts = [&](Parts& parts) {
                 federation_->add_parts(worlds.size(), parts);
-                if (worlds.empty() && options_.add_parts) options_.add_parts(parts);
+                if ((worlds.empty() || options_.observes_all_regions) && options_.add_parts) options_.add_parts(parts);
             };
             clusters_.emplace_back(region.scenario, Prng{seed_}.stream(region.name).next(),
-                                   Trace{options_.trace, region.name}, background_, add_parts);
+                                   Trace{options_.trace, region.name}, *background_, add_parts);
             worlds.push_back(&clusters_.back().world);
         }
         federation_->start(worlds);
@@ -103,13 +132,7 @@ private:
     // Lets the world live until then, a failure, or the end of the budget.
     void live_until(Instant end) {
         if (options_.until) end = std::min(end, Instant{*options_.until});
-        for (ClusterRun& cluster : clusters_) cluster.look();
-        while (ClusterRun* const next = next_due(end)) {
-            next->poll();
-            if (next->world.next_event_at() != next->world.now()) at_this_moment_ = 0;
-            next->advance();
-            check_budget(next->world);
-        }
+        run_events(end);
         // A quiet world has no events; its time passes all the same.
         for (ClusterRun& cluster : clusters_) cluster.world.at(end, [](World&) {});
         while (ClusterRun* const next = next_due(end)) next->advance();
@@ -232,8 +255,8 @@ private:
     const RunOptions& options_;
     std::uint64_t seed_;
     WallClock::time_point began_;
-    Background background_;
-    std::unique_ptr<FederatedWorlds> federation_;  // null for a single cluster
+    std::shared_ptr<Background> background_;
+    std::shared_ptr<FederatedWorlds> federation_;  // null for a single cluster
     std::list<ClusterRun> clusters_;
     std::optional<Instant> healed_at_;
     bool is_cut_short_{};
@@ -241,7 +264,25 @@ private:
     std::uint64_t at_this_moment_{0};  // steps
 };
 
-}  // namespace
+struct PausedRun::State {
+    State(const Scenario& scenario, std::uint64_t seed) : run{scenario, seed, options} {}
+
+    RunOptions options;
+    Run run;
+};
+
+PausedRun::PausedRun(const Scenario& scenario, std::uint64_t seed) : state_{std::make_unique<State>(scenario, seed)} {
+    state_->run.start();
+}
+
+PausedRun::~PausedRun() = default;
+
+void PausedRun::advance_to(Duration time) {
+    state_->run.restart_wall_budget();
+    state_->run.run_events(Instant{time});
+}
+
+RunReport PausedRun::finish_copy() const { return state_->run.finish_copy(); }
 
 RunReport run(const Scenario& scenario, std::uint64_t seed, std::ostream* trace,
               const RunProgress& progress, unsigned threads) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <ostream>
 #include <string>
 #include <vector>
@@ -48,6 +49,8 @@ struct RunOptions {
     unsigned threads{1};
     // Appends further observers to the world's parts.
     std::function<void(Parts&)> add_parts{};
+    // Otherwise `add_parts` applies only to the first region.
+    bool observes_all_regions{};
     // The run ends at this simulated time, without its final checks.
     std::optional<Duration> until{};
     // `at_start` runs before the first event, and `at_end` after the last one.
@@ -56,5 +59,22 @@ struct RunOptions {
 
 [[nodiscard]] RunReport run(const Scenario& scenario, std::uint64_t seed,
                             const RunOptions& options);
+
+// A run that stands still within its first chaos phase, so that several futures can branch from it.
+// The scenario must have neither regions nor engines of other releases, which cannot be copied.
+class PausedRun {
+public:
+    PausedRun(const Scenario& scenario, std::uint64_t seed);
+    ~PausedRun();
+
+    // Runs all events up to that time.
+    void advance_to(Duration time);
+    // Runs a copy of the world to its verdict. The copy also performs the steps that were appended to the scenario's timeline since the start, which must have a later `at`.
+    [[nodiscard]] RunReport finish_copy() const;
+
+private:
+    struct State;
+    std::unique_ptr<State> state_;
+};
 
 }  // namespace drover::sim

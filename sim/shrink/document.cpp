@@ -68,4 +68,11 @@ void Document::erase(std::string_view name) {
     std::erase_if(children, [&](const Document& child) { return child.key == name; });
 }
 
+std::size_t Document::count_items(std::string_view name) const {
+    if (kind == Kind::list && key == name) return children.size();
+    std::size_t count = 0;
+    for (const Document& child : children) count += child.count_items(name);
+    return count;
+}
+
 }  // namespace drover::sim

@@ -21,6 +21,8 @@ struct Document {
     // Returns the value of a key, and adds the key if it is missing.
     Document& at(const std::string& name, Kind kind_if_new = Kind::scalar);
     void erase(std::string_view name);
+    // Counts the items of all lists with this key, at any depth.
+    [[nodiscard]] std::size_t count_items(std::string_view name) const;
 
     Kind kind{};
     std::string key{};  // in the parent, if that is a map

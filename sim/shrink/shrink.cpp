@@ -66,11 +66,7 @@ private:
         return *node;
     }
     Document& current(const Path& path) { return follow(best_.scenario, path); }
-    Path path_of(const std::string& list) {
-        const Document& found = best_.scenario.at(list, Document::Kind::list);
-        return {static_cast<std::size_t>(&found - best_.scenario.children.data())};
-    }
-    std::size_t steps() { return current(path_of("timeline")).children.size(); }
+    [[nodiscard]] std::size_t steps() const { return best_.scenario.count_items("timeline"); }
 
     // Keeps the edit if the scenario is still valid, and still fails in the same way.
     bool attempt(const Path& path, const std::function<void(Document&)>& edit) {
@@ -108,10 +104,18 @@ private:
     }
 
     void shrink_timeline() {
-        for (auto round = current(path_of("phases")).children.size() / 2; round > 0; --round)
+        for (auto round = best_.scenario.count_items("phases") / 2; round > 0; --round)
             attempt({}, [&](Document& all) { delete_round(all, round); });
-        delete_children(path_of("timeline"));
-        delete_children(path_of("load"));
+        for (const char* const list : {"timeline", "load", "jobs", "regions"})
+            delete_items(list, {});
+    }
+
+    // Each region has its own lists, and so has the federation.
+    void delete_items(std::string_view list, Path path) {
+        if (current(path).kind == Document::Kind::list && current(path).key == list)
+            return delete_children(path);
+        const std::size_t children = current(path).children.size();
+        for (path.push_back(0); path.back() < children; ++path.back()) delete_items(list, path);
     }
 
     // Deletes a chaos phase, its steps, and the rest beside it.
@@ -144,9 +148,10 @@ private:
             return std::ranges::find(keys, key) != keys.end();
         };
         if (key == "budget" || (key == "nodes" && !may_starve())) return;
-        if (path.empty()) {
+        const bool is_region = path.size() == 2 && current({path.front()}).key == "regions";
+        if (path.empty() || is_region || key == "federation") {
             for (const char* const name : {"swarm", "world", "check"})
-                attempt({}, [&](Document& all) { all.erase(name); });
+                attempt(path, [&](Document& section) { section.erase(name); });
         }
         if (is_one_of({"world", "knobs", "tasks", "families", "nodes", "servers", "check", "always",
                        "eventually"}) ||

@@ -47,8 +47,8 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "http transport store address_template recording > tls > net disk curl grpc > runtime "
          "time_zones system_ca archive_names > os"},
         {"sim/",
-         "cli > what_if upgrade_plan replay real > upgrade_proof shrink timeline crash_points "
-         "explore coverage > run > regions > faults checkers "
+         "cli > what_if upgrade_plan replay real explore > upgrade_proof shrink timeline "
+         "crash_points coverage > run > regions > faults checkers "
          "narration > workloads draw > cluster > kernel > scenario releases > import model"},
         {"sim/model/", "placement tasks access > ."},
         {"sim/checkers/", ". > rollouts tasks > placement raft"},

@@ -100,6 +100,8 @@ void move_job_paths(YAML::Node scenario, const fs::path& from, const fs::path& t
         const fs::path whole = fs::absolute(from).parent_path() / path.Scalar();
         path = (to.empty() ? whole : fs::proximate(whole, fs::absolute(to).parent_path())).string();
     };
+    for (const YAML::Node& region : items_under(scenario, "regions"))
+        move_job_paths(region, from, to);
     for (const YAML::Node& cluster : items_under(scenario, "cluster"))
         std::ranges::for_each(items_under(cluster, "state"), move);
     for (const YAML::Node& load : items_under(scenario, "load")) {

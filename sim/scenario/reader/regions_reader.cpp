@@ -186,6 +186,38 @@ std::string region_step_text(const RegionStep& step, const RegionsScenario& all)
     return text + " at " + duration_text(step.at);
 }
 
+std::string drawn_step_yaml(const RegionStep& step, const RegionsScenario& all) {
+    const RegionVerbForm& form =
+        *std::ranges::find(region_verb_forms, step.verb, &RegionVerbForm::verb);
+    const auto exact = [](Duration time) {
+        return std::to_string(std::max<Duration>(time, std::chrono::milliseconds{1}).count()) +
+               "ns";
+    };
+    YAML::Node node;
+    node["at"] = exact(step.at);
+    node["do"] = std::string{form.word};
+    node["in"] = all.regions[step.in].name;
+    if (step.server) node["server"] = *step.server + 1;
+    if (!form.subject.empty()) node[std::string{form.subject}] = step.name;
+    const auto add_option = [&](const char* key, const auto& value) {
+        if (std::ranges::count(form.options, std::string_view{key}) != 0) node[key] = value;
+    };
+    if (step.to) add_option("to", all.regions[*step.to].name);
+    add_option("for", exact(step.lasting));
+    add_option("revision", step.number);
+    add_option("version", step.number);
+    if (step.one_way) add_option("one_way", true);
+    if (step.force) add_option("force", true);
+    if (step.global) add_option("global", true);
+    if (step.purge) add_option("purge", true);
+    if (step.broken) add_option("broken", true);
+    if (step.verb >= RegionVerb::read) {
+        if (!step.region.empty()) node["region"] = step.region;
+        node["optional"] = true;
+    }
+    return YAML::Dump(node);
+}
+
 void read_regions(Section& file, Scenario& scenario, const ClusterReaders& readers) {
     if (!file.has("regions")) {
         if (file.has("federation")) file.refuse("federation", "it needs the section regions");

@@ -19,4 +19,7 @@ void read_regions(Section& file, Scenario& scenario, const ClusterReaders& reade
 // Returns words such as "put-policy ops in west at 10s".
 [[nodiscard]] std::string region_step_text(const RegionStep& step, const RegionsScenario& all);
 
+// Writes a step of the swarm, which expects no outcome, as an item of `federation.timeline`.
+[[nodiscard]] std::string drawn_step_yaml(const RegionStep& step, const RegionsScenario& all);
+
 }  // namespace drover::sim
