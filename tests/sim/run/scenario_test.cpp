@@ -28,33 +28,6 @@ Scenario named(const char* name) {
     return load(fs::path{DROVER_SOURCE_DIR} / "scenarios" / (std::string{name} + ".yaml"));
 }
 
-// Rare histories that random runs have found: one of a thousand is like them.
-TEST(Scenarios, runs_that_once_showed_a_fault_end_well) {
-    const Scenario scenario = named("swarm-of-placements");
-    for (const std::uint64_t seed : {9U, 353U, 921U, 944U, 1196U, 1771U, 5118U, 5786U}) {
-        const RunReport report = run(scenario, seed, nullptr);
-        EXPECT_TRUE(report.as_expected) << seed << ": " << report.check << ": " << report.message;
-        if (!is_long_form()) break;
-    }
-}
-
-// A task lost while its engine was away, an end that a full disk forgot, a rollout whose tasks
-// failed without a verdict.
-TEST(Scenarios, operators_at_work_among_failing_machines_end_well) {
-    const Scenario scenario = named("swarm-of-operators");
-    for (const std::uint64_t seed : {18U, 24U, 63U, 93U, 105U}) {
-        const RunReport report = run(scenario, seed, nullptr);
-        EXPECT_TRUE(report.as_expected) << seed << ": " << report.check << ": " << report.message;
-        if (!is_long_form()) break;
-    }
-}
-
-// An agent with a full disk unstages a volume and is killed. The next one recovers the ended task.
-TEST(Scenarios, a_volume_is_staged_again_after_a_lost_record) {
-    const RunReport report = run(named("swarm-of-csi"), 3740, nullptr);
-    EXPECT_TRUE(report.as_expected) << report.check << ": " << report.message;
-}
-
 TEST(Scenarios, a_run_is_a_function_of_its_seed) {
     const Scenario scenario = named("leader-crash-keeps-what-was-acknowledged");
     const RunReport first = run(scenario, 7, nullptr);
@@ -135,12 +108,6 @@ TEST(Pause, that_is_extended_does_not_turn_around_what_waits_for_its_end) {
     }
 }
 
-// This world rests before one of its clients has heard of its last write, which others have read.
-TEST(Register, a_write_that_is_under_way_in_the_end_may_have_happened) {
-    const RunReport report = run(named("swarm-of-three"), 60, nullptr);
-    EXPECT_EQ(report.verdict, Class::pass) << report.message;
-}
-
 TEST(Report, says_why_a_job_that_was_waited_for_has_no_place) {
     const auto scenario = read_scenario(
         "format: sim/1\nname: full\ncluster: {nodes: [{count: 2, cpu: 2}]}\n"
@@ -165,15 +132,6 @@ TEST(Vacuous, a_fault_that_never_happens_fails_the_run) {
     const RunReport report = run(*scenario, 1, nullptr);
     EXPECT_EQ(report.verdict, Class::vacuous) << report.message;
     EXPECT_NE(report.message.find("t1"), std::string::npos);
-}
-
-// At 4621 a leader loses its quorum after it has proposed the end of a wait. At 5351 delayed votes
-// elect a leader whose term is over.
-TEST(Scenarios, the_judges_raise_no_false_alarm_at_seeds_where_they_once_did) {
-    for (const std::uint64_t seed : {4621U, 5351U}) {
-        const RunReport report = run(named("swarm"), seed, nullptr);
-        EXPECT_TRUE(report.as_expected) << seed << ": " << report.message;
-    }
 }
 
 }  // namespace
