@@ -185,6 +185,10 @@ soak: build deps-engines ## ten minutes of faults against real processes, kills 
 	for file in scenarios/crash-points-of-*.yaml; do $(BUILD)/bin/sim crash-points $$file || exit; done
 	DROVER_CRASH_IMAGES=2500 $(BUILD)/bin/crash_images_test
 
+.PHONY: explore
+explore: build ## try every action and fault in the six waits, then pairs: CASES for each wait (5000), or all with CASES=0
+	for file in scenarios/waits-of-*.yaml; do $(BUILD)/bin/sim explore $$file $(if $(CASES),--max $(CASES)) || exit; done
+
 .PHONY: real
 real: build ## run every scenario that real agents can carry out, in network namespaces
 	$(SUDO) python3 -B tests/sim/real/scenarios_test $(BUILD)/bin --all

@@ -15,13 +15,13 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/base/prng.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "engine/base/time_zone.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/client/boundary.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::schema {
 class Node;

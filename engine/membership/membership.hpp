@@ -12,12 +12,12 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/base/prng.hpp"
 #include "engine/base/time.hpp"
 #include "engine/membership/boundary.hpp"
 #include "engine/membership/member_table.hpp"
 #include "engine/membership/silent_addresses.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::membership {
 

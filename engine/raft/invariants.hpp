@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "engine/raft/raft.hpp"
 #include "engine/base/invariant.hpp"
+#include "engine/raft/raft.hpp"
 
 namespace drover::raft {
 

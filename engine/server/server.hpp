@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "engine/acl/config.hpp"
+#include "engine/base/invariant.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "engine/control/config.hpp"
@@ -21,7 +22,6 @@
 #include "engine/server/boundary.hpp"
 #include "engine/server/transfer_limits.hpp"
 #include "engine/state/view.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::schema {
 class RaftState;

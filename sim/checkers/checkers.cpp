@@ -61,7 +61,7 @@ void Checkers::log_written(World& world, const ServerProcess& server, const raft
     if (world.scenario.checks.raft) raft_.log_written(world, server, write);
     // Another release lays out its disk as it likes.
     if (world.scenario.checks.raft && write.hard && server.release().empty()) {
-world.judge("election-safety");
+        world.judge("election-safety");
         const std::string fault = changed_vote(server.disk(), *write.hard);
         if (!fault.empty()) world.fail("election-safety", name(server) + fault);
     }
@@ -124,7 +124,7 @@ void Checkers::task_ended(World& world, const NodeProcess& node, const client::T
     if (world.scenario.has_job_files) task_order_.task_ended(key);
     if (!world.scenario.checks.imported_tasks || status.exit_code == 0) return;
     const ImportedState& imported = *world.scenario.cluster.state;
-world.judge("imported-tasks");
+    world.judge("imported-tasks");
     if (!imported.is_steady(key.allocation)) return;
     const std::string allocation{imported.view.allocation(key.allocation)->body.name()};
     world.fail("imported-tasks",
@@ -148,7 +148,7 @@ void Checkers::finish(World& world) {
     if (world.scenario.checks.durable && !world.scenario.swarm.unlimited) durability_.finish(world);
     if (!world.scenario.checks.linearizable) return;
     for (const auto& [key, operations] : world.part<Workload>().histories()) {
-world.judge("linearizable");
+        world.judge("linearizable");
         const auto verdict = check_register(operations);
         if (verdict.exhausted) world.marks.add("history.search.exhausted");
         if (verdict.linearizable) continue;

@@ -39,7 +39,7 @@ void judge_tables(World& world, const ServerProcess& server) {
 
 void ServerInvariants::server_stepped(World& world, const ServerProcess& server,
                                       const std::vector<server::Effect>& effects) {
-    if (server.engine() == nullptr) return;
+    if (server.engine() == nullptr || !world.scenario.checks.raft) return;
     const state::Tables& tables = server.view().tables();
     Credit& credit = credits_[server.number()];
     const bool has_applied =

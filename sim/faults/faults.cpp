@@ -99,7 +99,8 @@ void Faults::begin_round(World& world, std::uint32_t round) {
 
 void Faults::take_new_steps(World& world) {
     for (std::size_t i = progress_.size(); i < scenario_->timeline.size(); ++i) {
-        world.at(Instant{scenario_->timeline[i].at.value()}, [i](World& later) { later.part<Faults>().due(later, i); });
+        world.at(Instant{scenario_->timeline[i].at.value()},
+                 [i](World& later) { later.part<Faults>().due(later, i); });
     }
     progress_.resize(scenario_->timeline.size());
     rounds_.take_new_steps();

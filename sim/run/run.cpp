@@ -101,7 +101,8 @@ private:
         for (const RegionSpec& region : all.regions) {
             const auto add_parts = [&](Parts& parts) {
                 federation_->add_parts(worlds.size(), parts);
-                if ((worlds.empty() || options_.observes_all_regions) && options_.add_parts) options_.add_parts(parts);
+                if ((worlds.empty() || options_.observes_all_regions) && options_.add_parts)
+                    options_.add_parts(parts);
             };
             clusters_.emplace_back(region.scenario, Prng{seed_}.stream(region.name).next(),
                                    Trace{options_.trace, region.name}, *background_, add_parts);
@@ -271,7 +272,8 @@ struct PausedRun::State {
     Run run;
 };
 
-PausedRun::PausedRun(const Scenario& scenario, std::uint64_t seed) : state_{std::make_unique<State>(scenario, seed)} {
+PausedRun::PausedRun(const Scenario& scenario, std::uint64_t seed)
+    : state_{std::make_unique<State>(scenario, seed)} {
     state_->run.start();
 }
 

@@ -69,7 +69,8 @@ public:
 
     // Runs all events up to that time.
     void advance_to(Duration time);
-    // Runs a copy of the world to its verdict. The copy also performs the steps that were appended to the scenario's timeline since the start, which must have a later `at`.
+    // Runs a copy of the world to its verdict. The copy also performs the steps that were appended
+    // to the scenario's timeline since the start, which must have a later `at`.
     [[nodiscard]] RunReport finish_copy() const;
 
 private:

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/client/allocation/allocation_services.hpp"
 #include "engine/client/allocation/allocation_setup.hpp"
 #include "engine/client/allocation/deployment_health.hpp"
@@ -17,7 +18,6 @@
 #include "engine/client/records/assignment.hpp"
 #include "engine/client/records/records.hpp"
 #include "engine/client/turn.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::client {
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/client/allocation/allocation_runner.hpp"
 #include "engine/client/allocation/data_migrations.hpp"
 #include "engine/client/client.hpp"
@@ -27,7 +28,6 @@
 #include "engine/client/records/job_store.hpp"
 #include "engine/client/volumes/csi.hpp"
 #include "engine/client/volumes/host_volumes.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::client {
 

@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/client/packed.hpp"
 #include "engine/client/records/assignment.hpp"
 #include "engine/client/task/lifecycle.hpp"
@@ -19,7 +20,6 @@
 #include "engine/client/task/task_setup.hpp"
 #include "engine/client/turn.hpp"
 #include "engine/schema/client_state.pb.h"
-#include "engine/base/invariant.hpp"
 
 namespace drover::client {
 

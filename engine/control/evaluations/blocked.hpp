@@ -16,10 +16,10 @@
 #include <tuple>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/base/time.hpp"
 #include "engine/control/evaluations/broker.hpp"
 #include "engine/control/evaluations/room.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 

@@ -14,11 +14,11 @@
 #include <tuple>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/base/time.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/control/config.hpp"
 #include "engine/state/types.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 

@@ -7,10 +7,10 @@
 #include <deque>
 #include <optional>
 
+#include "engine/base/invariant.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/state/state.hpp"
 #include "engine/state/view.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 

@@ -16,12 +16,12 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/control/evaluations/broker.hpp"
 #include "engine/control/evaluations/plan_check.hpp"
 #include "engine/control/evaluations/workers.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/state/view.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::schema {
 class SchedulerOutput;

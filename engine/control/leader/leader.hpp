@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/control/config.hpp"
 #include "engine/control/evaluations/blocked.hpp"
 #include "engine/control/evaluations/broker.hpp"
@@ -24,7 +25,6 @@
 #include "engine/control/watchers/garbage.hpp"
 #include "engine/control/watchers/heartbeats.hpp"
 #include "engine/control/watchers/periodic.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 

@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/control/evaluations/lanes.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/state/view.hpp"
 #include "engine/state/watch.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 

@@ -9,11 +9,11 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/base/prng.hpp"
 #include "engine/base/time.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/control/config.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 

@@ -13,12 +13,12 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/control/evaluations/lanes.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/cron/schedule.hpp"
 #include "engine/state/view.hpp"
 #include "engine/state/watch.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::control {
 

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "engine/acl/authorise.hpp"
+#include "engine/base/invariant.hpp"
 #include "engine/base/prng.hpp"
 #include "engine/control/leader/leader.hpp"
 #include "engine/raft/raft.hpp"
@@ -46,7 +47,6 @@
 #include "engine/state/query/events.hpp"
 #include "engine/state/state.hpp"
 #include "engine/state/watch.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::server {
 

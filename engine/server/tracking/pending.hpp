@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "engine/acl/policy/caller.hpp"
+#include "engine/base/invariant.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "engine/server/boundary.hpp"
-#include "engine/base/invariant.hpp"
 
 namespace drover::server {
 

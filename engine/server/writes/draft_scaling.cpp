@@ -65,8 +65,13 @@ Result<void> check_total(const schema::Job& job, const schema::ScaleJobRequest& 
 Result<void> check_single_writer(const schema::TaskGroup& group, std::int64_t count) {
     if (count <= std::max(group.count(), 1)) return {};
     for (const schema::VolumeRequest& volume : group.volumes()) {
-        if (volume.type() != "csi" || volume.access_mode() != "single-node-writer" || volume.read_only() || volume.per_alloc()) continue;
-        return fail(Errc::invalid_argument, "volume \"" + volume.name() + "\" is for a single writer and cannot serve a count of " + std::to_string(count) + "; set per_alloc, or another access_mode");
+        if (volume.type() != "csi" || volume.access_mode() != "single-node-writer" ||
+            volume.read_only() || volume.per_alloc())
+            continue;
+        return fail(Errc::invalid_argument,
+                    "volume \"" + volume.name() +
+                        "\" is for a single writer and cannot serve a count of " +
+                        std::to_string(count) + "; set per_alloc, or another access_mode");
     }
     return {};
 }
@@ -130,9 +135,10 @@ Result<Draft> draft_scale_job(const DraftContext& context) {
         *entry->mutable_note_scaling() = note_of(context);
         return Draft{sealed(std::move(entry))};
     }
-    for (const auto& checked : {check_index(job, request), check_count(job, request),
-                                check_total(job, request, context.job_max_count),
-                                check_policy(*group, request), check_single_writer(*group, request.count()), check_no_deployment(context, job)}) {
+    for (const auto& checked :
+         {check_index(job, request), check_count(job, request),
+          check_total(job, request, context.job_max_count), check_policy(*group, request),
+          check_single_writer(*group, request.count()), check_no_deployment(context, job)}) {
         if (!checked) return tl::unexpected{checked.error()};
     }
     group->set_count(static_cast<std::int32_t>(request.count()));

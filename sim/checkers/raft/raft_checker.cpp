@@ -63,8 +63,8 @@ void RaftChecker::server_stepped(World& world, const ServerProcess& server) {
 }
 
 void RaftChecker::check_progress(World& world, const ServerProcess& server, Memory& memory) {
-world.judge("term-monotonic");
-world.judge("commit-monotonic");
+    world.judge("term-monotonic");
+    world.judge("commit-monotonic");
     if (server.term() < memory.term) {
         world.fail("term-monotonic", name(server) + " went back from term " +
                                          std::to_string(memory.term.value()) + " to " +
@@ -85,7 +85,7 @@ void RaftChecker::check_commit(World& world, const ServerProcess& server, raft::
         const auto term = server.term_at(raft::Index{i});
         if (committed_.size() < i) committed_.resize(i);
         if (!term) continue;  // it came with a snapshot
-world.judge("state-machine-safety");
+        world.judge("state-machine-safety");
         raft::Term& known = committed_[i - 1];
         if (known == raft::Term{}) {
             known = *term;
@@ -111,7 +111,7 @@ void RaftChecker::check_leader(World& world, const ServerProcess& server, Memory
         world.marks.add("raft.leader.deposed");
     latest_leader_ = {server.number(), server.incarnation()};
     world.trace.event(world.now(), "leader", server.number() + 1, term.value());
-world.judge("election-safety");
+    world.judge("election-safety");
     const auto [known, first] = leaders_.try_emplace(term, server.number());
     if (!first && known->second != server.number()) {
         world.fail("election-safety", name(server) + " and server " +
@@ -129,7 +129,7 @@ world.judge("election-safety");
         }
     }
     if (last == raft::Index{} || committed_[last.value() - 1] == raft::Term{}) return;
-world.judge("leader-completeness");
+    world.judge("leader-completeness");
     const raft::Term owed = committed_[last.value() - 1];
     const auto held = server.term_at(last);
     const bool inside_snapshot = !held && last < server.first_index();
@@ -165,7 +165,7 @@ void RaftChecker::log_written(World& world, const ServerProcess& server,
         const auto [known, first] =
             written_.try_emplace(std::pair{entry.index, entry.term}, written);
         if (first) continue;
-world.judge("log-matching");
+        world.judge("log-matching");
         const bool same_previous = !known->second.previous_known || !written.previous_known ||
                                    known->second.previous == written.previous;
         if (known->second.content != written.content || !same_previous) {

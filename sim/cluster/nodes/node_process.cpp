@@ -13,9 +13,9 @@
 #include "engine/state/features.hpp"
 #include "engine/state/types.hpp"
 #include "sim/cluster/external/simulated_storage.hpp"
+#include "sim/cluster/invariants.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/releases/releases.hpp"
-#include "sim/cluster/invariants.hpp"
 
 namespace drover::sim {
 namespace {

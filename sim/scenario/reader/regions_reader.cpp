@@ -189,12 +189,12 @@ std::string region_step_text(const RegionStep& step, const RegionsScenario& all)
 std::string drawn_step_yaml(const RegionStep& step, const RegionsScenario& all) {
     const RegionVerbForm& form =
         *std::ranges::find(region_verb_forms, step.verb, &RegionVerbForm::verb);
-    const auto exact = [](Duration time) {
-        return std::to_string(std::max<Duration>(time, std::chrono::milliseconds{1}).count()) +
-               "ns";
+    const auto rounded = [](Duration time) {
+        return std::to_string(std::max<std::int64_t>(time / std::chrono::milliseconds{1}, 1)) +
+               "ms";
     };
     YAML::Node node;
-    node["at"] = exact(step.at);
+    node["at"] = rounded(step.at);
     node["do"] = std::string{form.word};
     node["in"] = all.regions[step.in].name;
     if (step.server) node["server"] = *step.server + 1;
@@ -203,7 +203,7 @@ std::string drawn_step_yaml(const RegionStep& step, const RegionsScenario& all) 
         if (std::ranges::count(form.options, std::string_view{key}) != 0) node[key] = value;
     };
     if (step.to) add_option("to", all.regions[*step.to].name);
-    add_option("for", exact(step.lasting));
+    add_option("for", rounded(step.lasting));
     add_option("revision", step.number);
     add_option("version", step.number);
     if (step.one_way) add_option("one_way", true);
