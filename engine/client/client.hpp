@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/base/prng.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
@@ -158,6 +159,8 @@ public:
     [[nodiscard]] Conditions conditions() const;
     // A failed write of its state: no further task is started until a write has succeeded.
     [[nodiscard]] bool refuses_starts() const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     class Core;

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/base/prng.hpp"
 #include "engine/base/time.hpp"
 #include "engine/membership/boundary.hpp"
@@ -40,6 +41,8 @@ public:
 
     [[nodiscard]] bool member() const { return phase_ == Phase::member; }
     [[nodiscard]] std::vector<Card> known() const { return known_.all(); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     // outside: it has state, and was a member.

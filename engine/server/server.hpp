@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "engine/acl/config.hpp"
+#include "engine/base/invariant.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "engine/control/config.hpp"
@@ -135,6 +136,9 @@ public:
     // in again. A host may have it asked for by the join handshake too, which knows other
     // addresses.
     [[nodiscard]] bool wants_to_return() const;
+
+    // Covers all but the tables, which cost more: see state/invariants.hpp.
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     class Core;

@@ -10,6 +10,7 @@
 #include "sim/checkers/placement/failure_log.hpp"
 #include "sim/checkers/placement/machine_resources.hpp"
 #include "sim/checkers/placement/single_instances.hpp"
+#include "sim/checkers/server_invariants.hpp"
 #include "sim/cluster/external/simulated_storage.hpp"
 #include "sim/faults/disk_faults.hpp"
 #include "sim/faults/faults.hpp"
@@ -54,6 +55,7 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(PlanChecker{});
     parts.add(CommitChecker{});
     parts.add(DueChecker{});
+    parts.add(ServerInvariants{});
     parts.add(Backups{});
     parts.add(VariableWriters{scenario, root});
     parts.add(Operators{scenario, root});

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/client/allocation/allocation_services.hpp"
 #include "engine/client/allocation/allocation_setup.hpp"
 #include "engine/client/allocation/deployment_health.hpp"
@@ -122,6 +123,8 @@ public:
     // What the servers should know: only the fields that a client owns, and the identity.
     [[nodiscard]] schema::Allocation report() const;
     [[nodiscard]] AllocationSummary summary() const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     enum class Removal : std::uint8_t { none, requested, done };

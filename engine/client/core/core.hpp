@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/client/allocation/allocation_runner.hpp"
 #include "engine/client/allocation/data_migrations.hpp"
 #include "engine/client/client.hpp"
@@ -46,6 +47,8 @@ public:
     [[nodiscard]] bool registered() const { return registration_.registered(); }
     [[nodiscard]] Conditions conditions() const;
     [[nodiscard]] bool refuses_starts() const { return journal_.failure().has_value(); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     using Runners = std::map<Uuid, AllocationRunner>;

@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/client/packed.hpp"
 #include "engine/client/records/assignment.hpp"
 #include "engine/client/task/lifecycle.hpp"
@@ -121,6 +122,10 @@ public:
     // Does what is due: starts when `admitted`, ends delays, asks again for stops.
     void advance(bool admitted, const Assignment& assignment, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline() const;
+
+    // Its share of Turn::starting_bytes.
+    [[nodiscard]] std::size_t starting_bytes() const;
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Waiting {};  // for its turn

@@ -16,6 +16,7 @@
 #include <tuple>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/base/time.hpp"
 #include "engine/control/evaluations/broker.hpp"
 #include "engine/control/evaluations/room.hpp"
@@ -54,6 +55,8 @@ public:
 
     [[nodiscard]] std::size_t count() const { return blocked_.size(); }
     [[nodiscard]] bool knows(const Uuid& id) const { return blocked_.contains(id); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant(const state::StateView& applied) const;
 
 private:
     struct Blocked {

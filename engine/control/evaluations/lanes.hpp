@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/control/evaluations/broker.hpp"
 #include "engine/control/evaluations/plan_check.hpp"
 #include "engine/control/evaluations/workers.hpp"
@@ -80,6 +81,8 @@ public:
     [[nodiscard]] std::optional<Instant> next_deadline() const;
 
     [[nodiscard]] bool working_on(const Uuid& evaluation) const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Run {

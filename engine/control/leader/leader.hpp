@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/control/config.hpp"
 #include "engine/control/evaluations/blocked.hpp"
 #include "engine/control/evaluations/broker.hpp"
@@ -91,6 +92,8 @@ public:
         doings_.refusing_nodes.clear();
         doings_.served.clear();
     }
+
+    [[nodiscard]] BrokenInvariant broken_invariant(const state::StateView& applied) const;
 
 private:
     struct Computed {

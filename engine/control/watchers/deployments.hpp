@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/control/evaluations/lanes.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/state/view.hpp"
@@ -31,6 +32,8 @@ public:
     [[nodiscard]] bool watches(const Uuid& id) const {
         return watches_.contains(id) || dirty_.contains(id);
     }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     struct Watch {

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/base/prng.hpp"
 #include "engine/base/time.hpp"
 #include "engine/base/uuid.hpp"
@@ -35,6 +36,8 @@ public:
     [[nodiscard]] std::size_t count() const { return timers_.size(); }
     [[nodiscard]] bool watches(const Uuid& node) const { return timers_.contains(node); }
     [[nodiscard]] std::optional<Instant> next_deadline() const;
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     void set(const Uuid& node, Instant at);

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/invariant.hpp"
 #include "engine/control/evaluations/lanes.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/cron/schedule.hpp"
@@ -36,6 +37,8 @@ public:
                                              Prng& prng);
     [[nodiscard]] std::optional<Instant> next_deadline() const { return next_look_; }
     [[nodiscard]] bool watches(const state::JobKey& job) const { return watched_.contains(job); }
+
+    [[nodiscard]] BrokenInvariant broken_invariant(const state::StateView& applied) const;
 
 private:
     struct Watched {

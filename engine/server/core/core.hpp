@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "engine/acl/authorise.hpp"
+#include "engine/base/invariant.hpp"
 #include "engine/base/prng.hpp"
 #include "engine/control/leader/leader.hpp"
 #include "engine/raft/raft.hpp"
@@ -69,6 +70,8 @@ public:
     [[nodiscard]] const control::Leader* leader_work() const {
         return leadership_ ? &leadership_->leader : nullptr;
     }
+
+    [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
     // What it has once it leads and has applied an entry of its own term. All of it can be worked

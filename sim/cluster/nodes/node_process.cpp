@@ -13,6 +13,7 @@
 #include "engine/state/features.hpp"
 #include "engine/state/types.hpp"
 #include "sim/cluster/external/simulated_storage.hpp"
+#include "sim/cluster/invariants.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/releases/releases.hpp"
 
@@ -231,6 +232,7 @@ void NodeProcess::step(World& world, std::vector<client::Input> inputs) {
 }
 
 void NodeProcess::finish_step(World& world, std::vector<client::Effect> effects) {
+    if (const auto* const today = engine_->today()) judge_node_invariants(world, number_, *today);
     for (auto& effect : effects) {
         carry_out(world, effect);
         if (std::holds_alternative<client::WriteState>(effect) ||
