@@ -116,6 +116,19 @@ struct AllocationSummary {
     std::vector<TaskSummary> tasks;  // by name
 };
 
+// The agent's decisions that no effect shows at once. It is cheap enough to read after each step.
+struct AllocationProgress {
+    struct Task {
+        std::uint64_t attempt{};
+        bool is_dead{}, has_failed{}, is_paused{};
+        bool is_lost{};     // its process is gone, and it waits for the servers
+        bool is_leaving{};  // a rolling restart has deregistered it
+    };
+    std::uint64_t modify_index{};  // of the version that the agent holds
+    bool is_quarantined{};
+    std::vector<Task> tasks;  // by name
+};
+
 // What an operator must know about the node. An empty text means that all is well.
 struct Conditions {
     std::string cluster_problem;  // the servers refuse the node, which keeps its tasks and data
@@ -150,6 +163,7 @@ public:
     // ---- for checkers and status pages; nothing here changes anything
 
     [[nodiscard]] std::vector<AllocationSummary> allocations() const;  // by id
+    [[nodiscard]] std::optional<AllocationProgress> progress(const Uuid& allocation) const;
     // Whether the task will not restart by itself. An unknown task counts as ended.
     [[nodiscard]] bool has_task_ended(const Uuid& allocation, const std::string& task) const;
     // By id; none where the node does not hold the allocation.

@@ -45,7 +45,8 @@ AllocationRunner::AllocationRunner(Assignment assignment, const records::StoredA
       orphaned_{stored.record.orphaned()},
       quarantine_reason_{stored.record.quarantine_reason()} {
     const auto& restart = stored.record.rolling_restart();
-    if (restart.job_restart() != 0 || AllocationServices::are_needed(assignment_))
+    if (restart.job_restart() != 0 || is_quarantined() ||
+        AllocationServices::are_needed(assignment_))
         services_.emplace_back(restart);
 }
 
@@ -64,7 +65,7 @@ void AllocationRunner::recover(Turn& turn) {
 
 bool AllocationRunner::servers_reached(const std::string& client_status, Turn& turn) {
     // A server that holds the allocation for ended may have replaced it: what was lost stays down.
-    const bool wanted = !shutdown_.is_requested() && !is_terminal_client_status(client_status);
+    const bool goes_on = !is_terminal_client_status(client_status);
     bool changed = server_wait_.servers_reached();
     // This agent told the servers that the allocation had ended, and could not write that to its
     // own disk. The replacement may run by now.
@@ -78,7 +79,7 @@ bool AllocationRunner::servers_reached(const std::string& client_status, Turn& t
     for (auto& [name, task] : tasks_) {
         if (!task.is_lost()) continue;
         changed = true;
-        if (wanted) {
+        if (goes_on && (!shutdown_.is_requested() || is_poststop(task.facts()))) {
             SOMETIMES("client.lost_task_restarts");
             task.servers_reached(assignment_, turn);
         } else {
@@ -200,9 +201,8 @@ void AllocationRunner::settle(bool clear, Turn& turn) {
     }
     settle_tasks(turn);
     if (services() != nullptr) settle_services(*services(), turn);
-    const auto tasks = tasks_.facts();
-    conclude(tasks);
-    watch_health(tasks, turn);
+    conclude(tasks_.facts());
+    watch_health(turn);
     // Servers may give its ports to others as soon as they know of its end.
     if (tasks_.all_dead() && setup_.release_network()) {
         if (is_quarantined() || has_own_network(assignment_))
@@ -219,7 +219,7 @@ void AllocationRunner::settle_services(AllocationServices& services, Turn& turn)
     }
     // This deregisters the tasks whose rolling restart has just begun.
     services.reconcile(setup_, shutdown_, tasks_, assignment_, turn);
-    if (services.update_report(assignment_, turn)) ++revision_;
+    if (services.update_report(assignment_, is_quarantined(), turn)) ++revision_;
 }
 
 std::optional<Uuid> AllocationRunner::awaits_data_of() const {
@@ -294,7 +294,7 @@ void AllocationRunner::conclude(const std::vector<TaskFacts>& tasks) {
     if (client_status_ != before) ++revision_;
 }
 
-void AllocationRunner::watch_health(const std::vector<TaskFacts>& tasks, Turn& turn) {
+void AllocationRunner::watch_health(Turn& turn) {
     const auto publish = [&] {
         ++revision_;
         save(turn);
@@ -303,7 +303,7 @@ void AllocationRunner::watch_health(const std::vector<TaskFacts>& tasks, Turn& t
     const bool may_run = setup_.is_ready() && !shutdown_.is_requested();
     if (!health_.watch(may_run, assignment_, turn.now)) return;
     const std::string complaint = services() != nullptr ? services()->set().complaint() : "";
-    const auto judged = health_.evaluate(tasks, complaint, assignment_, turn);
+    const auto judged = health_.evaluate(tasks_.facts_for_health(), complaint, assignment_, turn);
     if (!judged) return;
     publish();
     if (judged->healthy) return;
@@ -370,6 +370,16 @@ schema::Allocation AllocationRunner::report() const {
     }
     if (services() != nullptr) services()->report(told);
     return told;
+}
+
+AllocationProgress AllocationRunner::progress() const {
+    AllocationProgress progress{assignment_.modify_index(), is_quarantined(), {}};
+    for (const auto& [name, task] : tasks_) {
+        progress.tasks.push_back({task.attempt(), task.is_dead(),
+                                  task.is_dead() && task.state().failed(), task.is_paused(),
+                                  task.is_lost(), task.is_leaving()});
+    }
+    return progress;
 }
 
 AllocationSummary AllocationRunner::summary() const {

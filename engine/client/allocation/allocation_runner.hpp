@@ -122,6 +122,7 @@ public:
     // What the servers should know: only the fields that a client owns, and the identity.
     [[nodiscard]] schema::Allocation report() const;
     [[nodiscard]] AllocationSummary summary() const;
+    [[nodiscard]] AllocationProgress progress() const;
 
 private:
     enum class Removal : std::uint8_t { none, requested, done };
@@ -130,7 +131,7 @@ private:
     void settle_tasks(Turn& turn);
     void settle_services(AllocationServices& services, Turn& turn);
     void conclude(const std::vector<TaskFacts>& tasks);
-    void watch_health(const std::vector<TaskFacts>& tasks, Turn& turn);
+    void watch_health(Turn& turn);
     void dismantle(Turn& turn);
     // set_aside.cpp
     void fail_all(const std::string& reason, Turn& turn);

@@ -102,12 +102,7 @@ bool AllocationServices::follow_job_restart(const Assignment& assignment, WallTi
 
 bool AllocationServices::advance_restart(TaskSet& tasks, const Assignment& assignment, Turn& turn) {
     if (restart_.wish() == 0 || !set_.is_known()) return false;
-    // A task that is shutting down must not count as healthy.
-    auto facts = tasks.facts();
-    for (TaskFacts& task : facts) {
-        const TaskRunner& runner = tasks.at(task.name);
-        if (runner.is_running() && !runner.serves()) task.situation = Situation::pending;
-    }
+    const auto facts = tasks.facts_for_health();
     const auto step = restart_.advance(assignment.allocation()->restart_granted(), facts,
                                        set_.complaint(), turn_rules(assignment.group()), turn);
     const char* const reason = step.is_job_restart
@@ -128,15 +123,17 @@ void AllocationServices::store(schema::ClientAllocationRecord& record) const {
 
 // The sequence number follows the wall clock where possible, so that it exceeds the number in any
 // delayed report from before an agent restart.
-bool AllocationServices::update_report(const Assignment& assignment, const Turn& turn) {
+bool AllocationServices::update_report(const Assignment& assignment, bool is_stand_in,
+                                       const Turn& turn) {
     if (!set_.is_known()) return false;
     schema::ServiceReport now;
     set_.report(now);
     now.set_restart_wish(restart_.wish());
     now.set_completed_job_restart(restart_.completed_job_restart());
     const schema::TaskGroup& group = assignment.group();
-    if (!schema::has_native_services(group) && !schema::has_rolling_templates(group) &&
-        !restart_.has_had_job_restart()) {
+    // The empty report of a stand-in deregisters the services of the quarantined allocation.
+    if (!is_stand_in && !schema::has_native_services(group) &&
+        !schema::has_rolling_templates(group) && !restart_.has_had_job_restart()) {
         report_epoch_.reset();  // the servers have dropped the allocation's services
         return false;
     }

@@ -45,7 +45,8 @@ public:
     void store(schema::ClientAllocationRecord& record) const;
 
     // Returns true if there is a new report to send.
-    [[nodiscard]] bool update_report(const Assignment& assignment, const Turn& turn);
+    [[nodiscard]] bool update_report(const Assignment& assignment, bool is_stand_in,
+                                     const Turn& turn);
     // The servers have applied a report with this sequence. Returns true if ours must overtake it.
     bool servers_have_sequence(std::uint64_t sequence);
     void report(schema::Allocation& update) const;

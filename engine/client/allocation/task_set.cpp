@@ -43,6 +43,15 @@ std::vector<TaskFacts> TaskSet::facts() const {
     return all;
 }
 
+std::vector<TaskFacts> TaskSet::facts_for_health() const {
+    std::vector<TaskFacts> all = facts();
+    for (TaskFacts& task : all) {
+        if (task.situation == Situation::running && !tasks_.at(task.name).serves())
+            task.situation = Situation::pending;
+    }
+    return all;
+}
+
 void TaskSet::note_progress(const std::string& task, const std::string& type,
                             const std::string& text, Turn& turn) {
     for (auto& [name, one] : tasks_) {

@@ -39,6 +39,9 @@ public:
     // Returns when the last task ended.
     [[nodiscard]] std::int64_t finished_at() const;
     [[nodiscard]] std::vector<TaskFacts> facts() const;
+    // A task that is stopping or has not been found again counts as pending. Its checks do not run,
+    // so nothing else would keep it from counting as healthy.
+    [[nodiscard]] std::vector<TaskFacts> facts_for_health() const;
 
     void note_all(const schema::TaskEvent& event, Turn& turn);
     // Adds an event to the task, or to all live tasks if the name is empty.

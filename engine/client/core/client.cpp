@@ -37,6 +37,9 @@ void Client::step(Instant now, WallTime wall, const std::vector<Input>& inputs,
 
 std::optional<Instant> Client::next_deadline() const { return core_->next_deadline(); }
 std::vector<AllocationSummary> Client::allocations() const { return core_->allocations(); }
+std::optional<AllocationProgress> Client::progress(const Uuid& allocation) const {
+    return core_->progress(allocation);
+}
 bool Client::has_task_ended(const Uuid& allocation, const std::string& task) const {
     return core_->has_task_ended(allocation, task);
 }

@@ -223,6 +223,11 @@ std::vector<AllocationSummary> Client::Core::allocations() const {
     return all;
 }
 
+std::optional<AllocationProgress> Client::Core::progress(const Uuid& allocation) const {
+    const auto found = runners_.find(allocation);
+    return found == runners_.end() ? std::nullopt : std::optional{found->second.progress()};
+}
+
 bool Client::Core::has_task_ended(const Uuid& allocation, const std::string& task) const {
     const auto found = runners_.find(allocation);
     return found == runners_.end() || found->second.tasks().has_ended(task);

@@ -55,6 +55,7 @@ void HeldResources::observe(const AllocationRunner& runner, const Cleanups& clea
         total_.add(held->second);
     }
     if (!is_ending || ending_.contains(id)) return;
+    if (runner.is_quarantined()) quarantined_.insert(id);
     for (const std::string& unit : ending_[id] = exclusive_units(*assignment.allocation()))
         ending_by_unit_.emplace(unit, id);
 }
@@ -64,6 +65,7 @@ void HeldResources::release(const Uuid& id) {
     if (held.empty()) return;
     total_.add(held.mapped(), -1);
     has_released_ = true;
+    quarantined_.erase(id);
     if (const auto ending = ending_.extract(id)) {
         for (const std::string& unit : ending.mapped()) ending_by_unit_.erase({unit, id});
     }
@@ -71,6 +73,7 @@ void HeldResources::release(const Uuid& id) {
 
 std::string HeldResources::obstacle(const Assignment& assignment, const schema::Node& node) const {
     if (ending_.empty()) return {};
+    if (!quarantined_.empty()) return waits_for_end_of(*quarantined_.begin());
     const schema::Allocation& allocation = *assignment.allocation();
     for (const std::string& unit : exclusive_units(allocation)) {
         const auto holder = ending_by_unit_.lower_bound({unit, Uuid{}});

@@ -38,6 +38,7 @@ private:
     // Of held_, those that are ending, with what only one may have: "port 80", "core 3".
     std::map<Uuid, std::vector<std::string>> ending_;
     std::set<std::pair<std::string, Uuid>> ending_by_unit_;
+    std::set<Uuid> quarantined_;  // of ending_; their stand-ins do not say what they hold
     bool has_released_{};
 };
 

@@ -44,7 +44,9 @@ schema::Allocation identity_of(const Uuid& id, const schema::Allocation& origina
 // Returns the tasks by name, with only the fields needed to find and stop them.
 std::map<std::string, schema::Task> tasks_of(const records::StoredAllocation& original) {
     std::map<std::string, schema::Task> tasks;
-    for (const auto& [name, record] : original.tasks) tasks[name].set_driver(record.driver());
+    for (const auto& [name, record] : original.tasks)
+        tasks[name].set_driver(record.driver().empty() ? record.announced_driver()
+                                                       : record.driver());
     const std::string& group_name = original.record.allocation().task_group();
     const auto group = original.job ? original.job->group(group_name) : std::nullopt;
     if (group) {
@@ -65,6 +67,7 @@ TaskRecord without_events(const TaskRecord& original) {
     record.set_stage(original.stage());
     record.set_attempt(original.attempt());
     record.set_driver(original.driver());
+    record.set_announced_driver(original.announced_driver());
     record.set_handle(original.handle());
     record.set_handle_attempt(original.handle_attempt());
     const schema::TaskState& before = original.state();
@@ -86,6 +89,7 @@ TaskRecord salvage_task(const std::string& bytes) {
     if (record.ParseFromString(bytes)) return record;
     record.clear_state();
     if (!is_utf8(record.driver())) record.clear_driver();
+    if (!is_utf8(record.announced_driver())) record.clear_announced_driver();
     if (record.driver().empty() || record.handle().empty()) {
         record.set_stage(TaskRecord::ANNOUNCED);
         record.set_attempt(std::max<std::uint64_t>(record.attempt(), 1));

@@ -133,7 +133,12 @@ void Check::watch_for_restart() {
     const bool counts = restart.limit() > 0 && subject_.may_be_restarted &&
                         due_ >= after(began_, std::max(Duration{restart.grace()}, {}));
     if (!fails || !counts) return failing_since_.reset();
-    if (!failing_since_) failing_since_ = due_;
+    if (!failing_since_) {
+        failing_since_ = due_;
+        failures_since_ = 0;
+    }
+    // Time alone is not enough, because a stalled agent has skipped probes.
+    if (++failures_since_ < restart.limit()) return;
     wants_restart_ = (due_ - *failing_since_) / interval() >= restart.limit() - 1;
 }
 

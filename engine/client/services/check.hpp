@@ -56,6 +56,7 @@ private:
     std::int64_t successes_{};  // consecutive successes
     std::int64_t failures_{};
     std::optional<Instant> failing_since_;
+    std::int64_t failures_since_{};
     bool awaits_listener_{};  // the task has just started and has not answered a probe yet
     bool is_spread_{};
     bool wants_restart_{};

@@ -11,6 +11,8 @@
 namespace drover::client::events {
 namespace {
 
+constexpr const char* shutdown_delay_type = "Waiting for shutdown delay";
+constexpr const char* unhealthy_prefix = "healthcheck: check \"";
 constexpr std::string_view restart_signaled_type = "Restart Signaled";
 constexpr const char* hook_failed_type = "Task hook failed";
 constexpr const char* awaiting_servers_type = "Waiting for servers";
@@ -145,6 +147,10 @@ schema::TaskEvent restart_signaled(const std::string& reason) {
     return made;
 }
 
+schema::TaskEvent check_unhealthy(const std::string& check) {
+    return restart_signaled(unhealthy_prefix + check + "\" unhealthy");
+}
+
 schema::TaskEvent signaling(const std::string& signal) {
     auto made = event("Signaling", "Task being sent signal " + signal);
     made.set_task_signal(signal);
@@ -172,7 +178,7 @@ schema::TaskEvent not_restarting(const std::string& reason) {
 
 schema::TaskEvent waiting_shutdown_delay(Duration delay) {
     return with_message(
-        "Waiting for shutdown delay",
+        shutdown_delay_type,
         "Waiting for shutdown_delay of " + duration_text(delay) + " before killing the task.");
 }
 
@@ -266,11 +272,21 @@ schema::TaskEvent keeping_turn(const std::string& reason) {
                         "The rolling restart waits until this allocation is healthy: " + reason);
 }
 
-bool awaits_restart(const schema::TaskState& state) {
+PendingRestart pending_restart(const schema::TaskState& state) {
+    for (int i = state.events_size(); i-- > 0 && state.events(i).type() != "Started";) {
+        const schema::TaskEvent& one = state.events(i);
+        if (one.type() != restart_signaled_type) continue;
+        const bool is_unhealthy = one.restart_reason().starts_with(unhealthy_prefix);
+        return is_unhealthy ? PendingRestart::unhealthy : PendingRestart::requested;
+    }
+    return PendingRestart::none;
+}
+
+bool awaits_shutdown_delay(const schema::TaskState& state) {
     for (int i = state.events_size(); i-- > 0;) {
         const std::string& type = state.events(i).type();
-        if (type == "Started") return false;
-        if (type == restart_signaled_type) return true;
+        if (type == "Started" || type == "Killing") return false;
+        if (type == shutdown_delay_type) return true;
     }
     return false;
 }

@@ -22,6 +22,7 @@ constexpr const char* by_user = "User requested a restart";
 [[nodiscard]] schema::TaskEvent restore_failed(const std::string& reason);
 [[nodiscard]] schema::TaskEvent terminated(const ExitStatus& status);
 [[nodiscard]] schema::TaskEvent restarting(Duration delay, const std::string& reason);
+[[nodiscard]] schema::TaskEvent check_unhealthy(const std::string& check);
 [[nodiscard]] schema::TaskEvent restart_signaled(const std::string& reason = by_user);
 [[nodiscard]] schema::TaskEvent signaling(const std::string& signal);
 // An empty `failure` says that the script succeeded.
@@ -49,8 +50,12 @@ constexpr const char* by_user = "User requested a restart";
 [[nodiscard]] schema::TaskEvent awaiting_turn();
 [[nodiscard]] schema::TaskEvent keeping_turn(const std::string& reason);
 
-// Whether somebody asked for a restart since the task was started last.
-[[nodiscard]] bool awaits_restart(const schema::TaskState& state);
+// The restart that was signaled since the task was started last.
+enum class PendingRestart : std::uint8_t { none, requested, unhealthy };
+[[nodiscard]] PendingRestart pending_restart(const schema::TaskState& state);
+
+// Whether a shutdown delay has begun, and the task has not been told to stop yet.
+[[nodiscard]] bool awaits_shutdown_delay(const schema::TaskState& state);
 
 // Whether a script, or the lack of servers, has failed the task since it was started last.
 [[nodiscard]] bool awaits_failure(const schema::TaskState& state);

@@ -20,7 +20,12 @@ bool TaskRunner::change_hours(HoursAsked::Wish wish, const Assignment& assignmen
 }
 
 void TaskRunner::tell_hours(const std::string& told, Turn& turn) {
-    paused_ = keeps_from_running(told);
+    const bool was_paused = std::exchange(paused_, keeps_from_running(told));
+    // The pause has stopped the process. Its exit is no failure, even for a restarted agent.
+    if (was_paused && !paused_ && (is<Stopping>() || is<Recovering>() || is<Lost>())) {
+        restart_asked_ = true;
+        note(events::restart_signaled("The pause ended before the task had exited"), turn);
+    }
     if (state().paused() == told) return;
     edit().set_paused(told);
     save(stage_, turn);

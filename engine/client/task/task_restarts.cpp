@@ -11,7 +11,7 @@ namespace drover::client {
 void TaskRunner::restart_unhealthy(const std::string& check, const Assignment& assignment,
                                    Turn& turn) {
     if (!serves()) return;
-    note(events::restart_signaled("healthcheck: check \"" + check + "\" unhealthy"), turn);
+    note(events::check_unhealthy(check), turn);
     is_unhealthy_ = true;
     SOMETIMES("client.check_restarts_task");
     send_stop(assignment, turn);
@@ -21,6 +21,17 @@ void TaskRunner::restart_in_turn(const char* reason, const Assignment& assignmen
     if (!serves()) return;
     note(events::restart_signaled(reason), turn);
     restart_asked_ = true;
+    leave(assignment, turn);
+}
+
+// Nobody knows how much of the shutdown delay has passed, so it begins again.
+void TaskRunner::resume_restart(const Assignment& assignment, Turn& turn) {
+    SOMETIMES("client.restart_resumed");
+    if (restart_asked_ && events::awaits_shutdown_delay(state())) return leave(assignment, turn);
+    send_stop(assignment, turn);
+}
+
+void TaskRunner::leave(const Assignment& assignment, Turn& turn) {
     const Duration delay{
         std::max(assignment.task(name_)->shutdown_delay(), assignment.group().shutdown_delay())};
     if (delay <= Duration{}) return send_stop(assignment, turn);

@@ -54,6 +54,7 @@ bool succeeded(const ExitStatus& status) {
 TaskRunner::TaskRunner(const Assignment& assignment, std::string name, Turn& turn)
     : allocation_{assignment.id()},
       name_{std::move(name)},
+      driver_{assignment.task(name_)->driver()},
       kind_{kind_of(*assignment.task(name_))},
       leader_{assignment.task(name_)->leader()},
       restarts_{turn.now},
@@ -69,6 +70,7 @@ TaskRunner::TaskRunner(const Assignment& assignment, std::string name, const Rec
                        Instant now)
     : allocation_{assignment.id()},
       name_{std::move(name)},
+      driver_{assignment.task(name_)->driver()},
       kind_{kind_of(*assignment.task(name_))},
       leader_{assignment.task(name_)->leader()},
       attempt_{record.attempt()},
@@ -89,9 +91,12 @@ TaskRunner::TaskRunner(const Assignment& assignment, std::string name, const Rec
     // that has passed since the start.
     if (record.has_first_start_ns())
         first_start_ = std::min(now, Instant{Duration{record.first_start_ns()}});
-    restart_asked_ = stage_ == Record::STARTED && events::awaits_restart(state());
+    const events::PendingRestart restart = events::pending_restart(state());
+    restart_asked_ = stage_ == Record::STARTED && restart == events::PendingRestart::requested;
+    is_unhealthy_ = stage_ == Record::STARTED && restart == events::PendingRestart::unhealthy;
     setup_failed_ = stage_ == Record::STARTED && events::awaits_failure(state());
     if (setup_failed_) kill_ = ShutdownDelay::skip;
+    restore_changes(record, now);
     if (stage_ == Record::ENDED) phase_ = Dead{StateWriteId{0}, false};
 }
 
@@ -229,6 +234,7 @@ void TaskRunner::on(const TaskStarted& news, const Assignment& assignment, Turn&
         begin_stop(assignment, turn);
     } else if (restart_asked_) {
         SOMETIMES("client.restart_during_start");
+        note(events::restart_signaled(), turn);  // a restarted agent looks for it after the start
         send_stop(assignment, turn);
     }
 }
@@ -252,6 +258,7 @@ void TaskRunner::on(const TaskFilesChanged& news, Turn& turn) {
         };
         if (std::ranges::none_of(known.scripts, is_same)) known.scripts.push_back(script);
     }
+    if (!news.restart) save(stage_, turn);
     if (!news.restart || known.restart) return;
     known.restart = true;
     // On disk: an agent that is restarted meanwhile restarts the task as well.
@@ -274,7 +281,9 @@ void TaskRunner::follow_files(const Assignment& assignment, Turn& turn) {
         note(events::signaling(signal), turn);
         turn.ask(SignalTasks{AskId{}, signal, {process()}});
     }
-    if (!news.scripts.empty()) turn.ask(RunScripts{key(), *handle_, news.scripts});
+    if (news.scripts.empty()) return;
+    turn.ask(RunScripts{key(), *handle_, news.scripts});
+    save(stage_, turn);
 }
 
 void TaskRunner::on(const ScriptEnded& news, const Assignment& assignment, Turn& turn) {
@@ -320,10 +329,11 @@ void TaskRunner::on(const TaskRecovered& news, const Assignment& assignment, Tur
     if (!is<Recovering>() || !is_latest(news.key)) return;
     variables_ = news.variables;
     phase_ = Running{};
+    if (paused_) restart_asked_ = true;  // the earlier agent may have told it to stop
     if (kill_) {
         begin_stop(assignment, turn);
-    } else if (restart_asked_) {
-        send_stop(assignment, turn);
+    } else if (restart_asked_ || is_unhealthy_) {
+        resume_restart(assignment, turn);
     }
 }
 
@@ -563,6 +573,7 @@ StateWriteId TaskRunner::save(Record::Stage stage, Turn& turn) {
     Record record;
     record.set_stage(stage);
     record.set_attempt(attempt_);
+    if (stage == Record::ANNOUNCED) record.set_announced_driver(driver_);
     if (first_start_) record.set_first_start_ns(first_start_->time_since_epoch().count());
     if (handle_) {
         record.set_driver(handle_->driver);
@@ -570,6 +581,7 @@ StateWriteId TaskRunner::save(Record::Stage stage, Turn& turn) {
         record.set_handle_attempt(*handle_attempt_);
     }
     if (network_) *record.mutable_network() = *network_;
+    store_changes(record);
     auto written = records::with_state(state(), record);
     state_.keep(written.bytes, written.part);
     return turn.journal.put(records::task_key(allocation_, name_), std::move(written.bytes));

@@ -56,6 +56,7 @@ public:
     // It ran before the agent was restarted, and is gone.
     [[nodiscard]] bool is_lost() const { return is<Lost>(); }
 
+    [[nodiscard]] bool is_paused() const { return paused_; }
     [[nodiscard]] bool is_about_to_run() const { return is<Announcing>() && !kill_; }
     [[nodiscard]] bool is_recovering() const { return is<Recovering>(); }
     // It runs, and has not been asked to stop.
@@ -164,6 +165,9 @@ private:
     // Also where an earlier life of the agent announced a start of which nothing more is known:
     // such an attempt is attached to first, even to be stopped.
     [[nodiscard]] bool may_have_process() const;
+    // The signals and scripts that wait for a splay survive a restart of the agent.
+    void store_changes(schema::ClientTaskRecord& record) const;
+    void restore_changes(const schema::ClientTaskRecord& record, Instant now);
     void follow_files(const Assignment& assignment, Turn& turn);
     // Looks whether it may run now, and ends a process that may not.
     void keep_hours(const Assignment& assignment, Turn& turn);
@@ -171,6 +175,10 @@ private:
     [[nodiscard]] std::optional<Instant> own_deadline() const;
     void announce(const Assignment& assignment, Turn& turn);
     void start(const Assignment& assignment, Turn& turn);
+    // Stops the process for a restart, after the shutdown delay.
+    void leave(const Assignment& assignment, Turn& turn);
+    // Continues the restart that an earlier agent process has begun.
+    void resume_restart(const Assignment& assignment, Turn& turn);
     void begin_stop(const Assignment& assignment, Turn& turn);
     void send_stop(const Assignment& assignment, Turn& turn);
     void finish_attempt(const ExitStatus& status, const Assignment& assignment, Turn& turn);
@@ -190,6 +198,7 @@ private:
 
     Uuid allocation_;
     std::string name_;
+    std::string driver_;
     TaskKind kind_;
     bool leader_;
 

@@ -43,6 +43,11 @@ void CsiMounts::add_user(const Assignment& assignment) {
             users_[assignment.id()].volumes[id_or_nil(binding.volume_id())] =
                 binding.csi().volume_id();
     }
+    // The stand-in for a damaged record has no bindings, but its tasks still use their mounts.
+    for (const auto& [volume, mount] : mounts_) {
+        if (mount.allocations.contains(assignment.id()))
+            users_[assignment.id()].volumes.try_emplace(volume, mount.external_id);
+    }
 }
 
 void CsiMounts::observe(const AllocationRunner& runner) {

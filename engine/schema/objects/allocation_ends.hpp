@@ -11,6 +11,7 @@ namespace drover::schema {
 
 // The prefix of a quarantined allocation's client description.
 inline constexpr std::string_view quarantine_prefix = "Failed: ";
+inline constexpr std::string_view crash_quarantine_prefix = "Failed: the agent crashed";
 
 // Whether the agent killed the task before it finished its work. A task that ends with its leader,
 // with the main tasks or at max_run_duration has ended as the job intends.

@@ -96,7 +96,7 @@ bool may_be_outdated(const schema::Node& node, const schema::Node& stored) {
 }
 
 // System jobs have no reschedule policy, so a registration brings back those that the node lacks.
-// One in quarantine stays away: it would crash the agent, whose next start would bring it back.
+// One that has crashed the agent stays away, or each start of the agent would bring it back.
 std::vector<schema::Evaluation> missing_system_jobs(const DraftContext& context,
                                                     const schema::Node& node) {
     struct Held {
@@ -109,7 +109,7 @@ std::vector<schema::Evaluation> missing_system_jobs(const DraftContext& context,
         Held& job = held[state::key_of(*row->job)];
         if (!row->terminal()) ++job.live;
         const bool is_quarantined =
-            row->body.client_description().starts_with(schema::quarantine_prefix);
+            row->body.client_description().starts_with(schema::crash_quarantine_prefix);
         if (is_quarantined && row->body.next_allocation().empty()) job.quarantined = true;
     }
     auto evaluations = control::node_evaluations(context.view, node, context.mint);
