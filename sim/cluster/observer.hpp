@@ -50,6 +50,11 @@ public:
     // Runs when all servers have been replaced by empty ones, before the new servers start.
     virtual void servers_replaced(World& /*world*/) {}
     virtual void write_acknowledged(World& /*world*/, const schema::Response& /*response*/) {}
+    virtual void agent_step_begins(World& /*world*/, const NodeProcess& /*node*/,
+                                   std::span<const client::Input> /*inputs*/) {}
+    // Runs after every step of a node's agent, before the step's effects are executed.
+    virtual void agent_stepped(World& /*world*/, const NodeProcess& /*node*/,
+                               std::span<const client::Effect> /*effects*/) {}
     // Runs when an agent asks its driver for a start. The process may begin much later, or never.
     virtual void start_requested(World& /*world*/, const NodeProcess& /*node*/,
                                  const client::StartTask& /*start*/) {}

@@ -438,8 +438,9 @@ void Faults::perform_on_node(World& world, const Step& step, const Target& targe
         case Verb::pause_tasks:
         case Verb::collect_allocations:
         case Verb::renew_identity:
-            affected = world.nodes[node].requests.operate(
-                world, step.verb, step.lasting.value_or(default_absence), step.all_tasks);
+            affected = world.nodes[node].requests.operate(world, step.verb,
+                                                          step.lasting.value_or(default_absence),
+                                                          step.all_tasks, step.task);
             break;
         case Verb::exit_tasks:
             affected = world.nodes[node].tasks.exit_all(world, step.exit_code);

@@ -74,6 +74,10 @@ std::optional<bool> MachineFaults::perform(World& world, const Step& step, Endpo
         case Verb::crash_in_write:
             crash_in_write(world, machine, step.restart.value_or(usual_downtime));
             return true;
+        case Verb::rot:
+            if (machine < world.servers.size()) return std::nullopt;
+            return world.nodes[machine - world.servers.size()].disk.rot(
+                world, step.restart.value_or(usual_downtime));
         case Verb::crash_at:
             hardware.planned_crash = {step.point, step.kept_writes,
                                       step.restart.value_or(usual_downtime)};

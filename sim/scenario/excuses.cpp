@@ -17,6 +17,8 @@ constexpr Excuse excuse_table[]{
 
     // ---- tasks on nodes
 
+    {"task-due", "stalled-agent", 1s, "The agent was paused, or its last step was slow."},
+
     // ---- access and data
 
     // ---- regions

@@ -195,6 +195,7 @@ struct Step {
     std::string pool;  // register-job: where it is to run from now on; empty: where it does
     std::optional<std::uint32_t> count;
     std::string group;        // promote: this one alone
+    std::string task;         // of a request to a node; empty: all tasks
     std::uint64_t version{};  // revert-job
     bool broken{};            // register-job: its tasks fail; change-templates: their checks
     ChangeMode mode{};        // change-templates

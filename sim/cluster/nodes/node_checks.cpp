@@ -32,6 +32,7 @@ void NodeChecks::run_probe(World& world, const client::RunProbe& effect) {
     const auto* const task = node.tasks.running_of(effect.key.allocation);
     const bool listens = task != nullptr && world.now() >= task->ready_at;
     Outcome outcome = listens ? Outcome::critical : Outcome::refused;
+    if (listens && effect.target->check.command() == "warn") outcome = Outcome::warning;
     if (passes(world, effect.key.allocation)) outcome = Outcome::passing;
     world.marks.add(outcome == Outcome::passing ? MarkName{"task.check.passed"}
                                                 : MarkName{"task.check.failed"});

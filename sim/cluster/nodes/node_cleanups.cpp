@@ -52,6 +52,7 @@ void NodeCleanups::end_network(World& world, const Uuid& allocation) {
 
 void NodeCleanups::destroy_directory(World& world, const Uuid& allocation) {
     NodeProcess& node = world.nodes[node_];
+    world.judge("cleanup");
     const auto is_of_it = [&](const client::TaskKey& key) { return key.allocation == allocation; };
     if (std::ranges::any_of(destroyed_tasks_, is_of_it) || node.setup.is_setting_up(allocation)) {
         world.fail("cleanup", "the directory of allocation " + allocation.text() +
@@ -71,6 +72,7 @@ void NodeCleanups::destroy_directory(World& world, const Uuid& allocation) {
 
 void NodeCleanups::check_may_build(World& world, const client::PrepareGround& effect) const {
     const NodeProcess& node = world.nodes[node_];
+    world.judge("cleanup");
     const std::string name = "allocation " + effect.allocation.text();
     if (destroyed_directories_.contains(effect.allocation) ||
         ended_networks_.contains(effect.allocation))
@@ -91,9 +93,7 @@ void NodeCleanups::check_may_start(World& world, const client::TaskKey& key) con
     if (earlier != destroyed_tasks_.end() && earlier->allocation == key.allocation &&
         earlier->task == key.task)
         world.fail("cleanup", name() + " starts while its previous attempt is being destroyed");
-    // A restored snapshot may predate the allocation's end.
-    if (world.nodes[node_].directories.was_collected(key.allocation) &&
-        world.marks.count("cluster.restored") == 0)
+    if (world.nodes[node_].directories.was_collected(world, key.allocation))
         world.fail("finished-work", name() + " starts again after its allocation was collected");
 }
 

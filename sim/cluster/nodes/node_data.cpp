@@ -64,6 +64,7 @@ void NodeData::poll(World& world, Fetch fetch) {
 }
 
 void NodeData::take_over(World& world, const client::PrepareGround& effect) {
+    if (effect.heir_of) world.judge("data");
     if (fetching_.contains(effect.allocation)) {
         world.fail("data", "allocation " + effect.allocation.text() +
                                " starts while its data is still being migrated");

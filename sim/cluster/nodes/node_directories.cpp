@@ -35,13 +35,23 @@ void NodeDirectories::build(World& world, const client::PrepareGround& effect) {
     node.tell_later(world, directory_time, std::move(done));
 }
 
+void NodeDirectories::note_run(const World& world, const Uuid& allocation) {
+    has_run_.try_emplace(allocation, world.marks.count("cluster.restored"));
+}
+
+bool NodeDirectories::was_collected(const World& world, const Uuid& allocation) const {
+    const auto found = collected_.find(allocation);
+    return found != collected_.end() && found->second == world.marks.count("cluster.restored");
+}
+
 void NodeDirectories::remove(World& world, const Uuid& allocation) {
     NodeProcess& node = world.nodes[node_];
     node.data.forget(allocation);
     existing_.erase(allocation);
     node.templates.remove_files(allocation);
     node.identities.remove_files(allocation);
-    if (has_run_.erase(allocation) != 0 && node.is_current()) collected_.insert(allocation);
+    if (const auto ran = has_run_.extract(allocation); ran && node.is_current())
+        collected_[allocation] = ran.mapped();
     world.marks.add("allocation.collected");
 }
 

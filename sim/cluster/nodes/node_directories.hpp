@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -20,7 +21,7 @@ public:
     void build(World& world, const client::PrepareGround& effect);
     // Adds a directory that existed before the simulation.
     void preload(const Uuid& allocation) { existing_.insert(allocation); }
-    void note_run(const Uuid& allocation) { has_run_.insert(allocation); }
+    void note_run(const World& world, const Uuid& allocation);
     // Removes the directory with its data, templates and identities.
     void remove(World& world, const Uuid& allocation);
 
@@ -30,16 +31,17 @@ public:
     [[nodiscard]] std::vector<Uuid> allocations() const {
         return {existing_.begin(), existing_.end()};
     }
-    // Whether the directory was removed after a task had run in it.
-    [[nodiscard]] bool was_collected(const Uuid& allocation) const {
-        return collected_.contains(allocation);
-    }
+    // Whether the directory was removed after a task had run in it. A restore since that task's
+    // start undoes this, because the snapshot may predate the allocation's end.
+    [[nodiscard]] bool was_collected(const World& world, const Uuid& allocation) const;
     // Names a directory or network that the agent should have removed; empty if there is none.
     [[nodiscard]] std::string leftover(const World& world) const;
 
 private:
     std::uint32_t node_;
-    std::set<Uuid> existing_, has_run_, collected_;
+    std::set<Uuid> existing_;
+    // Both hold the number of restores before the first start of a task.
+    std::map<Uuid, std::uint64_t> has_run_, collected_;
 };
 
 }  // namespace drover::sim

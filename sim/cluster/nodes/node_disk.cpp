@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "engine/client/records/records.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -42,6 +43,7 @@ void NodeDisk::sync_oldest_write() {
         }
     }
     unsynced_.pop_front();
+    ++synced_writes_;
 }
 
 void NodeDisk::die_within(World& world, Duration span) {
@@ -61,6 +63,22 @@ void NodeDisk::pass_crash_point(World& world) {
     for (auto left = planned->kept_writes; left > 0 && !unsynced_.empty(); --left)
         sync_oldest_write();
     world.part<FaultInjector>().kill_agent(world, node_, planned->downtime);
+}
+
+bool NodeDisk::rot(World& world, Duration downtime) {
+    NodeProcess& node = world.nodes[node_];
+    const std::vector<RunningTask> running = node.tasks.running();
+    if (running.empty() || !node.is_current()) return false;
+    const client::TaskKey& task = running[node.prng().below(running.size())].key;
+    const auto record = records_.find(node.prng().chance(1, 2)
+                                          ? client::records::allocation_key(task.allocation)
+                                          : client::records::task_key(task.allocation, task.task));
+    if (record == records_.end()) return false;
+    world.part<FaultInjector>().kill_agent(world, node_, downtime);
+    record->second = std::make_shared<const std::string>(*record->second + '\xff');
+    damaged_.insert(task.allocation);
+    world.trace.event(world.now(), "node.record_damaged", node_ + 1, fingerprint(record->first));
+    return true;
 }
 
 void NodeDisk::fill(World& world, Duration lasting) {

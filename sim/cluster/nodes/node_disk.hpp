@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -28,10 +29,17 @@ public:
     void write(World& world, client::WriteState& effect);
     // The agent's process has ended.
     void stop() { unsynced_.clear(); }
+    [[nodiscard]] std::uint64_t synced_writes() const { return synced_writes_; }
 
     // Kills the agent if a crash is planned here. The plan says how many unsynced writes survive.
     void pass_crash_point(World& world);
     void kill_agent_in_next_write(Duration restart_after) { killed_in_write_ = restart_after; }
+    // Kills the agent, and makes one record of an allocation with a running task undecodable.
+    // Returns false if there is no such record.
+    bool rot(World& world, Duration downtime);
+    [[nodiscard]] bool has_damaged(const Uuid& allocation) const {
+        return damaged_.contains(allocation);
+    }
     // Every write fails for this long.
     void fill(World& world, Duration lasting);
     [[nodiscard]] bool is_full(Instant now) const { return now < full_until_; }
@@ -46,6 +54,8 @@ private:
 
     std::uint32_t node_;
     Records records_;
+    std::set<Uuid> damaged_;
+    std::uint64_t synced_writes_{};
     std::deque<client::WriteState> unsynced_;
     std::optional<Duration> killed_in_write_;  // the agent's downtime
     Instant full_until_{};

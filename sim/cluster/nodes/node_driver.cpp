@@ -57,7 +57,9 @@ bool NodeDriver::attach(World& world, const client::StartTask& effect) {
 void NodeDriver::start(World& world, const client::StartTask& effect) {
     NodeProcess& node = world.nodes[node_];
     node.cleanups.check_may_start(world, effect.key);
-    if (environment_number(effect, "SIM_BRIDGE") && !node.networks.exists(effect.key.allocation)) {
+    const bool needs_network = environment_number(effect, "SIM_BRIDGE").has_value();
+    if (needs_network) world.judge("network");
+    if (needs_network && !node.networks.exists(effect.key.allocation)) {
         world.fail("network", "task \"" + effect.key.task + "\" of " + effect.allocation->name() +
                                   " is started without its network");
     }
@@ -161,7 +163,7 @@ void NodeDriver::spawn(World& world, const Launch& launch) {
                          .ready_at = world.now() + launch.ready_after,
                          .definition = launch.task};
     if (launch.hangs_after) task.hangs_at = world.now() + *launch.hangs_after;
-    node.directories.note_run(key.allocation);
+    node.directories.note_run(world, key.allocation);
     const std::uint64_t process = node.tasks.start(world, key, task, *launch.allocation);
     if (launch.keeps_data) node.data.keep(world, *launch.allocation, key.allocation);
     const auto end = own_end(world, launch);

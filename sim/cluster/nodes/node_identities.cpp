@@ -71,9 +71,10 @@ bool NodeIdentities::is_valid(const World& world, const client::TaskKey& key,
                               const std::string& name) const {
     const auto token = tokens_.find({key.allocation, key.task, name});
     if (token == tokens_.end()) return false;
-    // A node with a wrong clock cannot know when a token expires.
-    const bool knows_time = world.hardware[world.endpoint_of_node(node_)].clock.is_exact();
-    return !knows_time || !token->second.is_expired(world.wall() + -expiry_tolerance);
+    if (!token->second.is_expired(world.wall() + -expiry_tolerance)) return true;
+    // Expiry depends on the wall clock, which may have been set back since the token arrived.
+    const Duration age = world.wall(world.endpoint_of_node(node_)) - token->second.received;
+    return age - expiry_tolerance < token->second.lifetime;
 }
 
 std::string NodeIdentities::overdue_work(const World& world) const {
@@ -82,7 +83,7 @@ std::string NodeIdentities::overdue_work(const World& world) const {
         if (!token.is_expired(world.wall())) continue;
         if (task.empty())
             return "the identity of node " + std::to_string(node_ + 1) + " has expired";
-        if (world.nodes[node_].tasks.runs_any_of(allocation))
+        if (world.nodes[node_].tasks.other_attempt_at({allocation, task, 0}))
             return "allocation " + allocation.text() + " runs with the expired identity " +
                    identity;
     }

@@ -72,7 +72,7 @@ void NodeProcess::import_allocations(World& world, ImportedJobs& jobs) {
         disk.preload(records::allocation_key(row->id),
                      records::with_allocation(allocation, record).bytes);
         directories.preload(row->id);
-        directories.note_run(row->id);
+        directories.note_run(world, row->id);
     }
 }
 

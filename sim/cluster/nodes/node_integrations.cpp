@@ -78,6 +78,7 @@ void NodeIntegrations::follow(World& world, const client::TaskKey& key, const sc
 
 void NodeIntegrations::forget(World& world, const client::TaskKey& key) {
     agent_.followed.erase(key);
+    agent_.unapplied_changes.erase(key);
     cancel_login(world, key);
     step(world, consul_vault::ProcessEnded{key});
 }
@@ -143,40 +144,43 @@ void NodeIntegrations::finish_step(World& world, const consul_vault::Effects& ef
 void NodeIntegrations::carry_out(World& world, const consul_vault::Effect& effect) {
     world.coverage.integration_effects.set(effect.index());
     NodeProcess& node = world.nodes[node_];
-    const Match handle{
-        [&](const consul_vault::Send& one) { send(world, one); },
-        [&](const consul_vault::SignIdentity& one) { sign(world, one); },
-        [&](const consul_vault::WriteToken& one) { write_token(world, one); },
-        [&](const consul_vault::WatchTaskEnd& one) {
-            agent_.end_watches.emplace(one.id, one.task);
-            look_for_ends(world);
-        },
-        [&](const consul_vault::Cancel& one) { agent_.end_watches.erase(one.id); },
-        [&](const consul_vault::SaveRecord& one) { save(world, one); },
-        [&](const consul_vault::RemoveRecord& one) {
-            records_.erase({one.kind, one.key});
-            agent_.unsaved.erase({one.kind, one.key});
-        },
-        [&](const consul_vault::LoginDelayed& one) {
-            node.tell_later(world, {}, client::TaskProgress{agent_.logins.at(one.id), one.text});
-        },
-        [&](const consul_vault::LoginEnded& one) { end_login(world, one); },
-        [&](const consul_vault::SecretFetched& one) {
-            node.after(world, {},
-                       [one, then = agent_.secret_fetches.extract(one.id).mapped()](
-                           World& later, NodeProcess&) { then(later, one.secret); });
-        },
-        [&](const consul_vault::CheckRead& one) {
-            const client::ProbeKey key = agent_.check_reads.extract(one.id).mapped();
-            node.tell_later(world, {}, client::ProbeEnded{key, one.result});
-        },
-        [&](const consul_vault::AttributesChanged& one) {
-            node.set_attributes(world, one.attributes);
-        },
-        [&](const client::TaskFilesChanged& one) { node.tell_later(world, {}, one); },
-        [&](const Report& one) {
-            world.trace.remark(world.now(), "node.report", node_ + 1, one.text);
-        }};
+    const Match handle{[&](const consul_vault::Send& one) { send(world, one); },
+                       [&](const consul_vault::SignIdentity& one) { sign(world, one); },
+                       [&](const consul_vault::WriteToken& one) { write_token(world, one); },
+                       [&](const consul_vault::WatchTaskEnd& one) {
+                           agent_.end_watches.emplace(one.id, one.task);
+                           look_for_ends(world);
+                       },
+                       [&](const consul_vault::Cancel& one) { agent_.end_watches.erase(one.id); },
+                       [&](const consul_vault::SaveRecord& one) { save(world, one); },
+                       [&](const consul_vault::RemoveRecord& one) {
+                           records_.erase({one.kind, one.key});
+                           agent_.unsaved.erase({one.kind, one.key});
+                       },
+                       [&](const consul_vault::LoginDelayed& one) {
+                           node.tell_later(
+                               world, {}, client::TaskProgress{agent_.logins.at(one.id), one.text});
+                       },
+                       [&](const consul_vault::LoginEnded& one) { end_login(world, one); },
+                       [&](const consul_vault::SecretFetched& one) {
+                           node.after(world, {},
+                                      [one, then = agent_.secret_fetches.extract(one.id).mapped()](
+                                          World& later, NodeProcess&) { then(later, one.secret); });
+                       },
+                       [&](const consul_vault::CheckRead& one) {
+                           const client::ProbeKey key = agent_.check_reads.extract(one.id).mapped();
+                           node.tell_later(world, {}, client::ProbeEnded{key, one.result});
+                       },
+                       [&](const consul_vault::AttributesChanged& one) {
+                           node.set_attributes(world, one.attributes);
+                       },
+                       [&](const client::TaskFilesChanged& one) {
+                           check_token_change(world, one);
+                           node.tell_later(world, {}, one);
+                       },
+                       [&](const Report& one) {
+                           world.trace.remark(world.now(), "node.report", node_ + 1, one.text);
+                       }};
     std::visit(handle, effect);
 }
 
@@ -195,6 +199,7 @@ void NodeIntegrations::send(World& world, const consul_vault::Send& effect) cons
 
 void NodeIntegrations::sign(World& world, const consul_vault::SignIdentity& effect) {
     agent_.signings.emplace(effect.id, world.now());
+    world.judge("leases");  // each login begins with this
     const auto deliver = [node = node_, effect](World& later, const Answer& answer) {
         NodeIntegrations& self = later.nodes[node].integrations;
         const bool is_signed = answer.response && !answer.response->has_failure();
@@ -225,6 +230,10 @@ void NodeIntegrations::write_token(World& world, const consul_vault::WriteToken&
     if (outcome) {
         token_files_[effect.task] = effect.token.secret;
         world.marks.add("vault.token.replaced");
+        for (const auto& [key, followed_at] : agent_.followed) {
+            if (consul_vault::name_of_task(key) == effect.task)
+                agent_.unapplied_changes.insert(key);
+        }
     }
     step_later(world, consul_vault::TokenWritten{effect.id, outcome});
 }

@@ -65,6 +65,8 @@ private:
     // ---- node_leases.cpp
     void audit(World& world);
     void note_delays(const World& world);
+    [[nodiscard]] bool has_clock_jumped(const World& world);
+    void check_token_change(World& world, const client::TaskFilesChanged& change);
     void audit_grants(World& world);
     void audit_secrets(World& world);
     [[nodiscard]] std::vector<HeldGrant> held_grants(const World& world) const;
@@ -91,6 +93,8 @@ private:
         std::map<consul_vault::TaskName, Instant> ended;  // as first seen by audit()
         // The latest time at which something on the node's side may have delayed a renewal.
         Instant disturbed_at;
+        Duration clock_error{}, clock_stepped_back{};  // as last seen
+        std::set<client::TaskKey> unapplied_changes;   // their tokens have been replaced
     } agent_;
 };
 

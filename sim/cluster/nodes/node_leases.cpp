@@ -18,6 +18,9 @@ constexpr Duration revocation_backoff = seconds{30} + external_timeout;
 // A service and its token stay this long after a registration whose outcome is unknown: 15 seconds,
 // and then until the next periodic pass.
 constexpr Duration late_registration_time = seconds{25};
+// A secret that has expired during a fault is replaced this soon after the fault's end.
+constexpr Duration replacement_backoff = std::chrono::minutes{3};
+constexpr Duration harmless_drift = audit_interval / 20;
 constexpr Duration usual_signing_time = std::chrono::milliseconds{200};
 
 // A group's service belongs to all tasks of its allocation.
@@ -31,6 +34,12 @@ bool has_owner_ended(const NodeProcess& node, const consul_vault::TaskName& owne
            });
 }
 
+const schema::Vault* running_vault_block(const NodeProcess& node, const client::TaskKey& key) {
+    const NodeTasks::Task* const task = node.tasks.find(key);
+    return task != nullptr && task->running && task->definition ? &task->definition->vault()
+                                                                : nullptr;
+}
+
 }  // namespace
 
 void NodeIntegrations::audit(World& world) {
@@ -42,6 +51,26 @@ void NodeIntegrations::audit(World& world) {
     });
 }
 
+bool NodeIntegrations::has_clock_jumped(const World& world) {
+    const Endpoint self = world.endpoint_of_node(node_);
+    const Duration error = world.wall(self) - world.wall();
+    const Duration back = world.hardware[self].clock.stepped_back();
+    const Duration change = std::chrono::abs(error - std::exchange(agent_.clock_error, error));
+    return std::exchange(agent_.clock_stepped_back, back) != back || change > harmless_drift;
+}
+
+void NodeIntegrations::check_token_change(World& world, const client::TaskFilesChanged& change) {
+    agent_.unapplied_changes.erase(change.key);
+    const schema::Vault* const block = running_vault_block(world.nodes[node_], change.key);
+    if (block == nullptr) return;
+    world.judge("stop-cause");
+    std::vector<std::string> signals;
+    if (block->change_mode() == "signal") signals.push_back(block->change_signal());
+    if (change.restart == (block->change_mode() == "restart") && change.signals == signals) return;
+    world.fail("stop-cause", "allocation " + change.key.allocation.text() +
+                                 " does not react to a new token as its vault block says");
+}
+
 void NodeIntegrations::note_delays(const World& world) {
     const bool waits_for_servers = std::ranges::any_of(agent_.signings, [&](const auto& one) {
         return world.now() - one.second > usual_signing_time;
@@ -50,7 +79,7 @@ void NodeIntegrations::note_delays(const World& world) {
     const Instant slowed_until =
         std::max({world.nodes[node_].resumes_at(), hardware.cpu.until, hardware.disk.until});
     if (world.now() <= slowed_until) agent_.ended.clear();
-    if (waits_for_servers || world.now() <= slowed_until || !hardware.clock.is_exact() ||
+    if (has_clock_jumped(world) || waits_for_servers || world.now() <= slowed_until ||
         world.nodes[node_].disk.is_full(world.now()))
         agent_.disturbed_at = world.now();
 }
@@ -113,7 +142,10 @@ void NodeIntegrations::audit_secrets(World& world) {
         if (world.now() < followed_at + reaction_time) continue;
         for (const std::string& secret : secrets_of(world, key)) {
             const SimulatedVault::Lease lease = world.external.vault.lease_of(secret);
-            if (lease.ends > world.now() || lease.renewed_at <= disturbed) continue;
+            if (lease.ends > world.now()) continue;
+            if (lease.renewed_at <= disturbed &&
+                world.now() - std::max(disturbed, lease.ends) < replacement_backoff)
+                continue;
             if (world.nodes[node_].templates.is_replacing(key, secret)) continue;
             world.fail("leases", "allocation " + key.allocation.text() + " keeps " + secret +
                                      ", which has expired although nothing has failed");
@@ -123,6 +155,11 @@ void NodeIntegrations::audit_secrets(World& world) {
 
 std::string NodeIntegrations::overdue_work(const World& world) const {
     if (!is_running()) return {};
+    for (const client::TaskKey& key : agent_.unapplied_changes) {
+        const schema::Vault* const block = running_vault_block(world.nodes[node_], key);
+        if (block != nullptr && block->change_mode() != "noop")
+            return "allocation " + key.allocation.text() + " has not reacted to its new token";
+    }
     for (const auto& [key, followed_at] : agent_.followed) {
         for (const std::string& secret : secrets_of(world, key)) {
             if (world.external.vault.lease_of(secret).ends <= world.now())

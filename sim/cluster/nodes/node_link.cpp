@@ -87,6 +87,7 @@ void NodeLink::carry_out(World& world, const Failover::Effects& effects) {
 
 void NodeLink::send(World& world, const Failover::Send& attempt) {
     Question& question = questions_.at(attempt.id);
+    if (!attempt.request->has_query()) world.judge("failover");
     if (question.attempt) world.marks.add("node.failed_over");
     if (std::exchange(question.may_have_arrived, true) && !attempt.request->has_query()) {
         world.fail("failover", "node " + std::to_string(node_ + 1) + " sends a write to " +

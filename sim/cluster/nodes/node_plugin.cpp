@@ -18,6 +18,7 @@ void NodePlugin::disturb(World& world, NodeProcess& node, Prng& prng) {
 void NodePlugin::supervise(World& world, NodeProcess& node, const client::SupervisePlugin& effect) {
     using namespace std::chrono_literals;
     if (effect.restarts) {
+        world.judge("lifecycle");
         if (is_healthy()) world.fail("lifecycle", node.name() + " restarts a healthy plugin");
         world.marks.add("plugin.restarted");
         // The end of the replaced process is reported late.

@@ -95,6 +95,7 @@ void NodeProcess::start(World& world) {
     if (agent_runs()) return;
     lost_ = false;
     auto engine = make_engine(world);
+    world.judge("recovery");
     if (!engine) {
         world.fail("recovery",
                    "node " + std::to_string(number_ + 1) + ": " + engine.error().message);
@@ -217,6 +218,7 @@ void NodeProcess::tell(World& world, client::Input input) {
 
 void NodeProcess::step(World& world, std::vector<client::Input> inputs) {
     const Endpoint self = world.endpoint_of_node(number_);
+    world.notify(&Observer::agent_step_begins, *this, inputs);
     Duration takes = world.scenario.world.step + world.part<Perturbations>().step_delay(prng_);
     takes += world.hardware[self].cpu.draw(world.now(), prng_);
     if (takes == Duration{}) {
@@ -231,6 +233,7 @@ void NodeProcess::step(World& world, std::vector<client::Input> inputs) {
 }
 
 void NodeProcess::finish_step(World& world, std::vector<client::Effect> effects) {
+    world.notify(&Observer::agent_stepped, *this, effects);
     for (auto& effect : effects) {
         carry_out(world, effect);
         if (std::holds_alternative<client::WriteState>(effect) ||
@@ -349,7 +352,10 @@ std::string NodeProcess::overdue_work(const World& world, const state::StateView
     if (!setup.may_need_templates() && templates.lookup_count() > 0)
         return name() + " watches a variable that no template needs";
     for (const auto& [key, task] : tasks.all()) {
-        if (!task.running || !task.definition || task.definition->has_vault()) continue;
+        if (!task.running || !task.definition) continue;
+        if (templates.owes_action(key))
+            return name() + " has not applied the change_mode of a changed template";
+        if (task.definition->has_vault()) continue;
         if (auto difference = templates.difference(key, view); !difference.empty())
             return difference;
     }

@@ -70,6 +70,7 @@ public:
 
     [[nodiscard]] bool agent_runs() const { return engine_.has_value(); }
     [[nodiscard]] Instant agent_started_at() const { return agent_started_at_; }
+    [[nodiscard]] const std::vector<Uuid>& crashes() const { return crashes_; }
     // The end of the agent's latest pause, which may lie in the future.
     [[nodiscard]] Instant resumes_at() const { return resumes_at_; }
     // Of the running agent or of the next one. It is empty for today's release.
@@ -86,6 +87,10 @@ public:
     [[nodiscard]] std::string overdue_work(const World& world, const state::StateView& view) const;
     // Of an agent that runs.
     [[nodiscard]] std::vector<client::AllocationSummary> allocations() const;
+    // The agent must run today's release.
+    [[nodiscard]] std::optional<client::AllocationProgress> progress(const Uuid& allocation) const {
+        return engine_->today()->progress(allocation);
+    }
     [[nodiscard]] bool has_task_ended(const Uuid& allocation, const std::string& task) const;
 
     [[nodiscard]] bool reports_services() const;  // its release has the catalogue

@@ -17,6 +17,7 @@ client::AskId NodeRequests::open() { return *open_.insert(client::AskId{++last_i
 
 void NodeRequests::answer(World& world, client::AskId ask, bool is_refused) {
     world.marks.add_decision("node.asked", is_refused);
+    world.judge("answers");
     if (open_.erase(ask) != 0) return;
     world.fail("answers", "node " + std::to_string(node_ + 1) + " answers request " +
                               std::to_string(ask.value()) + ", which is not open");
@@ -27,7 +28,8 @@ void NodeRequests::abandon_cluster(World& world) {
     if (node.agent_runs()) node.tell(world, client::AbandonClusterAsked{open()});
 }
 
-bool NodeRequests::operate(World& world, Verb verb, Duration lasting, bool all_tasks) {
+bool NodeRequests::operate(World& world, Verb verb, Duration lasting, bool all_tasks,
+                           const std::string& task) {
     NodeProcess& node = world.nodes[node_];
     if (!node.agent_runs()) return false;
     const auto ask = [&](client::Input input) {
@@ -39,11 +41,11 @@ bool NodeRequests::operate(World& world, Verb verb, Duration lasting, bool all_t
     }
     const std::vector<client::AllocationSummary> all = node.allocations();
     for (const client::AllocationSummary& one : all) {
-        if (verb == Verb::restart_tasks) ask(client::RestartAsked{open(), one.id, {}, all_tasks});
-        if (verb == Verb::signal_tasks) ask(client::SignalAsked{open(), one.id, {}, "SIGUSR1"});
+        if (verb == Verb::restart_tasks) ask(client::RestartAsked{open(), one.id, task, all_tasks});
+        if (verb == Verb::signal_tasks) ask(client::SignalAsked{open(), one.id, task, "SIGUSR1"});
         if (verb == Verb::collect_allocations) ask(client::GarbageAsked{open(), one.id});
         if (verb != Verb::pause_tasks) continue;
-        ask(client::HoursAsked{open(), one.id, {}, PauseState::pause});
+        ask(client::HoursAsked{open(), one.id, task, PauseState::pause});
         paused_.insert(one.id);
     }
     if (verb == Verb::collect_allocations) ask(client::GarbageAsked{open()});

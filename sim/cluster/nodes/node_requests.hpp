@@ -18,7 +18,8 @@ public:
 
     // Sends a request about each allocation: restart_tasks, signal_tasks, pause_tasks (for
     // `lasting`), collect_allocations or renew_identity. Returns false if nothing is affected.
-    bool operate(World& world, Verb verb, Duration lasting, bool all_tasks = false);
+    bool operate(World& world, Verb verb, Duration lasting, bool all_tasks = false,
+                 const std::string& task = {});
     void abandon_cluster(World& world);
     void resume_tasks(World& world);
     void answer(World& world, client::AskId ask, bool is_refused);

@@ -18,7 +18,13 @@ constexpr Duration local_step_max = std::chrono::milliseconds{1};
 std::string missing_step(const schema::Task& task, const std::set<SetupStep>& done) {
     if (!done.contains(SetupStep::attach)) return "a search for its earlier process";
     if (!task.artifacts().empty() && !done.contains(SetupStep::artifacts)) return "its artifacts";
-    if (!task.identities().empty() && !done.contains(SetupStep::identities))
+    if (!task.volume_mounts().empty() && !done.contains(SetupStep::volumes)) return "its volumes";
+    if (!task.secrets().empty() && !done.contains(SetupStep::templates)) return "its secrets";
+    const auto is_delivered = [](const auto& identity) {
+        return identity.env() || identity.file();
+    };
+    if ((is_delivered(task.identity()) || std::ranges::any_of(task.identities(), is_delivered)) &&
+        !done.contains(SetupStep::identities))
         return "its identities";
     if (task.has_vault() && !done.contains(SetupStep::tokens)) return "its tokens";
     if (!task.templates().empty() && !done.contains(SetupStep::templates)) return "its templates";
@@ -133,7 +139,10 @@ void NodeSetup::finish(World& world, const client::StartTask& effect) {
     const client::TaskKey& key = effect.key;
     const Setup setup = std::exchange(setups_[key], {});
     setups_.erase(key);
+    world.judge("setup");
+    world.judge("finished-work");
     std::string missing = missing_step(*effect.task, setup.done);
+    if (effect.payload && !setup.done.contains(SetupStep::directory)) missing = "its payload";
     if (setup.running) missing = "the step that still runs";
     for (const std::string& name : setup.identities) {
         if (!node.identities.is_valid(world, key, name)) missing = "a valid identity " + name;

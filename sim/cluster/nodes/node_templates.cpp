@@ -46,6 +46,16 @@ Result<templates::Fetched> fetched_from(const Answer& answer) {
                               answer.response->index()};
 }
 
+bool follows_block(const client::TaskFilesChanged& change, const schema::Template& block) {
+    const std::string& mode = block.change_mode();
+    std::vector<std::string> signals;
+    if (mode == "signal") signals.push_back(block.change_signal());
+    return !block.once() && change.restart == (mode == "restart") && change.signals == signals &&
+           change.scripts.size() == (mode == "script" ? 1U : 0U) &&
+           change.rolling == (change.restart && block.rolling()) &&
+           change.splay == Duration{block.splay()};
+}
+
 }  // namespace
 
 bool NodeTemplates::add(World& world, const client::TaskKey& key, const schema::Task& task,
@@ -54,10 +64,10 @@ bool NodeTemplates::add(World& world, const client::TaskKey& key, const schema::
         std::ranges::find(task.templates(), watched_template, &schema::Template::dest_path);
     if (block == task.templates().end()) return false;
     forget(world, key);
-    const templates::TaskId id = agent_.watch.add(
-        world.now(world.endpoint_of_node(node_)),
-        {key, {std::make_shared<const schema::Template>(*block)}, {}, keeps, is_recovered});
-    agent_.tasks.emplace(id, Task{key, task.has_vault()});
+    const auto shared = std::make_shared<const schema::Template>(*block);
+    const templates::TaskId id = agent_.watch.add(world.now(world.endpoint_of_node(node_)),
+                                                  {key, {shared}, {}, keeps, is_recovered});
+    agent_.tasks.emplace(id, Task{key, task.has_vault(), shared});
     agent_.ids.emplace(key, id);
     step(world);
     return true;
@@ -224,8 +234,20 @@ bool NodeTemplates::is_replacing(const client::TaskKey& key, const std::string& 
            agent_.tasks.at(id->second).fetched_lease.value_or(lease) != lease;
 }
 
+bool NodeTemplates::owes_action(const client::TaskKey& key) const {
+    const auto id = agent_.ids.find(key);
+    if (id == agent_.ids.end()) return false;
+    const Task& task = agent_.tasks.at(id->second);
+    return task.has_unreported_change && task.block->change_mode() != "noop";
+}
+
 void NodeTemplates::report_change(World& world, const client::TaskFilesChanged& change) {
     Task& task = agent_.tasks.at(agent_.ids.at(change.key));
+    world.judge("templates");
+    if (!follows_block(change, *task.block)) {
+        world.fail("templates", "allocation " + change.key.allocation.text() +
+                                    " does not react to a change as its template block says");
+    }
     if (!std::exchange(task.has_unreported_change, false)) {
         world.fail("templates", "allocation " + change.key.allocation.text() +
                                     " reacts to a template whose file has not changed");

@@ -46,6 +46,8 @@ public:
     [[nodiscard]] std::optional<std::string> text_of(const client::TaskKey& key) const;
     // Whether the file holds `lease` only until its `wait` and the next rendering are over.
     [[nodiscard]] bool is_replacing(const client::TaskKey& key, const std::string& lease) const;
+    // Whether the file has changed, and its change_mode has not been applied yet.
+    [[nodiscard]] bool owes_action(const client::TaskKey& key) const;
     [[nodiscard]] std::size_t lookup_count() const { return agent_.watch.lookup_count(); }
 
 private:
@@ -53,6 +55,7 @@ private:
     struct Task {
         client::TaskKey key;
         bool reads_vault{};
+        std::shared_ptr<const schema::Template> block;
         bool has_unreported_change{};
         std::optional<std::string> fetched_lease{};
     };

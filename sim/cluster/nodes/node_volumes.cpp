@@ -43,6 +43,7 @@ client::VolumePluginEnded NodeVolumes::end_call(World& world, const NodeProcess&
         return {id, volume.host_path().empty() ? "/volumes/" + id.text() : volume.host_path(),
                 schema::reserved_bytes(volume)};
     }
+    world.judge("volumes");
     for (const auto& [allocation, use] : uses_[id]) {
         if (node.tasks.runs_any_of(allocation))
             world.fail("volumes", "volume " + volume.name() + " is deleted under allocation " +
@@ -59,6 +60,7 @@ void NodeVolumes::check_start(World& world, const NodeProcess& node,
                               const client::StartTask& start) {
     for (const auto& binding : start.allocation->allocated_resources().shared().volumes()) {
         if (binding.has_csi()) continue;
+        world.judge("volumes");
         const auto requests = start.job->group(start.allocation->task_group())
                                   .value_or(schema::TaskGroup{})
                                   .volumes();

@@ -245,6 +245,7 @@ void read_fault_details(Section& section, Step& step) {
     step.exit_code = static_cast<int>(section.number("code", 0, 255).value_or(1));
     step.bytes_per_second = section.number("bytes", 1, 1'000'000'000).value_or(0);
     step.queue_bytes = section.number("queue", 1, 1'000'000'000).value_or(262'144);
+    step.task = section.text("task").value_or("");
     step.all_tasks = section.boolean("all_tasks").value_or(false);
     step.is_exclusive = section.boolean("exclusive").value_or(true);
     step.is_unsafe = section.boolean("unsafe").value_or(false);
