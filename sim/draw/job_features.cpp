@@ -12,7 +12,7 @@ constexpr JobFeature feature_table[]{
     {"datacenters", 10, "", Scope::job, "datacenters = [<'dc1'|'dc*'|'dc1', 'dc2'>]"},
     {"namespace", 10, "current", Scope::job, "namespace = 'team'"},
     {"pool", 6, "current", Scope::job, "node_pool = 'all'"},
-    {"labels", 4, "", Scope::job,
+    {"labels", 20, "", Scope::job,
      "meta {;owner = 'shop';};ui {;description = 'A drawn job';link {;label = 'Docs';"
      "url = 'https://example.com';};}"},
     {"periodic", 25, "finite,level 2", Scope::job,
@@ -58,7 +58,7 @@ constexpr JobFeature feature_table[]{
      "reschedule {;attempts = 0;unlimited = true;<@backoff>;}"},
     {"migrate", 100, "service", Scope::group,
      "migrate {;max_parallel = <1|2>;min_healthy_time = '<1..5>s';healthy_deadline = '30s';"
-     "}"},
+     "<20%health_check = 'task_states'>;}"},
     {"disconnect", 18, "", Scope::group,
      "disconnect {;lost_after = '<15..180>s';replace = <true|true|false>;"
      "reconcile = '<best_score|keep_original|keep_replacement|longest_running>';}"},
@@ -83,12 +83,12 @@ constexpr JobFeature feature_table[]{
      "volume 'data' {;type = 'host';source = 'data';read_only = <true|false>;}"},
     {"mount", 100, "volume", Scope::task, "volume_mount {;volume = 'data';destination = '/data';}"},
     {"scaling", 6, "service", Scope::group, "scaling {;min = 0;max = 20;}"},
-    {"group delay", 10, "", Scope::group, "shutdown_delay = '<1..8>s'"},
-    {"run limit", 8, "finite", Scope::group, "max_run_duration = '<3..40>s'"},
+    {"group delay", 20, "", Scope::group, "shutdown_delay = '<1..8>s'"},
+    {"run limit", 25, "finite", Scope::group, "max_run_duration = '<3..40>s'"},
     {"port", 15, "", Scope::group,
      "network {;mode = 'bridge';<20%hostname = 'app';dns {;servers = ['10.0.0.53'];}>;"
      "port 'http' {;to = 80;<30%static = 8080>;};}"},
-    {"port", 45, "", Scope::group,
+    {"port", 65, "", Scope::group,
      "network {;port 'http' {;<30%static = <8080|8081>>;};<30%port 'admin' {;}>;}"},
     {"port", 80, "rolling", Scope::group, "network {;port 'http' {;};}"},
     {"catalog", 70, "port,rolling", Scope::task,
@@ -98,29 +98,33 @@ constexpr JobFeature feature_table[]{
     {"catalog", 55, "port,current,!finite", Scope::task, "<@service>"},
     {"consul", 50, "port,current,!finite,!catalog", Scope::task,
      "service {;name = 'api';port = 'http';tags = ['v1'];<50%<@check>>;};consul {;}"},
-    {"ready", 30, "catalog", Scope::load, "ready_after: <1..4>s"},
-    {"prestart", 12, "", Scope::group, "task 'init' {;<@helper>;lifecycle {;hook = 'prestart';};}"},
-    {"sidecar", 12, "", Scope::group,
+    {"ready", 60, "catalog", Scope::load, "ready_after: <2..5>s"},
+    {"prestart", 18, "", Scope::group, "task 'init' {;<@helper>;lifecycle {;hook = 'prestart';};}"},
+    {"sidecar", 20, "", Scope::group,
      "task 'proxy' {;<@helper>;lifecycle {;hook = '<prestart|poststart>';sidecar = true;};"
      "}"},
-    {"poststart", 8, "", Scope::group,
+    {"poststart", 14, "", Scope::group,
      "task 'announce' {;<@helper>;lifecycle {;hook = 'poststart';};}"},
-    {"poststop", 8, "", Scope::group,
+    {"poststop", 14, "", Scope::group,
      "task 'cleanup' {;<@helper>;lifecycle {;hook = 'poststop';};}"},
-    {"second task", 12, "", Scope::group, "task 'worker' {;<@helper>;}"},
+    {"second task", 20, "", Scope::group, "task 'worker' {;<@helper>;}"},
     {"slow stages", 30, "stops alone,!second task", Scope::group,
      "task 'front' {;<@helper>;leader = true;kill_timeout = '30s';};task 'store' {;<@helper>;"
      "kill_timeout = '30s';lifecycle {;hook = 'prestart';sidecar = true;};}"},
     {"leader", 50, "second task", Scope::task, "leader = true"},
-    {"kill", 15, "", Scope::task, "kill_timeout = '<1..15>s';kill_signal = 'SIGTERM'"},
-    {"task delay", 10, "", Scope::task, "shutdown_delay = '<1..8>s'"},
-    {"process", 4, "", Scope::task,
-     "user = 'app';env {;NODE = '${node.unique.name}';};logs {;max_files = 2;};"
+    {"kill", 25, "", Scope::task, "kill_timeout = '<<1..15>|<1..15>|40>s';kill_signal = 'SIGTERM'"},
+    {"task delay", 20, "", Scope::task, "shutdown_delay = '<1..8>s'"},
+    {"task restart", 12, "!rolling", Scope::task,
+     "restart {;<@attempts>;delay = '<200ms|2s|5s>';interval = '30s';}"},
+    {"group meta", 25, "", Scope::group, "meta {;owner = 'group';tier = 'group';}"},
+    {"process", 25, "", Scope::task,
+     "user = 'app';env {;NODE = '${node.unique.name}';TIER = '${NOMAD_META_tier}';};"
+     "meta {;tier = '${meta.rack}';};logs {;max_files = 2;};"
      "action 'flush' {;command = 'flush';}"},
-    {"schedule", 3, "service,current", Scope::task,
-     "schedule {;cron {;start = '1 * * * *';end = '0 * * * *';};}"},
+    {"schedule", 8, "service,current", Scope::task,
+     "schedule {;cron {;<start = '1 * * * *';end = '0|start = '2 * * * *';end = '1> * * * *';};}"},
     {"artifact", 10, "", Scope::task, "artifact {;source = 'https://example.com/app.tgz';}"},
-    {"identity", 10, "current", Scope::task,
+    {"identity", 15, "current", Scope::task,
      "identity {;name = 'api';aud = ['example.com'];file = true;ttl = '<20..60>s';"
      "<|change_mode = 'signal';change_signal = 'SIGHUP'>;}"},
     {"vault", 14, "current", Scope::task,
@@ -155,12 +159,21 @@ void define_job_blocks(Drawer& draw) {
     draw.define("backoff",
                 "delay = '<5..15>s';max_delay = '40s';"
                 "delay_function = '<constant|exponential|fibonacci>'");
-    draw.define("check",
-                "check {;type = <'tcp'|'http';path = '/health'>;interval = '<3..6>s';"
-                "timeout = '1s';<50%check_restart {;limit = 2;grace = '10s';}>;}");
+    draw.define("check", "check {;type = <'tcp'|'http';path = '/health'>;<@probes>;}");
+    draw.define("probes",
+                "interval = '<3..6>s';timeout = '1s';<75%check_restart {;limit = <1|2|3>;"
+                "grace = '10s';<30%ignore_warnings = true>;}>");
+    draw.define(
+        "own check",
+        "check {;type = <'tcp'|'http';path = '/health'|'script';command = 'warn';task = 'app'>;"
+        "<<@probes>|<@probes>|<@probes>|interval = '3s';timeout = '1s';on_update = "
+        "'<ignore|ignore_warnings>'>;"
+        "<15%initial_status = '<passing|warning|critical>'>;<20%success_before_passing = 2>;"
+        "<25%failures_before_critical = <2|3>;<50%failures_before_warning = 1>>;}");
     draw.define("service",
                 "service {;name = 'web';provider = 'nomad';port = 'http';"
-                "<20%canary_tags = ['canary']>;<70%<@check>>;}");
+                "<50%tags = ['live'];canary_tags = ['canary']>;<15%address = 'web.example.com'>;"
+                "<20%weights {;passing = 5;warning = 2;}>;<85%<@own check>>;}");
     draw.define("helper", "driver = 'exec';resources {;cpu = 50;memory = 32;}");
     draw.define(
         "template",

@@ -4,6 +4,7 @@
 #include "sim/checkers/checkers.hpp"
 #include "sim/checkers/placement/machine_resources.hpp"
 #include "sim/checkers/placement/single_instances.hpp"
+#include "sim/checkers/tasks/task_checker.hpp"
 #include "sim/cluster/external/simulated_storage.hpp"
 #include "sim/faults/disk_faults.hpp"
 #include "sim/faults/faults.hpp"
@@ -49,6 +50,7 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(DiskFaults{root});
     parts.add(VolumeOperators{scenario, root});
     parts.add(SimulatedStorage{root});
+    parts.add(TaskChecker{});
     parts.add(CsiOperators{scenario, root});
     parts.add(MachineResources{});
     parts.add(SingleInstances{});

@@ -1,0 +1,74 @@
+// See changes.hpp.
+#include "sim/model/tasks/changes.hpp"
+
+#include <cctype>
+
+namespace drover::sim::task_model {
+
+// Changes that overlap share one restart, which replaces their signals and scripts.
+void files_changed(Task& task, const Change& change, Instant now) {
+    Process& process = task.process;
+    if (!task.serves()) return;
+    Instant due = later(now, change.splay);
+    if (!process.actions.empty()) due = std::max(due, process.actions_due);
+    process.actions_due = due;
+    process.actions.insert(change.actions.begin(), change.actions.end());
+    if (!change.restarts) return;
+    if (change.is_rolling) {
+        process.has_outdated_files = true;
+    } else if (process.restart.earliest == never) {
+        process.restart = {now, due};
+    }
+}
+
+void identity_received(Task& task, const std::string& name, WallTime received,
+                       const Moment& moment) {
+    const auto& all = task.block->identities();
+    const auto block = std::ranges::find(all, name, &schema::WorkloadIdentity::name);
+    if (block == all.end() || block->ttl() <= 0) return;
+    const Duration ttl{block->ttl()}, age = std::max(moment.wall - received, Duration{});
+    const Duration wait = ttl / 5 * 2 - age;
+    const Renewal next{{later(moment.now, wait), later(moment.now, std::max(ttl / 2 - age, {}))},
+                       moment.wall + wait};
+    if (!std::exchange(task.process.identities[name], next).is_requested) return;
+
+    Change change{.restarts = block->change_mode() == "restart"};
+    if (block->change_mode() == "signal") {
+        for (char& letter : change.actions.emplace_back(block->change_signal()))
+            letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
+    }
+    files_changed(task, change, moment.now);
+}
+
+void judge_action(const Allocation& allocation, Task& task, const std::string& action,
+                  Moment& moment) {
+    const bool is_owed = task.process.actions.erase(action) != 0;
+    const bool is_replaced =
+        task.process.restart.earliest < moment.now && !allocation.may_end(moment.now);
+    moment.require(Rule::stop_cause, is_owed && !is_replaced, "task ", task.name(),
+                   " gets the signal or script ", action, " without a cause");
+    moment.count(Rule::due);
+}
+
+void judge_renewal(Task& task, const std::string& name, Moment& moment) {
+    Renewal& renewal = task.process.identities[name];
+    if (std::exchange(renewal.is_requested, true)) return;
+    moment.require(Rule::due,
+                   moment.now >= renewal.window.earliest || moment.wall >= renewal.allowed_from,
+                   "identity ", name, " is renewed before 40 % of its ttl");
+}
+
+void add_change_duties(const Task& task, Duty& duty) {
+    const Process& process = task.process;
+    if (!task.serves()) return;
+    if (!process.actions.empty() && process.restart.earliest == never)
+        duty.add(std::max(process.actions_due, process.running_since), "the signal or script",
+                 task.name());
+    for (const auto& [name, renewal] : process.identities) {
+        if (!renewal.is_requested)
+            duty.add(std::max(renewal.window.latest, process.running_since),
+                     "the renewal of an identity", task.name());
+    }
+}
+
+}  // namespace drover::sim::task_model

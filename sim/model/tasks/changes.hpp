@@ -1,0 +1,23 @@
+// What a running task is owed when its templates, tokens or identities change.
+#pragma once
+
+#include "sim/model/tasks/history.hpp"
+
+namespace drover::sim::task_model {
+
+struct Change {
+    Duration splay{};
+    bool restarts{}, is_rolling{};
+    std::vector<std::string> actions{};  // names of signals, and commands of scripts
+};
+
+void files_changed(Task& task, const Change& change, Instant now);
+void identity_received(Task& task, const std::string& name, WallTime received,
+                       const Moment& moment);
+
+void judge_action(const Allocation& allocation, Task& task, const std::string& action,
+                  Moment& moment);
+void judge_renewal(Task& task, const std::string& name, Moment& moment);
+void add_change_duties(const Task& task, Duty& duty);
+
+}  // namespace drover::sim::task_model

@@ -1,0 +1,210 @@
+// See events.hpp.
+#include "sim/model/tasks/events.hpp"
+
+#include "sim/model/tasks/services.hpp"
+#include "sim/model/tasks/stops.hpp"
+
+namespace drover::sim::task_model {
+namespace {
+
+const schema::TaskGroup& group_in(const schema::Job& job, const std::string& name) {
+    return *std::ranges::find(job.task_groups(), name, &schema::TaskGroup::name);
+}
+
+std::string tasks_and_services(const schema::TaskGroup& group) {
+    std::string bytes;
+    for (const auto& service : group.services()) bytes += service.SerializeAsString();
+    for (const schema::Task& task : group.tasks()) {
+        bytes += task.name();
+        for (const auto& service : task.services()) bytes += service.SerializeAsString();
+    }
+    return bytes;
+}
+
+void take_version(Allocation& allocation, const schema::Allocation& row,
+                  const std::shared_ptr<const schema::Job>& job) {
+    allocation.group = &group_in(*job, row.task_group());
+    for (const schema::Task& block : allocation.group->tasks())
+        allocation.find(block.name())->block = &block;
+    allocation.job = job;
+    allocation.row = std::make_shared<const schema::Allocation>(row);
+
+    const bool restarts = row.job_restart() != 0;
+    if (restarts && std::exchange(allocation.job_restart, row.job_restart()) == row.job_restart())
+        return;
+    for (Task& task : allocation.tasks) {
+        task.owes_job_restart = restarts;
+        task.process.predates_job_restart = restarts && task.has_process();
+    }
+}
+
+void begin_restart(Task& task, Instant now) {
+    if (std::exchange(task.process.stop_cause, StopCause::restart) != StopCause::restart)
+        task.process.restart = {now, now};
+}
+
+void end_attempt(Task& task, Instant now) {
+    task.process = {};
+    task.phase = Phase::waiting;
+    task.outcome = Outcome::restart;
+    task.start = {now, now};
+}
+
+void apply_restart_block(const Allocation& allocation, Task& task, Instant now) {
+    if (!task.budget) {
+        task.outcome = Outcome::any;
+        task.start.latest = never;
+        return;
+    }
+    const std::optional<Window> start = task.budget->spend(allocation.restart_policy(task), now);
+    task.outcome = start ? Outcome::restart : Outcome::failure;
+    task.start = start.value_or(Window{});
+}
+
+// The new agent counts restarts anew, and completes a restart that had been decided.
+void hand_over(Task& task, Instant now) {
+    task.budget.emplace(now);
+    task.start.earliest = now;
+    task.startable_since = task.off_schedule_since = never;
+    task.is_leaving = false;
+    Process& process = task.process;
+    if (!task.has_process() && task.phase != Phase::lost) {
+        process = {};
+        return;
+    }
+    task.phase = Phase::recovering;
+    if (process.stop_cause == StopCause::order) process.stop_cause = StopCause::none;
+    if (process.restart.earliest != never && process.stop_cause == StopCause::none)
+        begin_restart(task, now);
+    process.is_stop_sent = false;
+    process.identities.clear();
+}
+
+}  // namespace
+
+Allocation placed(const schema::Allocation& row, const std::shared_ptr<const schema::Job>& job,
+                  Instant now) {
+    Allocation allocation;
+    for (const schema::Task& block : group_in(*job, row.task_group()).tasks()) {
+        Task& task = allocation.tasks.emplace_back();
+        task.block = &block;
+        task.budget.emplace(now);
+    }
+    std::ranges::sort(allocation.tasks, {}, &Task::name);
+    take_version(allocation, row, job);
+    allocation.first_job = job;
+    allocation.checks = checks_of(*allocation.group);
+    follow_desired_status(allocation, now);
+    return allocation;
+}
+
+bool updated(Allocation& allocation, const schema::Allocation& row,
+             const std::shared_ptr<const schema::Job>& job, Instant now) {
+    if (tasks_and_services(group_in(*job, row.task_group())) !=
+        tasks_and_services(*allocation.group))
+        return false;
+    if (row.deployment_id() != allocation.row->deployment_id()) {
+        const Window before = std::exchange(allocation.health, {}).watch_begins;
+        allocation.health.watch_begins = {std::max(before.earliest, now),
+                                          std::max(before.latest, now)};
+    }
+    take_version(allocation, row, job);
+    follow_desired_status(allocation, now);
+    return true;
+}
+
+void listed(Allocation& allocation, const std::string& client_status, Instant now) {
+    allocation.is_confirmed = true;
+    allocation.doubted_until = std::min(allocation.doubted_until, now);
+    follow_client_status(allocation, client_status, now);
+}
+
+void prepared(Allocation& allocation, Instant now) {
+    allocation.prepared_at = now;
+    Window& watch = allocation.health.watch_begins;
+    watch = {std::min(watch.earliest, now), now};
+}
+
+void agent_restarted(Allocation& allocation, Instant now) {
+    for (Task& task : allocation.tasks) hand_over(task, now);
+    allocation.stage = Stage::prestart;
+    allocation.doubted_until = now + std::chrono::seconds{30};
+    allocation.report_due = never;
+    allocation.has_registered_services = false;
+    allocation.is_confirmed = false;
+    allocation.owners_in_consul.clear();
+    allocation.resumes_checks = true;
+    for (Check& check : allocation.checks) {
+        check.history.stop();
+        check.attempts = 0;
+        check.id.clear();
+    }
+
+    Health& health = allocation.health;
+    health.may_be_known = health.may_be_healthy || health.may_be_unhealthy;
+    health.steady_since = health.next_verdict = health.verdict_due = allocation.prepared_at = never;
+    health.watch_begins = {std::max(health.watch_begins.earliest, now), never};
+    if (allocation.any_task(&Task::attempt)) prepared(allocation, now);
+
+    // Shutdown delays begin again.
+    for (auto& [kind, order] : allocation.orders) order.window.latest = never;
+    follow_desired_status(allocation, now);
+}
+
+void task_runs(Allocation& allocation, Task& task, Instant now) {
+    if (task.phase == Phase::starting) allocation.report_due = std::min(allocation.report_due, now);
+    task.phase = Phase::running;
+    task.has_run = true;
+    task.is_leaving = false;
+    task.process.running_since = now;
+    allocation.first_start = std::min(allocation.first_start, now);
+    if (const auto exit = task.process.early_success) task_exited(allocation, task, *exit, now);
+}
+
+void task_exited(const Allocation& allocation, Task& task, bool has_succeeded, Instant now) {
+    if (task.phase == Phase::starting && task.process.is_launched)
+        task.process.early_success = has_succeeded;
+    if (!task.has_process() && task.phase != Phase::lost) return;
+    const StopCause cause = task.process.stop_cause;
+    end_attempt(task, now);
+    if (cause == StopCause::order) {
+        task.outcome = Outcome::success;
+    } else if (task.is_paused) {
+        return;
+    } else if (cause != StopCause::restart) {
+        if (cause == StopCause::ambiguous) task.budget.reset();
+        apply_restart_block(allocation, task, now);
+        if (has_succeeded && cause == StopCause::none &&
+            runs_to_completion(*allocation.job, *task.block))
+            task.outcome = Outcome::success;
+    }
+    if (task.outcome == Outcome::restart) ++task.restarts;
+}
+
+void start_failed(const Allocation& allocation, Task& task, bool is_recoverable, Instant now) {
+    end_attempt(task, now);
+    apply_restart_block(allocation, task, now);
+    if (!is_recoverable) task.outcome = Outcome::failure;
+    if (task.outcome == Outcome::restart) ++task.restarts;
+}
+
+void restart_requested(Task& task, Instant now) {
+    if (task.phase == Phase::waiting) task.start = {now, now};
+    if (task.phase == Phase::starting || task.has_process()) begin_restart(task, now);
+}
+
+void restart_of_all_requested(Allocation& allocation, Instant now) {
+    for (Task& task : allocation.tasks) {
+        if (task.has_ended() || task.phase == Phase::waiting) end_attempt(task, now);
+        task.has_failed = false;
+        restart_requested(task, now);
+    }
+    allocation.stage = Stage::resetting;
+}
+
+void set_paused(Task& task, bool is_paused, Instant now) {
+    task.is_paused = is_paused;
+    if (is_paused && (task.has_process() || task.phase == Phase::lost)) begin_restart(task, now);
+}
+
+}  // namespace drover::sim::task_model

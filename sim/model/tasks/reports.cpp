@@ -1,0 +1,92 @@
+// See reports.hpp.
+#include "sim/model/tasks/reports.hpp"
+
+#include "sim/model/tasks/health.hpp"
+#include "sim/model/tasks/services.hpp"
+
+namespace drover::sim::task_model {
+namespace {
+
+std::string state_of(const Task& task) {
+    if (task.has_ended()) return "dead";
+    return task.has_process() ? "running" : "pending";
+}
+
+bool is_right_status(const Allocation& allocation, const std::string& status, Instant now) {
+    const bool has_ended = std::ranges::all_of(allocation.tasks, &Task::has_ended);
+    const auto limit = allocation.orders.find(StopOrder::Kind::run_limit);
+    if (has_ended && status == "complete" && limit != allocation.orders.end() &&
+        now >= limit->second.given_at)
+        return true;
+    if (allocation.any_task(&Task::has_failed) && !allocation.any_task(&Task::has_work))
+        return status == "failed";
+    if (has_ended) return status == "complete";
+    return status == (allocation.any_task(&Task::has_process) ? "running" : "pending");
+}
+
+void judge_task_states(const Allocation& allocation, const schema::Allocation& report,
+                       Moment& moment) {
+    for (const Task& task : allocation.tasks) {
+        const auto state =
+            std::ranges::find(report.task_states(), task.name(), &schema::TaskState::task);
+        const bool is_right = state != report.task_states().end() &&
+                              state->failed() == task.has_failed &&
+                              (state->state() == state_of(task) || task.phase == Phase::recovering);
+        moment.require(Rule::restart, is_right, "task ", task.name(), " is ", state_of(task),
+                       ", but is reported otherwise");
+        if (!is_right || task.has_ended() || allocation.may_end(moment.now)) continue;
+        moment.require(Rule::restart, state->restarts() == task.restarts, "task ", task.name(),
+                       " is reported with a wrong number of restarts");
+    }
+    moment.require(Rule::restart,
+                   is_right_status(allocation, report.client_status(), moment.now) ||
+                       (allocation.resumes_checks && report.client_status() == "pending"),
+                   "it is reported as ", report.client_status(), ", which its tasks contradict");
+}
+
+void judge_rolling_restart(Allocation& allocation, const schema::ServiceReport& report,
+                           Moment& moment) {
+    const schema::Allocation& row = *allocation.row;
+    if (report.restart_wish() != row.restart_granted())
+        allocation.used_restart_slot = row.restart_granted();
+    if (allocation.may_end(moment.now)) return;
+    const bool is_done =
+        row.job_restart() != 0 && report.completed_job_restart() == row.job_restart();
+    for (Task& task : allocation.tasks) {
+        if (task.serves() && task.process.has_outdated_files) {
+            moment.require(Rule::due, report.restart_wish() != 0, "task ", task.name(),
+                           " has a changed template, but does not ask for a rolling restart");
+        }
+        if (!is_done) continue;
+        moment.require(Rule::due, !task.process.predates_job_restart,
+                       "the job's restart is reported as done, but task ", task.name(),
+                       " has not restarted");
+        task.owes_job_restart = false;
+    }
+}
+
+}  // namespace
+
+void judge_report(Allocation& allocation, const schema::Allocation& report, Moment& moment) {
+    allocation.report_due = never;
+    if (report.has_service_report()) {
+        allocation.has_registered_services = !report.service_report().instances().empty();
+        judge_registrations(allocation, report.service_report(), moment);
+        judge_rolling_restart(allocation, report.service_report(), moment);
+    }
+    // Until its end is on disk, an allocation keeps its earlier report.
+    const bool is_terminal =
+        report.client_status() == "complete" || report.client_status() == "failed";
+    const bool has_ended = std::ranges::all_of(allocation.tasks, &Task::has_ended);
+    const bool is_over = has_ended || (!allocation.any_task(&Task::has_work) &&
+                                       allocation.any_task(&Task::has_failed));
+    const bool tells_end =
+        is_terminal && std::ranges::all_of(report.task_states(),
+                                           [](const auto& task) { return task.state() == "dead"; });
+    if (is_over && !tells_end) return;
+    judge_task_states(allocation, report, moment);
+    judge_health(allocation, report.deployment_status(), moment);
+    allocation.is_end_reported = tells_end;
+}
+
+}  // namespace drover::sim::task_model

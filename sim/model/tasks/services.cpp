@@ -1,0 +1,188 @@
+// See services.hpp.
+#include "sim/model/tasks/services.hpp"
+
+#include "engine/base/uuid.hpp"
+
+namespace drover::sim::task_model {
+namespace {
+
+using Registration = schema::ServiceRegistration;
+
+void for_each_service(const schema::TaskGroup& group, const auto& visit) {
+    for (const schema::Service& service : group.services()) visit(std::string{}, service);
+    for (const schema::Task& task : group.tasks()) {
+        for (const schema::Service& service : task.services()) visit(task.name(), service);
+    }
+}
+
+bool is_interpolated(const std::string& text) { return text.find("${") != std::string::npos; }
+
+bool may_become(const std::string& written, const std::string& actual) {
+    return written == actual || is_interpolated(written);
+}
+
+bool is_probe_of(const Check& check, const ProbeRequest& probe) {
+    const schema::ServiceCheck &block = check.history.block(), &sent = probe.check;
+    return check.owner == probe.owner && may_become(check.service->name(), probe.service) &&
+           may_become(block.name(), sent.name()) && may_become(block.path(), sent.path()) &&
+           may_become(block.command(), sent.command()) &&
+           may_become(block.port_label(), sent.port_label()) && block.type() == sent.type() &&
+           block.interval() == sent.interval() && block.timeout() == sent.timeout();
+}
+
+bool is_offered(const Allocation& allocation, const std::string& owner) {
+    if (owner.empty())
+        return allocation.any_task(&Task::has_work) && !allocation.any_task(&Task::is_leaving);
+    return allocation.any_task(
+        [&](const Task& task) { return task.name() == owner && task.serves(); });
+}
+
+bool has_right_health(const Allocation& allocation, const schema::Service& service,
+                      const Registration& instance) {
+    constexpr std::array by_status{Registration::PASSING, Registration::WARNING,
+                                   Registration::UNCHANGED, Registration::PENDING,
+                                   Registration::FAILING};
+    Status worst = Status::passing;
+    for (const Check& check : allocation.checks) {
+        if (check.service != &service) continue;
+        if (check.history.is_borderline()) return instance.health() != Registration::PASSING;
+        worst = std::max(worst, check.history.status());
+    }
+    return instance.health() == by_status.at(static_cast<std::size_t>(worst));
+}
+
+bool has_right_fields(const schema::Allocation& row, const schema::Service& service,
+                      const Registration& instance) {
+    const bool is_canary = row.deployment_status().canary() && !service.canary_tags().empty();
+    for (const auto& port : row.allocated_resources().shared().ports()) {
+        if (port.label() != service.port_label()) continue;
+        const bool is_inside = service.address_mode().starts_with("alloc");
+        if (instance.port() != (is_inside && port.to() > 0 ? port.to() : port.value()))
+            return false;
+        const std::string& address = service.address().empty() ? port.host_ip() : service.address();
+        if (is_inside == may_become(address, instance.address())) return false;
+    }
+    return std::ranges::equal(is_canary ? service.canary_tags() : service.tags(), instance.tags(),
+                              may_become) &&
+           instance.weight() == service.weights().passing() &&
+           instance.warning_weight() == service.weights().warning();
+}
+
+}  // namespace
+
+std::vector<Check> checks_of(const schema::TaskGroup& group) {
+    std::vector<Check> checks;
+    for_each_service(group, [&](const std::string& owner, const schema::Service& service) {
+        for (const schema::ServiceCheck& block : service.checks()) {
+            const auto& subject =
+                block.task_name().empty() ? service.task_name() : block.task_name();
+            if (!block.expose()) checks.push_back({owner, subject, &service, CheckHistory{block}});
+        }
+    });
+    return checks;
+}
+
+bool has_host_address(const schema::Service& service) {
+    const auto is_on_host = [](const auto& block) {
+        const std::string& mode = block.address_mode();
+        return (mode.empty() || mode == "auto" || mode == "host") &&
+               !is_interpolated(block.port_label());
+    };
+    return !service.has_connect() && is_on_host(service) &&
+           std::ranges::all_of(service.checks(), is_on_host);
+}
+
+bool may_be_registered(const Allocation& allocation, const std::string& owner, Instant now) {
+    const bool is_stopped = allocation.row->desired_status() != "run";
+    return !is_stopped && is_offered(allocation, owner) &&
+           !(owner.empty() && allocation.must_end(now));
+}
+
+void follow_tasks(Allocation& allocation, const Moment& moment) {
+    if (allocation.any_task([](const Task& task) { return task.phase == Phase::recovering; }))
+        return;
+    const bool resumes = std::exchange(allocation.resumes_checks, false);
+    for (Check& check : allocation.checks) {
+        std::uint64_t attempts = 0;
+        for (const Task& task : allocation.tasks) {
+            if (task.serves() && is_subject(check, task)) attempts += task.attempt;
+        }
+        if (!is_offered(allocation, check.owner)) attempts = 0;
+        const std::uint64_t before = std::exchange(check.attempts, attempts);
+        if (attempts == before) continue;
+        if (attempts == 0) {
+            check.history.stop();
+            check.id.clear();
+        } else if (resumes) {
+            check.history.resume(moment.now);
+        } else if (before == 0) {
+            check.history.start(moment.now);
+        } else {
+            check.history.begin_grace(moment.now);
+        }
+    }
+}
+
+// The agent gives a check a new ID, and starts it again, if its address or its Consul changes.
+void judge_probe(Allocation& allocation, const ProbeRequest& probe, Moment& moment) {
+    Check* found = nullptr;
+    for (Check& check : allocation.checks) {
+        if (!is_probe_of(check, probe)) continue;
+        if (found == nullptr || check.id == probe.id || (check.id.empty() && found->id != probe.id))
+            found = &check;
+    }
+    moment.require(Rule::health, found != nullptr, "check ", probe.check.name(),
+                   " differs from the job's");
+    if (found == nullptr) return;
+    if (!found->id.empty() && found->id != probe.id) found->history.start(moment.now);
+    found->id = probe.id;
+    if (allocation.may_end(moment.now)) found->history.allow_early_probe();
+    found->history.probe_sent(probe.number, probe.asks_consul, moment);
+}
+
+// A check of the whole group restarts nothing while only hooks and sidecars run.
+void probe_ended(Allocation& allocation, const std::string& id, std::uint64_t number, Probe result,
+                 const Moment& moment) {
+    const auto check = std::ranges::find(allocation.checks, id, &Check::id);
+    if (check == allocation.checks.end()) return;
+    check->history.probe_ended(number, result, moment);
+    const auto is_serving_main = [](const Task& task) {
+        return task.serves() && is_main(*task.block);
+    };
+    if (!check->history.demands_restart() ||
+        (check->subject.empty() && !allocation.any_task(is_serving_main)))
+        return;
+    for (Task& task : allocation.tasks) {
+        Instant& due = task.process.restart.latest;
+        if (task.serves() && is_subject(*check, task)) due = std::min(due, moment.now);
+    }
+}
+
+void judge_registrations(const Allocation& allocation, const schema::ServiceReport& report,
+                         Moment& moment) {
+    const schema::TaskGroup& group = *std::ranges::find(
+        allocation.first_job->task_groups(), allocation.group->name(), &schema::TaskGroup::name);
+    const std::string prefix = "_nomad-task-" + Uuid::from_raw(allocation.row->id())->text() + "-";
+    for_each_service(group, [&](const std::string& owner, const schema::Service& service) {
+        const std::string id = prefix + (owner.empty() ? "group-" + group.name() : owner) + "-" +
+                               service.name() + "-" + service.port_label();
+        if (service.provider() != "nomad" || is_interpolated(id)) return;
+        const auto require = [&](Rule rule, bool holds, const char* otherwise) {
+            moment.require(rule, holds, "service ", service.name(), otherwise);
+        };
+        const bool is_allowed = may_be_registered(allocation, owner, moment.now);
+        const bool is_steady = !allocation.may_end(moment.now) && allocation.prepared_at != never;
+        const auto instance = std::ranges::find(report.instances(), id, &Registration::id);
+        if (instance == report.instances().end())
+            return require(Rule::start, !is_allowed || !is_steady || !has_host_address(service),
+                           " is not registered");
+        require(Rule::stop, is_allowed,
+                " is registered although its task is stopping or has ended");
+        require(Rule::start, has_right_fields(*allocation.row, service, *instance),
+                " is registered with a wrong address, port, tag or weight");
+        require(Rule::health, !is_steady || has_right_health(allocation, service, *instance),
+                " is registered with a status that its probes do not give");
+    });
+}
+
+}  // namespace drover::sim::task_model

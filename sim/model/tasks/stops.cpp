@@ -1,0 +1,220 @@
+// See stops.hpp.
+#include "sim/model/tasks/stops.hpp"
+
+#include "sim/model/tasks/services.hpp"
+
+namespace drover::sim::task_model {
+namespace {
+
+using namespace std::chrono_literals;
+using OrderKind = StopOrder::Kind;
+
+// Giving an order again never postpones it.
+StopOrder& give_order(Allocation& allocation, OrderKind kind, Instant now, Window window) {
+    StopOrder& order = allocation.orders[kind];
+    order.given_at = std::min(order.given_at, now);
+    order.window = {std::min(order.window.earliest, window.earliest),
+                    std::min(order.window.latest, window.latest)};
+    if (allocation.prepared_at == never) order.ends_poststop = true;
+    return order;
+}
+
+bool is_plugin(const Task& task) { return task.block->has_csi_plugin_config(); }
+
+Instant after_group_delay(const Allocation& allocation, Instant time) {
+    if (allocation.row->desired_transition().no_shutdown_delay()) return time;
+    return later(time, Duration{allocation.group->shutdown_delay()});
+}
+
+// Returns when the tasks that stop before this one had all ended.
+Instant turn_of(const Allocation& allocation, const Task& task) {
+    Instant turn = Instant::min();
+    for (const Task& other : allocation.tasks) {
+        if (!is_poststop(*other.block) && stop_rank(*other.block) < stop_rank(*task.block))
+            turn = std::max(turn, other.has_ended() ? other.ended_at : never);
+    }
+    return turn;
+}
+
+// A stalled agent begins the task's shutdown delay late.
+Window ordered_stop(const Allocation& allocation, const Task& task, Instant stalled_until = {}) {
+    const Instant turn = turn_of(allocation, task);
+    const bool is_hurried = allocation.row->desired_transition().no_shutdown_delay();
+    const Duration delay{is_hurried ? 0 : task.block->shutdown_delay()};
+    Window stop;
+    for (const auto& [kind, order] : allocation.orders) {
+        if (is_poststop(*task.block) && !order.ends_poststop) continue;
+        // An allocation that has failed as a whole stops all tasks at once.
+        const bool keeps_turns = !order.skips_delays || kind == OrderKind::cut_off;
+        const Instant from = keeps_turns ? std::max(order.window.earliest, turn) : order.given_at;
+        stop.earliest = std::min(stop.earliest, order.skips_delays ? from : later(from, delay));
+        if (is_poststop(*task.block) && kind != OrderKind::run_limit) continue;
+        const Instant until =
+            std::max({order.window.latest, turn, task.process.running_since, stalled_until});
+        stop.latest = std::min(stop.latest, later(until, delay));
+    }
+    return stop;
+}
+
+Duration rolling_delay(const Allocation& allocation, const Task& task) {
+    return Duration{std::max(task.block->shutdown_delay(), allocation.group->shutdown_delay())};
+}
+
+bool has_restart_slot(const Allocation& allocation, const Task& task) {
+    const std::uint64_t slot = allocation.row->restart_granted();
+    return slot != 0 && slot != allocation.used_restart_slot &&
+           (task.process.has_outdated_files || task.owes_job_restart);
+}
+
+bool may_be_unhealthy(const Allocation& allocation, const Task& task, Instant now) {
+    const Duration plugin_timeout{task.block->csi_plugin_config().health_timeout()};
+    if (is_plugin(task) && now - task.process.running_since >= plugin_timeout) return true;
+    return std::ranges::any_of(allocation.checks, [&](const Check& check) {
+        return is_subject(check, task) && check.history.allows_restart();
+    });
+}
+
+StopCause cause_of_stop(const Allocation& allocation, const Task& task, Instant now) {
+    const Process& process = task.process;
+    if (process.stop_cause != StopCause::none && now >= process.restart.earliest)
+        return process.stop_cause;
+    std::vector<StopCause> causes;
+    if (now >= ordered_stop(allocation, task).earliest) causes.push_back(StopCause::order);
+    if (may_be_unhealthy(allocation, task, now)) causes.push_back(StopCause::unhealthy);
+    if (now >= process.restart.earliest ||
+        (has_restart_slot(allocation, task) && rolling_delay(allocation, task) == 0s))
+        causes.push_back(StopCause::restart);
+    if (causes.empty()) return StopCause::none;
+    return causes.size() == 1 ? causes.front() : StopCause::ambiguous;
+}
+
+}  // namespace
+
+// A CSI plugin stays until the node's volumes are unmounted.
+void follow_desired_status(Allocation& allocation, Instant now) {
+    if (allocation.row->desired_status() == "run") return;
+    const Instant delayed = after_group_delay(allocation, now);
+    give_order(allocation, OrderKind::servers, now,
+               {allocation.any_task(&Task::has_process) ? delayed : now,
+                allocation.any_task(is_plugin) ? never : delayed});
+    if (allocation.has_registered_services)
+        allocation.report_due = std::min(allocation.report_due, now);
+}
+
+void allow_abrupt_end(Allocation& allocation, OrderKind kind, Instant now) {
+    StopOrder& order = give_order(allocation, kind, now, {now, never});
+    order.skips_delays = order.ends_poststop = order.may_fail = true;
+}
+
+void follow_client_status(Allocation& allocation, const std::string& status, Instant now) {
+    if (status != "failed" && status != "complete" && status != "lost") return;
+    StopOrder& order = give_order(allocation, OrderKind::given_up, now, {now, never});
+    const auto is_lost_poststop = [](const Task& task) {
+        return task.phase == Phase::lost && is_poststop(*task.block);
+    };
+    if (allocation.any_task(is_lost_poststop)) order.ends_poststop = true;
+    if (status == "failed") order.skips_delays = order.may_fail = true;
+}
+
+// An allocation must not go on with a volume that the servers may have given to another.
+void follow_claims(Allocation& allocation, const schema::CsiWork& work, Instant now) {
+    const auto is_valid = [&](const schema::CsiClaim& claim) {
+        return claim.alloc_id() == allocation.row->id() && claim.state() < schema::CsiClaim::ENDING;
+    };
+    for (const auto& volume : allocation.row->allocated_resources().shared().volumes()) {
+        const auto has_claim = [&](const schema::CsiAttachment& attachment) {
+            return attachment.volume_id() == volume.csi().volume_id() &&
+                   std::ranges::any_of(attachment.claims(), is_valid);
+        };
+        if (volume.has_csi() && std::ranges::none_of(work.attachments(), has_claim))
+            allow_abrupt_end(allocation, OrderKind::setup_failed, now);
+    }
+}
+
+// An agent that starts or wakes up close to the limit gives the servers a last few seconds.
+void follow_silence(Allocation& allocation, const Moment& moment) {
+    const Duration limit = stop_on_client_after(*allocation.group);
+    const Agent& agent = moment.agent;
+    const Instant now = moment.now;
+    const Instant returned_at = std::max(agent.started_at, agent.clock_jumped_at);
+    const Duration left = limit - agent.silence_max;
+    if (limit <= 0s || left > (returned_at == now ? 5s : 0s)) return;
+    const bool is_due =
+        now - returned_at > 6s &&
+        agent.silence_min - 1s > std::max<Duration>(limit, agent.heartbeat_ttl + 4s) &&
+        !allocation.any_task(is_plugin);
+    StopOrder& order = give_order(allocation, OrderKind::cut_off, now,
+                                  {now, is_due ? after_group_delay(allocation, now) : never});
+    order.skips_delays = true;
+    order.may_fail = is_batch(*allocation.job);
+}
+
+void follow_ended_tasks(Allocation& allocation, Instant now) {
+    const auto ends_others = [](const Task& task) {
+        return task.has_ended() && !is_poststop(*task.block) &&
+               (task.has_failed || task.block->leader());
+    };
+    const auto needs_sidecars = [](const Task& task) {
+        return task.has_work() && !is_sidecar(*task.block);
+    };
+    if (!allocation.any_task(&Task::has_work)) return;
+    if (allocation.any_task(ends_others) || !allocation.any_task(needs_sidecars))
+        give_order(allocation, OrderKind::sibling, now, {now, after_group_delay(allocation, now)});
+}
+
+void follow_run_limit(Allocation& allocation) {
+    const Duration limit{allocation.group->max_run_duration()};
+    if (limit <= 0s || !is_batch(*allocation.job)) return;
+    const Instant end = later(allocation.first_start, limit);
+    allocation.orders[OrderKind::run_limit] = {.given_at = end,
+                                               .window = {end, after_group_delay(allocation, end)},
+                                               .ends_poststop = true};
+}
+
+void judge_leaving(const Allocation& allocation, Task& task, Moment& moment) {
+    const bool is_resumed = task.process.stop_cause != StopCause::none;
+    moment.require(Rule::stop_cause, is_resumed || has_restart_slot(allocation, task), "task ",
+                   task.name(), " begins a rolling restart that the servers have not granted");
+    const Instant end = later(moment.now, rolling_delay(allocation, task));
+    task.process.stop_cause = StopCause::restart;
+    task.process.restart = {end, end};
+    task.is_leaving = true;
+    if (!is_resumed) task.owes_job_restart = false;
+}
+
+void judge_stop(const Allocation& allocation, Task& task, const std::string& signal,
+                Duration timeout, Moment& moment) {
+    moment.require(Rule::stop,
+                   signal == task.block->kill_signal() && timeout == kill_timeout(*task.block),
+                   "task ", task.name(), " is not stopped with its kill_signal and kill_timeout");
+    Process& process = task.process;
+    if (std::exchange(process.is_stop_sent, true)) return;
+    const Instant now = moment.now;
+    const StopCause cause = cause_of_stop(allocation, task, now);
+    const bool is_allowed = cause != StopCause::none;
+    const bool is_coming = allocation.may_end(now) || process.restart.earliest != never ||
+                           has_restart_slot(allocation, task);
+    moment.require(Rule::stop_cause, is_allowed || is_coming, "task ", task.name(),
+                   " is stopped without a cause");
+    moment.require(Rule::stop, is_allowed, "task ", task.name(),
+                   " is stopped before its turn, or before the end of its shutdown_delay");
+    moment.count(Rule::due);
+    if (cause == StopCause::restart && process.restart.earliest == never)
+        task.owes_job_restart = false;
+    if (cause != StopCause::order) process.restart = {now, now};
+    process.stop_cause = cause;
+}
+
+void add_stop_duty(const Allocation& allocation, const Task& task, const Moment& moment,
+                   Duty& duty) {
+    const Process& process = task.process;
+    if (task.phase != Phase::running || process.is_stop_sent) return;
+    const Instant ordered = ordered_stop(allocation, task, moment.agent.stalled_until).latest;
+    duty.add(task.is_leaving ? std::max(ordered, process.restart.latest) : ordered, "the stop",
+             task.name());
+    if (!allocation.may_end(moment.now))
+        duty.add(std::max(process.restart.latest, process.running_since), "the restart or pause",
+                 task.name());
+}
+
+}  // namespace drover::sim::task_model

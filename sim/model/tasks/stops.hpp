@@ -1,0 +1,24 @@
+// When and how the process of a task may be stopped, and when it must be.
+#pragma once
+
+#include "sim/model/tasks/history.hpp"
+
+namespace drover::sim::task_model {
+
+// These record the reasons to end a whole allocation.
+void follow_desired_status(Allocation& allocation, Instant now);
+void allow_abrupt_end(Allocation& allocation, StopOrder::Kind kind, Instant now);
+void follow_client_status(Allocation& allocation, const std::string& status, Instant now);
+void follow_claims(Allocation& allocation, const schema::CsiWork& work, Instant now);
+void follow_silence(Allocation& allocation, const Moment& moment);
+void follow_ended_tasks(Allocation& allocation, Instant now);
+void follow_run_limit(Allocation& allocation);
+
+// The agent has deregistered the task for a rolling restart.
+void judge_leaving(const Allocation& allocation, Task& task, Moment& moment);
+void judge_stop(const Allocation& allocation, Task& task, const std::string& signal,
+                Duration timeout, Moment& moment);
+void add_stop_duty(const Allocation& allocation, const Task& task, const Moment& moment,
+                   Duty& duty);
+
+}  // namespace drover::sim::task_model
