@@ -105,8 +105,8 @@ void merge_meta(schema::Job& child, const schema::DispatchJobRequest& request) {
 schema::Job dispatched_child(const DraftContext& context, const schema::Job& parent) {
     const auto& request = context.request.dispatch_job();
     const std::int64_t second = context.mint.wall.value() / 1'000'000'000;
-    // The end of it: a UUID begins with its time, which the id says already.
-    const std::string unique = context.mint.uuid().text().substr(28);
+    // The text of a UUID begins with random digits. Its end is the same within a millisecond.
+    const std::string unique = context.mint.uuid().text().substr(0, 8);
     const std::string& prefix = request.id_prefix_template();
     schema::Job child = parent;
     child.set_id(parent.id() + "/dispatch-" + (prefix.empty() ? "" : prefix + "-") +
