@@ -51,6 +51,19 @@ Result<void> check_admission(const schema::Request& request, std::uint64_t bytes
     return {};
 }
 
+// A registration that preserves resources copies them from the applied job. It would undo a change
+// of that job that is proposed and not yet applied.
+bool copies_outdated_job(const schema::Request& request, const state::StateView& applied, control::Leader& leader) {
+    if (!request.register_job().preserve_resources()) return false;
+    const schema::Job& job = request.register_job().job();
+    const state::JobKey key{job.namespace_().empty() ? namespace_of(request) : job.namespace_(), job.id()};
+    const auto index_in = [&key](const state::StateView& view) -> std::uint64_t {
+        const state::JobPtr stored = view.job(key);
+        return stored ? stored->job_modify_index() : 0;
+    };
+    return index_in(applied) != index_in(leader.future(applied));
+}
+
 bool nothing_was_proposed(const schema::Response& response) {
     if (!response.has_failure()) return false;
     const auto code = static_cast<Errc>(response.failure().code());
@@ -130,6 +143,9 @@ void Server::Core::execute(Step& step, RequestKey key) {
         return hold(step, key,
                     Error{Errc::overloaded,
                           "the new cluster has not agreed on its feature level yet; try again"});
+    }
+    if (leadership_ && copies_outdated_job(*request, view(), leadership_->leader)) {
+        return hold(step, key, Error{Errc::overloaded, "the job is being changed; try again"});
     }
     requests_.take_up(key);
     if (request->has_remove_peer()) return remove_peer(step, key);
