@@ -53,10 +53,12 @@ Result<void> check_admission(const schema::Request& request, std::uint64_t bytes
 
 // A registration that preserves resources copies them from the applied job. It would undo a change
 // of that job that is proposed and not yet applied.
-bool copies_outdated_job(const schema::Request& request, const state::StateView& applied, control::Leader& leader) {
+bool copies_outdated_job(const schema::Request& request, const state::StateView& applied,
+                         control::Leader& leader) {
     if (!request.register_job().preserve_resources()) return false;
     const schema::Job& job = request.register_job().job();
-    const state::JobKey key{job.namespace_().empty() ? namespace_of(request) : job.namespace_(), job.id()};
+    const state::JobKey key{job.namespace_().empty() ? namespace_of(request) : job.namespace_(),
+                            job.id()};
     const auto index_in = [&key](const state::StateView& view) -> std::uint64_t {
         const state::JobPtr stored = view.job(key);
         return stored ? stored->job_modify_index() : 0;
