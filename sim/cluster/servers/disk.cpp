@@ -38,6 +38,7 @@ std::optional<raft::Entry> Disk::entry(raft::Index index) const {
             const auto* const put = std::get_if<storage::KvBatch::Put>(&change);
             if (put != nullptr && put->key == key) return read(put->value);
         }
+        if (batch->snapshot && index <= batch->snapshot->meta.index) return std::nullopt;
     }
     const auto stored = durable_.find(key);
     return stored == durable_.end() ? std::nullopt : read(stored->second);

@@ -184,6 +184,7 @@ void ServerProcess::begin_with(World& world, std::vector<server::ServerInfoPtr> 
 }
 
 void ServerProcess::start_engine(World& world) {
+    world.judge("recovery");
     auto engine = release_.empty() ? todays_engine(world) : released_engine(world);
     if (!engine) return;
     engine_.emplace(std::move(*engine));
@@ -407,6 +408,7 @@ bool ServerProcess::left_behind(const World& world) const {
 }
 
 void ServerProcess::halt(World& world, const std::string& reason) {
+    world.judge("halt");
     if (failed_write_) {
         world.marks.add("server.halted");
         return world.part<FaultInjector>().crash(world, number_, Persist::any, failed_write_);

@@ -22,6 +22,16 @@ server::ServerInfoPtr without_levels(const schema::ServerInfo& info) {
     return stripped;
 }
 
+// With early_apply, a server applies an entry in the step that hands it to the disk.
+std::optional<raft::Entry> entry_of(const ReleasedServer& engine, const Disk& disk,
+                                    raft::Index index) {
+    const auto written = std::ranges::find(engine.written(), index, &raft::Entry::index);
+    if (written != engine.written().end()) return *written;
+    // A received snapshot replaces the log, whose entries may be of another term.
+    const std::optional<raft::Snapshot>& snapshot = engine.write().snapshot;
+    return snapshot && index <= snapshot->meta.index ? std::nullopt : disk.entry(index);
+}
+
 }  // namespace
 
 void ServerProcess::configure_release(const std::string& release) {
@@ -66,9 +76,11 @@ void ServerProcess::follow_released(World& world, const ReleasedServer& engine) 
     if (!engine.incompatibility().empty())
         return world.fail("releases", name + engine.incompatibility());
     const std::uint64_t applied = engine.raft().applied_index();
+    world.judge("releases", applied - shadow_->view().applied_index());
     const auto followed = shadow_->follow(
-        applied, {[this](raft::Index index) { return disk_.entry(index); },
-                  [this]() -> std::optional<raft::Snapshot> {
+        applied, {[&](raft::Index index) { return entry_of(engine, disk_, index); },
+                  [&]() -> std::optional<raft::Snapshot> {
+                      if (engine.write().snapshot) return engine.write().snapshot;
                       return disk_.snapshot() ? std::optional{*disk_.snapshot()} : std::nullopt;
                   }});
     if (!followed) return world.fail("releases", name + followed.error().message);
@@ -135,10 +147,7 @@ const control::Leader* ServerProcess::leader_work() const {
 std::optional<raft::Term> ServerProcess::term_at(raft::Index index) const {
     const ReleasedServer* const other = engine_->released();
     if (other == nullptr) return engine_->today()->raft().term_at(index);
-    for (const raft::Entry& entry : other->written()) {
-        if (entry.index == index) return entry.term;
-    }
-    const auto entry = disk_.entry(index);
+    const auto entry = entry_of(*other, disk_, index);
     return entry ? std::optional{entry->term} : std::nullopt;
 }
 

@@ -103,6 +103,17 @@ check:
                 4);
 }
 
+TEST_P(OtherReleases, may_apply_an_entry_in_the_step_that_writes_it) {
+    expect_pass(R"(
+cluster:
+  servers: {release: RELEASE}
+  nodes: []
+  knobs: {early_apply: true}
+phases: [{name: chaos, for: 5s}]
+)",
+                1);
+}
+
 INSTANTIATE_TEST_SUITE_P(TodaysAndBuilt, OtherReleases, testing::ValuesIn(releases()),
                          [](const testing::TestParamInfo<std::string>& release) {
                              std::string name = "release_" + release.param;
