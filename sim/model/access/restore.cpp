@@ -1,0 +1,80 @@
+// See restore.hpp.
+#include "sim/model/access/restore.hpp"
+
+#include <algorithm>
+
+#include "engine/base/quoted.hpp"
+
+namespace drover::sim::model::access {
+namespace {
+
+// These tables say what machines hold now. The checks `volumes` and `alone` judge them.
+constexpr std::string_view tables_of_holders =
+    "csi_attachments csi_nodes csi_operations unconfirmed_nodes";
+
+// New servers may have a shorter log than those that saved the snapshot.
+void limit_indexes(Message& message, std::uint64_t limit) {
+    const google::protobuf::Reflection& reflection = *message.GetReflection();
+    std::vector<const google::protobuf::FieldDescriptor*> fields;
+    reflection.ListFields(message, &fields);
+    for (const auto* const field : fields) {
+        if (field->name().ends_with("_index") && field->type() == field->TYPE_UINT64) {
+            reflection.SetUInt64(&message, field,
+                                 std::min(reflection.GetUInt64(message, field), limit));
+        } else if (field->message_type() != nullptr && !field->is_repeated()) {
+            limit_indexes(*reflection.MutableMessage(&message, field), limit);
+        } else if (field->message_type() != nullptr) {
+            for (int i = 0; i < reflection.FieldSize(message, field); ++i)
+                limit_indexes(*reflection.MutableRepeatedMessage(&message, field, i), limit);
+        }
+    }
+}
+
+// A later CSI volume stays while it is attached, and so does its namespace.
+bool outlives_restore(const Store& before, std::string_view table, const Row& row) {
+    return table == "region" ||
+           std::ranges::any_of(before.rows("csi_attachments"), [&](const Row& use) {
+               if (table == "namespaces") return use.space == row.id;
+               return table == "csi_volumes" && use.space == row.space &&
+                      text_in(*use.body, "volume_id") == row.id;
+           });
+}
+
+std::vector<Row> rows_after(const Restore& restore, std::string_view table) {
+    if (table == "servers") return restore.before.rows(table);
+    if (table == "restoration_pieces") return {};
+    std::vector<Row> rows = restore.saved.rows(table);
+    for (const Row& row : restore.before.rows(table)) {
+        if (outlives_restore(restore.before, table, row) &&
+            restore.saved.find(table, row.id, row.space) == nullptr)
+            rows.push_back(row);
+    }
+    return rows;
+}
+
+}  // namespace
+
+std::string restore_fault(const Restore& restore, std::string_view table) {
+    if (has_word(tables_of_holders, table)) return {};
+    // The rows of these tables may count as written by the restore, so that watchers see them.
+    const std::string_view ignored = has_word("allocations csi_volumes namespaces region", table)
+                                         ? "modify_index alloc_modify_index"
+                                         : "";
+    std::multimap<std::string, const Message*> unmatched;
+    for (const Row& row : restore.after.rows(table)) unmatched.emplace(row.key(), row.body.get());
+    for (const Row& row : rows_after(restore, table)) {
+        const std::unique_ptr<Message> expected{row.body->New()};
+        expected->CopyFrom(*row.body);
+        limit_indexes(*expected, restore.after.index());
+        const auto [first, end] = unmatched.equal_range(row.key());
+        const auto found = std::find_if(first, end, [&](const auto& one) {
+            return are_equal(*one.second, *expected, ignored);
+        });
+        if (found == end)
+            return (first == end ? "has lost " : "has changed ") + drover::quoted(row.key());
+        unmatched.erase(found);
+    }
+    return unmatched.empty() ? "" : "has kept " + drover::quoted(unmatched.begin()->first);
+}
+
+}  // namespace drover::sim::model::access

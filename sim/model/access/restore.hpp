@@ -1,0 +1,17 @@
+// What a restore brings back. See "Save and restore a snapshot" in docs/operations/operations.md.
+#pragma once
+
+#include "sim/model/access/store.hpp"
+
+namespace drover::sim::model::access {
+
+struct Restore {
+    const Store& saved;
+    const Store& before;
+    const Store& after;
+};
+
+// Says how the table differs from what the restore must have left, or returns "".
+[[nodiscard]] std::string restore_fault(const Restore& restore, std::string_view table);
+
+}  // namespace drover::sim::model::access
