@@ -8,7 +8,6 @@
 #include "engine/state/rules/global_rows.hpp"
 #include "sim/regions/gateway_host.hpp"
 #include "sim/regions/region_swarm.hpp"
-#include "sim/regions/rollout_checker.hpp"
 
 namespace drover::sim {
 namespace {
@@ -120,8 +119,7 @@ void FederatedWorlds::server_stepped(SimulatedRegion& region, const ServerProces
     if (server.view().applied_index() <= region.latest.applied_index()) return;
     const state::StateView before = std::exchange(region.latest, server.view());
     replicas_.state_changed(region, before);
-    if (region.latest.table_index(state::Table::deployments) > before.applied_index())
-        check_rollouts(wan_, operator_.history(), region);
+    rollouts_.state_changed(region, before.applied_index());
 }
 
 void FederatedWorlds::heal() {

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "sim/regions/replica_checker.hpp"
+#include "sim/regions/rollout_checker.hpp"
 
 namespace drover::sim {
 
@@ -33,6 +34,7 @@ private:
     Wan wan_;
     RegionOperator operator_;
     ReplicaChecker replicas_{wan_, operator_.history()};
+    MultiregionChecker rollouts_{scenario_, wan_, operator_.history()};
     std::optional<Instant> healed_at_;
 };
 

@@ -186,6 +186,7 @@ void GatewayHost::ask(const regions::RequestPtr& request, regions::Origin origin
 
 void GatewayHost::respond(regions::Ticket ticket, const regions::ResponsePtr& response) {
     const auto reply = process_->replies.extract(ticket);
+    world().judge("answers");
     if (!reply) return world().fail("answers", "the region gateway responds twice to one request");
     reply.mapped()(response);
 }

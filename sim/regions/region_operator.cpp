@@ -163,10 +163,10 @@ void RegionOperator::fill_job_request(const RegionStep& step, schema::Request& r
         return request.mutable_revert_job()->set_version(step.number);
     }
     if (step.verb == RegionVerb::unblock) {
-        history_.unblocked_jobs.insert(step.name);
         const auto* const at =
             step.region.empty() ? &wan_.regions[step.in] : wan_.find(step.region);
         const auto latest = at ? at->latest.latest_deployment({"default", step.name}) : nullptr;
+        if (latest) history_.unblocked_rollouts.insert(latest->rollout_id());
         if (latest) request.mutable_update_deployment()->set_deployment_id(latest->id());
         return request.mutable_update_deployment()->set_action(
             schema::UpdateDeploymentRequest::UNBLOCK);
@@ -180,6 +180,11 @@ void RegionOperator::fill_job_request(const RegionStep& step, schema::Request& r
               ->register_job()
               .job();
     *job.mutable_multiregion() = shared.multiregion;
+    for (const auto& [key, value] : shared.meta) {
+        schema::StringPair& pair = *job.add_meta();
+        pair.set_key(key);
+        pair.set_value(value);
+    }
 }
 
 void RegionOperator::record(const RegionStep& step, const schema::Response& response) {
@@ -201,6 +206,7 @@ void RegionOperator::judge(const RegionStep& step, const std::string& error) con
     World& world = *wan_.regions[step.in].world;
     const std::string outcome = step.text + (error.empty() ? " succeeded" : " failed: " + error);
     world.trace.event(world.now(), "region.step.ended", 0, error.empty() ? 1 : 0, 0, outcome);
+    if (step.expected_error || step.within) world.judge("region-step");
     if (const auto& expected = step.expected_error) {
         if (expected->empty() && !error.empty()) world.fail("region-step", outcome);
         if (error.find(*expected) == std::string::npos)

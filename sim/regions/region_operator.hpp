@@ -19,7 +19,7 @@ struct RegionHistory {
     };
     std::map<std::string, Token> tokens;  // those whose creation was acknowledged, by name
     std::map<std::string, int> token_requests;
-    std::set<std::string> deleted_policies, unblocked_jobs;
+    std::set<std::string> deleted_policies, unblocked_rollouts;
     bool was_forced{};  // a forced move of the authority may undo acknowledged writes
 };
 

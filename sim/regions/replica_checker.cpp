@@ -51,6 +51,7 @@ void ReplicaChecker::state_changed(const SimulatedRegion& region, const state::S
 
 void ReplicaChecker::check_order(const SimulatedRegion& region) const {
     const state::StateView& view = region.latest;
+    region.world->judge("replication");
     for (const auto& role : view.tables().of<state::AclRoles>().all()) {
         for (const schema::AclPolicyLink& link : role->policies()) {
             if (!view.find<state::AclPolicies>(link.name()) &&
@@ -78,7 +79,7 @@ void ReplicaChecker::check_tokens(const SimulatedRegion& region, const state::St
             region.world->fail("replication", "the deleted token " + name + " has returned");
         const auto requests = history_.token_requests.find(name);
         if (requests == history_.token_requests.end()) continue;
-        accessors_[name].insert(accessor);
+        if (accessors_[name].insert(accessor).second) region.world->judge("forwarding");
         if (std::ssize(accessors_[name]) > requests->second)
             region.world->fail("forwarding", "one request has created token " + name + " twice");
     }
@@ -151,6 +152,7 @@ void ReplicaChecker::check_nothing_lost() const {
                 return region.latest.find<state::AclTokens>(accessor) != nullptr;
             });
         World& world = *wan_.regions.front().world;
+        world.judge(token.revoked_at ? CheckName{"revocation"} : CheckName{"replication"});
         if (!exists && !token.may_be_deleted)
             world.fail("replication", "the acknowledged token " + name + " is lost");
         if (exists && token.revoked_at)

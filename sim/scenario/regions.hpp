@@ -1,6 +1,7 @@
 // The sections `regions` and `federation` of a scenario, as plain data.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,6 +25,7 @@ struct RegionSpec {
 struct SharedJob {
     JobLoad load;
     schema::Multiregion multiregion;
+    std::map<std::string, std::string> meta{};  // the job's own
 };
 
 enum class RegionVerb : std::uint8_t {

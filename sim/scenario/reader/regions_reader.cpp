@@ -133,9 +133,17 @@ SharedJob read_shared_job(const YAML::Node& node, const ClusterReaders& readers)
         Section one{item, "federation.jobs.regions"};
         schema::MultiregionRegion& region = *job.multiregion.add_regions();
         region.set_name(read_name(one, "name").value_or(""));
-        region.set_count(static_cast<std::int32_t>(one.number("count", 0, 50'000).value_or(1)));
+        if (const auto count = one.number("count", 0, 50'000))
+            region.set_count(static_cast<std::int32_t>(*count));
         if (const auto datacenter = read_name(one, "datacenter"))
             region.add_datacenters(*datacenter);
+        region.set_node_pool(read_name(one, "pool").value_or(""));
+        if (const auto value = read_name(one, "meta")) {
+            job.meta = {{"owner", "all"}, {"site", "all"}};
+            schema::StringPair& pair = *region.add_meta();
+            pair.set_key("site");
+            pair.set_value(*value);
+        }
         one.finish();
     });
     schema::Job checked;
