@@ -6,6 +6,7 @@
 #include "engine/schema/variable.pb.h"
 #include "engine/state/sealed_secrets.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/workloads/backups.hpp"
 
 namespace drover::sim {
 namespace {
@@ -19,9 +20,12 @@ bool is_simulated_key(const schema::RootKey& key) {
 
 void VariableKeyChecker::server_stepped(World& world, const ServerProcess& server) {
     const state::StateView& view = server.view();
+    // A restore brings back the keys as they were, also those that were retired since.
+    if (restore_index_of(server) > keys_index_) keys_.clear();
     follow_keys(world, view);
     for (const auto& variable : view.tables().of<state::Variables>().all()) {
         if (variable->sealed().empty()) continue;
+        if (variable->modify_index() == view.applied_index()) world.judge("variables");
         const std::string fault = fault_of(server, *variable);
         if (fault.empty()) continue;
         return world.fail("variables", "on server " + std::to_string(server.number() + 1) +

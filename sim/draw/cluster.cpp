@@ -68,11 +68,7 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
     if (cluster.servers > 1) cluster.traits.insert("peers");
     if (cluster.level > state::oldest_level) cluster.traits.insert("level 2");
     add("crowded", 15);  // its jobs compete for capacity
-    // A restore undoes acknowledged writes on purpose, which the clients below would report.
-    if (cluster.level == state::newest_level && add("restores", 8)) {
-        cluster.traits.insert("current");
-        return;
-    }
+    if (cluster.level == state::newest_level) add("restores", 12);
     add("cas-register", 15);
     add("watcher", 10);
     add("operator", 12);
@@ -81,7 +77,9 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
     cluster.traits.insert("current");
     if (cluster.servers > 3) add("spare server", 70);
     add("subscriber", 10);
-    if (add("acl", 20)) add("token-holder", 50);
+    const bool has_acl = add("acl", 45);
+    if (has_acl) add("token-holder", 20);
+    add("tenant", has_acl ? 100 : 25);
     // Lock holders bring placeholder root keys, with which no variable can be encrypted.
     if (!add("lock-holder", 15)) add("variable-writer", 25);
 }

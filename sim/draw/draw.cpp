@@ -10,11 +10,12 @@ namespace drover::sim {
 namespace {
 
 // Each kind of client is a trait of the cluster.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 10> client_patterns{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 11> client_patterns{{
     {"cas-register", "count: <2|3>, keys: <1|2>, rate: 1/<200..2000>ms"},
     {"watcher", "count: <2|8|10>, rate: 1/<2..8>s"},
     {"subscriber", "count: 2, rate: 1/<1..4>s"},
     {"token-holder", "count: 2, rate: 1/<1..3>s"},
+    {"tenant", "rate: 1/<3..7>s"},
     {"lock-holder", "count: 3, rate: 1/<1|2>s"},
     {"variable-writer", "keys: 3, rate: 1/<3..15>s"},
     {"operator", "rate: 1/<500..2000>ms"},
@@ -71,6 +72,7 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     text += "budget: {sim: " + in_seconds(swarm.budget.sim) +
             ", events: " + std::to_string(swarm.budget.events) +
             ", wall: " + in_seconds(swarm.budget.wall) + "}\n";
+    if (drawer("regions").percent(10)) return tidied(text + draw_federation(drawer("federation")));
     text += cluster.yaml + "\nload:\n";
     for (const DrawnJob& job : jobs) text += job.yaml;
     if (cluster.traits.contains("csi-operator")) text += draw_csi_jobs(drawer("csi jobs"));

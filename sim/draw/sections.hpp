@@ -39,6 +39,8 @@ struct DrawnJob {
 [[nodiscard]] std::string draw_singleton(Drawer draw);
 // The job "trio" has three small instances, of which one may be down at a time.
 [[nodiscard]] std::string draw_trio(Drawer draw);
+// Returns all sections of a scenario with regions.
+[[nodiscard]] std::string draw_federation(Drawer draw);
 // Returns the sections `timeline` and `phases`.
 [[nodiscard]] std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
                                         const std::vector<DrawnJob>& jobs);

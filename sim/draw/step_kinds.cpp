@@ -13,6 +13,7 @@ constexpr StepKind step_table[]{
     {4, "", "pause, target: <@server>, for: <@time>"},
     {3, "peers", "partition, target: <<@server>|minority>, for: <@time>"},
     {2, "peers", "partition, from: <@server>, to: <servers|<@server>>, for: <@time>"},
+    {3, "peers", "suspect, target: <leader|<@server>><50% + suspect, target: servers>"},
     {1, "peers,current", "move, target: <@server><50%, restart: <@time>>"},
     {1, "current", "fail-write, target: <@server>, restart: <@time>"},
     {1, "current", "fail-snapshots, target: <@server>, for: <@time>"},
@@ -117,6 +118,7 @@ constexpr StepKind step_table[]{
      "<drain, for: 60s|stop-allocations>, target: <@writer>>"},
     {40, "csi-operator,!peers",
      "partition, target: <@writer>, for: <60..200>s + purge-node, target: <@writer>"},
+    {60, "restores", "save-snapshot ~ restore-snapshot"},
     // The snapshot lacks a replacement that runs by the time of the restore.
     {40, "restores,service",
      "save-snapshot + stop-allocations, target: <@holder> ~ collect-allocations, target: nodes + "
@@ -194,10 +196,10 @@ constexpr StepKind handover_table[]{
      "partition, target: <@single>, for: 240s + suspend, target: <@single>, for: <120..170>s"},
     {2, "csi-operator",
      "<partition, target: <@writer>, for|kill, target: <@writer>, restart>: <90..150>s"},
-    {6, "restores,singleton",
+    {6, "restores,singleton,!cas-register",
      "save-snapshot + drain, target: <@single>, for: 120s ~ collect-garbage ~ collect-garbage ~ "
      "restore-snapshot"},
-    {12, "restores,csi-operator",
+    {12, "restores,csi-operator,!cas-register",
      "save-snapshot + drain, target: <@writer>, ignore_system: true, for: 90s ~ collect-garbage ~ "
      "restore-snapshot"},
 };

@@ -57,6 +57,12 @@ bool harm_disk(const World& world, ServerProcess& server, const Step& step) {
     return step.verb != Verb::damage_snapshot || server.damage_snapshot();
 }
 
+void report_as_lost(World& world, const ServerProcess& suspect) {
+    for (ServerProcess& other : world.servers) {
+        if (&other != &suspect) other.tell(world, server::PeerLost{suspect.raft_id()});
+    }
+}
+
 // Takes an operator's change back after the step's `for`.
 void undo_later(World& world, const Step& step, std::uint32_t target) {
     const Verb verb = step.verb;
@@ -73,7 +79,7 @@ void undo_later(World& world, const Step& step, std::uint32_t target) {
 bool needs_running_server(Verb verb) {
     return verb == Verb::finalize || verb == Verb::rehearse ||
            verb == Verb::pause_evaluations || verb == Verb::resume_evaluations ||
-           verb == Verb::rotate_key;
+           verb == Verb::rotate_key || verb == Verb::suspect;
 }
 
 }  // namespace
@@ -325,6 +331,9 @@ void Faults::perform_on_server(World& world, const Step& step, const Target& tar
         case Verb::fail_write:
         case Verb::fail_snapshots:
             affected = harm_disk(world, process, step);
+            break;
+        case Verb::suspect:
+            report_as_lost(world, process);
             break;
         case Verb::rotate_key:
             world.part<VariableWriters>().rotate_key(world, server, step.full);

@@ -2,6 +2,11 @@
 #include "sim/run/assembly.hpp"
 
 #include "sim/checkers/checkers.hpp"
+#include "sim/checkers/data/committed_states.hpp"
+#include "sim/checkers/data/lock_timers.hpp"
+#include "sim/checkers/data/response_checker.hpp"
+#include "sim/checkers/data/restore_checker.hpp"
+#include "sim/checkers/late_reports.hpp"
 #include "sim/checkers/placement/machine_resources.hpp"
 #include "sim/checkers/placement/single_instances.hpp"
 #include "sim/cluster/external/simulated_storage.hpp"
@@ -19,6 +24,7 @@
 #include "sim/workloads/members.hpp"
 #include "sim/workloads/operators.hpp"
 #include "sim/workloads/rollouts.hpp"
+#include "sim/workloads/tenants/tenants.hpp"
 #include "sim/workloads/variable_locks.hpp"
 #include "sim/workloads/variables.hpp"
 #include "sim/workloads/volume_operators.hpp"
@@ -45,6 +51,12 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(Backups{});
     parts.add(VariableWriters{scenario, root});
     parts.add(Operators{scenario, root});
+    parts.add(Tenants{scenario, root});
+    parts.add(CommittedStates{scenario});
+    parts.add(ResponseChecker{scenario});
+    parts.add(RestoreChecker{});
+    parts.add(LockTimers{scenario});
+    parts.add(LateReports{});
     parts.add(MachineFaults{});
     parts.add(DiskFaults{root});
     parts.add(VolumeOperators{scenario, root});

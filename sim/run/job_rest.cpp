@@ -15,6 +15,7 @@
 #include "engine/state/rules/children.hpp"
 #include "sim/checkers/checkers.hpp"
 #include "sim/checkers/dry_run.hpp"
+#include "sim/checkers/late_reports.hpp"
 #include "sim/checkers/placement/stored_job.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/run/job_report.hpp"
@@ -187,7 +188,7 @@ private:
         if (row.client_terminal() || (world_.imported_index() > 0 && !view_.node(row.node_id)))
             return {};
         const NodeProcess& node = world_.node_with_id(row.node_id);
-        if (node.lost()) return {};
+        if (node.lost() || world_.part<LateReports>().excuses(world_, row.id)) return {};
         if (row.server_terminal() || job_.stop()) return "does not stop";
         const auto& tasks = group_named(*row.job, row.body.task_group())->tasks();
         if (std::ranges::any_of(tasks, &schema::Task::has_schedule)) return {};

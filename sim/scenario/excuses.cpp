@@ -19,6 +19,11 @@ constexpr Excuse excuse_table[]{
 
     // ---- access and data
 
+    {"readers", "state-replaced", 10s,
+     "A server ends all blocking queries when a snapshot replaces its state."},
+    {"converge", "late-report-before-0.4.0", 1h,
+     "A leader of a release before 0.4.0 has shown an ended allocation as running again."},
+
     // ---- regions
 };
 

@@ -90,6 +90,7 @@ inline constexpr std::array mark_forms{
     MarkForm{"volume.restored"},
     MarkForm{"lock.acquired"},
     MarkForm{"lock.expired"},
+    MarkForm{"tenant.asked", true},
     MarkForm{"token.accepted"},
     MarkForm{"token.refused"},
     MarkForm{"namespace.created", true},

@@ -64,6 +64,7 @@ enum class Verb : std::uint8_t {
     pause_evaluations,
     resume_evaluations,
     corrupt_version_file,
+    suspect,
     register_job,
     stop_job,
     promote,

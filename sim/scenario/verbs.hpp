@@ -62,6 +62,7 @@ inline constexpr std::array verb_forms{
     VerbForm{"rehearse", Verb::rehearse, Actors::servers, {"gap"}},
     VerbForm{
         "corrupt-version-file", Verb::corrupt_version_file, Actors::servers, {"content", "gap"}},
+    VerbForm{"suspect", Verb::suspect, Actors::servers, {"gap"}},
     VerbForm{"remove-server", Verb::remove_server, Actors::servers, {"for", "gap"}},
     VerbForm{"add-server", Verb::add_server, Actors::servers, {"gap"}},
     VerbForm{"pause-evaluations", Verb::pause_evaluations, Actors::servers, {"gap"}},

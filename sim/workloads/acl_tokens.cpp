@@ -5,6 +5,7 @@
 
 #include "engine/schema/request.pb.h"
 #include "sim/cluster/world.hpp"
+#include "sim/workloads/backups.hpp"
 #include "sim/workloads/job_builder.hpp"
 #include "sim/workloads/workload.hpp"
 
@@ -51,10 +52,12 @@ void TokenHolders::act_later(World& world, std::size_t holder) {
 void TokenHolders::act(World& world, std::size_t holder) {
     if (world.part<Workload>().stopped()) return;
     Holder& one = holders_[holder];
-    if (!has_policy_) return put_policy(world, holder);
+    const std::uint64_t restored_at = world.part<Backups>().restore_index();
+    if (policy_index_ < restored_at) return put_policy(world, holder);
     const bool is_spent =
         one.token && tokens_[*one.token].is_being_revoked && one.prng.chance(1, 8);
-    if (!one.token || is_spent) return make_token(world, holder);
+    if (!one.token || is_spent || tokens_[*one.token].policy_index < restored_at)
+        return make_token(world, holder);
     if (!tokens_[*one.token].revoked_at && one.prng.chance(1, 8)) revoke(world, holder);
     use(world, holder);
     act_later(world, holder);
@@ -78,7 +81,7 @@ void TokenHolders::put_policy(World& world, std::size_t holder) {
     change.mutable_put_policy()->set_name(holders_policy);
     change.mutable_put_policy()->set_rules(R"(namespace "default" { policy = "write" })");
     manage(world, holder, std::move(change), [holder](World& later, const Answer& answer) {
-        if (succeeded(answer)) later.part<TokenHolders>().has_policy_ = true;
+        if (succeeded(answer)) later.part<TokenHolders>().policy_index_ = answer.response->index();
         later.part<TokenHolders>().act_later(later, holder);
     });
 }
@@ -87,15 +90,16 @@ void TokenHolders::make_token(World& world, std::size_t holder) {
     schema::AclChange change;
     change.mutable_put_token()->set_type("client");
     change.mutable_put_token()->add_policies(holders_policy);
-    manage(world, holder, std::move(change), [holder](World& later, const Answer& answer) {
-        TokenHolders& self = later.part<TokenHolders>();
-        self.act_later(later, holder);
-        if (!succeeded(answer)) return;
-        const schema::AclToken& created = answer.response->acl().tokens(0);
-        self.holders_[holder].token = self.tokens_.size();
-        self.tokens_.push_back({created.accessor_id(), created.secret_id()});
-        self.use(later, holder);  // at once, while other servers may still lack the token
-    });
+    manage(world, holder, std::move(change),
+           [holder, policy = policy_index_](World& later, const Answer& answer) {
+               TokenHolders& self = later.part<TokenHolders>();
+               self.act_later(later, holder);
+               if (!succeeded(answer)) return;
+               const schema::AclToken& created = answer.response->acl().tokens(0);
+               self.holders_[holder].token = self.tokens_.size();
+               self.tokens_.push_back({created.accessor_id(), created.secret_id(), policy});
+               self.use(later, holder);  // at once, while other servers may still lack the token
+           });
 }
 
 void TokenHolders::revoke(World& world, std::size_t holder) {
@@ -143,6 +147,8 @@ void TokenHolders::use(World& world, std::size_t holder) {
 
 void TokenHolders::check_response(World& world, const Use& use, const schema::Response& response) {
     const Token& token = tokens_[use.token];
+    if (token.policy_index < world.part<Backups>().restore_index()) return;
+    world.judge("access");
     const std::string who = "server " + std::to_string(use.server + 1);
     const std::string what = use.is_write ? "a write" : "a read";
     if (response.failure().code() == static_cast<std::uint32_t>(Errc::permission_denied)) {

@@ -32,6 +32,7 @@ public:
 private:
     struct Token {
         std::string accessor, secret;
+        std::uint64_t policy_index{};  // when the token was requested; a later restore voids it
         bool is_being_revoked{};
         std::optional<std::uint64_t> revoked_at{};  // the index of the acknowledged revocation
     };
@@ -61,7 +62,7 @@ private:
 
     std::vector<Holder> holders_;
     std::vector<Token> tokens_;
-    bool has_policy_{};
+    std::uint64_t policy_index_{};  // at which the policy was written
 };
 
 }  // namespace drover::sim

@@ -29,6 +29,17 @@ void send_to_leader(World& world, const schema::Request& request,
 
 }  // namespace
 
+std::uint64_t restore_index_of(const ServerProcess& server) {
+    return server.view().table_index(state::Table::restoration_pieces);
+}
+
+void Backups::server_stepped(World& /*world*/, const ServerProcess& server,
+                             const std::vector<server::Effect>& /*effects*/) {
+    if (!saved_ || restore_index_of(server) <= restore_index_) return;
+    restore_index_ = restore_index_of(server);
+    ++restore_count_;
+}
+
 void Backups::perform(World& world, Verb verb) {
     if (verb == Verb::save_snapshot) return save(world);
     if (verb == Verb::replace_servers) return replace_servers(world);
@@ -66,6 +77,7 @@ void Backups::restored(World& world) {
 
 void Backups::replace_servers(World& world) {
     note_allocations(world);
+    restore_index_ = 1;
     Prng ids = world.stream("replacements", ++generation_);
     std::vector<server::ServerInfoPtr> all;
     for (const ServerProcess& server : world.servers) {
@@ -97,6 +109,7 @@ void Backups::step_performed(World& world, const Step& step, std::optional<std::
 }
 
 void Backups::allocation_files_deleted(World& world, const Uuid& allocation) {
+    world.judge("ownership");
     if (collected_.erase(allocation) > 0) unowned_.erase(allocation);
     if (!unowned_.contains(allocation)) return;
     world.fail("ownership", "the files of allocation " + allocation.text() +

@@ -91,6 +91,7 @@ void EventSubscribers::on_response(World& world, std::size_t number, const Answe
         one.continues = false;
     }
     if (response.has_failure()) return;
+    world.judge("event-stream");
     compare(world, one, response);
     if (one.continues) {
         const std::string missing = missing_event(world, one.all_topics, one.after, response);

@@ -96,6 +96,7 @@ void ListReaders::on_response(World& world, std::size_t reader, std::uint64_t ne
     const std::uint64_t index = answer.response->index();
     const std::string wrong =
         histories_[one.list].record(index, content_of(*answer.response), newest_before);
+    world.judge("readers");
     if (!wrong.empty()) {
         world.fail("readers", name_of(watched_lists[one.list]) + " by server " +
                                   std::to_string(one.server + 1) + ": " + wrong);

@@ -7,6 +7,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/state/sealed_secrets.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/workloads/backups.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
@@ -84,6 +85,7 @@ void LockHolders::send(World& world, std::size_t holder, schema::Request request
                 list.mutable_query()->mutable_list_root_keys();
                 return later.part<LockHolders>().send(
                     later, holder, std::move(list), [](World& last, const Answer& listed) {
+                        last.part<LockHolders>().key_id_.clear();
                         for (const schema::RootKey& key : listed.response->root_keys().keys()) {
                             if (key.state() == "active")
                                 last.part<LockHolders>().key_id_ = key.id();
@@ -134,6 +136,10 @@ void LockHolders::ask(World& world, std::size_t holder, Operation operation) {
 void LockHolders::granted(World& world, std::size_t holder, const schema::Variable& variable,
                           Instant sent) {
     const std::string& lock = holders_[holder].lock = variable.lock().id();
+    const std::uint64_t restored_at = world.part<Backups>().restore_index();
+    if (variable.modify_index() < restored_at) return;
+    if (lease_ && lease_->index < restored_at) lease_.reset();
+    world.judge("lock");
     const Instant until = sent + lock_ttl;
     if (lease_ && lease_->lock == lock) {
         lease_->until = std::max(lease_->until, until);

@@ -36,6 +36,7 @@ typename Kind::Pointer random_row(const state::StateView& view, Prng& prng) {
 void check_claim(World& world, const state::StateView& view, const schema::HostVolumeClaim& claim) {
     const state::JobKey job{claim.namespace_(), claim.job_id()};
     const auto volume = view.find<state::HostVolumes>(state::to_uuid(claim.volume_id()));
+    if (claim.modify_index() == view.applied_index()) world.judge("volumes");
     if (!volume || !view.job(job))
         return world.fail("volumes",
                           "the claim of " + claim.alloc_name() + " outlives its volume or its job");

@@ -6,6 +6,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/request.pb.h"
 #include "sim/cluster/world.hpp"
+#include "sim/workloads/backups.hpp"
 #include "sim/workloads/job_builder.hpp"
 
 namespace drover::sim {
@@ -16,6 +17,12 @@ constexpr Duration job_retry = std::chrono::milliseconds{500};
 constexpr Duration operation_timeout = std::chrono::seconds{5};
 
 std::string register_name(std::uint32_t key) { return "register-" + std::to_string(key); }
+
+// A restore ends the history of each register. The clients go on with new registers.
+std::uint32_t first_current_key(const World& world) {
+    constexpr std::uint32_t keys_max = 1000;
+    return world.part<Backups>().restore_count() * keys_max;
+}
 
 // What certainly did not happen is not part of a history.
 bool certainly_refused(const Answer& answer) {
@@ -147,6 +154,7 @@ void Workload::try_job(World& world, std::size_t load, std::uint64_t revision) {
 void Workload::job_answered(World& world, std::size_t load, std::uint64_t revision,
                             const Answer& answer) {
     if (answer.response && !answer.response->has_failure()) {
+        world.judge("workload");
         jobs_[load].acknowledged = std::max(jobs_[load].acknowledged, revision);
         world.marks.add(jobs_[load].stopped ? MarkName{"job.stopped"} : MarkName{"job.registered"});
         world.notify(&Observer::write_acknowledged, *answer.response);
@@ -195,7 +203,8 @@ void Workload::operate(World& world, std::size_t client) {
     if (stopped_) return;
     if (are_clients_paused_) return operate_later(world, client);
     RegisterClient& one = clients_[client];
-    const auto key = static_cast<std::uint32_t>(one.prng.below(one.keys));
+    const auto key =
+        first_current_key(world) + static_cast<std::uint32_t>(one.prng.below(one.keys));
     if (!one.seen.contains(key) || one.prng.chance(1, 2)) {
         read(world, client, key);
     } else {
@@ -213,6 +222,7 @@ void Workload::read(World& world, std::size_t client, std::uint32_t key) {
                        [client, key, operation](World& later, const Answer& answer) {
                            Workload& self = later.part<Workload>();
                            self.operate_later(later, client);
+                           if (key < first_current_key(later)) return;
                            const bool absent = failed_with(answer, Errc::not_found);
                            if (!answer.response || (answer.response->has_failure() && !absent))
                                return;
@@ -253,7 +263,9 @@ void Workload::compared(World& world, std::size_t client, std::uint32_t key, Ope
     operation.returned = world.now();
     clients_[client].seen.erase(key);
     clients_[client].writing.reset();
-    if (answer.response && !answer.response->has_failure()) {
+    if (key < first_current_key(world)) {
+        world.marks.add("register.unknown");
+    } else if (answer.response && !answer.response->has_failure()) {
         operation.outcome = Operation::Outcome::done;
         clients_[client].seen[key] = {operation.value,
                                       answer.response->job_written().job_modify_index()};

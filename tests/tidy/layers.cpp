@@ -51,7 +51,8 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "explore coverage > run > regions > faults checkers "
          "narration > workloads draw > cluster > kernel > scenario releases > import model"},
         {"sim/model/", "placement tasks access > ."},
-        {"sim/checkers/", ". > rollouts tasks > placement raft"},
+        {"sim/checkers/", ". > rollouts tasks data > placement raft"},
+        {"sim/workloads/", "tenants > ."},
         {"sim/cluster/", "nodes servers > external network > ."},
         {"sim/scenario/", "reader > ."},
     };

@@ -84,7 +84,7 @@ void Requests::arrive(World& world, std::uint64_t id, server::RequestPtr request
         return;
     }
     open->second.delivered = true;
-    world.coverage.requests.insert(request->body_case());
+    if (!request->check_only()) world.coverage.requests.insert(request->body_case());
     if (request->has_query()) world.coverage.queries.insert(request->query().kind_case());
     // As in the HTTP API, "global" means the server's own region.
     if (const std::string& own = world.scenario.cluster.region;

@@ -319,7 +319,7 @@ ClientLoad read_client(Section& section) {
     client.kind = section.required_text("kind");
     (void)section.choice("kind", {"cas-register", "watcher", "subscriber", "token-holder",
                                   "lock-holder", "variable-writer", "operator", "administrator",
-                                  "volume-operator", "csi-operator"});
+                                  "volume-operator", "csi-operator", "tenant"});
     if (client.kind != "cas-register" && client.kind != "variable-writer" && section.has("keys"))
         section.refuse("keys", "only with kind cas-register or variable-writer");
     client.count = static_cast<std::uint32_t>(section.number("count", 1, 1000).value_or(1));
