@@ -9,6 +9,7 @@
 #include "sim/checkers/checkers.hpp"
 #include "sim/checkers/decisions/due_checker.hpp"
 #include "sim/checkers/decisions/model_reader.hpp"
+#include "sim/checkers/late_reports.hpp"
 #include "sim/checkers/placement/stored_job.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/model/placement/placer.hpp"
@@ -50,7 +51,7 @@ std::string unsettled(const World& world, const state::StateView& view,
                       const state::AllocationRow& row) {
     if (row.client_terminal() || (world.imported_index() > 0 && !view.node(row.node_id))) return {};
     const NodeProcess& node = world.node_with_id(row.node_id);
-    if (node.lost()) return {};
+    if (node.lost() || world.part<LateReports>().excuses(world, row.id)) return {};
     if (row.server_terminal()) return "does not stop";
     // The node's checks judge tasks that stop and start for ever.
     const auto& tasks = group_named(*row.job, row.body.task_group())->tasks();
