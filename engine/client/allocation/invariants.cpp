@@ -12,7 +12,9 @@ BrokenInvariant AllocationRunner::broken_invariant() const {
     if (has_process && setup_.is_network_released()) return "a task runs without its network";
     if (client_status_ == "complete" && !tasks_.all_dead())
         return "it is complete before its tasks";
-    if (client_status_ == "pending" && has_process) return "it is pending while a task runs";
+    // A quarantined allocation has lost its stored status.
+    if (client_status_ == "pending" && has_process && !is_quarantined())
+        return "it is pending while a task runs";
     if (tasks_.all_dead() && client_status_ != "complete" && client_status_ != "failed")
         return "it is " + client_status_ + " after its last task has ended";
     if (is_removed() && !shutdown_.is_requested()) return "it is removed, but not stopped";
