@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "engine/state/invariants.hpp"
+#include "engine/state/rules/invariants.hpp"
 #include "sim/cluster/invariants.hpp"
 
 namespace drover::sim {

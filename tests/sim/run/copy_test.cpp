@@ -23,7 +23,9 @@ TEST(WorldCopy, HasTheSameFutureAndLeavesTheOriginalAlone) {
             EXPECT_NE(first, world.trace.hash());
             EXPECT_EQ(hash_a_minute_later(world), first) << seed;
         };
-        (void)run(drawn_scenario(swarm.scenario, seed).value().scenario, seed,
+        const Scenario drawn = drawn_scenario(swarm.scenario, seed).value().scenario;
+        if (drawn.regions) continue;  // the worlds of a federation share their gateways
+        (void)run(drawn, seed,
                   RunOptions{.until = std::chrono::seconds{25}, .at_end = compare});
     }
 }

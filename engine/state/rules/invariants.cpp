@@ -1,5 +1,5 @@
 // See invariants.hpp. The indexes are recounted here without the code that maintains them.
-#include "engine/state/invariants.hpp"
+#include "engine/state/rules/invariants.hpp"
 
 #include <map>
 
