@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/client/instants.hpp"
+#include "engine/client/task/task_events.hpp"
 #include "engine/client/task/task_runner.hpp"
 #include "engine/client/task/task_schedule.hpp"
 

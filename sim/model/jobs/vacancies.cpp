@@ -104,7 +104,11 @@ private:
             return std::nullopt;
         std::optional<WallTime> since;
         if (one.is("failed")) since = failed_at(one);
-        if (one.is("unknown") && one.is_wanted() && disconnect_rules_of(one).replaces)
+        // A node that is `initializing` has returned, and is about to report.
+        const Host* const host = fleet_.host_of(one);
+        const bool is_unreachable = host != nullptr && host->node->status() == "disconnected";
+        if (is_unreachable && one.is("unknown") && one.is_wanted() &&
+            disconnect_rules_of(one).replaces)
             since = away_since(one);
         if (!since) return std::nullopt;
         if (one.is("failed") && one->desired_transition().force_reschedule()) return WallTime{};

@@ -25,8 +25,7 @@ TEST(WorldCopy, HasTheSameFutureAndLeavesTheOriginalAlone) {
         };
         const Scenario drawn = drawn_scenario(swarm.scenario, seed).value().scenario;
         if (drawn.regions) continue;  // the worlds of a federation share their gateways
-        (void)run(drawn, seed,
-                  RunOptions{.until = std::chrono::seconds{25}, .at_end = compare});
+        (void)run(drawn, seed, RunOptions{.until = std::chrono::seconds{25}, .at_end = compare});
     }
 }
 
