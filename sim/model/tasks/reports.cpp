@@ -85,7 +85,11 @@ void judge_report(Allocation& allocation, const schema::Allocation& report, Mome
                                            [](const auto& task) { return task.state() == "dead"; });
     if (is_over && !tells_end) return;
     judge_task_states(allocation, report, moment);
-    judge_health(allocation, report.deployment_status(), moment);
+    // An allocation that has ended may repeat its verdict for the earlier deployment that it names.
+    const bool repeats_verdict = report.deployment_status().has_healthy() &&
+                                 !allocation.any_task(&Task::has_work) &&
+                                 report.deployment_id() != allocation.row->deployment_id();
+    if (!repeats_verdict) judge_health(allocation, report.deployment_status(), moment);
     allocation.is_end_reported = tells_end;
 }
 
