@@ -137,7 +137,7 @@ public:
     // addresses.
     [[nodiscard]] bool wants_to_return() const;
 
-    // Covers all but the tables, which cost more: see state/invariants.hpp.
+    // Covers all but the tables, which cost more: see state/rules/invariants.hpp.
     [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:

@@ -83,7 +83,7 @@ private:
         require(placed == 0 || group.progress_deadline() == 0 || group.require_progress_by() != 0,
                 "has no progress deadline");
         if (group.require_progress_by() == earlier.require_progress_by()) return;
-        latest = std::max(latest, now_.create_time());
+        latest = std::max(latest, commit_.entry.apply_plan().plan().deployment().create_time());
         require(group.require_progress_by() <= saturating_add(latest, group.progress_deadline()) ||
                     placed == 0,
                 "gets more time than progress_deadline");

@@ -35,7 +35,9 @@ void HeartbeatLog::step_begins(World& world, const ServerProcess& server,
     if (!server.leads()) return;
     const Instant now = world.now(server.number());
     Term& term = terms_[server.number()];
-    if (term.number != server.term()) term = {server.term(), now};
+    const std::uint64_t restored = server.view().table_index(state::Table::restoration_pieces);
+    if (term.number != server.term() || term.restore_index != restored)
+        term = {server.term(), restored, now};
     for (const server::Input& input : inputs) {
         const schema::Request* const request = request_in(input);
         if (request == nullptr) continue;

@@ -14,6 +14,7 @@ class HeartbeatLog final : public Observer {
 public:
     void step_begins(World& world, const ServerProcess& server,
                      std::span<const server::Input> inputs) override;
+    void servers_replaced(World& /*world*/) override { terms_.clear(); }
 
     // At that moment, the node had been silent for the shortest TTL and the grace period.
     [[nodiscard]] bool has_expired(const World& world, std::uint32_t leader, const Uuid& node,
@@ -25,6 +26,7 @@ public:
 private:
     struct Term {
         raft::Term number;
+        std::uint64_t restore_index{};  // a restore starts the timers again, as an election does
         Instant began_at{};
         std::map<Uuid, std::deque<Instant>> heartbeats{};  // the latest ones of ready nodes
         std::map<Uuid, Instant> contacts{};                // the latest request of any kind
