@@ -21,6 +21,7 @@ load:
           }
         }
   - job:
+      may_wait: true  # the operator may delete the volume once it is free
       hcl: |
         job "writer" {
           group "main" {
