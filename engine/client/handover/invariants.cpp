@@ -1,4 +1,4 @@
-// The invariants of what allocations hand over. See base/invariant.hpp.
+// States the invariants of the handover between allocations. See base/invariant.hpp.
 #include "engine/client/handover/data_handovers.hpp"
 #include "engine/client/handover/held_resources.hpp"
 

@@ -54,7 +54,7 @@ constexpr const char* by_user = "User requested a restart";
 enum class PendingRestart : std::uint8_t { none, requested, unhealthy };
 [[nodiscard]] PendingRestart pending_restart(const schema::TaskState& state);
 
-// Whether a shutdown delay has begun, and the task has not been told to stop yet.
+// Returns true if a shutdown delay has begun and the stop is not requested yet.
 [[nodiscard]] bool awaits_shutdown_delay(const schema::TaskState& state);
 
 // Whether a script, or the lack of servers, has failed the task since it was started last.

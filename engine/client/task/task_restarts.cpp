@@ -24,7 +24,7 @@ void TaskRunner::restart_in_turn(const char* reason, const Assignment& assignmen
     leave(assignment, turn);
 }
 
-// Nobody knows how much of the shutdown delay has passed, so it begins again.
+// The elapsed part of the shutdown delay is not stored, so the delay restarts.
 void TaskRunner::resume_restart(const Assignment& assignment, Turn& turn) {
     SOMETIMES("client.restart_resumed");
     if (restart_asked_ && events::awaits_shutdown_delay(state())) return leave(assignment, turn);
