@@ -150,23 +150,28 @@ TEST(EngineThread, who_brings_an_input_to_an_idle_engine_can_step_it) {
     }
 }
 
-TEST(EngineThread, what_arrives_during_a_step_of_another_thread_is_left_to_its_own) {
+TEST(EngineThread, another_thread_makes_three_steps_at_most_and_leaves_the_rest_to_its_own) {
+    constexpr int steps = 10;
     AdderThread* self = nullptr;
     Collected<Told> told;
     AdderThread thread{Adder{}, [&](Adder&, std::vector<int>& effects) {
                            for (const int effect : effects) {
                                told.add({effect, std::this_thread::get_id()});
-                               if (effect == 1) self->deliver(10, 0, Wake::later);
+                               if (effect > 0 && effect < steps) self->deliver(1, 0, Wake::later);
                                self->step_or_wake();
                            }
                        }};
     self = &thread;
     thread.start();
+    thread.deliver(0, 0);  // no other thread steps before its own one runs
+    ASSERT_TRUE(told.wait_for_count(1));
+    while (thread.stepping_for() != Duration::zero()) std::this_thread::yield();
     thread.deliver(1, 0, Wake::later);
     thread.step_or_wake();
-    ASSERT_TRUE(told.wait_for_count(2));
-    EXPECT_EQ(told.values()[1].effect, 11);
-    EXPECT_NE(told.values()[1].on, std::this_thread::get_id());
+    ASSERT_TRUE(told.wait_for_count(1 + steps));
+    const std::vector<Told> all = told.values();
+    EXPECT_EQ(all.back().effect, steps);
+    EXPECT_LE(std::ranges::count(all, std::this_thread::get_id(), &Told::on), 3);
 }
 
 // Sets itself an alarm for every input.
