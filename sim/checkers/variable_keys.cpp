@@ -71,10 +71,13 @@ std::string VariableKeyChecker::fault_of(const ServerProcess& server,
 }
 
 std::string unfinished_key_work(const World& world, const state::StateView& view) {
+    // The leader waits until every server has told it that it has the key file.
+    const auto can_confirm = [&](const ServerProcess& server) {
+        return server.runs() && server.keys().has_key_file() &&
+               !world.network.cut(0, server.number());
+    };
     const bool can_protect = view.feature_level() >= state::sealed_secrets_level &&
-                             std::ranges::all_of(world.servers, [](const ServerProcess& server) {
-                                 return server.runs() && server.keys().has_key_file();
-                             });
+                             std::ranges::all_of(world.servers, can_confirm);
     for (const auto& key : view.tables().of<state::RootKeys>().all()) {
         if (!is_simulated_key(*key)) continue;
         const std::string name = "root key " + state::to_uuid(key->id()).text();

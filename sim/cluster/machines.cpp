@@ -35,6 +35,12 @@ void add_devices(schema::Node& node, const NodeClass& nodes) {
     devices.set_vendor(nodes.device.substr(0, vendor_end));
     devices.set_type(nodes.device.substr(vendor_end + 1, type_end - vendor_end - 1));
     devices.set_name(nodes.device.substr(type_end + 1));
+    if (nodes.device_memory_mib > 0) {
+        schema::DeviceAttributePair& memory = *devices.add_attributes();
+        memory.set_key("memory");
+        memory.mutable_value()->set_int_(nodes.device_memory_mib);
+        memory.mutable_value()->set_unit("MiB");
+    }
     // Alike on all nodes, as slots of a bus are: an id is only unique on its own node.
     for (std::uint32_t i = 0; i < nodes.devices + nodes.sick_devices; ++i) {
         auto& instance = *devices.add_instances();

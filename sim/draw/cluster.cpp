@@ -15,9 +15,9 @@ cluster:
   nodes:
     - {count: <@large>, class: large, cpu: 4, racks: 2, memory_nodes: <1|2>, devices: <2|4>,
        <20%sick_devices: 1, ><15%system_cores: 1, >meta: {fast: 'yes', flags: 'a,b', slots: '10',
-       tool: 1.10.0}}
+       tool: 1.10.0, beta: 2.0.0-rc.10}, device_mem: 16GiB}
     - {count: <@small>, class: small, cpu: 2, mem: 4GiB, racks: 2, datacenter: <dc1|dc2>,
-       <@small pool>meta: {flags: 'b,c', slots: '9', tool: 1.9.3}}
+       <@small pool>meta: {flags: 'b,c', slots: '9', tool: 1.9.3, beta: 2.0.0<|-rc.2>}}
   knobs:
     election_timeout: <1s|2s|2s|3s>
     tick: 500ms

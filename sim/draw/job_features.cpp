@@ -49,6 +49,8 @@ constexpr JobFeature feature_table[]{
     {"spread", 7, "counted", Scope::group,
      "spread {;attribute = '${meta.rack}';weight = 80;target 'r1' {;percent = <30|70>;};"
      "<40%target 'r2' {;percent = <20|30>;}>;}"},
+    {"canary", 20, "system", Scope::group,
+     "update {;canary = <50|100>;auto_promote = <true|true|false>;<@update>;}"},
     {"canary", 35, "!finite", Scope::group,
      "update {;canary = <1|1|2>;auto_promote = <true|true|false>;<@update>;}"},
     {"update", 6, "!finite,!canary", Scope::group, "update {;max_parallel = 0;}"},
@@ -148,9 +150,12 @@ constexpr JobFeature feature_table[]{
     {"cpu", 100, "", Scope::resources, "cpu = <100|100|500|900|1500|1900>"},
     {"memory", 100, "", Scope::resources,
      "memory = <64|64|256|1500|3000>;<20%memory_max = 3500>;<6%secrets = 8>"},
-    {"device", 8, "", Scope::resources,
+    {"device", 10, "", Scope::resources,
      "device '<gpu|acme/gpu|acme/gpu/one>' {;count = <1|2>;"
-     "<25%constraint {;attribute = '${device.model}';value = '<one|two>';}>;}"},
+     "<25%constraint {;attribute = '${device.model}';value = '<one|two>';}>;"
+     "<50%constraint {;attribute = '${device.attr.memory}';operator = '<<@order>|=|!=>';"
+     "value = '<16 GiB|17 GB|16.5 GiB|8000 MiB>';}>;}"},
+    {"task port", 20, "!port", Scope::resources, "network {;port 'old' {;<30%static = 8080>;};}"},
     {"run time", 100, "finite", Scope::load, "run_for: <1..40>s"},
     {"failing", 10, "finite", Scope::load, "exit_code: 1"},
 };
@@ -168,6 +173,8 @@ void define_job_blocks(Drawer& draw) {
         "attribute = '${meta.rack}';operator = '<@order>';value = 'r<1|2>'|"
         "attribute = '${meta.tool}';operator = '<version|semver>';value = '<<@order>|=|!=> "
         "<1.9.3|1.10.0>'|"
+        "attribute = '${meta.beta}';operator = '<version|semver>';value = '<<@order>|<@order>|!=> "
+        "<2.0.0-rc.<2|9>|2.0.0|1.0.0-rc.1>'|"
         R"(attribute = '${meta.tool}';version = '~\u003e <1.9.0|1.10>'|)"
         "attribute = '${meta.flags}';operator = 'set_contains<|_any>';value = '<a,b|c|b, c>'|"
         "attribute = '${meta.fast}';operator = '<is_set|is_not_set>'|"

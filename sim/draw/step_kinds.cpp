@@ -135,6 +135,13 @@ constexpr StepKind step_table[]{
      "<drain, for: 60s|stop-allocations>, target: <@writer>>"},
     {40, "csi-operator,!peers",
      "partition, target: <@writer>, for: <60..200>s + purge-node, target: <@writer>"},
+    {30, "csi-operator",
+     "crash, target: <@writer>, restart: <90..200>s ~ fence-node, target: nodes ~ fence-node, "
+     "target: nodes"},
+    // The snapshot shows work as running that has ended and was collected by the restore.
+    {120, "restores,finite,!cas-register",
+     "register-job, job: <@job> & save-snapshot + exit-tasks, target: nodes, code: 0 ~ "
+     "collect-garbage + collect-allocations, target: nodes ~ restore-snapshot"},
     {60, "restores", "save-snapshot ~ restore-snapshot"},
     // The snapshot lacks a replacement that runs by the time of the restore.
     {40, "restores,service",

@@ -81,6 +81,21 @@ public:
         now_ms_ = std::max(now_ms_, end_ms) + 20'000;
     }
 
+    // Launches that overlap and are retried without end would outgrow any cluster, which then never
+    // rests. Their operator stops the parent at the end of the round, and the children go on.
+    void stop_runaway_jobs() {
+        for (const DrawnJob& job : jobs_) {
+            const auto has = [&](std::string_view text) {
+                return job.yaml.find(text) != std::string::npos;
+            };
+            if (!job.traits.contains("failing") || !has("prohibit_overlap = false") ||
+                !has("unlimited = true"))
+                continue;
+            now_ms_ = seconds() * 1000;
+            add("stop-job, job: " + job.id);
+        }
+    }
+
     [[nodiscard]] const std::string& steps() const { return steps_; }
     [[nodiscard]] std::uint64_t seconds() const {
         return std::max({now_ms_, faults_end_ms_, round_ == 1 ? last_registration_ms : 0}) / 1000 +
@@ -156,6 +171,7 @@ std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
         if (number == 1) round.add_handover();
         round.add_steps();
         if (number == upgrade_round) round.add_upgrade();
+        round.stop_runaway_jobs();
         timeline += round.steps();
         phases += "  - {name: chaos, for: " + std::to_string(round.seconds()) + "s}\n";
         phases += std::string{"  - {name: "} + (number < rounds ? "rest" : "liveness") +

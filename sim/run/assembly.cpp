@@ -2,11 +2,11 @@
 #include "sim/run/assembly.hpp"
 
 #include "sim/checkers/checkers.hpp"
-#include "sim/checkers/data/committed_states.hpp"
 #include "sim/checkers/data/lock_timers.hpp"
 #include "sim/checkers/data/response_checker.hpp"
 #include "sim/checkers/data/restore_checker.hpp"
 #include "sim/checkers/decisions/commit_checker.hpp"
+#include "sim/checkers/decisions/committed_states.hpp"
 #include "sim/checkers/decisions/due_checker.hpp"
 #include "sim/checkers/decisions/heartbeat_log.hpp"
 #include "sim/checkers/decisions/model_reader.hpp"
@@ -60,6 +60,7 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(FailureLog{});
     parts.add(HeartbeatLog{});
     parts.add(PlanChecker{});
+    parts.add(CommittedStates{scenario});
     parts.add(CommitChecker{});
     parts.add(DueChecker{});
     parts.add(ServerInvariants{});
@@ -67,7 +68,6 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(VariableWriters{scenario, root});
     parts.add(Operators{scenario, root});
     parts.add(Tenants{scenario, root});
-    parts.add(CommittedStates{scenario});
     parts.add(ResponseChecker{scenario});
     parts.add(RestoreChecker{});
     parts.add(LockTimers{scenario});

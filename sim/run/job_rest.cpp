@@ -122,7 +122,8 @@ bool JobRest::is_new_launch(const World& world, const state::StateView& view,
         world.wall() < began_ + launch_window)
         return false;
     const Instant since = launches_.try_emplace(key, world.now()).first->second;
-    if (job->create_index() <= first_index_ ||
+    // Launches that fail for ever pile up, so the old ones never rest together either.
+    if ((job->create_index() <= first_index_ && !is_meant_to_fail(*job)) ||
         world.now() - since > excuse_named("new-launch").bound)
         return false;
     excused_launches_[key] = since;

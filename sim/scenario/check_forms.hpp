@@ -72,6 +72,7 @@ inline constexpr std::array check_forms{
     CheckForm{"replication", Class::safety},
     CheckForm{"count", Class::safety},
     CheckForm{"records", Class::safety},
+    CheckForm{"explanation", Class::safety},
     CheckForm{"collection", Class::safety},
     CheckForm{"heartbeat", Class::safety},
     CheckForm{"due", Class::liveness},

@@ -48,6 +48,7 @@ struct NodeClass {
     std::string device{"acme/gpu/one"};  // vendor/type/name
     std::uint32_t devices{};             // instances that are well
     std::uint32_t sick_devices{};        // and those that are not
+    std::int64_t device_memory_mib{};    // 0: the devices have no such attribute
     // Over which its cores (of 1000 MHz each) and devices are dealt out; 0: it does not say which
     // core is where, and tasks can have none to themselves.
     std::uint32_t memory_nodes{};

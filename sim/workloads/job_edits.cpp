@@ -16,6 +16,7 @@ namespace {
 void edit_task(schema::Task& task, const std::string& attribute, std::int32_t times) {
     schema::Resources& resources = *task.mutable_resources();
     const std::string text = "edit-" + std::to_string(times);
+    if (attribute == "cpu" && resources.cores() > 0) resources.set_cores(resources.cores() + times);
     if (attribute == "cpu" && resources.cores() == 0)
         resources.set_cpu(std::max(resources.cpu(), 100) + 100 * times);
     if (attribute == "memory") resources.set_memory_mb(std::max(resources.memory_mb(), 64) + times);

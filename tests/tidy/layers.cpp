@@ -51,7 +51,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "crash_points coverage > run > regions > faults checkers "
          "narration > workloads draw > cluster > kernel > scenario releases > import model"},
         {"sim/model/", "jobs > placement tasks access > ."},
-        {"sim/checkers/", ". > decisions rollouts tasks data > placement raft"},
+        {"sim/checkers/", ". > data > decisions rollouts tasks > placement raft"},
         {"sim/workloads/", "tenants > ."},
         {"sim/cluster/", "nodes servers > external network > ."},
         {"sim/scenario/", "reader > ."},

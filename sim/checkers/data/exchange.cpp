@@ -1,7 +1,7 @@
 // See exchange.hpp.
 #include "sim/checkers/data/exchange.hpp"
 
-#include "sim/checkers/data/committed_states.hpp"
+#include "sim/checkers/decisions/committed_states.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/model/access/effects.hpp"
 #include "sim/model/access/permission.hpp"
@@ -96,7 +96,10 @@ private:
         if (request.query().has_events())
             return report("event-stream", promised::event_fault(read));
         if (const auto fault = promised::read_fault(read))
-            report("readers", fault->empty() ? wait_fault() : *fault);
+            return report("readers", fault->empty() ? wait_fault() : *fault);
+        const bool can_block = !request.query().has_snapshot() && !response.has_failure();
+        if (can_block && response.index() > request.query().min_index())
+            report("readers", wait_fault());
     }
 
     // A consistent read may also have waited for the leader.
@@ -123,7 +126,15 @@ private:
     }
 
     // A revert or a scaling is derived from the current version, and fails if another comes first.
+    // An update of an auth method is merged with the stored one, and fails if a deletion comes
+    // first.
     [[nodiscard]] bool has_lost_race() const {
+        if (request.change_acl().has_put_auth_method()) {
+            const auto has_it = [&](const promised::Store* store) {
+                return !store->lacks("auth_methods", request.change_acl().put_auth_method().name());
+            };
+            return !has_it(&last_) && std::ranges::any_of(states, has_it);
+        }
         if (!request.has_revert_job() && !request.has_scale_job()) return false;
         std::set<std::uint64_t> indexes;
         for (const promised::Store* const store : states) {

@@ -1,8 +1,8 @@
 // See response_checker.hpp.
 #include "sim/checkers/data/response_checker.hpp"
 
-#include "sim/checkers/data/committed_states.hpp"
 #include "sim/checkers/data/exchange.hpp"
+#include "sim/checkers/decisions/committed_states.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/workloads/backups.hpp"
 #include "sim/workloads/tenants/stored_objects.hpp"

@@ -1,7 +1,7 @@
 // See restore_checker.hpp.
 #include "sim/checkers/data/restore_checker.hpp"
 
-#include "sim/checkers/data/committed_states.hpp"
+#include "sim/checkers/decisions/committed_states.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/model/access/restore.hpp"
 #include "sim/workloads/tenants/stored_objects.hpp"

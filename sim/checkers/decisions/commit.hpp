@@ -24,6 +24,7 @@ struct Commit {
     std::uint32_t leader{};
     Instant proposed_at{};  // by the leader's monotonic clock
     bool follows_forced_collection{};
+    std::string_view refusal;  // empty if the entry has taken effect
 
     // No user and no node has asked for the entry.
     [[nodiscard]] bool is_automatic() const {
@@ -31,13 +32,17 @@ struct Commit {
     }
     [[nodiscard]] WallTime time() const { return WallTime{entry.wall_ns()}; }
     // The time has come. A date that lies over a minute ahead may be from a wrong clock, and a
-    // leader then counts elapsed time instead.
+    // leader then counts elapsed time instead. It cannot be further ahead than the clocks were off.
     [[nodiscard]] bool has_reached(std::int64_t date) const {
-        const auto has_stepped = [&](const Hardware& one) { return !one.clock.is_exact(); };
+        Duration error{};
+        for (const Hardware& one : world.hardware)
+            error += one.clock.stepped_back() +
+                     std::chrono::abs(one.clock.wall(world.now()) - world.wall());
+        const Duration left = WallTime{date} - time();
         return date != 0 &&
-               (WallTime{date} <= time() || (WallTime{date} > time() + std::chrono::minutes{1} &&
-                                             std::ranges::any_of(world.hardware, has_stepped)));
+               (left <= Duration{} || (left > std::chrono::minutes{1} && left <= error));
     }
+
     void require(CheckName check, bool holds, std::string_view subject,
                  std::string_view violation) const {
         world.judge(check);
@@ -63,6 +68,12 @@ void check_allocation_changes(const Commit& commit);
 void check_deployment_changes(const Commit& commit);
 void check_job_changes(const Commit& commit);
 void check_node_changes(const Commit& commit);
+void check_allocation_writes(const Commit& commit);
+void check_evaluation_changes(const Commit& commit);
+void check_fields(const Commit& commit, const google::protobuf::Message* was,
+                  const google::protobuf::Message& now);
+void check_storage_changes(const Commit& commit);
+void check_records(const Commit& commit);
 void check_collection(const Commit& commit);
 
 }  // namespace drover::sim

@@ -19,8 +19,6 @@ public:
                      std::span<const server::Input> inputs) override;
     void server_stepped(World& world, const ServerProcess& server,
                         const std::vector<server::Effect>& effects) override;
-    void log_written(World& world, const ServerProcess& server,
-                     const raft::WriteLog& write) override;
     void servers_replaced(World& /*world*/) override { *this = {}; }
 
 private:
@@ -28,16 +26,13 @@ private:
         std::uint32_t leader{};
         Instant at{};
         std::uint64_t applied_index{};  // the leader's, before it has proposed the entry
-        std::optional<raft::Entry> entry{};
     };
-    // Returns false if the next entry is not known.
-    bool follow_entry(World& world, const ServerProcess& server);
+    void judge(World& world, std::uint64_t index, const Proposal& proposal);
 
     std::map<std::pair<std::uint64_t, raft::Term>, Proposal> proposals_;  // by index and term
-    std::vector<state::StateView> states_;  // the latest ones, by ascending index
     std::map<std::uint32_t, std::pair<std::uint64_t, std::uint64_t>>
         before_step_;  // each server's applied and last index
-    std::optional<raft::Term> forced_collection_term_;
+    Instant forced_collection_ends_{};
 };
 
 }  // namespace drover::sim

@@ -30,6 +30,11 @@ public:
         }
         const std::string& from = was_.status();
         if (from == now_.status()) return;
+        require(!now_.status_description().empty() &&
+                    now_.status_description() != was_.status_description(),
+                "does not describe its status");
+        require(from.empty() || now_.modify_time() == commit_.entry.wall_ns(),
+                "keeps its modify time");
         require(from != "failed" && from != "successful" && from != "cancelled",
                 "was " + from + ", and becomes " + now_.status());
         if (from == "paused" && now_.status() == "running")
@@ -62,9 +67,13 @@ private:
     void check_progress(const schema::DeploymentState& earlier,
                         const schema::DeploymentState& group) const {
         std::int32_t placed = earlier.placed_allocs(), healthy = earlier.healthy_allocs();
+        std::int32_t unhealthy = 0;
         std::int64_t latest = commit_.entry.wall_ns();
         for (const model::Instance& one : members(commit_.after, group.group())) {
             latest = std::max({latest, one->modify_time(), one->deployment_status().timestamp()});
+            if (one->deployment_status().has_healthy() && !one.is_healthy()) ++unhealthy;
+            require(!one.is_canary() || std::ranges::count(group.placed_canaries(), one->id()) == 1,
+                    "does not list its canary once");
             const state::AllocationPtr old = commit_.before.allocation(state::to_uuid(one->id()));
             if (!old || old->body.deployment_id() != now_.id()) {
                 ++placed;
@@ -72,13 +81,18 @@ private:
                 --healthy;
             } else if (!old->body.deployment_status().has_healthy() && one.is_healthy()) {
                 ++healthy;
+                require(
+                    one->deployment_status().timestamp() != 0 &&
+                        one->deployment_status().modify_index() == commit_.after.applied_index(),
+                    "counts a health verdict without a time or an index");
                 require(group.progress_deadline() == 0 ||
                             group.require_progress_by() - group.progress_deadline() >=
                                 one->deployment_status().timestamp(),
                         "keeps its deadline despite progress");
             }
         }
-        require(group.placed_allocs() == placed && group.healthy_allocs() == healthy,
+        require(group.placed_allocs() == placed && group.healthy_allocs() == healthy &&
+                    group.unhealthy_allocs() >= unhealthy,
                 "miscounts its allocations");
         require(placed == 0 || group.progress_deadline() == 0 || group.require_progress_by() != 0,
                 "has no progress deadline");

@@ -38,6 +38,36 @@ void check_new_version(const Commit& commit, const state::JobPtr& was, const sch
                    subject, "loses its last stable version");
 }
 
+void check_scaling_policies(const Commit& commit) {
+    std::size_t written = 0;
+    for (const state::JobPtr& job : commit.after.jobs()) {
+        for (const schema::TaskGroup& group : job->task_groups()) {
+            written += group.has_scaling() ? 1U : 0U;
+            for (const schema::Task& task : group.tasks())
+                written += static_cast<std::size_t>(task.scaling_policies_size());
+        }
+    }
+    commit.require("records", written == commit.after.scaling_policies().size(),
+                   "the scaling policies", "differ from those of the jobs");
+}
+
+void check_children(const Commit& commit, const schema::Job& child) {
+    const auto summary = commit.after.job_summary({child.namespace_(), child.parent_id()});
+    if (!summary || commit.after.feature_level() < state::newest_level) return;
+    std::map<std::string, std::int64_t> counts;
+    for (const state::JobPtr& job : commit.after.jobs()) {
+        if (job->parent_id() != child.parent_id() || job->namespace_() != child.namespace_())
+            continue;
+        if (job->create_index() < summary->create_index()) return;  // its parent was purged
+        ++counts[job->status()];
+    }
+    const schema::JobChildrenSummary& shown = summary->children();
+    commit.require("summary",
+                   shown.pending() == counts["pending"] && shown.running() == counts["running"] &&
+                       shown.dead() >= counts["dead"],
+                   "the summary of job " + child.parent_id(), "differs from its children");
+}
+
 bool has_running_child(const state::StateView& view, const schema::Job& parent) {
     for (const state::AllocationPtr& row : view.allocations()) {
         if (row->job->parent_id() == parent.id() && row->job->namespace_() == parent.namespace_() &&
@@ -87,6 +117,7 @@ void check_job_changes(const Commit& commit) {
                                   "job " + was->id(), "is gone without a purge");
         if (!was || was->job_modify_index() != now->job_modify_index())
             check_new_version(commit, was, *now);
+        if (!now->parent_id().empty()) check_children(commit, *now);
         if (!was && commit.is_automatic() && !now->parent_id().empty()) check_launch(commit, *now);
         if (!was || !now->stable() || (was->stable() && was->version() == now->version()) ||
             now->stop())
@@ -98,6 +129,8 @@ void check_job_changes(const Commit& commit) {
         commit.require("deployment", has_cause, "job " + now->id(),
                        "becomes stable without a successful deployment");
     });
+    if (commit.entry.has_register_job() || commit.entry.has_deregister_job())
+        check_scaling_policies(commit);
     if (!commit.entry.has_deregister_job()) return;
     const schema::JobDeregistration& stop = commit.entry.deregister_job();
     const state::JobPtr job = commit.after.job({stop.namespace_(), stop.job_id()});

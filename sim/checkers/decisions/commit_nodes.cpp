@@ -15,6 +15,13 @@ void check_drain(const Commit& commit, const schema::Node& was, const schema::No
     };
     const schema::NodeDrainChange& change = commit.entry.change_node_drain();
     const bool is_eligible = now.scheduling_eligibility() == "eligible";
+    if (was.has_drain_strategy() || now.has_drain_strategy()) {
+        const char* const end = commit.is_automatic() ? "complete" : "canceled";
+        const schema::DrainMetadata& shown = now.last_drain();
+        require(shown.status() == (now.has_drain_strategy() ? "draining" : end) &&
+                    shown.started_at() != 0 && shown.updated_at() == commit.entry.wall_ns(),
+                "shows a wrong last drain");
+    }
     if (now.has_drain_strategy()) {
         const schema::DrainStrategy& drain = now.drain_strategy();
         require(!is_eligible, "is eligible during its drain");
@@ -58,11 +65,34 @@ void check_missed_heartbeat(const Commit& commit, const schema::Node& now) {
                    "is " + now.status() + ", which does not fit the lost_after of its allocations");
 }
 
+// `node status` shows an event for each drain and each missed heartbeat.
+void check_node_history(const Commit& commit, const schema::Node& was, const schema::Node& now) {
+    const auto require = [&](bool holds, const char* violation) {
+        commit.require("records", holds, now.name(), violation);
+    };
+    const bool has_new_status = was.status() != now.status();
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(Duration{commit.entry.wall_ns()});
+    if (has_new_status || !commit.entry.has_change_node_status())
+        require(
+            now.status_updated_at() == (has_new_status ? seconds.count() : was.status_updated_at()),
+            "has a wrong time of its status");
+    require(
+        now.events_size() >= was.events_size() && (now.has_last_drain() || !was.has_last_drain()),
+        "loses its history");
+    if (was.has_drain_strategy() == now.has_drain_strategy() &&
+        !(has_new_status && commit.is_automatic()))
+        return;
+    require(std::ranges::count(now.events(), commit.after.applied_index(),
+                               &schema::NodeEvent::create_index) != 0,
+            "changes without an event");
+}
+
 }  // namespace
 
 void check_node_changes(const Commit& commit) {
     commit.for_each_change<state::Nodes>([&](const state::NodePtr& was, const state::NodePtr& now) {
         if (!was || !now) return;
+        check_node_history(commit, *was, *now);
         if (commit.entry.has_change_node_drain()) return check_drain(commit, *was, *now);
         const std::string& eligibility = commit.entry.has_change_node_eligibility()
                                              ? commit.entry.change_node_eligibility().eligibility()

@@ -9,6 +9,7 @@
 #include "engine/cron/schedule.hpp"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
+#include "engine/schema/variable.pb.h"
 #include "engine/state/features.hpp"
 #include "sim/checkers/decisions/heartbeat_log.hpp"
 #include "sim/checkers/decisions/model_reader.hpp"
@@ -43,7 +44,8 @@ bool is_idle(const World& world, const ServerProcess& server) {
 std::optional<model::Duty> next_launch(const state::StateView& view, const schema::Job& job) {
     const auto last = view.periodic_launch(state::key_of(job));
     const auto schedule = cron::Schedule::of(job.periodic(), {});
-    if (!last || !schedule || job.stop() || job.has_parameterized_job()) return std::nullopt;
+    if (!last || !schedule || job.stop() || (job.has_parameterized_job() && !job.dispatched()))
+        return std::nullopt;
     const auto due = schedule->next(WallTime{last->launch()});
     if (!due) return std::nullopt;
     model::Duty duty{
@@ -58,6 +60,20 @@ std::optional<model::Duty> next_launch(const state::StateView& view, const schem
     }
     duty.grace = schedule->next(*due).value_or(*due) - *due;
     return duty;
+}
+
+// The leader looks at its keys eight times within the rotation threshold.
+model::Duties key_duties(const World& world, const state::StateView& view) {
+    model::Duties duties;
+    const std::optional<Duration> age = world.scenario.cluster.knobs.key_rotation;
+    for (const auto& key : view.tables().of<state::RootKeys>().all()) {
+        if (!age || key->state() != "prepublished") continue;
+        duties.push_back({"activate root key " + state::to_uuid(key->id()).text(),
+                          WallTime{key->publish_time()},
+                          {},
+                          *age});
+    }
+    return duties;
 }
 
 // A timer retries a job whose plans were rejected or whose evaluation has failed.
@@ -144,6 +160,7 @@ void DueChecker::list_duties(World& world, const state::StateView& view) {
         if (!job->periodic().enabled()) continue;
         if (auto duty = next_launch(view, *job)) items_.push_back({"due", std::move(*duty)});
     }
+    for (model::Duty& duty : key_duties(world, view)) items_.push_back({"due", std::move(duty)});
     for (const state::JobKey& key : keys) {
         const model::JobRecords records = remembered_records(world, view, key);
         const CheckName check =

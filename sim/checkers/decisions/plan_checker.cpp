@@ -7,6 +7,7 @@
 
 #include "engine/schema/node_pool.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
+#include "engine/schema/objects/placement_scores.hpp"
 #include "sim/checkers/decisions/model_reader.hpp"
 #include "sim/checkers/decisions/records_text.hpp"
 #include "sim/cluster/world.hpp"
@@ -16,8 +17,9 @@ namespace drover::sim {
 namespace {
 
 // These are in the order of model::Finding::Promise.
-constexpr std::array<CheckName, 8> plan_checks{"constraints", "grant", "preference", "preemption",
-                                               "stop-cause",  "count", "reschedule", "deployment"};
+constexpr std::array<CheckName, 9> plan_checks{"constraints", "grant",      "preference",
+                                               "preemption",  "stop-cause", "count",
+                                               "reschedule",  "deployment", "explanation"};
 
 schema::SchedulerConfiguration settings_for(const state::StateView& view,
                                             const state::JobPtr& job) {
@@ -50,6 +52,7 @@ void read_changes(World& world, model::PlanCase& plan) {
         state::JobPtr job = version_of(one, plan.records);
         if (!job || model::find_group(*job, one.task_group()) == nullptr)
             return world.fail("count", one.name() + " belongs to no version of its job");
+        schema::show_scores(*one.mutable_metrics());
         model::Instances& list =
             plan.records.find(one.id()) != nullptr ? plan.updated : plan.placed;
         list.push_back({std::make_shared<schema::Allocation>(std::move(one)), std::move(job)});
@@ -141,8 +144,8 @@ void PlanChecker::review(World& world, const server::ComputePlan& order,
         for (const model::Instance& one : plan.placed) plan_sizes_[one->id()] = plan.placed.size();
     }
     model::Findings findings;
-    for (const auto rules :
-         {model::review_additions, model::review_nodes, model::review_stops, model::review_rollout})
+    for (const auto rules : {model::review_additions, model::review_nodes, model::review_stops,
+                             model::review_rollout, model::review_explanation})
         rules(plan, findings);
     for (const auto& [promise, violation] : findings) {
         if (promise == model::Finding::constraints && !world.scenario.checks.constraints) continue;

@@ -134,9 +134,14 @@ void PlacementChecker::check(World& world, const state::StateView& view,
     for (const Uuid& id : changed) {
         const auto row = view.allocation(id);
         if (!row) continue;
-        if (row->client_status == state::ClientStatus::failed &&
-            world.part<FailureLog>().note(row) && runs_on_every_node(*row->job))
-            system_failures_[{row->job->id(), row->node_id}] = world.now();
+        const bool has_failed = row->client_status == state::ClientStatus::failed;
+        const bool is_new_failure = has_failed && world.part<FailureLog>().note(row);
+        if (runs_on_every_node(*row->job)) {
+            // A restore may revive a failed allocation, which then fails again.
+            const std::pair place{row->job->id(), row->node_id};
+            if (is_new_failure || !row->terminal()) system_failures_.erase(place);
+            if (has_failed) system_failures_.try_emplace(place, world.now());
+        }
         if (row->desired_status == state::DesiredStatus::evict) check_preemption(world, view, *row);
         if (row->terminal()) continue;
         if (checks.double_placement) check_return(world, view, *row);

@@ -137,6 +137,8 @@ void AgentMonitor::stepped(World& world, const NodeProcess& node,
     for (const client::Effect& effect : effects) {
         if (const auto* const request = std::get_if<client::SendRequest>(&effect))
             session_.contact.sent(*request, now_);
+        if (const auto* const write = std::get_if<client::WriteState>(&effect))
+            judge_write(world, node, *write);
     }
     for (const schema::Allocation* const row : new_rows_) {
         const Uuid id = state::to_uuid(row->id());
@@ -169,6 +171,23 @@ void AgentMonitor::stepped(World& world, const NodeProcess& node,
         session_.agent.stalled_until = world.now(world.endpoint_of_node(node.number()));
         stall_ended_at_ = world.now();
     }
+}
+
+void AgentMonitor::judge_write(World& world, const NodeProcess& node,
+                               const client::WriteState& write) {
+    constexpr int repetitions_max = 20;
+    const auto is_same = [](const auto& one, const auto& other) {
+        return one.first == other.first &&
+               (one.second && other.second ? *one.second == *other.second
+                                           : one.second == other.second);
+    };
+    const bool repeats = !session_.agent.is_disk_failing &&
+                         std::ranges::equal(write.changes, session_.last_write.changes, is_same);
+    session_.last_write = write;
+    session_.repeated_writes = repeats ? session_.repeated_writes + 1 : 0;
+    world.judge("idle");
+    if (session_.repeated_writes > repetitions_max)
+        world.fail("idle", node.name() + " writes the same records again and again");
 }
 
 void AgentMonitor::follow_write(const NodeProcess& node, std::span<const client::Effect> effects) {

@@ -33,6 +33,8 @@ private:
         task_model::Agent agent{};
         ServerContact contact{};
         Instant answered_at{};
+        client::WriteState last_write{};
+        int repeated_writes{};
         std::optional<std::uint64_t>
             awaited_sync{};  // the disk's count once the open write is done
     };
@@ -42,6 +44,7 @@ private:
     void follow_clock();
     void take_response(const NodeProcess& node, const client::ResponseReceived& input);
     void judge_duties(World& world, const NodeProcess& node) const;
+    void judge_write(World& world, const NodeProcess& node, const client::WriteState& write);
     void follow_write(const NodeProcess& node, std::span<const client::Effect> effects);
 
     Memory memory_, writing_, written_;

@@ -85,6 +85,7 @@ private:
     void take(const client::ResponseReceived& input) {
         if (&input.response->allocations() != step_.list) return;
         follow_claims(allocation_, step_.list->csi(), now_);
+        follow_host_volumes(allocation_, *step_.list, now_);
         const auto& rows = step_.list->allocations();
         const auto row = std::ranges::find(rows, allocation_.row->id(), &schema::Allocation::id);
         if (row == rows.end()) {

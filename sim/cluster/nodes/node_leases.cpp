@@ -143,7 +143,8 @@ void NodeIntegrations::audit_secrets(World& world) {
         for (const std::string& secret : secrets_of(world, key)) {
             const SimulatedVault::Lease lease = world.external.vault.lease_of(secret);
             if (lease.ends > world.now()) continue;
-            if (lease.renewed_at <= disturbed &&
+            // A renewal right after a fault cannot save a lease whose token is about to end.
+            if (lease.renewed_at <= disturbed + reaction_time &&
                 world.now() - std::max(disturbed, lease.ends) < replacement_backoff)
                 continue;
             if (world.nodes[node_].templates.is_replacing(key, secret)) continue;

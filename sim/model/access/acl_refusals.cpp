@@ -56,6 +56,17 @@ Refusals of_policy(const schema::AclPolicy& policy) {
     return naming_refusals(policy, "-");
 }
 
+// The model knows keys in files, and methods without a client secret.
+bool is_valid_assertion(const schema::OidcClientAssertion& assertion) {
+    if (assertion.key_algorithm().starts_with("HS") ||
+        as_map(assertion.extra_headers()).contains("kid"))
+        return false;
+    if (assertion.key_source() == "nomad") return !assertion.has_private_key();
+    const auto& key = assertion.private_key();
+    return assertion.key_source() == "private_key" && key.pem_key_file().starts_with('/') &&
+           key.key_id().empty() != key.pem_cert_file().empty();
+}
+
 Refusals of_auth_method(const Store& store, const schema::AclAuthMethod& method) {
     if (!is_valid_lifetime(Duration{method.max_token_ttl()}))
         return {"MaxTokenTTL is out of bounds"};
@@ -64,6 +75,9 @@ Refusals of_auth_method(const Store& store, const schema::AclAuthMethod& method)
     if (!method.config().oidc_discovery_url().starts_with("https://") ||
         (method.type() == "OIDC" && method.config().oidc_client_id().empty()))
         return {"the provider is not configured"};
+    if (method.config().has_oidc_client_assertion() &&
+        !is_valid_assertion(method.config().oidc_client_assertion()))
+        return {"the client assertion is not valid"};
     for (const Row& other : store.rows("auth_methods")) {
         if (method.is_default() && other.id != method.name() &&
             other.as<schema::AclAuthMethod>().is_default())

@@ -108,11 +108,22 @@ std::string method_removal_fault(const CommittedWrite& write, const std::string&
     return must_remove(write, "auth_methods", method);
 }
 
+schema::AclAuthMethod with_defaults(schema::AclAuthMethod method) {
+    if (!method.config().has_oidc_client_assertion()) return method;
+    auto& assertion = *method.mutable_config()->mutable_oidc_client_assertion();
+    assertion.add_audience(method.config().oidc_discovery_url());
+    assertion.set_key_algorithm("RS256");
+    if (assertion.has_private_key())
+        assertion.mutable_private_key()->set_key_id_header(
+            assertion.private_key().key_id().empty() ? "x5t#S256" : "kid");
+    return method;
+}
+
 std::string acl_fault(const CommittedWrite& write) {
     const schema::AclChange& change = write.request.change_acl();
     if (change.has_put_policy()) return must_store(write, "acl_policies", change.put_policy());
     if (change.has_put_auth_method())
-        return must_store(write, "auth_methods", change.put_auth_method());
+        return must_store(write, "auth_methods", with_defaults(change.put_auth_method()));
     if (change.has_put_binding_rule()) return binding_rule_fault(write);
     if (change.has_remove_auth_method())
         return method_removal_fault(write, change.remove_auth_method());

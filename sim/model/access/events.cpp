@@ -38,6 +38,7 @@ bool is_subscribed(const schema::Request& request, const schema::Event& event) {
 bool lacks_event(const AnsweredQuery& read, const TopicForm& topic, const Row& row) {
     const std::uint64_t index = number_in(*row.body, topic.changed_at);
     if (index <= read.request.query().min_index() || index > read.response.index()) return false;
+    if (index == 1) return false;  // the built-in node pools come from no entry
     schema::Event due;
     due.set_topic(std::string{topic.name});
     due.set_namespace_(row.space);

@@ -87,8 +87,23 @@ std::string registration_fault(const JobWrite& write) {
     return version_fault(write);
 }
 
+// The servers add these constraints once some node has reported Vault or Consul.
+schema::Job without_implied(schema::Job job) {
+    const auto is_implied = [](const schema::Constraint& one) {
+        return one.l_target().starts_with("${attr.vault.") ||
+               one.l_target().starts_with("${attr.consul.");
+    };
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
+        auto& all = *group.mutable_constraints();
+        all.erase(std::remove_if(all.begin(), all.end(), is_implied), all.end());
+    }
+    return job;
+}
+
 std::string must_become(const JobWrite& write, const schema::Job& expected) {
-    return has_same_spec(*write.job, expected) ? version_fault(write) : "stored another job";
+    return has_same_spec(without_implied(*write.job), without_implied(expected))
+               ? version_fault(write)
+               : "stored another job";
 }
 
 schema::GroupScalingEvents scaling_events_in(const Store& store, const JobWrite& write) {

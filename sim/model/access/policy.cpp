@@ -8,12 +8,13 @@ namespace {
 
 // Returns the braces, keywords and quoted texts. Blanks must separate the braces from the rest.
 std::vector<std::string_view> policy_tokens(std::string_view text) {
-    constexpr std::string_view separators = " \n=[],";
     std::vector<std::string_view> tokens;
-    for (auto at = text.find_first_not_of(separators); at != text.npos;) {
-        const std::size_t end = text.find_first_of(separators, at);
-        tokens.push_back(text.substr(at, end - at));
-        at = text.find_first_not_of(separators, end);
+    for (std::size_t start = 0, at = 0; at <= text.size(); ++at) {
+        const char sign = at < text.size() ? text[at] : ' ';
+        if (sign != ' ' && sign != '\n' && sign != '=' && sign != '[' && sign != ']' && sign != ',')
+            continue;
+        if (at > start) tokens.push_back(text.substr(start, at - start));
+        start = at + 1;
     }
     return tokens;
 }

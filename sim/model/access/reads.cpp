@@ -5,6 +5,7 @@
 
 #include "engine/base/result.hpp"
 #include "engine/base/uuid.hpp"
+#include "sim/model/access/filter.hpp"
 #include "sim/model/access/visibility.hpp"
 
 namespace drover::sim::model::access {
@@ -71,30 +72,6 @@ std::vector<const Message*> returned_objects(const schema::Response& response,
     if (!objects.empty() && is_other(objects.front())) objects = parts_of(*objects.front());
     std::erase_if(objects, is_other);
     return objects;
-}
-
-// The model knows the fields ModifyIndex, Name and Namespace, and literals without special signs.
-bool passes_comparison(std::string_view text, const Message& object) {
-    const bool is_negated = has_word(text, "not") || has_word(text, "!=");
-    if (has_word(text, "ModifyIndex"))
-        return has_word(text, std::to_string(number_in(object, "modify_index"))) != is_negated;
-    const std::string value = text_in(object, has_word(text, "Name") ? "name" : "namespace");
-    if (has_word(text, "empty")) return value.empty() != is_negated;
-    const std::size_t start = text.find('"') + 1;
-    const std::string_view literal = text.substr(start, text.rfind('"') - start);
-    const bool is_equation = has_word(text, "==") || has_word(text, "!=");
-    return (is_equation ? value == literal : value.find(literal) != value.npos) != is_negated;
-}
-
-// The filter has no brackets.
-bool passes_filter(std::string_view filter, const Message& object) {
-    const auto passes = [&](std::string_view part) { return passes_filter(part, object); };
-    if (const auto at = filter.find(" or "); at != filter.npos)
-        return passes(filter.substr(0, at)) || passes(filter.substr(at + 4));
-    if (const auto at = filter.find(" and "); at != filter.npos)
-        return passes(filter.substr(0, at)) && passes(filter.substr(at + 5));
-    if (filter.starts_with("not ")) return !passes(filter.substr(4));
-    return filter.empty() || passes_comparison(filter, object);
 }
 
 bool passes_options(const AnsweredQuery& read, const Row& row) {

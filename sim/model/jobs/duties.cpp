@@ -22,6 +22,10 @@ std::optional<Duty> duty_to_stop(const Fleet& fleet, const JobRecords& records,
                                  const Instance& one) {
     if (records.group_for(one) == nullptr) {
         if (records.deployment_is("pending")) return std::nullopt;
+        // Release 0.4.0 also ran the parent of a sysbatch job. That run may finish.
+        if (records.job && !records.job->stop() && records.job->type() == "sysbatch" &&
+            one.job->job_modify_index() == records.job->job_modify_index())
+            return std::nullopt;
         return Duty{"stop " + one.text()};
     }
     const Host* const host = fleet.host_of(one);
@@ -107,7 +111,12 @@ private:
                 // The replacement of an older allocation keeps its version for now.
                 const bool is_replacement =
                     records_.is_halted(group_) && one->create_index() > job_.job_modify_index();
-                if (!is_replacement && (progress_ == nullptr || !awaits_promotion(*progress_)))
+                // A region whose deployment has failed before its turn keeps its version too.
+                const bool had_no_turn = records_.deployment_is("failed") &&
+                                         records_.deployment->is_multiregion() &&
+                                         progress_ != nullptr && progress_->placed_allocs() == 0;
+                if (!is_replacement && !had_no_turn &&
+                    (progress_ == nullptr || !awaits_promotion(*progress_)))
                     return duties.push_back({"update " + one.text() + " in place"});
             } else if (may_replace && (!replacement || replacement->fit.answer == Fit::yes)) {
                 const Fleet rest = fleet_.without(one);

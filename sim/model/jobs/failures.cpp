@@ -21,8 +21,10 @@ Duration reschedule_delay(const Instance& one) {
     const schema::RescheduleEvent& last = *attempts.rbegin();
     std::int64_t growth = last.delay();
     if (policy.delay_function() == "fibonacci") {
-        growth = attempts.size() > 1 ? attempts.rbegin()[1].delay() : 0;
-        if (growth > last.delay()) growth = 0;  // the series has started again
+        if (attempts.size() == 1) return Duration{policy.delay()};
+        growth = attempts.rbegin()[1].delay();
+        // As in Nomad, the series starts again only after it has reached max_delay.
+        if (growth == policy.max_delay() && last.delay() == policy.delay()) growth = 0;
     }
     const std::int64_t delay = saturating_add(last.delay(), growth);
     if (policy.max_delay() == 0 || delay <= policy.max_delay()) return Duration{delay};

@@ -13,6 +13,8 @@
 
 namespace drover::sim::model {
 
+inline constexpr double score_tolerance = 0.002;  // the scheduler computes with integers
+
 struct PlanCase {
     const Fleet& fleet;
     const JobRecords& records;
@@ -43,7 +45,8 @@ struct Finding {
         stop_cause,
         count,
         reschedule,
-        deployment
+        deployment,
+        explanation
     };
     Promise promise{};
     std::string violation;  // empty if the plan keeps the promise in this case
@@ -58,5 +61,7 @@ void review_stops(const PlanCase& plan, Findings& findings);
 void review_additions(const PlanCase& plan, Findings& findings);
 // Do updates and deployments follow the `update` block?
 void review_rollout(const PlanCase& plan, Findings& findings);
+// Do the metrics, the counts and the follow-up evaluations describe the plan?
+void review_explanation(const PlanCase& plan, Findings& findings);
 
 }  // namespace drover::sim::model

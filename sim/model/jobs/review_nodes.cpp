@@ -1,5 +1,6 @@
 // Replays a plan's placements one by one on the model's fleet. See plan_review.hpp.
 #include <algorithm>
+#include <cmath>
 
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/plan_review.hpp"
@@ -12,7 +13,6 @@
 namespace drover::sim::model {
 namespace {
 
-constexpr double score_tolerance = 0.002;  // the scheduler computes with integers
 constexpr std::int32_t preemption_distance = 10;
 
 bool may_preempt(const PlanCase& plan) {
@@ -64,6 +64,12 @@ public:
         } else if (!is_per_node(*one.job) &&
                    (plan_.sees_all_nodes || has_preferences(ask_of(one))) && !has_absent_rival_) {
             note(Finding::preference, one, better_node(one, previous, *host));
+        }
+        // A victim keeps its claims until it has stopped.
+        for (const Instance& other : host->live) {
+            if (!other.group().volumes().empty() &&
+                std::ranges::count(one->preempted_allocations(), other->id()) > 0)
+                has_absent_rival_ = true;
         }
         for (const std::string& victim : one->preempted_allocations())
             fleet_.remove(one->node_id(), victim);
@@ -124,6 +130,12 @@ private:
         }
         // Allocations that are still stopping count against a node as long as another one has room.
         const auto own = chosen.has_stopping ? std::nullopt : score_of(fleet_, chosen, ask, rules);
+        for (const schema::NodeScoreMeta& shown : one->metrics().score_meta_data()) {
+            if (own && shown.node_id() == one->node_id() &&
+                std::abs(shown.norm_score() - *own) > score_tolerance)
+                return "scores " + std::to_string(*own) + ", but shows " +
+                       std::to_string(shown.norm_score());
+        }
         for (const auto& [id, host] : fleet_.hosts) {
             if (!own || &host == &chosen || host.has_stopping ||
                 fits_on(fleet_, host, ask).answer != Fit::yes)

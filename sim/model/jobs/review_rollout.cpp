@@ -4,6 +4,7 @@
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/plan_review.hpp"
 #include "sim/model/jobs/updates.hpp"
+#include "sim/model/placement/placer.hpp"
 
 namespace drover::sim::model {
 namespace {
@@ -14,6 +15,8 @@ std::int64_t outdated_count(const PlanCase& plan, const schema::TaskGroup& group
         const Host* const host = plan.fleet.host_of(one);
         return one.is_live() && !one.must_migrate() && !away_since(one) && host != nullptr &&
                host->node->status() == "ready" && (!plan.stops(one) || plan.replaces(one)) &&
+               (!is_per_node(*one.job) ||
+                suits(*host->node, *plan.records.job, group).answer == Fit::yes) &&
                !has_same_tasks(*one.job, *plan.records.job, group.name());
     });
 }
@@ -45,6 +48,18 @@ std::string wrong_start(const PlanCase& plan, const schema::TaskGroup& group) {
     return is_right ? "" : "needs " + std::to_string(canaries) + " canaries";
 }
 
+// A version is deployed again only if an older one has returned, or if nothing of it is left.
+std::string needless_repetition(const PlanCase& plan, const schema::TaskGroup& group) {
+    const auto& groups = plan.output.plan().deployment().task_groups();
+    if (std::ranges::count(groups, group.name(), &schema::DeploymentState::group) == 0) return {};
+    bool is_running = false;
+    for (const Instance& one : plan.records.instances_of(group)) {
+        if (one.is_wanted() && !plan.records.is_current(one)) return {};
+        is_running = is_running || one.is_live();
+    }
+    return is_running && !is_per_node(*plan.records.job) ? "is deployed a second time" : "";
+}
+
 std::string early_success(const PlanCase& plan, const schema::TaskGroup& group) {
     const schema::DeploymentState* const progress = plan.records.progress_of(group);
     if (progress == nullptr) return {};
@@ -72,6 +87,13 @@ void review_rollout(const PlanCase& plan, Findings& findings) {
         findings.push_back(
             {Finding::deployment, violation.empty() ? "" : subject + " " + violation});
     };
+    // Only the version's own evaluations can have a priority that an operator has chosen.
+    if (plan.output.plan().has_deployment() && !records.deployment &&
+        plan.output.evaluation().create_index() < records.job->job_modify_index())
+        note("the deployment",
+             plan.output.plan().deployment().eval_priority() == records.job->priority()
+                 ? ""
+                 : "has the priority of an earlier version");
     for (const Instance& after : plan.updated) {
         const Instance& before = *records.find(after->id());
         if (before.job->version() == after.job->version()) continue;
@@ -81,6 +103,8 @@ void review_rollout(const PlanCase& plan, Findings& findings) {
     }
     for (const schema::TaskGroup& group : records.job->task_groups()) {
         if (!records.deployment) note("group " + group.name(), wrong_start(plan, group));
+        if (records.deployment_is("successful"))
+            note("group " + group.name(), needless_repetition(plan, group));
         for (const auto& update : plan.output.plan().deployment_updates()) {
             if (!records.deployment || update.deployment_id() != records.deployment->id()) continue;
             if (update.status() == "cancelled") note("the current deployment", "is cancelled");

@@ -99,6 +99,22 @@ bool has_cause(const PlanCase& plan, const Instance& one) {
 }  // namespace
 
 void review_stops(const PlanCase& plan, Findings& findings) {
+    // A node that is down will not report the end of what it was told to stop.
+    std::set<std::string> lost;
+    for (const auto& node : plan.output.plan().stops()) {
+        for (const schema::Allocation& one : node.allocations()) {
+            if (one.client_status() == "lost") lost.insert(one.id());
+        }
+    }
+    for (const Instance& one : plan.records.instances) {
+        const Host* const host = plan.fleet.host_of(one);
+        if (one.is_wanted() || one.has_ended() || plan.records.group_for(one) == nullptr ||
+            host == nullptr || host->node->status() != "down")
+            continue;
+        findings.push_back(
+            {Finding::count,
+             lost.contains(one->id()) ? "" : "the plan does not mark " + one.text() + " as lost"});
+    }
     for (const Instance& one : plan.stopped)
         findings.push_back(
             {Finding::stop_cause,

@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 #include <algorithm>
 #include <compare>
+#include <limits>
 #include <sstream>
 
 #include "engine/base/uuid.hpp"
@@ -11,6 +12,8 @@
 
 namespace drover::sim::model {
 namespace {
+
+constexpr int final_release = std::numeric_limits<int>::max();
 
 Fit::Answer answer_for(bool holds) { return holds ? Fit::yes : Fit::no; }
 
@@ -37,25 +40,39 @@ std::partial_ordering order_of(const std::string& left, const std::string& right
     return left <=> right;
 }
 
+// The fourth number is that of a release candidate, which precedes its release.
 std::vector<int> segments_of(const std::string& version) {
+    const std::size_t suffix = version.find("-rc.");
     std::vector<int> segments;
-    for (const std::string& item : items_of(version, '.')) segments.push_back(std::stoi(item));
+    for (const std::string& item : items_of(version.substr(0, suffix), '.'))
+        segments.push_back(std::stoi(item));
     segments.resize(3);
+    segments.push_back(suffix == version.npos ? final_release
+                                              : std::stoi(version.substr(suffix + 4)));
     return segments;
 }
 
-Fit::Answer matches_versions(const std::string& version, const std::string& ranges) {
-    static const RE2 plain{R"(\d{1,9}(?:\.\d{1,9}){2})"};
-    static const RE2 range{R"((|=|!=|[<>]=?|~>) *(\d{1,9}(?:\.\d{1,9}){0,2}))"};
+Fit::Answer matches_versions(const std::string& version, const std::string& ranges,
+                             bool is_semver) {
+    static const RE2 plain{R"(\d{1,9}(?:\.\d{1,9}){2}(?:-rc\.\d{1,9})?)"};
+    static const RE2 range{R"((|=|!=|[<>]=?|~>) *(\d{1,9}(?:\.\d{1,9}){0,2}(?:-rc\.\d{1,9})?))"};
     if (!RE2::FullMatch(version, plain)) return Fit::unknown;
     const std::vector<int> own = segments_of(version);
     for (const std::string& item : items_of(ranges, ',')) {
         std::string operation, text;
         if (!RE2::FullMatch(item, range, &operation, &text)) return Fit::unknown;
         const std::vector<int> bound = segments_of(text);
+        const auto share = [&](std::ptrdiff_t count) {
+            return std::equal(own.begin(), own.begin() + count, bound.begin());
+        };
+        if (operation == "~>" && bound.back() != final_release) return Fit::unknown;
+        // The operator `version` orders a candidate only among the candidates of its release.
+        const bool is_order = operation.find_first_of("<>") != operation.npos;
+        if (!is_semver && is_order && own.back() != final_release &&
+            (bound.back() == final_release || !share(3)))
+            return Fit::no;
         // With ~>, only the last of the given segments may grow.
-        const auto fixed = operation == "~>" ? std::ranges::count(text, '.') : 0;
-        if (!std::equal(own.begin(), own.begin() + fixed, bound.begin()) ||
+        if (!share(operation == "~>" ? std::ranges::count(text, '.') : 0) ||
             !is_ordered(own <=> bound, operation == "~>" ? ">=" : operation))
             return Fit::no;
     }
@@ -107,7 +124,8 @@ Fit::Answer compare(const Property& left, const std::string& operation, const Pr
     if (operation.starts_with('<') || operation.starts_with('>'))
         return answer_for(is_ordered(order_of(*left, *right), operation));
     if (operation == "regexp") return answer_for(RE2::PartialMatch(*left, RE2{*right, RE2::Quiet}));
-    if (operation == "version" || operation == "semver") return matches_versions(*left, *right);
+    if (operation == "version" || operation == "semver")
+        return matches_versions(*left, *right, operation == "semver");
     const std::vector<std::string> present = items_of(*left, ','), asked = items_of(*right, ',');
     const auto is_present = [&](const std::string& item) {
         return std::ranges::count(present, item) > 0;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <sstream>
 
 #include "engine/schema/network.pb.h"
 #include "sim/model/placement/conditions.hpp"
@@ -126,6 +127,30 @@ void need_cores(Fit& fit, const Host& host, const schema::TaskGroup& group) {
     fit.need(asked <= 0, "cores");
 }
 
+// Returns the bytes in a text such as "16 GiB", as a text.
+Property bytes_in(const std::string& size) {
+    static const std::map<std::string, double> units{
+        {"MB", 1e6}, {"GB", 1e9}, {"MiB", 1 << 20}, {"GiB", 1 << 30}};
+    std::istringstream words{size};
+    double amount = 0;
+    std::string unit;
+    if (!(words >> amount >> unit) || !units.contains(unit)) return std::nullopt;
+    return std::to_string(amount * units.at(unit));
+}
+
+Fit::Answer compare_sizes(const schema::NodeDeviceResource& devices,
+                          const schema::Constraint& constraint) {
+    for (const auto& one : devices.attributes()) {
+        if (constraint.l_target() != "${device.attr." + one.key() + "}" || !one.value().has_int_())
+            continue;
+        const Property own =
+            bytes_in(std::to_string(one.value().int_()) + " " + one.value().unit());
+        const Property bound = bytes_in(constraint.r_target());
+        if (own && bound) return compare(own, constraint.operand(), bound);
+    }
+    return Fit::unknown;
+}
+
 Fit::Answer offers(const schema::NodeDeviceResource& devices,
                    const schema::RequestedDevice& asked) {
     const std::string kind = devices.vendor() + "/" + devices.type();
@@ -139,7 +164,7 @@ Fit::Answer offers(const schema::NodeDeviceResource& devices,
     for (const schema::Constraint& one : asked.constraints()) {
         const auto property = properties.find(one.l_target());
         answer = std::min(answer, property == properties.end()
-                                      ? Fit::unknown
+                                      ? compare_sizes(devices, one)
                                       : compare(property->second, one.operand(), one.r_target()));
     }
     return answer;
@@ -227,6 +252,9 @@ std::string wrong_grant(const Host& host, const Instance& placed, bool oversubsc
             std::ranges::find(all.tasks(), task.name(), &schema::AllocatedTaskResources::task);
         const schema::Resources& asked = task.resources();
         if (given == all.tasks().end()) return "task " + task.name();
+        if (given->cpu().reserved_cores_size() != asked.cores() || given->cpu().cpu_shares() <= 0)
+            return "cores";
+        if (given->devices_size() != asked.devices_size()) return "devices";
         if (asked.cores() == 0 && given->cpu().cpu_shares() != asked.cpu()) return "cpu";
         if (given->memory().memory_mb() != asked.memory_mb() + asked.secrets_mb()) return "memory";
         if (given->memory().memory_max_mb() != (oversubscribes ? asked.memory_max_mb() : 0))
@@ -240,6 +268,17 @@ std::string wrong_grant(const Host& host, const Instance& placed, bool oversubsc
         const auto asked = std::ranges::find(ports, given.label(), &schema::Port::label);
         if (asked == ports.end() || !is_granted(*asked, given, *host.node))
             return "port " + given.label();
+        const auto is_same = [&](const schema::Port& port) {
+            return port.label() == given.label() && port.value() == given.value() &&
+                   port.to() == given.to();
+        };
+        const auto lists_it = [&](const schema::NetworkResource& network) {
+            return !network.ip().empty() &&
+                   (std::ranges::any_of(network.reserved_ports(), is_same) ||
+                    std::ranges::any_of(network.dynamic_ports(), is_same));
+        };
+        if (std::ranges::none_of(all.shared().networks(), lists_it))
+            return "network for port " + given.label();
     }
     return {};
 }

@@ -114,7 +114,12 @@ private:
         const std::string& mode = request_.access_mode();
         for (const auto& one : fleet_.attachments) {
             if (one->volume_id() != source_ || one->node_id() == host_.node->id()) continue;
-            if (mode == "single-node-multi-writer" || !fleet_.hosts.contains(one->node_id()))
+            // A stopping allocation still has its claim.
+            const bool has_other_mode = std::ranges::any_of(one->claims(), [&](const auto& claim) {
+                return claim.usage().access_mode() != mode;
+            });
+            if (has_other_mode || mode == "single-node-multi-writer" ||
+                !fleet_.hosts.contains(one->node_id()))
                 return true;
         }
         for (const auto& [id, host] : fleet_.hosts) {

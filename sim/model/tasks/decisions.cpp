@@ -41,6 +41,8 @@ void judge_own_end(const Allocation& allocation, Task& task, const Claim& claim,
                            ? " is restarted although it has finished"
                            : " is restarted although its attempts are used up");
     }
+    if (outcome == Outcome::failure && !allocation.may_end(moment.now))
+        task.expect_event("Not Restarting");
     if (outcome == Outcome::any && !claim.is_dead) ++task.restarts;
     const bool may_fail = outcome == Outcome::failure ||
                           (outcome != Outcome::success &&
@@ -67,6 +69,7 @@ void judge_ordered_end(const Allocation& allocation, Task& task, const Claim& cl
                    "task ", task.name(),
                    claim.has_failed ? " counts as failed" : " counts as complete",
                    ", which neither its exits nor its restart block explain");
+    if (!task.has_run && !claim.has_failed) task.expect_event("Killed");
     record_end(task, claim, now);
 }
 

@@ -88,6 +88,7 @@ Allocation placed(const schema::Allocation& row, const std::shared_ptr<const sch
     for (const schema::Task& block : group_in(*job, row.task_group()).tasks()) {
         Task& task = allocation.tasks.emplace_back();
         task.block = &block;
+        task.expect_event("Received");
         task.budget.emplace(now);
     }
     std::ranges::sort(allocation.tasks, {}, &Task::name);
@@ -126,8 +127,18 @@ void prepared(Allocation& allocation, Instant now) {
 }
 
 void agent_restarted(Allocation& allocation, Instant now) {
+    // A prestart task must not run beside the main task of the attempt before.
+    const auto must_prepare = [](const Task& task) {
+        return is_prestart(*task.block) && !is_sidecar(*task.block) && !task.has_ended();
+    };
+    const auto is_running_main = [](const Task& task) {
+        return is_main(*task.block) && task.has_process();
+    };
+    const bool goes_on_resetting =
+        allocation.any_task(must_prepare) && allocation.any_task(is_running_main) &&
+        std::ranges::count(allocation.tasks, Phase::starting, &Task::phase) == 0;
+    allocation.stage = goes_on_resetting ? Stage::resetting : Stage::prestart;
     for (Task& task : allocation.tasks) hand_over(task, now);
-    allocation.stage = Stage::prestart;
     allocation.doubted_until = now + std::chrono::seconds{30};
     allocation.report_due = never;
     allocation.has_registered_services = false;
@@ -152,7 +163,10 @@ void agent_restarted(Allocation& allocation, Instant now) {
 }
 
 void task_runs(Allocation& allocation, Task& task, Instant now) {
-    if (task.phase == Phase::starting) allocation.report_due = std::min(allocation.report_due, now);
+    if (task.phase == Phase::starting) {
+        allocation.report_due = std::min(allocation.report_due, now);
+        task.expect_event("Started");
+    }
     task.phase = Phase::running;
     task.has_run = true;
     task.is_leaving = false;
@@ -166,6 +180,8 @@ void task_exited(const Allocation& allocation, Task& task, bool has_succeeded, I
         task.process.early_success = has_succeeded;
     if (!task.has_process() && task.phase != Phase::lost) return;
     const StopCause cause = task.process.stop_cause;
+    if (task.has_process()) task.expect_event("Terminated");
+    if (task.has_process() && cause == StopCause::order) task.expect_event("Killed");
     end_attempt(task, now);
     if (cause == StopCause::order) {
         task.outcome = Outcome::success;

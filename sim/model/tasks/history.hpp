@@ -37,6 +37,7 @@ struct Process {
     StopCause stop_cause{};
     bool is_launched{};  // the present agent has asked the driver for it
     bool is_stop_sent{};
+    Instant stop_sent_at{};
     std::optional<bool> early_success;  // of an exit that was reported before the start
     Window restart;
     bool has_outdated_files{};  // it waits for a rolling restart
@@ -45,6 +46,8 @@ struct Process {
     Instant actions_due = never;
     std::map<std::string, Renewal> identities;
 };
+
+inline constexpr int events_kept = 10;
 
 struct Task {
     const schema::Task* block{};
@@ -62,7 +65,12 @@ struct Task {
     Instant off_schedule_since = never;
     bool owes_job_restart{};
     bool is_leaving{};  // from the shutdown delay of a rolling restart to the next start
+    std::vector<std::string_view> events;  // the types of the latest ones that it must report
 
+    void expect_event(std::string_view type) {
+        if (events.size() == events_kept) events.erase(events.begin());
+        events.push_back(type);
+    }
     [[nodiscard]] const std::string& name() const { return block->name(); }
     [[nodiscard]] bool has_ended() const { return phase == Phase::ended; }
     [[nodiscard]] bool has_process() const {

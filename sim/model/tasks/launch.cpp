@@ -49,6 +49,15 @@ Values names_of(const Allocation& allocation, const Task& task, const schema::No
 
 void add_resources(Values& values, const schema::AllocatedResources& granted, const Task& task) {
     for (const auto& own : granted.tasks()) {
+        for (const auto& network : own.networks()) {
+            for (const auto* ports : {&network.reserved_ports(), &network.dynamic_ports()}) {
+                for (const schema::Port& port : *ports) {
+                    values["NOMAD_IP_" + own.task() + "_" + port.label()] = network.ip();
+                    values["NOMAD_PORT_" + own.task() + "_" + port.label()] =
+                        std::to_string(port.value());
+                }
+            }
+        }
         if (own.task() != task.name()) continue;
         for (const auto& [name, amount] :
              {std::pair{"NOMAD_CPU_LIMIT", own.cpu().cpu_shares()},
@@ -64,9 +73,11 @@ void add_resources(Values& values, const schema::AllocatedResources& granted, co
         const bool is_v6 = ip.find(':') != std::string::npos;
         values["NOMAD_PORT_" + port.label()] =
             std::to_string(port.to() > 0 ? port.to() : port.value());
-        values["NOMAD_IP_" + port.label()] = ip;
+        values["NOMAD_ALLOC_PORT_" + port.label()] = values["NOMAD_PORT_" + port.label()];
+        values["NOMAD_HOST_PORT_" + port.label()] = std::to_string(port.value());
+        values["NOMAD_IP_" + port.label()] = values["NOMAD_HOST_IP_" + port.label()] = ip;
         values[(is_v6 ? "NOMAD_IPv6_" : "NOMAD_IPv4_") + port.label()] = ip;
-        values["NOMAD_ADDR_" + port.label()] =
+        values["NOMAD_ADDR_" + port.label()] = values["NOMAD_HOST_ADDR_" + port.label()] =
             (is_v6 ? "[" + ip + "]:" : ip + ":") + std::to_string(port.value());
     }
 }

@@ -3,6 +3,7 @@
 
 #include "sim/model/tasks/health.hpp"
 #include "sim/model/tasks/services.hpp"
+#include "sim/model/tasks/task_events.hpp"
 
 namespace drover::sim::task_model {
 namespace {
@@ -34,6 +35,7 @@ void judge_task_states(const Allocation& allocation, const schema::Allocation& r
                               (state->state() == state_of(task) || task.phase == Phase::recovering);
         moment.require(Rule::restart, is_right, "task ", task.name(), " is ", state_of(task),
                        ", but is reported otherwise");
+        if (is_right) judge_task_events(task, *state, moment);
         if (!is_right || task.has_ended() || allocation.may_end(moment.now)) continue;
         moment.require(Rule::restart, state->restarts() == task.restarts, "task ", task.name(),
                        " is reported with a wrong number of restarts");
@@ -69,6 +71,8 @@ void judge_rolling_restart(Allocation& allocation, const schema::ServiceReport& 
 
 void judge_report(Allocation& allocation, const schema::Allocation& report, Moment& moment) {
     allocation.report_due = never;
+    moment.require(Rule::restart, report.report_sequence() != 0,
+                   "its report has no sequence number, so the servers cannot order it");
     if (report.has_service_report()) {
         allocation.has_registered_services = !report.service_report().instances().empty();
         judge_registrations(allocation, report.service_report(), moment);

@@ -131,6 +131,19 @@ void follow_claims(Allocation& allocation, const schema::CsiWork& work, Instant 
     }
 }
 
+// A setup fails if one of its volumes is being changed, or is gone.
+void follow_host_volumes(Allocation& allocation, const schema::AllocationList& list, Instant now) {
+    if (allocation.any_task(&Task::has_process)) return;
+    for (const auto& binding : allocation.row->allocated_resources().shared().volumes()) {
+        if (binding.has_csi()) continue;
+        const auto volume =
+            std::ranges::find(list.host_volumes(), binding.volume_id(), &schema::HostVolume::id);
+        if (volume == list.host_volumes().end() ||
+            (volume->has_operation() && !volume->operation().is_done()))
+            allow_abrupt_end(allocation, OrderKind::setup_failed, now);
+    }
+}
+
 // An agent that starts or wakes up close to the limit gives the servers a last few seconds.
 void follow_silence(Allocation& allocation, const Moment& moment) {
     const Duration limit = stop_on_client_after(*allocation.group);
@@ -147,6 +160,7 @@ void follow_silence(Allocation& allocation, const Moment& moment) {
                                   {now, is_due ? after_group_delay(allocation, now) : never});
     order.skips_delays = true;
     order.may_fail = is_batch(*allocation.job);
+    if (returned_at == now) allocation.doubted_until = std::max(allocation.doubted_until, now + 5s);
 }
 
 void follow_ended_tasks(Allocation& allocation, Instant now) {
@@ -188,8 +202,11 @@ void judge_stop(const Allocation& allocation, Task& task, const std::string& sig
                    signal == task.block->kill_signal() && timeout == kill_timeout(*task.block),
                    "task ", task.name(), " is not stopped with its kill_signal and kill_timeout");
     Process& process = task.process;
-    if (std::exchange(process.is_stop_sent, true)) return;
-    const Instant now = moment.now;
+    const Instant now = moment.now, sent_at = std::exchange(process.stop_sent_at, now);
+    if (std::exchange(process.is_stop_sent, true)) {
+        return moment.require(Rule::stop, now >= later(sent_at, timeout), "task ", task.name(),
+                              " is stopped again before its kill_timeout");
+    }
     const StopCause cause = cause_of_stop(allocation, task, now);
     const bool is_allowed = cause != StopCause::none;
     const bool is_coming = allocation.may_end(now) || process.restart.earliest != never ||
@@ -203,6 +220,7 @@ void judge_stop(const Allocation& allocation, Task& task, const std::string& sig
         task.owes_job_restart = false;
     if (cause != StopCause::order) process.restart = {now, now};
     process.stop_cause = cause;
+    if (cause == StopCause::order) task.expect_event("Killing");
 }
 
 void add_stop_duty(const Allocation& allocation, const Task& task, const Moment& moment,

@@ -1,6 +1,8 @@
 // When and how the process of a task may be stopped, and when it must be.
 #pragma once
 
+#include "engine/schema/host_volume.pb.h"
+#include "engine/schema/request.pb.h"
 #include "sim/model/tasks/history.hpp"
 
 namespace drover::sim::task_model {
@@ -9,6 +11,7 @@ namespace drover::sim::task_model {
 void follow_desired_status(Allocation& allocation, Instant now);
 void allow_abrupt_end(Allocation& allocation, StopOrder::Kind kind, Instant now);
 void follow_client_status(Allocation& allocation, const std::string& status, Instant now);
+void follow_host_volumes(Allocation& allocation, const schema::AllocationList& list, Instant now);
 void follow_claims(Allocation& allocation, const schema::CsiWork& work, Instant now);
 void follow_silence(Allocation& allocation, const Moment& moment);
 void follow_ended_tasks(Allocation& allocation, Instant now);

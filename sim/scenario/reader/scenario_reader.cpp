@@ -52,6 +52,9 @@ NodeClass read_node_class(const YAML::Node& node, std::size_t number) {
     nodes.devices = static_cast<std::uint32_t>(section.number("devices", 0, 64).value_or(0));
     nodes.sick_devices =
         static_cast<std::uint32_t>(section.number("sick_devices", 0, 64).value_or(0));
+    nodes.device_memory_mib = section.parsed("device_mem", parse_mebibytes).value_or(0);
+    if (nodes.device_memory_mib > 0 && nodes.devices + nodes.sick_devices == 0)
+        section.refuse("device_mem", "has no effect without devices");
     nodes.memory_nodes =
         static_cast<std::uint32_t>(section.number("memory_nodes", 0, 8).value_or(0));
     nodes.system_cores =

@@ -129,6 +129,18 @@ void draw_acl_removal(const Chooser& choose, schema::AclChange& change) {
 }
 
 // The engine only stores a method. It never contacts the provider.
+void draw_assertion(const Chooser& choose, schema::OidcClientAssertion& assertion) {
+    assertion.set_key_source(
+        choose.word("nomad nomad private_key private_key client_secret unknown"));
+    if (choose.percent(40)) assertion.set_key_algorithm(choose.word("RS256 HS256"));
+    if (choose.percent(20)) assertion.add_extra_headers()->set_key(choose.word("kid team"));
+    if (!choose.percent(assertion.key_source() == "private_key" ? 95 : 10)) return;
+    auto& key = *assertion.mutable_private_key();
+    key.set_pem_key_file(choose.word("/key.pem /key.pem key.pem"));
+    if (choose.percent(50)) key.set_key_id("one");
+    if (choose.percent(50)) key.set_pem_cert_file("/cert.pem");
+}
+
 void draw_auth_method(const Chooser& choose, schema::AclAuthMethod& method) {
     const auto mostly = [&](std::string_view words) {
         return choose.word(choose.percent(92) ? words : "unknown");
@@ -141,6 +153,8 @@ void draw_auth_method(const Chooser& choose, schema::AclAuthMethod& method) {
     method.set_max_token_ttl(Duration{std::chrono::seconds{choose.percent(90) ? 60 : 59}}.count());
     method.mutable_config()->set_oidc_discovery_url(mostly("https://login.example"));
     if (choose.percent(85)) method.mutable_config()->set_oidc_client_id("drover");
+    if (method.type() == "OIDC" && choose.percent(60))
+        draw_assertion(choose, *method.mutable_config()->mutable_oidc_client_assertion());
 }
 
 void draw_login_setup(const Chooser& choose, schema::AclChange& change) {

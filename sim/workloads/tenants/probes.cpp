@@ -83,24 +83,43 @@ void fill_probe(const Chooser& choose, Message& message, std::string_view favour
                          : *message.GetDescriptor()->FindFieldByName(choose.word(favourites)));
 }
 
-std::string draw_comparison(const Chooser& choose, const model::access::Row& row) {
-    if (choose.percent(40)) {
-        return "ModifyIndex " + choose.word("== !=") + " " +
-               std::to_string(model::access::number_in(*row.body, "modify_index"));
-    }
-    const std::string field = row.space.empty() ? "Name " : "Namespace ";
-    const std::string text = '"' + choose.word("default team-a a e t") + '"';
+std::string draw_text_comparison(const Chooser& choose, const std::string& field) {
+    const std::string text = '"' + choose.word("default team-a a e t r1 rack") + '"';
     const std::string negation = choose.percent(40) ? "not " : "";
-    if (choose.percent(15)) return field + "is " + negation + "empty";
+    if (choose.percent(15)) return field + " is " + negation + "empty";
     if (choose.percent(25)) return text + " " + negation + "in " + field;
-    if (choose.percent(40)) return field + choose.word("== !=") + " " + text;
-    return field + negation + choose.word("contains matches") + " " + text;
+    if (choose.percent(40)) return field + " " + choose.word("== !=") + " " + text;
+    return field + " " + negation + choose.word("contains matches") + " " + text;
+}
+
+std::string draw_node_comparison(const Chooser& choose) {
+    if (choose.percent(15)) return "TLSEnabled == " + choose.word("true false");
+    if (choose.percent(20)) return '"' + choose.word("rack fast none") + "\" in Meta";
+    if (choose.percent(25))
+        return draw_text_comparison(choose, choose.word(R"(Events.0.Message Events["0"].Message)"));
+    const std::string quantifier = choose.word("any all");
+    if (choose.percent(40))
+        return quantifier + " Events as event { " + draw_text_comparison(choose, "event.Message") +
+               " }";
+    return quantifier + " Meta as key, value { " +
+           draw_text_comparison(choose, choose.word("key value")) + " }";
+}
+
+std::string draw_comparison(const Chooser& choose, std::string_view table) {
+    if (table == "nodes" && choose.percent(80)) return draw_node_comparison(choose);
+    const model::access::Row& row = *choose.row(table);
+    if (choose.percent(60))
+        return draw_text_comparison(choose, row.space.empty() ? "Name" : "Namespace");
+    const std::string field = choose.word(R"(ModifyIndex ModifyIndex "/ModifyIndex")");
+    return field + " " + choose.word("== !=") + " " +
+           std::to_string(model::access::number_in(*row.body, "modify_index"));
 }
 
 std::string draw_filter(const Chooser& choose, std::string_view table) {
     std::string filter = choose.percent(20) ? "not " : "";
-    filter += draw_comparison(choose, *choose.row(table));
-    if (choose.percent(50)) return filter;
+    filter += choose.percent(15) ? "(" + draw_filter(choose, table) + ")"
+                                 : draw_comparison(choose, table);
+    if (choose.percent(60)) return filter;
     filter += " " + choose.word("and or") + " ";
     return filter + draw_filter(choose, table);
 }
@@ -111,7 +130,7 @@ void draw_page(const Chooser& choose, std::string_view table, schema::Query& que
     const auto* const row = choose.row(table);
     if (row == nullptr) return;
     if (choose.percent(30)) query.set_prefix(row->id.substr(0, 2 * choose.prng.between(1, 4)));
-    if (choose.percent(30)) query.set_filter(draw_filter(choose, table));
+    if (choose.percent(table == "nodes" ? 80 : 30)) query.set_filter(draw_filter(choose, table));
 }
 
 void draw_subscription(const Chooser& choose, schema::Query& query) {
@@ -166,7 +185,7 @@ schema::Request draw_query(const Chooser& choose) {
     schema::Query& query = *request.mutable_query();
     fill_probe(choose, query,
                "check_access check_access check_access check_access variable variable "
-               "list_variables list_jobs events view");
+               "list_variables list_jobs list_nodes events view");
     const std::string kind = model::access::kind_of(request);
     const bool is_list = kind.starts_with("list_") ||
                          has_word("events view fuzzy_search job_statuses node_pool_jobs", kind);

@@ -1,10 +1,22 @@
 // See stored_objects.hpp.
 #include "sim/workloads/tenants/stored_objects.hpp"
 
+#include <map>
+
 #include "engine/state/rows.hpp"
 
 namespace drover::sim {
 namespace {
+
+// Most rows are the same in the next store, and unpacking them is its main cost.
+std::shared_ptr<const schema::Allocation> unpacked_once(const state::AllocationPtr& row) {
+    constexpr std::size_t cached_max = 1024;
+    thread_local std::map<state::AllocationPtr, std::shared_ptr<const schema::Allocation>> cache;
+    if (cache.size() > cached_max) cache.clear();
+    auto& cached = cache[row];
+    if (!cached) cached = std::make_shared<schema::Allocation>(row->body.unpack());
+    return cached;
+}
 
 model::access::Store::Objects objects_of_table(const state::StateView& view,
                                                std::string_view table) {
@@ -14,8 +26,7 @@ model::access::Store::Objects objects_of_table(const state::StateView& view,
         for (const auto& one : view.tables().of<Kind>().all()) objects.push_back(one.row);
     });
     if (table == state::Allocations::name) {
-        for (const auto& one : view.allocations())
-            objects.push_back(std::make_shared<schema::Allocation>(one->body.unpack()));
+        for (const auto& one : view.allocations()) objects.push_back(unpacked_once(one));
     } else if (table == state::AllocationJobs::name) {
         for (const auto& one : view.tables().of<state::AllocationJobs>().all())
             objects.push_back(one.job);

@@ -1,7 +1,8 @@
 // See committed_states.hpp.
-#include "sim/checkers/data/committed_states.hpp"
+#include "sim/checkers/decisions/committed_states.hpp"
 
 #include "engine/schema/entry.pb.h"
+#include "sim/checkers/decisions/model_reader.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -31,13 +32,14 @@ bool has_tenants(const Scenario& scenario) {
 }
 
 CommittedStates::CommittedStates(const Scenario& scenario)
-    : is_active_{has_tenants(scenario) ||
-                 (!scenario.large && std::ranges::count(scenario.timeline, Verb::restore_snapshot,
-                                                        &Step::verb) != 0)} {}
+    : is_always_active_{
+          has_tenants(scenario) ||
+          (!scenario.large &&
+           std::ranges::count(scenario.timeline, Verb::restore_snapshot, &Step::verb) != 0)} {}
 
-void CommittedStates::server_stepped(World& /*world*/, const ServerProcess& server,
+void CommittedStates::server_stepped(World& world, const ServerProcess& server,
                                      const std::vector<server::Effect>& effects) {
-    if (!is_active_) return;
+    if (!is_always_active_ && !is_modelled(world, server.view())) return;
     const std::uint64_t applied = server.view().applied_index();
     if (applied <= newest_index()) return;
     const std::uint64_t oldest = applied - std::min(applied, states_kept);

@@ -1,4 +1,5 @@
-// Keeps the replicated state at each recent index, in scenarios with tenants or restores.
+// Keeps the replicated state at each recent index, in small worlds and in scenarios with tenants
+// or restores.
 #pragma once
 
 #include <map>
@@ -38,7 +39,7 @@ private:
         std::optional<state::StateView> view;
     };
 
-    bool is_active_;
+    bool is_always_active_;
     std::map<std::uint64_t, Record> records_;
 };
 

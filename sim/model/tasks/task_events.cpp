@@ -1,0 +1,73 @@
+// See task_events.hpp.
+#include "sim/model/tasks/task_events.hpp"
+
+#include <algorithm>
+
+namespace drover::sim::task_model {
+namespace {
+
+std::string_view detail_of(const schema::TaskEvent& event, std::string_view key) {
+    const auto found = std::ranges::find(event.details(), key, &schema::StringPair::key);
+    return found == event.details().end() ? std::string_view{} : found->value();
+}
+
+// As in Nomad, the details repeat the event's own fields.
+bool is_complete(const Task& task, const schema::TaskEvent& event) {
+    const auto repeats = [&](std::string_view key, const std::string& value) {
+        return !value.empty() && detail_of(event, key) == value;
+    };
+    const std::string& type = event.type();
+    if (type.empty() || event.time() == 0 || event.display_message().empty()) return false;
+    if (type == "Terminated")
+        return repeats("exit_code", std::to_string(event.exit_code())) &&
+               repeats("signal", std::to_string(event.signal())) &&
+               !detail_of(event, "oom_killed").empty();
+    if (type == "Restarting")
+        return repeats("start_delay", std::to_string(event.start_delay())) &&
+               detail_of(event, "restart_reason") == event.restart_reason();
+    if (type == "Restart Signaled") return repeats("restart_reason", event.restart_reason());
+    if (type == "Not Restarting")
+        return event.fails_task() && repeats("restart_reason", event.restart_reason());
+    if (type == "Setup Failure")
+        return event.fails_task() && repeats("setup_error", event.setup_error());
+    if (type == "Driver Failure" || type == "Failed Restoring Task")
+        return repeats("driver_error", event.driver_error());
+    if (type == "Driver") return repeats("driver_message", event.driver_message());
+    if (type == "Signaling") return repeats("signal", event.task_signal());
+    if (type == "Sibling Task Failed") return repeats("failed_sibling", event.failed_sibling());
+    if (type != "Killing") return detail_of(event, "message") == event.message();
+    return repeats("kill_reason", event.kill_reason()) ||
+           (Duration{event.kill_timeout()} == kill_timeout(*task.block) &&
+            !detail_of(event, "kill_timeout").empty());
+}
+
+// Returns the latest of the task's expected events that the report lacks, or an empty text.
+std::string_view missing_event(const Task& task, const schema::TaskState& state) {
+    auto next = state.events().rbegin();
+    for (auto owed = task.events.rbegin(); owed != task.events.rend(); ++owed, ++next) {
+        next = std::find_if(next, state.events().rend(),
+                            [&](const auto& one) { return one.type() == *owed; });
+        if (next == state.events().rend()) return state.events_size() < events_kept ? *owed : "";
+    }
+    return {};
+}
+
+}  // namespace
+
+void judge_task_events(const Task& task, const schema::TaskState& state, Moment& moment) {
+    const std::string_view missing = missing_event(task, state);
+    moment.require(Rule::restart, missing.empty(), "task ", task.name(),
+                   " is reported without its event ", missing);
+    moment.require(Rule::restart, state.events_size() <= events_kept, "task ", task.name(),
+                   " keeps too many events");
+    for (const schema::TaskEvent& event : state.events())
+        moment.require(Rule::restart, is_complete(task, event), "task ", task.name(),
+                       " has an incomplete event ", event.type());
+    moment.require(Rule::restart,
+                   (state.finished_at() != 0) == task.has_ended() &&
+                       (state.started_at() != 0 || !task.has_run) &&
+                       (state.last_restart() != 0) == (state.restarts() != 0),
+                   "task ", task.name(), " is reported with wrong times");
+}
+
+}  // namespace drover::sim::task_model
