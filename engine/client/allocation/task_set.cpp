@@ -19,6 +19,20 @@ TaskSet::TaskSet(const Assignment& assignment, const records::StoredAllocation& 
             found == stored.tasks.end() ? schema::ClientTaskRecord{} : found->second;
         tasks_.emplace(name, TaskRunner{assignment, name, record, now});
     }
+    if (is_restarting_all()) lifecycle_.reset();
+}
+
+// Only a restart of all tasks revives a prestart task while a main task still runs.
+bool TaskSet::is_restarting_all() const {
+    bool has_prestart = false, has_main = false;
+    for (const auto& [name, task] : tasks_) {
+        const TaskFacts facts = task.facts();
+        const bool runs = facts.situation == Situation::running;
+        if (task.will_keep_running()) return false;
+        has_prestart = has_prestart || (facts.kind == TaskKind::prestart && is_live(facts));
+        has_main = has_main || (facts.kind == TaskKind::main && runs);
+    }
+    return has_prestart && has_main;
 }
 
 TaskRunner* TaskSet::find(const std::string& name) {

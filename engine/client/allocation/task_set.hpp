@@ -59,6 +59,8 @@ public:
 private:
     using Tasks = std::map<std::string, TaskRunner>;
 
+    [[nodiscard]] bool is_restarting_all() const;
+
     Tasks tasks_;
     std::optional<Lifecycle> lifecycle_ = Lifecycle{};  // empty while all tasks stop for a restart
 };

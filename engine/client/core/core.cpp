@@ -74,6 +74,7 @@ AllocationRunner& Client::Core::restore_runner(const records::StoredAllocation& 
     AllocationRunner& runner =
         runners_.emplace(id, AllocationRunner{std::move(*assignment), stored, now}).first->second;
     volumes_.add_user(id, stored.record.allocation());
+    if (runner.is_quarantined()) volumes_.add_unknown_user(id);
     csi_.add_allocation(runner.assignment(), *config_);
     volumes_.set_active(id, runner.may_run_tasks());
     return runner;

@@ -195,7 +195,8 @@ records::StoredAllocation stand_in(const Uuid& id, const records::StoredAllocati
     const schema::Allocation& allocation = *made.record.mutable_allocation() =
         identity_of(id, original.record.allocation());
     made.record.set_directory_built(true);
-    made.record.set_orphaned(original.record.orphaned());
+    // A lost record may have been an orphan's. Its files stay unless the servers list it.
+    made.record.set_orphaned(original.record.orphaned() || !original.record.has_allocation());
     made.record.set_quarantine_reason(clean_text(reason, reason_bytes_max));
     schema::Job job;
     job.set_namespace_(allocation.namespace_());

@@ -108,6 +108,10 @@ TaskFacts TaskRunner::facts() const {
     return {name_, kind_, leader_, situation, state().failed(), attempt_, paused};
 }
 
+bool TaskRunner::will_keep_running() const {
+    return stage_ == Record::ANNOUNCED || (stage_ == Record::STARTED && !restart_asked_);
+}
+
 bool TaskRunner::process_expected() const {
     return is<Starting>() || is<Recovering>() || is<Running>() || is<DelayingStop>() ||
            is<Stopping>();

@@ -59,6 +59,8 @@ public:
 
     [[nodiscard]] bool is_paused() const { return paused_; }
     [[nodiscard]] bool is_about_to_run() const { return is<Announcing>() && !kill_; }
+    // By its record, it runs or is being started, and no restart is pending.
+    [[nodiscard]] bool will_keep_running() const;
     [[nodiscard]] bool is_recovering() const { return is<Recovering>(); }
     // It runs, and has not been asked to stop.
     [[nodiscard]] bool serves() const { return is<Running>(); }

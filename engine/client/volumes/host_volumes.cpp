@@ -172,9 +172,11 @@ void HostVolumes::note_running_task(const Uuid& id) {
 }
 
 bool HostVolumes::is_in_use(const schema::HostVolume& volume) const {
-    return std::ranges::any_of(users_, [&](const auto& user) {
-        return user.second.is_active && std::ranges::count(user.second.bindings, volume.id(),
-                                                           &schema::VolumeBinding::volume_id) != 0;
+    return std::ranges::any_of(users_, [&](const auto& entry) {
+        const User& user = entry.second;
+        return user.is_active && (user.has_unknown_bindings ||
+                                  std::ranges::count(user.bindings, volume.id(),
+                                                     &schema::VolumeBinding::volume_id) != 0);
     });
 }
 

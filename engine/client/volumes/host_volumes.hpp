@@ -30,6 +30,8 @@ public:
 
     void add_user(const Uuid& id, const schema::Allocation& allocation);
     void remove_user(const Uuid& id) { users_.erase(id); }
+    // The stand-in of a quarantined allocation does not say which volumes its tasks use.
+    void add_unknown_user(const Uuid& id) { users_[id].has_unknown_bindings = true; }
     // An active allocation has been allowed to start, and has not ended.
     void set_active(const Uuid& id, bool is_active);
     // A running task shows that the machine has not rebooted since its volumes were attached.
@@ -59,6 +61,7 @@ private:
         google::protobuf::RepeatedPtrField<schema::VolumeBinding> bindings;
         bool is_active{};
         bool has_run{};
+        bool has_unknown_bindings{};
     };
 
     [[nodiscard]] bool is_in_use(const schema::HostVolume& volume) const;
