@@ -83,6 +83,7 @@ private:
         std::optional<Instant> next_level_check;  // none: nothing changed that could raise it
         Expiries expiries;
         Instant first_level_deadline;  // until then, requests wait for a new cluster's level
+        std::uint64_t restore_index{};  // of the latest restore that it has proposed
         [[nodiscard]] Instant next_deadline() const;
     };
     // A leader's snapshot is loaded when it is heard, so that one that cannot be is never accepted.
@@ -152,6 +153,7 @@ private:
     // requests.cpp
     void accept(Step& step, Origin origin, RequestPtr request);
     void route(Step& step, RequestKey key);
+    [[nodiscard]] const char* reason_to_hold(Instant now, RequestKey key);
     [[nodiscard]] bool is_ahead_of_view(const schema::Request& request);
     void execute(Step& step, RequestKey key);
     void forward(Step& step, RequestKey key, raft::RaftId leader);

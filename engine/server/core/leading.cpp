@@ -127,7 +127,9 @@ Result<raft::Receipt> Server::Core::propose(Step& step, const control::EntryPtr&
     const auto receipt = raft_.propose(step.now, raft::SharedBytes{std::move(payload)});
     if (!receipt) return receipt;
     slots_.put(*receipt, entry, request);
-    if (leadership_) leadership_->leader.proposed(receipt->index.value(), entry);
+    if (!leadership_) return receipt;
+    leadership_->leader.proposed(receipt->index.value(), entry);
+    if (entry->has_restore_state()) leadership_->restore_index = receipt->index.value();
     return receipt;
 }
 

@@ -131,24 +131,31 @@ bool Server::Core::is_ahead_of_view(const schema::Request& request) {
     return true;
 }
 
+// Returns why the write cannot be drafted yet, or null.
+const char* Server::Core::reason_to_hold(Instant now, RequestKey key) {
+    if (requests_.has_unapplied_predecessor(key)) {
+        SOMETIMES("server.write_awaits_predecessor");
+        return "an earlier request of this node is not committed yet; try again later";
+    }
+    if (!leadership_) return nullptr;
+    const schema::Request& request = *requests_.at(key).request;
+    if (now < leadership_->first_level_deadline && needs_first_level(view(), request))
+        return "the new cluster has not agreed on its feature level yet; try again";
+    // A write that is drafted from the present state would be applied to the restored one.
+    if (view().applied_index() < leadership_->restore_index) {
+        SOMETIMES("server.write_awaits_restore");
+        return "a snapshot is being restored; try again";
+    }
+    if (copies_outdated_job(request, view(), leadership_->leader))
+        return "the job is being changed; try again";
+    return nullptr;
+}
+
 void Server::Core::execute(Step& step, RequestKey key) {
     Pending& pending = requests_.at(key);
     const RequestPtr request = pending.request;
-    if (requests_.has_unapplied_predecessor(key)) {
-        SOMETIMES("server.write_awaits_predecessor");
-        return hold(step, key,
-                    Error{Errc::overloaded,
-                          "an earlier request of this node is not committed yet; try again later"});
-    }
-    if (leadership_ && step.now < leadership_->first_level_deadline &&
-        needs_first_level(view(), *request)) {
-        return hold(step, key,
-                    Error{Errc::overloaded,
-                          "the new cluster has not agreed on its feature level yet; try again"});
-    }
-    if (leadership_ && copies_outdated_job(*request, view(), leadership_->leader)) {
-        return hold(step, key, Error{Errc::overloaded, "the job is being changed; try again"});
-    }
+    if (const char* const reason = reason_to_hold(step.now, key))
+        return hold(step, key, Error{Errc::overloaded, reason});
     requests_.take_up(key);
     if (request->has_remove_peer()) return remove_peer(step, key);
     if (request->has_autopilot_health()) return tell_health(step, key);

@@ -166,6 +166,8 @@ Result<std::optional<schema::Allocation>> checked_report(const DraftContext& con
     if (!stores_sequence || !has_sequence) keep_newer_tasks(report, row);
     if (state::has_outdated_health(report, row)) report.clear_deployment_status();
     if (!stores_sequence || !report.deployment_status().has_healthy()) report.clear_deployment_id();
+    // A node may still take the allocation for the canary of an earlier deployment.
+    if (report.has_deployment_status()) report.mutable_deployment_status()->clear_canary();
     if (!stores_sequence) report.clear_report_sequence();
     report.clear_job();
     if (context.view.feature_level() < state::catalog_level) report.clear_service_report();
