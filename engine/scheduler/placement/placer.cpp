@@ -266,7 +266,7 @@ std::optional<Choice> Placer::make_room(Ranking& ranking, Wish wish) {
             freed += victim->usage;
         }
         const Score score = preemption_score(priorities);
-        const auto mean = ranking.mean_after(node, freed, score);
+        const auto mean = ranking.mean_after(node, freed, score, wish);
         if (best && !mean.better_than(best->mean)) continue;
         best = Option{node, std::move(victims), score, mean};
     }

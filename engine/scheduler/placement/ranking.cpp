@@ -401,7 +401,7 @@ std::vector<std::uint32_t> Ranking::exhausted_nodes() {
 }
 
 Ranking::Mean Ranking::mean_after(std::uint32_t number, const state::Usage& freed,
-                                  Score component) {
+                                  Score component, const Wish& wish) {
     state::Usage used = fleet_.used(number);
     used -= freed;
     used += shape_.ask;
@@ -409,7 +409,11 @@ Ranking::Mean Ranking::mean_after(std::uint32_t number, const state::Usage& free
     if (shape_.asks_cores()) {
         used.cpu_mhz += fleet_.units(number).usual_mhz(shape_.units.core_count());
     }
-    const Components components = components_with(number, used);
+    Components components = components_with(number, used);
+    if (std::ranges::count(wish.penalised, fleet_.id(number)) != 0) {
+        components.sum -= score_one;
+        ++components.count;
+    }
     const Score spread = spreads_.score(seats_[number].bucket);
     return {components.sum + spread + component, components.count + (spread != 0 ? 1 : 0) + 1,
             fleet_.tie(number)};

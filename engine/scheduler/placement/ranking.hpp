@@ -83,7 +83,8 @@ public:
         [[nodiscard]] bool better_than(const Mean& other) const;
     };
     // The node's score once `freed` is gone from there, with one more component.
-    [[nodiscard]] Mean mean_after(std::uint32_t node, const state::Usage& freed, Score component);
+    [[nodiscard]] Mean mean_after(std::uint32_t node, const state::Usage& freed, Score component,
+                                  const Wish& wish);
 
     // What choose() decides, by looking at every node again: for tests and for nothing else.
     [[nodiscard]] std::optional<std::uint32_t> choose_by_full_scan(const Wish& wish);

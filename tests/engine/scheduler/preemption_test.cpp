@@ -105,6 +105,19 @@ protected:
     Harness harness;
 };
 
+TEST_F(Preempts, a_replacement_avoids_the_node_where_it_has_failed) {
+    harness.add_nodes(2);
+    harness.run(job("important", 80, 1, 3000));
+    harness.run(job("lesser", 30, 1, 3000));
+    const auto failed = harness.live("important").front();
+    harness.report(failed, "failed");
+    harness.run(job("least", 25, 1, 3000));  // it takes the free node, and is the better victim
+    harness.wall = harness.wall + std::chrono::minutes{5};
+    harness.evaluate("important");
+    ASSERT_EQ(harness.live("important").size(), 1U);
+    EXPECT_NE(harness.live("important").front()->node_id, failed->node_id);
+}
+
 TEST_F(Preempts, an_important_job_takes_the_room_of_a_lesser_one_and_both_say_so) {
     harness.add_nodes(1);
     harness.run(job("lesser", 20, 2, 2000));
