@@ -306,10 +306,16 @@ schema::SchedulerOutput plan(const state::StateView& view, const schema::Evaluat
             "scheduler cannot handle '" + evaluation.triggered_by() + "' evaluation reason");
     }
     const state::JobPtr job = view.job({evaluation.namespace_(), evaluation.job_id()});
-    if (scheduler_type(job, evaluation) != evaluation.type()) {
-        schema::Evaluation retyped = evaluation;
-        retyped.set_type(job->type());
-        return plan(view, retyped, inputs, memory);
+    // The deployment and the follow-ups of a plan inherit the evaluation's type and priority. An
+    // evaluation that is older than the job's version must not pass on those of an earlier one.
+    const bool is_older = job && evaluation.create_index() != 0 &&
+                          evaluation.create_index() < job->job_modify_index();
+    const std::int32_t priority = is_older ? job->priority() : evaluation.priority();
+    if (scheduler_type(job, evaluation) != evaluation.type() || priority != evaluation.priority()) {
+        schema::Evaluation current = evaluation;
+        current.set_type(job->type());
+        current.set_priority(priority);
+        return plan(view, current, inputs, memory);
     }
     if (per_node) return plan_system_job(view, evaluation, inputs);
     return Run{view, evaluation, inputs, memory}.run();

@@ -114,12 +114,12 @@ void drop_ended_preemptions(const state::StateView& view, schema::Plan& plan) {
 }
 
 // A plan that moves the numbers of a deployment has no say in its status: an operator or the leader
-// may have changed that since the plan was made. What has ended stays as it is.
+// may have changed that since the plan was made. What has ended or was purged stays so.
 void keep_status(const state::StateView& view, schema::Plan& plan) {
     if (!plan.has_deployment()) return;
     const auto stored = view.deployment(state::to_uuid(plan.deployment().id()));
-    if (!stored) return;
-    if (!scheduler::is_active(*stored)) return plan.clear_deployment();
+    if (!stored && plan.deployment().create_index() == 0) return;
+    if (!stored || !scheduler::is_active(*stored)) return plan.clear_deployment();
     plan.mutable_deployment()->set_status(stored->status());
     plan.mutable_deployment()->set_status_description(stored->status_description());
 }

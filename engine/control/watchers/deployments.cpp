@@ -177,13 +177,11 @@ bool has_failed(const state::AllocationRow& row) {
     return is_unhealthy(row) || row.client_status == state::ClientStatus::failed;
 }
 
-Rows replaceable(const state::StateView& view, const schema::Deployment& deployment,
-                 const Rows& rows) {
+Rows replaceable(const state::StateView& view, const Rows& rows) {
     Rows found;
     for (const state::AllocationPtr& row : rows) {
         if (has_failed(*row) && !row->body.desired_transition().reschedule() &&
-            !row->server_terminal() && has_no_successor(view, *row) &&
-            group_of(deployment, row->body.task_group()) != nullptr) {
+            !row->server_terminal() && has_no_successor(view, *row)) {
             found.push_back(row);
         }
     }
@@ -223,8 +221,10 @@ bool has_news(const state::StateView& view, const state::JobKey& job, const Rows
               std::uint64_t budget_allowed_at) {
     std::uint64_t newest = budget_allowed_at;
     for (const state::AllocationPtr& row : rows) {
-        if (is_healthy(*row))
-            newest = std::max(newest, row->body.deployment_status().modify_index());
+        if (!is_healthy(*row)) continue;
+        // The verdict has no index in a group that awaited its clients when the deployment began.
+        const std::uint64_t judged_at = row->body.deployment_status().modify_index();
+        newest = std::max(newest, judged_at != 0 ? judged_at : row->body.modify_index());
     }
     return newest != 0 && !was_looked_at(view, job, newest);
 }
@@ -434,7 +434,7 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
                                                     : "Failed due to unhealthy allocations";
         return failure(deployment, view, reason, verdict.roll_back, mint);
     }
-    if (const Rows found = replaceable(view, deployment, rows); !found.empty()) {
+    if (const Rows found = replaceable(view, rows); !found.empty()) {
         SOMETIMES("control.deployment_replaces_failure");
         return replacement(deployment, *job, found, mint);
     }

@@ -222,8 +222,12 @@ bool is_missed(const state::AllocationRow& row) {
 }
 
 std::size_t count_names(const std::vector<state::AllocationPtr>& rows) {
-    std::set<std::string_view> names;
-    for (const auto& row : rows) names.insert(row->body.name());
+    std::set<std::pair<std::string_view, Uuid>> names;
+    for (const auto& row : rows) {
+        // A system job's allocations have the same name on every node.
+        const bool is_per_node = row->job && row->job->type() == "system";
+        names.emplace(row->body.name(), is_per_node ? row->node_id : Uuid{});
+    }
     return names.size();
 }
 

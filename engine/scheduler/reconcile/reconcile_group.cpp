@@ -220,7 +220,8 @@ void GroupRun::reschedule_untainted() {
     inputs.now = job_.inputs.now;
     inputs.evaluation_id = job_.inputs.evaluation_id;
     inputs.looks = job_.inputs.looks;
-    if (job_.result.current && is_active(*job_.result.current)) {
+    // A deployment that an earlier group of this plan has created has no members yet.
+    if (job_.result.current && !job_.result.create && is_active(*job_.result.current)) {
         inputs.deployment = job_.inputs.deployment;
     }
     auto found = reschedule(classes_.untainted, inputs);

@@ -40,7 +40,11 @@ void GroupRun::place_what_a_halted_deployment_allows(std::vector<Placement> plac
 // A replacement gets the new version only if the rollout can take it as one of its steps.
 void GroupRun::choose_versions(bool is_halted) {
     const auto& current = job_.result.current;
-    const bool is_paced = has_update(group_) && (!current || is_active(*current));
+    const auto& latest = job_.inputs.deployment;
+    const bool is_rolled_out = latest && latest->status() == "successful" &&
+                               latest->job_version() == job_.inputs.job->version() &&
+                               latest->job_create_index() == job_.inputs.job->create_index();
+    const bool is_paced = has_update(group_) && (current ? is_active(*current) : !is_rolled_out);
     if (job_.inputs.batch || placements_.empty() || (!is_halted && !is_paced)) return;
     const RolloutState rollout = is_halted ? RolloutState::halted : RolloutState::busy;
     std::size_t steps = is_halted ? 0 : free_steps();

@@ -85,6 +85,7 @@ private:
     bool place(const NodePlacement& placement, const Source& source);
     [[nodiscard]] std::string filtered(const NodePlacement& placement, const GroupShape& shape,
                                        const schema::Node& node);
+    [[nodiscard]] bool must_leave(const state::AllocationRow& row);
     void count_properties();
     [[nodiscard]] std::string property_objection(const GroupShape& shape, const schema::Node& node);
     void exhausted(const NodePlacement& placement, const GroupShape& shape, const std::string& why);

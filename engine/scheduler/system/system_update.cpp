@@ -18,7 +18,7 @@ void SystemRun::look_at_outdated(const NodeReconciliation& result) {
         Outdated one{row, std::nullopt};
         const bool differs = row->job == nullptr || needs_replacement(row->job, job_, group);
         if (!differs) one.updated = updated(*row, shapes_.at(group));
-        if (rollout_) rollout_->found_outdated(group, !one.updated.has_value());
+        if (rollout_) rollout_->found_outdated(group, !one.updated && !must_leave(*row));
         outdated_.push_back(std::move(one));
     }
     if (rollout_) rollout_->begin(is_stopped());
@@ -28,6 +28,13 @@ void SystemRun::look_at_outdated(const NodeReconciliation& result) {
     std::set<Uuid> stopped;
     for (const Stop& stop : result.stops) stopped.insert(stop.allocation->id);
     disruptions_ = {view_, job_, state::Disruption::update, stopped};
+}
+
+// The new version excludes the allocation's node, which therefore cannot take a canary.
+bool SystemRun::must_leave(const state::AllocationRow& row) {
+    const GroupShape& shape = shapes_.at(std::string{row.body.task_group()});
+    const state::NodePtr node = view_.node(row.node_id);
+    return node && !(class_objection(shape, *node) + node_objection(shape, *node)).empty();
 }
 
 // Places the job on a node that lacks it. The replacement of an earlier version gets the new one
@@ -115,7 +122,7 @@ void SystemRun::update(NodeReconciliation& result) {
 
 void SystemRun::replace(const state::AllocationPtr& row, schema::DesiredUpdates& desired) {
     const std::string group{row->body.task_group()};
-    const bool canary = rollout_ && rollout_->wants_canary(group);
+    const bool canary = rollout_ && rollout_->wants_canary(group) && !must_leave(*row);
     const bool has_budget = disruptions_.allows(*row);
     // Without a deployment, nothing else would evaluate the job when the budget is free again.
     if (!has_budget && !(rollout_ && rollout_->paces(group))) hold_back(group);
