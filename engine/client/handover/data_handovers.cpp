@@ -24,7 +24,10 @@ bool must_be_repeated(const schema::Response& response) {
 bool may_get_replacement(const schema::Allocation& ended) {
     if (ended.desired_status() == "run")
         return ended.client_status() != "complete" || ended.job().type() == "service";
-    return ended.desired_status() == "evict" || ended.desired_transition().migrate();
+    // This node's report has overwritten the status "lost", but the history keeps it.
+    const auto& history = ended.alloc_states();
+    const bool was_lost = !history.empty() && history.rbegin()->value() == "lost";
+    return was_lost || ended.desired_status() == "evict" || ended.desired_transition().migrate();
 }
 
 // An allocation's directory is built once its migration is over.
