@@ -127,6 +127,7 @@ struct AllocationProgress {
     };
     std::uint64_t modify_index{};  // of the version that the agent holds
     bool is_quarantined{};
+    bool is_removed{};        // its files are about to be deleted
     std::vector<Task> tasks;  // by name
 };
 

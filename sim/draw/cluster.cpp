@@ -34,6 +34,7 @@ cluster:
     <25%early_apply: true>
     <30%schedulers: 2>
     <@lanes>
+    <15%gc_max_allocs: <0..3>>
     <30%request_timeout: 5s>
 world:
   net: {default: {delay: exp(min=0.2ms; mean=<1..40>ms)}<25%, wire: true>}
@@ -47,6 +48,7 @@ world:
     <25%destroy: uniform(0s..<1..6>s)>
     <20%render: uniform(0s..<1..4>s)>
     <15%pull: uniform(0s..<1..10>s)>
+    <25%fetch: uniform(1s..30s)>
     <10%start_fail: 5%>
     <10%download_fail: 20%>
     <10%network_fail: 10%>

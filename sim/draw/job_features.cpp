@@ -77,7 +77,8 @@ constexpr JobFeature feature_table[]{
     {"disconnect", 3, "counted,!stops alone", Scope::group,
      "<max_client_disconnect = '1m'|stop_after_client_disconnect = '30s'|"
      "prevent_reschedule_on_lost = false>"},
-    {"disk", 12, "", Scope::group,
+    {"migrating", 12, "counted", Scope::group, "ephemeral_disk {;migrate = true;}"},
+    {"disk", 12, "!migrating", Scope::group,
      "ephemeral_disk {;sticky = true;migrate = <true|false>;size = <500|40000>;}"},
     {"volume", 70, "volume-operator", Scope::group,
      "volume 'data' {;type = 'host';source = 'data';<|read_only = true|"
@@ -108,7 +109,8 @@ constexpr JobFeature feature_table[]{
     {"catalog", 35, "port,current,!finite", Scope::group, "<@service>"},
     {"catalog", 55, "port,current,!finite", Scope::task, "<@service>"},
     {"consul", 50, "port,current,!finite,!catalog", Scope::task,
-     "service {;name = 'api';port = 'http';tags = ['v1'];<50%<@check>>;};consul {;}"},
+     "service {;name = 'api';port = 'http';tags = ['v1'];canary_tags = ['v2'];"
+     "meta {;tier = 'live';};<50%canary_meta {;tier = 'canary';}>;<50%<@check>>;};consul {;}"},
     {"ready", 60, "catalog", Scope::load, "ready_after: <2..5>s"},
     {"prestart", 18, "", Scope::group, "task 'init' {;<@helper>;lifecycle {;hook = 'prestart';};}"},
     {"sidecar", 20, "", Scope::group,
@@ -143,6 +145,9 @@ constexpr JobFeature feature_table[]{
     {"role", 100, "vault", Scope::load,
      "vault: {token_ttl: <20..60>s<60%, token_max_ttl: <60..90>s>, lease_ttl: <15..40>s}"},
     {"template", 60, "vault", Scope::task, "<@template>"},
+    {"template", 25, "variable-writer,!vault", Scope::task,
+     "template {;data = 'config';destination = 'local/config';<once = true|change_mode = 'script';"
+     "change_script {;command = 'fail';fail_on_error = <true|false>;}>;}"},
     {"template", 60, "variable-writer", Scope::task, "<@template>"},
     {"cpu", 100, "crowded", Scope::resources, "cpu = <900|1300|2000|2500|3500>"},
     {"cpu", 50, "!level 2", Scope::resources, "cores = 1"},
@@ -210,7 +215,7 @@ void define_job_blocks(Drawer& draw) {
     draw.define(
         "template",
         "template {;data = 'config';destination = 'local/config';splay = '<0..5>s';"
-        "<20%wait {;min = '1s';max = '4s';}>;change_mode = <'restart'|'noop'|"
+        "<30%wait {;min = '<1|3>s';max = '4s';}>;change_mode = <'restart'|'noop'|"
         "'signal';change_signal = 'SIGHUP'|'script';change_script {;command = 'reload';}>;}");
 }
 

@@ -83,6 +83,7 @@ struct Knobs {
     std::optional<bool> early_apply;    // what is committed is applied before it is durable here
     std::optional<std::uint32_t> schedulers;      // scheduling workers of each server
     std::optional<std::uint64_t> nodes_per_lane;  // from so many on, followers plan too
+    std::optional<std::uint64_t> gc_max_allocs;   // finished allocations that a node keeps
     std::optional<Duration> key_rotation;         // the age at which a root key is replaced
     bool operator==(const Knobs&) const = default;
 };

@@ -373,7 +373,7 @@ schema::Allocation AllocationRunner::report() const {
 }
 
 AllocationProgress AllocationRunner::progress() const {
-    AllocationProgress progress{assignment_.modify_index(), is_quarantined(), {}};
+    AllocationProgress progress{assignment_.modify_index(), is_quarantined(), is_removed(), {}};
     for (const auto& [name, task] : tasks_) {
         progress.tasks.push_back({task.attempt(), task.is_dead(),
                                   task.is_dead() && task.state().failed(), task.is_paused(),

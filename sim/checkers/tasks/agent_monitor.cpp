@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t followed_allocations_max = 32;
 
 constexpr std::array<CheckName, task_model::rule_count> check_of_rule{
-    "stop-cause", "task-stop", "task-restart", "task-start", "task-due", "health"};
+    "stop-cause", "task-stop", "task-restart", "task-start", "task-due", "health", "data"};
 
 // The trace gets the task events, which tell the agent's side.
 void fail_allocation(World& world, CheckName check, const NodeProcess& node, const Uuid& id,
@@ -143,11 +143,16 @@ void AgentMonitor::stepped(World& world, const NodeProcess& node,
     for (const schema::Allocation* const row : new_rows_) {
         const Uuid id = state::to_uuid(row->id());
         if (memory_.allocations.size() >= followed_allocations_max || !node.progress(id)) continue;
-        if (const auto job = listed_job(*list_, *row))
-            memory_.allocations[id] = {task_model::placed(*row, job, now_)};
+        const auto job = listed_job(*list_, *row);
+        if (!job) continue;
+        Followed& followed = memory_.allocations[id] = {task_model::placed(*row, job, now_)};
+        followed.allocation.migration.is_local =
+            node.progress(state::to_uuid(row->previous_allocation())).has_value();
     }
 
     const AgentStep step{inputs_, effects, list_, node.fingerprinted()};
+    session_.pacing.judge(world, node, step, now_);
+    session_.files.judge(world, node, step, now_, session_.contact.connected_since());
     task_model::Moment moment{now_, wall_, session_.agent};
     for (auto next = memory_.allocations.begin(); next != memory_.allocations.end();) {
         auto& [id, followed] = *next;

@@ -3,6 +3,8 @@
 
 #include <span>
 
+#include "sim/checkers/tasks/file_retention.hpp"
+#include "sim/checkers/tasks/request_pacing.hpp"
 #include "sim/checkers/tasks/server_contact.hpp"
 #include "sim/model/tasks/history.hpp"
 
@@ -33,6 +35,8 @@ private:
         task_model::Agent agent{};
         ServerContact contact{};
         Instant answered_at{};
+        RequestPacing pacing{};
+        FileRetention files{};
         client::WriteState last_write{};
         int repeated_writes{};
         std::optional<std::uint64_t>

@@ -8,6 +8,7 @@
 #include "sim/model/tasks/events.hpp"
 #include "sim/model/tasks/health.hpp"
 #include "sim/model/tasks/launch.hpp"
+#include "sim/model/tasks/migration.hpp"
 #include "sim/model/tasks/reports.hpp"
 #include "sim/model/tasks/services.hpp"
 #include "sim/model/tasks/stops.hpp"
@@ -83,6 +84,8 @@ private:
     void take(const auto& /*other*/) {}
 
     void take(const client::ResponseReceived& input) {
+        if (allocation_.migration.lookups.erase(input.ticket.value()) != 0)
+            source_looked_up(allocation_, *input.response);
         if (&input.response->allocations() != step_.list) return;
         follow_claims(allocation_, step_.list->csi(), now_);
         follow_host_volumes(allocation_, *step_.list, now_);
@@ -101,6 +104,17 @@ private:
             return;
         const auto job = listed_job(*step_.list, *row);
         is_followed_ = job && updated(allocation_, *row, job, now_);
+    }
+
+    void take(const client::DataProgress& input) {
+        if (input.allocation == id_) data_arriving(allocation_, input.bytes, now_);
+    }
+    void take(const client::DataFetched& input) { end_fetch(input.allocation, true); }
+    void take(const client::DataFetchFailed& input) { end_fetch(input.allocation, input.for_good); }
+    void end_fetch(const Uuid& allocation, bool is_final) {
+        if (allocation != id_) return;
+        allocation_.migration.is_fetching = false;
+        if (is_final) allocation_.migration.is_over = true;
     }
 
     void take(const client::GroundPrepared& input) {
@@ -146,6 +160,11 @@ private:
         for (const client::ScriptPtr& script : input.scripts)
             change.actions.push_back(script->command());
         files_changed(*task, change, now_);
+    }
+
+    void take(const client::ScriptEnded& input) {
+        if (Task* const task = task_at(input.key))
+            script_ended(allocation_, *task, *input.script, !input.failure.empty(), now_);
     }
 
     void take(const client::ProbeEnded& input) {
@@ -215,6 +234,19 @@ private:
 
     void judge(const auto& /*other*/) {}
 
+    void judge(const client::SendRequest& effect) {
+        if (is_source_lookup(allocation_, *effect.request))
+            allocation_.migration.lookups.insert(effect.ticket.value());
+    }
+    void judge(const client::FetchData& effect) {
+        if (effect.allocation == id_)
+            judge_fetch(allocation_, effect.previous.raw(), effect.node.raw(), moment_);
+    }
+    void judge(const client::AbandonData& effect) { end_fetch(effect.allocation, false); }
+    void judge(const client::PrepareGround& effect) {
+        if (effect.allocation == id_)
+            judge_inheritance(allocation_, effect.heir_of ? effect.heir_of->raw() : "", moment_);
+    }
     void judge(const client::RunSetupStep& effect) {
         const client::StartTask& start = *effect.start;
         Task* const task = task_at(start.key);
@@ -261,8 +293,11 @@ private:
     void judge(const client::AnnounceServices& effect) {
         if (effect.allocation != id_) return;
         allocation_.owners_in_consul.clear();
-        for (const auto& instance : effect.instances)
+        for (const auto& instance : effect.instances) {
             allocation_.owners_in_consul.insert(instance->owner);
+            judge_consul_service(allocation_, instance->owner, instance->service, instance->address,
+                                 instance->port, moment_);
+        }
         moment_.count(Rule::stop);
     }
 
@@ -278,10 +313,10 @@ private:
         if (probe.key.allocation != id_) return;
         const client::CheckTarget& target = *probe.target;
         const bool asks_consul = target.consul_cluster && target.check.type() != "script";
-        judge_probe(
-            allocation_,
-            {target.id, target.owner, target.service, target.check, probe.key.number, asks_consul},
-            moment_);
+        judge_probe(allocation_,
+                    {target.id, target.owner, target.service, target.check, probe.key.number,
+                     asks_consul, target.address, target.port},
+                    moment_);
     }
 
     const AgentStep& step_;

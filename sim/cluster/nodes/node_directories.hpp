@@ -28,6 +28,9 @@ public:
     [[nodiscard]] bool exists(const Uuid& allocation) const {
         return existing_.contains(allocation);
     }
+    [[nodiscard]] bool has_run(const Uuid& allocation) const {
+        return has_run_.contains(allocation);
+    }
     [[nodiscard]] std::vector<Uuid> allocations() const {
         return {existing_.begin(), existing_.end()};
     }

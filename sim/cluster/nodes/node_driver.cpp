@@ -259,7 +259,9 @@ void NodeDriver::run_scripts(World& world, const client::RunScripts& effect) {
         node.after(world, delay, [key = effect.key, script](World& later, NodeProcess& same) {
             const bool runs = same.tasks.is_running(key);
             if (runs) later.marks.add("task.script_ran");
-            same.tell(later, client::ScriptEnded{key, script, runs ? "" : "the task has ended"});
+            const char* const result = script->command() == "fail" ? "exit code 1" : "";
+            same.tell(later,
+                      client::ScriptEnded{key, script, runs ? result : "the task has ended"});
         });
     }
 }

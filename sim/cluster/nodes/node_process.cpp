@@ -71,6 +71,7 @@ Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
     config.runs_checks = true;
     config.crashes = crashes_;
     config.disk_percent_max = gc_disk_percent;
+    config.ended_max = world.scenario.cluster.knobs.gc_max_allocs.value_or(config.ended_max);
     config.confirms_cleanups = config.runs_setup_steps = is_current();
     config.found_directories = directories.allocations();
     config.found_networks = networks.allocations();
@@ -357,7 +358,7 @@ std::string NodeProcess::overdue_work(const World& world, const state::StateView
         if (!task.running || !task.definition) continue;
         if (templates.owes_action(key))
             return name() + " has not applied the change_mode of a changed template";
-        if (task.definition->has_vault()) continue;
+        if (task.definition->has_vault() || renders_once(*task.definition)) continue;
         if (auto difference = templates.difference(key, view); !difference.empty())
             return difference;
     }

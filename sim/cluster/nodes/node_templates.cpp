@@ -59,6 +59,12 @@ bool follows_block(const client::TaskFilesChanged& change, const schema::Templat
 
 }  // namespace
 
+bool renders_once(const schema::Task& task) {
+    return std::ranges::any_of(task.templates(), [](const schema::Template& block) {
+        return block.dest_path() == watched_template && block.once();
+    });
+}
+
 bool NodeTemplates::add(World& world, const client::TaskKey& key, const schema::Task& task,
                         bool keeps, bool is_recovered) {
     const auto block =
@@ -146,6 +152,8 @@ void NodeTemplates::carry_out(World& world, const templates::Effect& effect) {
 // Half of the time passes before the work reads its lookups, and half afterwards, so a value may
 // change between the reading and the report.
 void NodeTemplates::begin_work(World& world, const templates::Work& effect) {
+    if (const auto task = agent_.tasks.find(effect.holder.task); task != agent_.tasks.end())
+        task->second.began_at = world.now(world.endpoint_of_node(node_));
     const Duration half = world.scenario.world.tasks.render.draw(prng_) / 2;
     world.nodes[node_].after(world, half, [effect, half](World& later, NodeProcess& node) {
         templates::Effects effects;
@@ -243,6 +251,17 @@ bool NodeTemplates::owes_action(const client::TaskKey& key) const {
     return task.has_unreported_change && task.block->change_mode() != "noop";
 }
 
+void NodeTemplates::note_update(World& world, Task& task) {
+    task.has_unreported_change = true;
+    const auto before = std::exchange(task.updated_at, task.began_at);
+    world.judge("templates");
+    if (task.block->once() ||
+        (before && task.began_at - *before < Duration{task.block->wait().min()})) {
+        world.fail("templates", "allocation " + task.key.allocation.text() +
+                                    " renders its template again despite `once` or `wait`");
+    }
+}
+
 void NodeTemplates::report_change(World& world, const client::TaskFilesChanged& change) {
     Task& task = agent_.tasks.at(agent_.ids.at(change.key));
     world.judge("templates");
@@ -280,7 +299,7 @@ templates::WorkDone NodeTemplates::work(World& world, const templates::Work& wor
     }
     files_[name] = *text;
     world.marks.add("template.written");
-    if (work.kind == TemplateWork::render_again) task->second.has_unreported_change = true;
+    if (work.kind == TemplateWork::render_again) note_update(world, task->second);
     return {.has_changed = true};
 }
 

@@ -27,6 +27,9 @@ class World;
 
 inline constexpr std::string_view watched_template = "local/config";
 
+// Whether the watched template of the task has `once`.
+[[nodiscard]] bool renders_once(const schema::Task& task);
+
 class NodeTemplates {
 public:
     NodeTemplates(std::uint32_t node, const Prng& prng) : node_{node}, prng_{prng} {}
@@ -58,6 +61,9 @@ private:
         std::shared_ptr<const schema::Template> block;
         bool has_unreported_change{};
         std::optional<std::string> fetched_lease{};
+        // When the latest rendering began, and the latest one that changed the file.
+        Instant began_at{};
+        std::optional<Instant> updated_at{};
     };
     struct OpenFetch {
         std::string key;
@@ -72,6 +78,7 @@ private:
     void end_fetch(World& world, templates::FetchId id, Result<templates::Fetched> fetched);
     [[nodiscard]] std::optional<std::string> render(const World& world, templates::TaskId id,
                                                     templates::Effects& effects);
+    static void note_update(World& world, Task& task);
     void report_change(World& world, const client::TaskFilesChanged& change);
     [[nodiscard]] templates::WorkDone work(World& world, const templates::Work& work,
                                            templates::Effects& effects);

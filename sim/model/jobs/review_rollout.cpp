@@ -78,6 +78,29 @@ std::string early_success(const PlanCase& plan, const schema::TaskGroup& group) 
                : "";
 }
 
+// Without a deployment, a system job replaces max_parallel allocations in each `stagger`.
+std::string ignored_stagger(const PlanCase& plan, const schema::TaskGroup& group) {
+    const schema::UpdateStrategy& update = group.update();
+    const auto outdated_by = [&](const Instance& one) {
+        const Instance* const old = plan.records.find(one->previous_allocation());
+        const bool is_update = old != nullptr && one->task_group() == group.name() &&
+                               plan.records.is_current(one) && !plan.records.is_current(*old);
+        return is_update ? old : nullptr;
+    };
+    const auto planned = std::ranges::count_if(plan.placed, [&](const Instance& one) {
+        const Instance* const old = outdated_by(one);
+        return old != nullptr && plan.stops(*old) && !old->must_migrate() && !away_since(*old);
+    });
+    const auto recent =
+        std::ranges::count_if(plan.records.instances_of(group), [&](const auto& one) {
+            return outdated_by(one) != nullptr &&
+                   plan.now - WallTime{one->create_time()} < Duration{update.stagger()};
+        });
+    return update.max_parallel() > 0 && planned > 0 && planned + recent > update.max_parallel()
+               ? "is updated faster than its stagger allows"
+               : "";
+}
+
 }  // namespace
 
 void review_rollout(const PlanCase& plan, Findings& findings) {
@@ -103,6 +126,9 @@ void review_rollout(const PlanCase& plan, Findings& findings) {
     }
     for (const schema::TaskGroup& group : records.job->task_groups()) {
         if (!records.deployment) note("group " + group.name(), wrong_start(plan, group));
+        if (records.job->type() == "system" && !records.deployment &&
+            !plan.output.plan().has_deployment())
+            note("group " + group.name(), ignored_stagger(plan, group));
         if (records.deployment_is("successful"))
             note("group " + group.name(), needless_repetition(plan, group));
         for (const auto& update : plan.output.plan().deployment_updates()) {

@@ -3,6 +3,8 @@
 
 #include <cctype>
 
+#include "sim/model/tasks/stops.hpp"
+
 namespace drover::sim::task_model {
 
 // Changes that overlap share one restart, which replaces their signals and scripts.
@@ -19,6 +21,18 @@ void files_changed(Task& task, const Change& change, Instant now) {
     } else if (process.restart.earliest == never) {
         process.restart = {now, due};
     }
+}
+
+// A task whose allocation is ending may already be stopping, and then ignores the result.
+void script_ended(Allocation& allocation, Task& task, const schema::ChangeScript& script,
+                  bool has_failed, Instant now) {
+    if (!task.serves()) return;
+    const bool fails_task = has_failed && script.fail_on_error();
+    if (!allocation.may_end(now)) {
+        task.expect_event(has_failed ? "Task hook failed" : "Task hook message");
+        if (fails_task) task.process.script_failed_at = now;
+    }
+    if (fails_task) allow_abrupt_end(allocation, StopOrder::Kind::script_failed, now);
 }
 
 void identity_received(Task& task, const std::string& name, WallTime received,

@@ -12,6 +12,8 @@ struct Change {
 };
 
 void files_changed(Task& task, const Change& change, Instant now);
+void script_ended(Allocation& allocation, Task& task, const schema::ChangeScript& script,
+                  bool has_failed, Instant now);
 void identity_received(Task& task, const std::string& name, WallTime received,
                        const Moment& moment);
 

@@ -94,6 +94,7 @@ Allocation placed(const schema::Allocation& row, const std::shared_ptr<const sch
     std::ranges::sort(allocation.tasks, {}, &Task::name);
     take_version(allocation, row, job);
     allocation.first_job = job;
+    allocation.migration.advanced_at = now;
     allocation.checks = checks_of(*allocation.group);
     follow_desired_status(allocation, now);
     return allocation;
@@ -144,6 +145,8 @@ void agent_restarted(Allocation& allocation, Instant now) {
     allocation.has_registered_services = false;
     allocation.is_confirmed = false;
     allocation.owners_in_consul.clear();
+    allocation.migration.lookups.clear();
+    allocation.migration.is_fetching = false;
     allocation.resumes_checks = true;
     for (Check& check : allocation.checks) {
         check.history.stop();
@@ -182,8 +185,11 @@ void task_exited(const Allocation& allocation, Task& task, bool has_succeeded, I
     const StopCause cause = task.process.stop_cause;
     if (task.has_process()) task.expect_event("Terminated");
     if (task.has_process() && cause == StopCause::order) task.expect_event("Killed");
+    const bool has_failed_script = task.process.script_failed_at != never;
     end_attempt(task, now);
-    if (cause == StopCause::order) {
+    if (has_failed_script) {
+        task.outcome = Outcome::failure;
+    } else if (cause == StopCause::order) {
         task.outcome = Outcome::success;
     } else if (task.is_paused) {
         return;

@@ -42,7 +42,8 @@ struct Process {
     Window restart;
     bool has_outdated_files{};  // it waits for a rolling restart
     bool predates_job_restart{};
-    std::set<std::string> actions;  // the signals and scripts that changes call for
+    Instant script_failed_at = never;  // with fail_on_error
+    std::set<std::string> actions;     // the signals and scripts that changes call for
     Instant actions_due = never;
     std::map<std::string, Renewal> identities;
 };
@@ -90,6 +91,7 @@ struct StopOrder {
         given_up,
         unlisted,
         setup_failed,
+        script_failed,
         cut_off,
         sibling,
         run_limit
@@ -119,6 +121,18 @@ struct Health {
     bool may_be_known{};  // an earlier agent process may have reported it
 };
 
+// The transfer of the predecessor's data.
+struct Migration {
+    std::set<std::uint64_t> lookups;  // the tickets of the open ones
+    std::string source_node;          // empty until the predecessor is known to have ended
+    Instant advanced_at{};
+    std::uint64_t bytes{};
+    bool is_local{};  // the predecessor is on the same node
+    bool has_begun{}, is_fetching{};
+    bool is_over{};  // the data have arrived, or are out of reach
+    bool has_directory{};
+};
+
 // `resetting` lasts from a restart of all tasks until none of them runs.
 enum class Stage : std::uint8_t { resetting, prestart, main, poststart };
 
@@ -134,6 +148,7 @@ struct Allocation {
     std::map<StopOrder::Kind, StopOrder> orders;
     Stage stage = Stage::prestart;
     Health health;
+    Migration migration;
     Instant prepared_at = never, first_start = never;
     // A restarted agent starts nothing before this, unless it learns that the allocation is wanted.
     Instant doubted_until = Instant::min();

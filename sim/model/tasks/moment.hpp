@@ -34,8 +34,8 @@ struct Duty {
     }
 };
 
-enum class Rule : std::uint8_t { stop_cause, stop, restart, start, due, health };
-inline constexpr std::size_t rule_count = 6;
+enum class Rule : std::uint8_t { stop_cause, stop, restart, start, due, health, data };
+inline constexpr std::size_t rule_count = 7;
 
 struct Violation {
     Rule rule{};

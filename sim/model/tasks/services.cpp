@@ -51,21 +51,56 @@ bool has_right_health(const Allocation& allocation, const schema::Service& servi
     return instance.health() == by_status.at(static_cast<std::size_t>(worst));
 }
 
+// `block` says which address and port are meant.
+bool is_right_endpoint(const schema::Allocation& row, const schema::Service& block,
+                       const std::string& address, std::int64_t number) {
+    const auto& ports = row.allocated_resources().shared().ports();
+    const auto port = std::ranges::find(ports, block.port_label(), &schema::PortMapping::label);
+    if (port == ports.end()) return true;
+    const bool is_inside = block.address_mode().starts_with("alloc");
+    const std::string& outside = block.address().empty() ? port->host_ip() : block.address();
+    return number == (is_inside && port->to() > 0 ? port->to() : port->value()) &&
+           is_inside != may_become(outside, address);
+}
+
+bool has_right_tags(const schema::Allocation& row, const schema::Service& service,
+                    const auto& tags) {
+    const bool is_canary = row.deployment_status().canary() && !service.canary_tags().empty();
+    return std::ranges::equal(is_canary ? service.canary_tags() : service.tags(), tags, may_become);
+}
+
 bool has_right_fields(const schema::Allocation& row, const schema::Service& service,
                       const Registration& instance) {
-    const bool is_canary = row.deployment_status().canary() && !service.canary_tags().empty();
-    for (const auto& port : row.allocated_resources().shared().ports()) {
-        if (port.label() != service.port_label()) continue;
-        const bool is_inside = service.address_mode().starts_with("alloc");
-        if (instance.port() != (is_inside && port.to() > 0 ? port.to() : port.value()))
-            return false;
-        const std::string& address = service.address().empty() ? port.host_ip() : service.address();
-        if (is_inside == may_become(address, instance.address())) return false;
-    }
-    return std::ranges::equal(is_canary ? service.canary_tags() : service.tags(), instance.tags(),
-                              may_become) &&
+    return is_right_endpoint(row, service, instance.address(), instance.port()) &&
+           has_right_tags(row, service, instance.tags()) &&
            instance.weight() == service.weights().passing() &&
            instance.warning_weight() == service.weights().warning();
+}
+
+bool has_right_consul_fields(const schema::Allocation& row, const schema::Service& service,
+                             const schema::Service& sent) {
+    const auto is_same = [](const schema::StringPair& written, const schema::StringPair& actual) {
+        return may_become(written.key(), actual.key()) &&
+               may_become(written.value(), actual.value());
+    };
+    const bool is_canary = row.deployment_status().canary() && !service.canary_meta().empty();
+    return may_become(service.name(), sent.name()) && has_right_tags(row, service, sent.tags()) &&
+           std::ranges::equal(is_canary ? service.canary_meta() : service.meta(), sent.meta(),
+                              is_same) &&
+           std::ranges::equal(service.tagged_addresses(), sent.tagged_addresses(), is_same) &&
+           service.enable_tag_override() == sent.enable_tag_override() &&
+           service.kind() == sent.kind();
+}
+
+bool has_right_target(const schema::Allocation& row, const Check& check,
+                      const ProbeRequest& probe) {
+    const schema::ServiceCheck& block = check.history.block();
+    schema::Service meant;
+    meant.set_port_label(block.port_label().empty() ? check.service->port_label()
+                                                    : block.port_label());
+    meant.set_address_mode(block.address_mode());
+    if (block.address_mode().empty()) meant.set_address(check.service->address());
+    return block.type() == "script" || is_right_endpoint(row, meant, probe.address, probe.port);
 }
 
 }  // namespace
@@ -127,7 +162,8 @@ void follow_tasks(Allocation& allocation, const Moment& moment) {
 void judge_probe(Allocation& allocation, const ProbeRequest& probe, Moment& moment) {
     Check* found = nullptr;
     for (Check& check : allocation.checks) {
-        if (!is_probe_of(check, probe)) continue;
+        if (!is_probe_of(check, probe) || !has_right_target(*allocation.row, check, probe))
+            continue;
         if (found == nullptr || check.id == probe.id || (check.id.empty() && found->id != probe.id))
             found = &check;
     }
@@ -156,6 +192,19 @@ void probe_ended(Allocation& allocation, const std::string& id, std::uint64_t nu
         Instant& due = task.process.restart.latest;
         if (task.serves() && is_subject(*check, task)) due = std::min(due, moment.now);
     }
+}
+
+void judge_consul_service(const Allocation& allocation, const std::string& owner,
+                          const schema::Service& sent, const std::string& address, int port,
+                          Moment& moment) {
+    bool is_written = false;
+    for_each_service(*allocation.group, [&](const std::string& task, const auto& service) {
+        is_written = is_written || (task == owner && service.provider() != "nomad" &&
+                                    has_right_consul_fields(*allocation.row, service, sent) &&
+                                    is_right_endpoint(*allocation.row, service, address, port));
+    });
+    moment.require(Rule::start, is_written, "service ", sent.name(),
+                   " goes to Consul with other values than the job's");
 }
 
 void judge_registrations(const Allocation& allocation, const schema::ServiceReport& report,

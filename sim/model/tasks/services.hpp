@@ -10,6 +10,8 @@ struct ProbeRequest {
     const schema::ServiceCheck& check;
     std::uint64_t number{};
     bool asks_consul{};
+    const std::string& address;
+    int port{};
 };
 
 [[nodiscard]] std::vector<Check> checks_of(const schema::TaskGroup& group);
@@ -27,6 +29,10 @@ void follow_tasks(Allocation& allocation, const Moment& moment);
 void judge_probe(Allocation& allocation, const ProbeRequest& probe, Moment& moment);
 void probe_ended(Allocation& allocation, const std::string& id, std::uint64_t number, Probe result,
                  const Moment& moment);
+// `sent` is the service as Consul gets it.
+void judge_consul_service(const Allocation& allocation, const std::string& owner,
+                          const schema::Service& sent, const std::string& address, int port,
+                          Moment& moment);
 void judge_registrations(const Allocation& allocation, const schema::ServiceReport& report,
                          Moment& moment);
 

@@ -230,6 +230,9 @@ void add_stop_duty(const Allocation& allocation, const Task& task, const Moment&
     const Instant ordered = ordered_stop(allocation, task, moment.agent.stalled_until).latest;
     duty.add(task.is_leaving ? std::max(ordered, process.restart.latest) : ordered, "the stop",
              task.name());
+    duty.add(later(std::max(process.script_failed_at, process.running_since),
+                   Duration{task.block->shutdown_delay()}),
+             "the stop after the failed script", task.name());
     if (!allocation.may_end(moment.now))
         duty.add(std::max(process.restart.latest, process.running_since), "the restart or pause",
                  task.name());

@@ -89,6 +89,7 @@ void read_knobs(Section& section, Knobs& knobs) {
         knobs.schedulers = static_cast<std::uint32_t>(*workers);
     }
     knobs.nodes_per_lane = section.number("nodes_per_lane", 1, nodes_max);
+    knobs.gc_max_allocs = section.number("gc_max_allocs", 0, 1'000'000);
     knobs.key_rotation = timer(section, "key_rotation", std::chrono::hours{24});
     if (knobs.key_rotation && *knobs.key_rotation < std::chrono::seconds{1})
         section.refuse("key_rotation", "at least 1s");
