@@ -108,7 +108,11 @@ void HostVolumes::run_plugin_if_due(Volume& volume, Turn& turn) {
     auto wanted = std::make_shared<schema::HostVolume>(schema::as_requested(*volume.row));
     if (wanted->host_path().empty()) wanted->set_host_path(volume.outcome.host_path());
     const bool deletes = schema::is_being_deleted(*wanted);
-    if (deletes) volume.outcome.set_is_ready(false);
+    if (deletes) {
+        volume.outcome.set_is_ready(false);
+        // The node reports this if a restore brings back the volume's earlier state.
+        volume.outcome.set_error("its plugin is deleting it");
+    }
     ++plugins_running_;
     turn.ask(volume.running.emplace(RunVolumePlugin{std::move(wanted), deletes}));
 }

@@ -1,10 +1,15 @@
 // Evaluations, and the removal of what nobody needs any more.
+#include <algorithm>
+#include <set>
+
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/features.hpp"
 #include "engine/state/rules/group_index.hpp"
+#include "engine/state/rules/holding.hpp"
 
 namespace drover::state {
 
@@ -50,6 +55,38 @@ std::vector<Uuid> ids_of(const Ids& raw_ids) {
     return ids;
 }
 
+// The leader has chosen these before it applied the entries that were in flight. An allocation that
+// stays keeps its evaluation, through which the next collection finds it.
+schema::Reaping still_unused(const StateView& view, schema::Reaping reaping) {
+    const auto spare = [](auto* list, const auto& is_in_use) {
+        list->erase(std::remove_if(list->begin(), list->end(), is_in_use), list->end());
+    };
+    std::set<Uuid> evaluations;
+    spare(reaping.mutable_allocation_ids(), [&](const std::string& id) {
+        const AllocationPtr row = view.allocation(to_uuid(id));
+        if (!row) return false;
+        if (!may_still_run(view.tables(), *row) && row->client_status != ClientStatus::running)
+            return false;
+        evaluations.insert(to_uuid(row->body.eval_id()));
+        return true;
+    });
+    spare(reaping.mutable_evaluation_ids(),
+          [&](const std::string& id) { return evaluations.contains(to_uuid(id)); });
+    spare(reaping.mutable_deployment_ids(), [&](const std::string& id) {
+        return !std::ranges::all_of(view.allocations_by_deployment(to_uuid(id)),
+                                    &AllocationRow::terminal);
+    });
+    spare(reaping.mutable_node_ids(), [&](const std::string& id) {
+        const NodePtr node = view.node(to_uuid(id));
+        return node && node->status() != "down";
+    });
+    spare(reaping.mutable_jobs(), [&](const schema::UnusedJob& job) {
+        return std::ranges::any_of(view.job_versions({job.namespace_(), job.job_id()}),
+                                   &schema::Job::has_version_tag);
+    });
+    return reaping;
+}
+
 }  // namespace
 
 void upsert_evaluation(Context& context, schema::Evaluation evaluation) {
@@ -76,7 +113,10 @@ Result<void> apply_body(Context& context, const schema::EvaluationUpsert& body) 
     return {};
 }
 
-Result<void> apply_body(Context& context, const schema::Reaping& body) {
+Result<void> apply_body(Context& context, const schema::Reaping& chosen) {
+    const bool rechecks = context.tables().feature_level >= holders_level;
+    const schema::Reaping body =
+        rechecks ? still_unused(borrowed_view(context.tables()), chosen) : chosen;
     for (const Uuid& id : ids_of(body.evaluation_ids())) {
         const auto* row = context.tables().of<Evaluations>().find(id);
         if (row == nullptr) continue;
