@@ -14,6 +14,7 @@ swarm:
 )";
 
 constexpr std::uint64_t federation_chaos_seconds = 150;
+constexpr std::uint64_t first_sure_second = 15, first_cut_second = 55;
 
 // The steps call for replacements, also while the region waits for its turn. Slow starts make
 // a deployment fail in one region only.
@@ -41,16 +42,51 @@ constexpr std::string_view shared_job_pattern = R"(
 constexpr std::string_view regional_keys_pattern =
     "<70%, count: <0|1|2|2|3>><40%, datacenter: <dc1|'dc*'>><30%, pool: all><40%, meta: <a|b>>}\n";
 
-std::string draw_rollout_steps(Drawer& draw) {
+// Before the first cut, each of these requests must succeed, whichever region gets it.
+std::string draw_sure_steps(Drawer& draw) {
+    std::vector<std::string> requests{"put-namespace, name: team",
+                                      "put-pool, name: edge",
+                                      "read",
+                                      "plan-job, job: <web|api>, revision: 1",
+                                      "delete-namespace, name: team",
+                                      "delete-pool, name: edge"};
+    if (draw.text("<@acl>") == "true") {
+        requests.insert(
+            requests.end(),
+            {"put-policy, name: ops", "put-role, name: ops", "put-auth-method, name: sso",
+             "put-binding-rule, name: sso", "create-token, name: ci, global: true",
+             "delete-token, name: ci", "delete-auth-method, name: sso"});
+    }
+    if (draw.percent(40))
+        requests.insert(requests.end(),
+                        {"set-authority, name: west", "read", "read", "put-pool, name: core"});
+    std::string steps;
+    std::uint64_t at = first_sure_second;
+    for (const std::string& request : requests) {
+        steps += draw.text("    - {at: " + std::to_string(at += 2) + "s, in: <east|west>, do: " +
+                           request + "<30%, region: <east|west>>, within: 1900ms}\n");
+    }
+    return steps;
+}
+
+// A rollback may overtake a request for its job.
+std::string draw_rollout_steps(Drawer& draw, bool has_rollbacks) {
     draw.define("job", "job: <web|api>, optional: true");
     draw.define("run", "run-job, <@job>, revision: <1..50><10%, broken: true>");
     draw.define("other",
                 "<unblock, <@job>|revert-job, <@job>, version: <0..3>|cut, for: <2..20>s|"
                 "stop-job, <@job>, global: <true|false>>");
-    std::string steps = "  timeline:\n";
+    draw.define("sure",
+                "<run-job, revision: <1..50>|run-job, revision: <1..50>|run-job, revision: "
+                "1|stop-job, global: true>, job: <web|api>");
+    const bool begins_calmly = draw.percent(60);
+    std::string steps = "  timeline:\n" + (begins_calmly ? draw_sure_steps(draw) : "");
     for (std::uint64_t at = 8; at < federation_chaos_seconds; at += draw.number(3, 25)) {
-        steps += "    - {at: " + std::to_string(at) +
-                 draw.text("s, in: <east|west>, do: <<@run>|<@run>|<@other>>}\n");
+        std::string request = "<<@run>|<@run>|<@other>>";
+        if (begins_calmly && at < first_cut_second)
+            request = at < first_sure_second || has_rollbacks ? "<@run>" : "<@sure>";
+        steps += draw.text("    - {at: " + std::to_string(at) +
+                           "s, in: <east|west>, do: " + request + "}\n");
     }
     return steps;
 }
@@ -73,7 +109,8 @@ std::string draw_federation(Drawer draw) {
         std::ranges::reverse(names);
     }
     // A multiregion job needs all of its regions at once, so few rollouts survive random faults.
-    if (draw.percent(60)) return text + draw_rollout_steps(draw);
+    if (draw.percent(60))
+        return text + draw_rollout_steps(draw, text.find("auto_revert") != std::string::npos);
     return text + "  swarm: true" + std::string{regional_faults};
 }
 

@@ -116,11 +116,12 @@ std::vector<RegionStep> FederatedWorlds::drawn_steps() const {
 }
 
 void FederatedWorlds::server_stepped(SimulatedRegion& region, const ServerProcess& server) {
+    if (server.view().applied_index() > region.latest.applied_index()) {
+        const state::StateView before = std::exchange(region.latest, server.view());
+        replicas_.state_changed(region, before);
+        rollouts_.state_changed(region, before.applied_index());
+    }
     region.hosts[server.number()]->step();
-    if (server.view().applied_index() <= region.latest.applied_index()) return;
-    const state::StateView before = std::exchange(region.latest, server.view());
-    replicas_.state_changed(region, before);
-    rollouts_.state_changed(region, before.applied_index());
 }
 
 void FederatedWorlds::heal() {

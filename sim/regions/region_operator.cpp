@@ -5,6 +5,7 @@
 
 #include "engine/base/duration.hpp"
 #include "sim/regions/gateway_host.hpp"
+#include "sim/regions/request_effects.hpp"
 #include "sim/workloads/job_builder.hpp"
 
 namespace drover::sim {
@@ -68,6 +69,8 @@ void RegionOperator::perform(const RegionStep& step) {
     if (step.verb == RegionVerb::start_in_region)
         return judge(step, start_in_region(world, host->server(), step.name));
     ++open_requests_;
+    if (step.verb == RegionVerb::set_authority) has_moved_authority_ = true;
+    if (!unsettled_names_.insert(step.name).second) contested_names_.insert(step.name);
     host->ask(request_for(step), regions::Origin::user,
               [this, step](const regions::ResponsePtr& response) {
                   --open_requests_;
@@ -189,6 +192,12 @@ void RegionOperator::fill_job_request(const RegionStep& step, schema::Request& r
 
 void RegionOperator::record(const RegionStep& step, const schema::Response& response) {
     World& world = *wan_.regions[step.in].world;
+    unsettled_names_.erase(step.name);
+    if (!has_moved_authority_ && !contested_names_.contains(step.name)) {
+        world.judge("region-step");
+        if (const auto fault = missing_effect(scenario_, wan_, step, response); !fault.empty())
+            world.fail("region-step", step.text + " succeeded, but " + fault);
+    }
     if (step.verb == RegionVerb::create_token && !response.acl().tokens().empty()) {
         history_.tokens[step.name] = {state::to_uuid(response.acl().tokens(0).accessor_id()),
                                       step.global};

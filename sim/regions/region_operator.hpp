@@ -46,6 +46,9 @@ private:
     Wan& wan_;
     Prng prng_;
     RegionHistory history_;
+    // A request that is open or has failed may undo the effect of a later one for the same name.
+    std::set<std::string> unsettled_names_, contested_names_;
+    bool has_moved_authority_{};
     std::size_t open_requests_{};
 };
 

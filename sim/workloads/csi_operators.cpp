@@ -5,6 +5,7 @@
 
 #include "engine/schema/request.pb.h"
 #include "engine/state/rules/csi.hpp"
+#include "sim/cluster/external/csi_messages.hpp"
 #include "sim/cluster/external/simulated_storage.hpp"
 #include "sim/cluster/machines.hpp"
 #include "sim/cluster/world.hpp"
@@ -13,10 +14,17 @@
 namespace drover::sim {
 namespace {
 
+constexpr std::uint64_t turns_per_inquiry = 8;
+
 schema::CsiVolume csi_volume_with_all_modes(const schema::Job& job, const std::string& id) {
     schema::CsiVolume volume;
     volume.set_namespace_(job.namespace_());
     volume.set_id(id);
+    volume.set_requested_capacity_max(std::int64_t{1} << 40);
+    volume.mutable_mount_options()->set_fs_type("ext4");
+    volume.mutable_mount_options()->add_mount_flags("noatime");
+    add_sample_pair(*volume.mutable_secrets());
+    add_sample_pair(*volume.mutable_parameters());
     for (const std::string_view mode : schema::csi_access_modes) {
         schema::CsiCapability& capability = *volume.add_requested_capabilities();
         capability.set_access_mode(std::string{mode});
@@ -68,12 +76,30 @@ void CsiOperators::change_a_volume(World& world) {
     schema::CsiRequest request;
     schema::CsiVolume& volume = *request.mutable_volume() = wanted_[prng_.below(wanted_.size())];
     if (world.most_advanced()->view().find<state::CsiVolumes>(state::CsiVolumes::key(volume)) &&
-        !prng_.chance(1, 4))
+        !prng_.chance(1, 4)) {
+        if (++turns_ % turns_per_inquiry == 0) inquire(world, request);
         return;
+    }
     volume.set_name(volume.id() + "-" + std::to_string(++requests_));
     volume.set_plugin_id(plugins_[prng_.below(plugins_.size())]);
     volume.set_requested_capacity_min(static_cast<std::int64_t>(prng_.below(requests_)));
     if (prng_.chance(1, 3)) request.set_kind(schema::CsiRequest::DELETE);
+    send(world, request);
+}
+
+// Sends a request that changes no volume.
+void CsiOperators::inquire(World& world, schema::CsiRequest request) {
+    using Request = schema::CsiRequest;
+    constexpr std::array kinds{Request::CREATE_SNAPSHOT, Request::DELETE_SNAPSHOT,
+                               Request::LIST_SNAPSHOTS, Request::LIST_VOLUMES};
+    request.set_kind(kinds.at(prng_.below(kinds.size())));
+    if (request.kind() != Request::CREATE_SNAPSHOT) request.mutable_volume()->clear_id();
+    request.mutable_volume()->set_plugin_id(plugins_[prng_.below(plugins_.size())]);
+    request.mutable_snapshot()->set_id("s");
+    request.mutable_snapshot()->set_name("nightly");
+    add_sample_pair(*request.mutable_snapshot()->mutable_parameters());
+    request.set_per_page(1);
+    request.set_next_token("t");
     send(world, request);
 }
 

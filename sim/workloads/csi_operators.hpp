@@ -18,6 +18,7 @@ public:
 private:
     void act(World& world, Duration interval);
     void change_a_volume(World& world);
+    void inquire(World& world, schema::CsiRequest request);
     void detach_where_asked(World& world);
     void send(World& world, const schema::CsiRequest& request);
 
@@ -25,7 +26,7 @@ private:
     std::vector<Duration> intervals_;  // one for each client
     std::vector<schema::CsiVolume> wanted_;
     std::vector<std::string> plugins_;
-    std::uint64_t requests_{};
+    std::uint64_t requests_{}, turns_{};
 };
 
 }  // namespace drover::sim

@@ -10,6 +10,7 @@
 
 #include "engine/schema/entry.pb.h"
 #include "engine/state/view.hpp"
+#include "engine/state/watch.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -24,7 +25,8 @@ struct Commit {
     std::uint32_t leader{};
     Instant proposed_at{};  // by the leader's monotonic clock
     bool follows_forced_collection{};
-    std::string_view refusal;  // empty if the entry has taken effect
+    std::string_view refusal;       // empty if the entry has taken effect
+    const state::Changes& changes;  // from which a server wakes its blocking queries
 
     // No user and no node has asked for the entry.
     [[nodiscard]] bool is_automatic() const {
@@ -74,6 +76,7 @@ void check_fields(const Commit& commit, const google::protobuf::Message* was,
                   const google::protobuf::Message& now);
 void check_storage_changes(const Commit& commit);
 void check_records(const Commit& commit);
+void check_watches(const Commit& commit);
 void check_collection(const Commit& commit);
 
 }  // namespace drover::sim

@@ -109,8 +109,12 @@ void check_table(const Commit& commit, const auto& is_exempt) {
         if (commit.after.tables().of<Kind>().find(row.key()) != nullptr) {
             if (is_complete) require(std::not_fn(&Standing::is_garbage), "survives system gc");
         } else if (!is_exempt(**row)) {
-            commit.require("collection", !standing_of(commit.before, **row).is_in_use, subject,
-                           "is collected, although it is in use");
+            // The entries of earlier levels must apply as they did, also after a race.
+            const bool is_unused =
+                commit.before.feature_level() >= state::holders_level
+                    ? !standing_of(commit.before, **row).is_in_use
+                    : could_see<Kind>(commit, row.key(), std::not_fn(&Standing::is_in_use));
+            commit.require("collection", is_unused, subject, "is collected, although it is in use");
             require(
                 [&](const Standing& one) {
                     return !has_thresholds || (!one.is_in_use && one.expires_at <= commit.time());

@@ -29,6 +29,7 @@ public:
             if (model::awaits_promotion(earlier) && group.promoted()) check_promotion(group);
         }
         const std::string& from = was_.status();
+        if (now_.status() == "running" && !now_.is_multiregion()) check_description();
         if (from == now_.status()) return;
         require(!now_.status_description().empty() &&
                     now_.status_description() != was_.status_description(),
@@ -62,6 +63,20 @@ private:
                 found.push_back(commit_.world.part<ModelReader>().instance(row));
         }
         return found;
+    }
+
+    void check_description() const {
+        const std::string& text = now_.status_description();
+        require(text.starts_with("Deployment is running"), "does not say that it is running");
+        if (!was_.status().empty()) return;
+        const auto is_manual = [](const auto& group) {
+            return model::awaits_promotion(group) && !group.auto_promote();
+        };
+        const auto& groups = now_.task_groups();
+        require(
+            text.ends_with("promotion") == std::ranges::any_of(groups, model::awaits_promotion) &&
+                text.ends_with("manual promotion") == std::ranges::any_of(groups, is_manual),
+            "does not say which promotion it awaits");
     }
 
     void check_progress(const schema::DeploymentState& earlier,

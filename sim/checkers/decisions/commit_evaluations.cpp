@@ -37,6 +37,12 @@ void check_new_evaluation(const Commit& commit, const schema::Evaluation& now,
 void check_queued(const Commit& commit, const schema::Evaluation& now, const auto& require) {
     const auto summary = commit.after.job_summary({now.namespace_(), now.job_id()});
     if (!summary || now.status() != "complete") return;
+    for (const auto& other :
+         commit.after.waiting_evaluations_of({now.namespace_(), now.job_id()})) {
+        require(other->status() != "blocked" || !now.failed_tg_allocs().empty() ||
+                    other->modify_index() == commit.after.applied_index(),
+                "has placed everything, but leaves a blocked evaluation");
+    }
     for (const schema::IntPair& queued : now.queued_allocations()) {
         for (const schema::TaskGroupSummary& group : summary->summary()) {
             require(group.group() != queued.key() || group.queued() == queued.value(),

@@ -1,5 +1,6 @@
 // Judges the status, the eligibility and the drains of nodes. See commit.hpp.
 #include <algorithm>
+#include <set>
 
 #include "sim/checkers/decisions/commit.hpp"
 #include "sim/checkers/decisions/heartbeat_log.hpp"
@@ -87,10 +88,30 @@ void check_node_history(const Commit& commit, const schema::Node& was, const sch
             "changes without an event");
 }
 
+// The scheduler tests a constraint once for each class.
+void check_computed_class(const Commit& commit, const schema::Node& node) {
+    const auto traits_of = [](const schema::Node& one) {
+        std::set<std::string> traits{one.datacenter() + "/" + one.node_pool() + "/" +
+                                     one.node_class()};
+        for (const auto* const pairs : {&one.attributes(), &one.meta()}) {
+            for (const schema::StringPair& pair : *pairs) {
+                if (!pair.key().starts_with("unique.")) traits.insert(pair.SerializeAsString());
+            }
+        }
+        return traits;
+    };
+    for (const state::NodePtr& other : commit.after.nodes()) {
+        if (other->computed_class() == node.computed_class())
+            commit.require("constraints", traits_of(*other) == traits_of(node), node.name(),
+                           "shares its computed class with the different " + other->name());
+    }
+}
+
 }  // namespace
 
 void check_node_changes(const Commit& commit) {
     commit.for_each_change<state::Nodes>([&](const state::NodePtr& was, const state::NodePtr& now) {
+        if (now && commit.entry.has_register_node()) check_computed_class(commit, *now);
         if (!was || !now) return;
         check_node_history(commit, *was, *now);
         if (commit.entry.has_change_node_drain()) return check_drain(commit, *was, *now);

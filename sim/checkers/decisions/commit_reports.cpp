@@ -29,6 +29,8 @@ public:
                     now_->client_description() == told_.client_description() &&
                     has_same_states(*now_, told_),
                 "differs from its node's report");
+        require(told_.report_sequence() == 0 || now_->report_sequence() == told_.report_sequence(),
+                "lacks the sequence number of its report");
         const auto is_dead = [](const schema::TaskState& task) { return task.state() == "dead"; };
         require(now_->client_status() != "complete" ||
                     std::ranges::all_of(now_->task_states(), is_dead),
@@ -93,6 +95,9 @@ private:
                     now_->service_sequence() == was_->service_sequence() &&
                     now_->network_status().address() == was_->network_status().address(),
                 "loses its node's report to a plan");
+        require(now_->client_status() == was_->client_status() || now_->desired_status() != "run" ||
+                    now_->client_status() == "unknown" || now_->client_status() == "lost",
+                "gets another client status from a plan");
     }
 
     [[nodiscard]] model::Shared<schema::Allocation> stored_in(const state::StateView& view) const {

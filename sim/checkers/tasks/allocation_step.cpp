@@ -118,7 +118,9 @@ private:
     }
 
     void take(const client::GroundPrepared& input) {
-        if (input.allocation == id_) prepared(allocation_, now_);
+        if (input.allocation != id_) return;
+        prepared(allocation_, now_);
+        if (input.network) allocation_.address = input.network->address();
     }
     void take(const client::GroundFailed& input) {
         if (input.allocation == id_)
@@ -237,6 +239,11 @@ private:
     void judge(const client::SendRequest& effect) {
         if (is_source_lookup(allocation_, *effect.request))
             allocation_.migration.lookups.insert(effect.ticket.value());
+        for (const schema::CsiInfo& plugin : effect.request->report_csi().plugins()) {
+            Task* const task = allocation_.find(plugin.task());
+            if (plugin.healthy() && plugin.alloc_id() == allocation_.row->id() && task != nullptr)
+                task->process.was_healthy_plugin = task->serves();
+        }
     }
     void judge(const client::FetchData& effect) {
         if (effect.allocation == id_)

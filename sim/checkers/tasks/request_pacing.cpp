@@ -72,6 +72,10 @@ const char* RequestPacing::sent(const client::SendRequest& effect, Instant now) 
     const Subject subject{is_heartbeat(request) ? 0 : request.body_case(),
                           request.query().kind_case(), request.query().allocation()};
     Stream& stream = streams_[subject];
+    const schema::Query& query = request.query();
+    if (query.has_node_work() && !stream.is_failing &&
+        query.node_work().known_index() != query.min_index())
+        return "asks for all of its allocations instead of the changes";
     stream.request = effect.request;
     stream.ticket = effect.ticket;
     const Duration gap = std::exchange(stream.next_gap, {});

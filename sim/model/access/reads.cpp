@@ -1,6 +1,8 @@
 // See reads.hpp.
 #include "sim/model/access/reads.hpp"
 
+#include <google/protobuf/util/message_differencer.h>
+
 #include <algorithm>
 
 #include "engine/base/result.hpp"
@@ -62,6 +64,7 @@ constexpr ReadForm read_forms[]{
     {"evaluation_allocations", "allocations", "Allocation", Shape::children, "eval_id"},
     {"deployment_allocations", "allocations", "Allocation", Shape::children, "deployment_id"},
     {"allocation_services", "services", "ServiceRegistration", Shape::children, "alloc_id"},
+    {"job_services", "services", "ServiceRegistration", Shape::children, "job_id"},
     {"service", "services", "ServiceRegistration", Shape::children, "service_name"},
 };
 
@@ -149,6 +152,29 @@ std::string listing(const std::vector<const Message*>& objects, Shape shape,
     return "[" + text + "]" + (next.empty() ? "" : " before " + next);
 }
 
+// A list may leave fields out, but not these.
+std::string stub_fault(const std::vector<const Message*>& stored,
+                       const std::vector<const Message*>& returned) {
+    constexpr std::string_view shown =
+        "namespace name type priority datacenters node_pool dispatched stop parent_id status "
+        "status_description version submit_time create_index job_modify_index job_id node_id "
+        "client_status desired_status deployment_status datacenter address port tags";
+    if (returned.empty()) return {};
+    std::vector<const google::protobuf::FieldDescriptor*> fields;
+    for (const std::string_view name : words_of(shown)) {
+        if (const auto* const field =
+                returned[0]->GetDescriptor()->FindFieldByName(std::string{name}))
+            fields.push_back(field);
+    }
+    const auto is_last = [&](const Message* one) {
+        return google::protobuf::util::MessageDifferencer{}.CompareWithFields(
+            *one, *returned.back(), fields, fields);
+    };
+    return std::any_of(stored.rbegin(), stored.rend(), is_last)
+               ? ""
+               : "changed " + id_of(*returned.back());
+}
+
 bool is_covered(const AnsweredQuery& read, const ReadForm& form) {
     const schema::Query& query = read.request.query();
     // The model does not tell a job from an earlier one of the same name.
@@ -161,6 +187,7 @@ bool is_covered(const AnsweredQuery& read, const ReadForm& form) {
 }  // namespace
 
 std::optional<std::string> read_fault(const AnsweredQuery& read) {
+    if (read.response.has_fuzzy_matches()) return search_fault(read);
     const auto* const form = std::ranges::find(read_forms, kind_of(read.request), &ReadForm::kind);
     if (form == std::end(read_forms) || !is_covered(read, *form)) return std::nullopt;
     std::vector<Row> rows = selected_rows(read, *form);
@@ -172,7 +199,7 @@ std::optional<std::string> read_fault(const AnsweredQuery& read) {
     const std::string expected = listing(stored, form->shape, next);
     const std::string actual = listing(returned, form->shape, read.response.next_token());
     if (actual != expected) return "returned " + actual + " instead of " + expected;
-    if (form->shape != Shape::single) return "";
+    if (form->shape != Shape::single) return stub_fault(stored, returned);
     if (stored.empty()) {
         const bool says_so = static_cast<Errc>(read.response.failure().code()) == Errc::not_found;
         return says_so ? "" : "did not report that the object is missing";

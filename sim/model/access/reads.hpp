@@ -18,7 +18,8 @@ struct AnsweredQuery {
 // the model does not cover this kind of query.
 [[nodiscard]] std::optional<std::string> read_fault(const AnsweredQuery& read);
 
-// The same for a subscription to the event stream.
+// The same for a fuzzy search, and for a subscription to the event stream.
+[[nodiscard]] std::string search_fault(const AnsweredQuery& read);
 [[nodiscard]] std::string event_fault(const AnsweredQuery& read);
 
 }  // namespace drover::sim::model::access

@@ -145,6 +145,7 @@ void agent_restarted(Allocation& allocation, Instant now) {
     allocation.has_registered_services = false;
     allocation.is_confirmed = false;
     allocation.owners_in_consul.clear();
+    allocation.address.clear();
     allocation.migration.lookups.clear();
     allocation.migration.is_fetching = false;
     allocation.resumes_checks = true;

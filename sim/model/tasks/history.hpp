@@ -42,6 +42,7 @@ struct Process {
     Window restart;
     bool has_outdated_files{};  // it waits for a rolling restart
     bool predates_job_restart{};
+    bool was_healthy_plugin{};
     Instant script_failed_at = never;  // with fail_on_error
     std::set<std::string> actions;     // the signals and scripts that changes call for
     Instant actions_due = never;
@@ -149,6 +150,7 @@ struct Allocation {
     Stage stage = Stage::prestart;
     Health health;
     Migration migration;
+    std::string address;  // in its own network, as the present agent has learned it
     Instant prepared_at = never, first_start = never;
     // A restarted agent starts nothing before this, unless it learns that the allocation is wanted.
     Instant doubted_until = Instant::min();

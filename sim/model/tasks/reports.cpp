@@ -89,6 +89,9 @@ void judge_report(Allocation& allocation, const schema::Allocation& report, Mome
                                            [](const auto& task) { return task.state() == "dead"; });
     if (is_over && !tells_end) return;
     judge_task_states(allocation, report, moment);
+    if (!allocation.address.empty() && !allocation.may_end(moment.now))
+        moment.require(Rule::start, report.network_status().address() == allocation.address,
+                       "it is reported without the address of its network");
     // An allocation that has ended may repeat its verdict for the earlier deployment that it names.
     const bool repeats_verdict = report.deployment_status().has_healthy() &&
                                  !allocation.any_task(&Task::has_work) &&

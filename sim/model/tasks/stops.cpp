@@ -68,7 +68,9 @@ bool has_restart_slot(const Allocation& allocation, const Task& task) {
 
 bool may_be_unhealthy(const Allocation& allocation, const Task& task, Instant now) {
     const Duration plugin_timeout{task.block->csi_plugin_config().health_timeout()};
-    if (is_plugin(task) && now - task.process.running_since >= plugin_timeout) return true;
+    if (is_plugin(task) && !task.process.was_healthy_plugin &&
+        now - task.process.running_since >= plugin_timeout)
+        return true;
     return std::ranges::any_of(allocation.checks, [&](const Check& check) {
         return is_subject(check, task) && check.history.allows_restart();
     });

@@ -185,7 +185,7 @@ schema::Request draw_query(const Chooser& choose) {
     schema::Query& query = *request.mutable_query();
     fill_probe(choose, query,
                "check_access check_access check_access check_access variable variable "
-               "list_variables list_jobs list_nodes events view");
+               "list_variables list_jobs list_nodes events view fuzzy_search");
     const std::string kind = model::access::kind_of(request);
     const bool is_list = kind.starts_with("list_") ||
                          has_word("events view fuzzy_search job_statuses node_pool_jobs", kind);
