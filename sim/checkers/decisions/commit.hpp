@@ -33,16 +33,20 @@ struct Commit {
         return entry.actor().kind() == schema::Actor::SERVER;
     }
     [[nodiscard]] WallTime time() const { return WallTime{entry.wall_ns()}; }
-    // The time has come. A date that lies over a minute ahead may be from a wrong clock, and a
-    // leader then counts elapsed time instead. It cannot be further ahead than the clocks were off.
-    [[nodiscard]] bool has_reached(std::int64_t date) const {
+    // Returns how far the clocks can have been off.
+    [[nodiscard]] Duration clock_error() const {
         Duration error{};
         for (const Hardware& one : world.hardware)
             error += one.clock.stepped_back() +
                      std::chrono::abs(one.clock.wall(world.now()) - world.wall());
+        return error;
+    }
+    // The time has come. A date that lies over a minute ahead may be from a wrong clock, and a
+    // leader then counts elapsed time instead. It cannot be further ahead than the clocks were off.
+    [[nodiscard]] bool has_reached(std::int64_t date) const {
         const Duration left = WallTime{date} - time();
         return date != 0 &&
-               (left <= Duration{} || (left > std::chrono::minutes{1} && left <= error));
+               (left <= Duration{} || (left > std::chrono::minutes{1} && left <= clock_error()));
     }
 
     void require(CheckName check, bool holds, std::string_view subject,

@@ -93,6 +93,9 @@ std::string wrong_launch(const Commit& commit, const state::StateView& view,
     const auto schedule = cron::Schedule::of(parent->periodic(), {});
     const auto last = view.periodic_launch(key);
     if (!schedule || !last) return {};
+    // The schedule ignores a launch that a wrong clock has dated in the future.
+    if (WallTime{last->launch()} > commit.time() && commit.clock_error() > std::chrono::minutes{1})
+        return {};
     const auto due = schedule->next(WallTime{last->launch()});
     return due && commit.has_reached(due->value()) ? "" : "is launched before its time";
 }
