@@ -77,8 +77,8 @@ std::string draw_rollout_steps(Drawer& draw, bool has_rollbacks) {
                 "<unblock, <@job>|revert-job, <@job>, version: <0..3>|cut, for: <2..20>s|"
                 "stop-job, <@job>, global: <true|false>>");
     draw.define("sure",
-                "<run-job, revision: <1..50>|run-job, revision: <1..50>|run-job, revision: "
-                "1|stop-job, global: true>, job: <web|api>");
+                "<run-job, revision: <1..50>|run-job, revision: <1..50>|run-job, revision: 1|"
+                "stop-job, global: true>, job: <web|api>");
     const bool begins_calmly = draw.percent(60);
     std::string steps = "  timeline:\n" + (begins_calmly ? draw_sure_steps(draw) : "");
     for (std::uint64_t at = 8; at < federation_chaos_seconds; at += draw.number(3, 25)) {

@@ -94,6 +94,14 @@ bool is_in_turn(const Allocation& allocation, const Task& task) {
     return allocation.stage >= (is_main(*task.block) ? Stage::main : Stage::poststart);
 }
 
+// After a reboot, the tasks may start in the order of their first start again.
+bool follows_lost_task(const Allocation& allocation, const Task& task) {
+    return !is_prestart(*task.block) && allocation.any_task([&](const Task& other) {
+        return other.was_lost && (holds_up(Stage::prestart, other) ||
+                                  (!is_main(*task.block) && holds_up(Stage::main, other)));
+    });
+}
+
 void judge_start(Allocation& allocation, Task& task, Moment& moment) {
     const Instant now = moment.now;
     const auto require = [&](Rule rule, bool holds, const char* otherwise) {
@@ -136,6 +144,7 @@ void judge_claims(Allocation& allocation, std::span<const Claim> claims, Moment&
                 Rule::restart, allocation.is_confirmed || allocation.may_end(now) || claim.is_dead,
                 "the lost task ", task.name(), " restarts before a server has confirmed it");
             task_exited(allocation, task, false, now);
+            task.was_lost = true;
         }
         if (task.phase == Phase::running)
             allocation.doubted_until = std::min(allocation.doubted_until, now);
@@ -153,8 +162,9 @@ void judge_claims(Allocation& allocation, std::span<const Claim> claims, Moment&
         if (std::exchange(task.attempt, claim.attempt) != claim.attempt)
             judge_start(allocation, task, moment);
         if (claim.is_leaving && task.serves()) judge_leaving(allocation, task, moment);
-        const bool is_startable =
-            task.phase == Phase::waiting && !task.is_paused && is_in_turn(allocation, task);
+        const bool is_startable = task.phase == Phase::waiting && !task.is_paused &&
+                                  is_in_turn(allocation, task) &&
+                                  !follows_lost_task(allocation, task);
         task.startable_since = is_startable ? std::min(task.startable_since, now) : never;
     });
 }
