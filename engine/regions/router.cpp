@@ -181,9 +181,10 @@ void Router::write_at_authority(schema::Request request, Origin origin, const Th
 
 void Router::step() {
     const schema::Region* const region = context_.region();
+    const std::uint64_t position = region != nullptr ? region->source().position() : 0;
     std::erase_if(replicating_, [&](const Replicating& write) {
-        if (region != nullptr && region->has_source() && context_.now < write.deadline &&
-            region->source().position() < write.response->index())
+        if (context_.is_replica() && context_.now < write.deadline &&
+            position < write.response->index())
             return false;
         write.reply(write.response);
         return true;
