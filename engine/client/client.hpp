@@ -165,6 +165,8 @@ public:
     // ---- for checkers and status pages; nothing here changes anything
 
     [[nodiscard]] std::vector<AllocationSummary> allocations() const;  // by id
+    // The same, but much cheaper, because only a pending allocation has the states of its tasks.
+    [[nodiscard]] std::vector<AllocationSummary> brief_allocations() const;
     [[nodiscard]] std::optional<AllocationProgress> progress(const Uuid& allocation) const;
     // Whether the task will not restart by itself. An unknown task counts as ended.
     [[nodiscard]] bool has_task_ended(const Uuid& allocation, const std::string& task) const;

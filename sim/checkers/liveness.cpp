@@ -149,7 +149,7 @@ void LivenessChecker::check_next_agent(World& world) {
     if (turn >= world.nodes.size()) return;
     const NodeProcess& node = world.nodes[turn];
     if (!node.agent_runs()) return;
-    for (const auto& allocation : node.allocations()) {
+    for (const auto& allocation : node.brief_allocations()) {
         const bool waits = allocation.client_status == "pending" && !allocation.stopping;
         if (waits) world.judge("waits");
         if (!waits || explains_wait(allocation)) {

@@ -382,11 +382,12 @@ AllocationProgress AllocationRunner::progress() const {
     return progress;
 }
 
-AllocationSummary AllocationRunner::summary() const {
+AllocationSummary AllocationRunner::summary(bool is_brief) const {
     AllocationSummary told{assignment_.id(),    assignment_.name(),       client_status_,
                            client_description_, shutdown_.is_requested(), {}};
     for (const auto& [name, task] : tasks_) {
-        told.tasks.push_back({name, task.copy_state(), task.attempt(), task.process_expected()});
+        const auto state = is_brief && client_status_ != "pending" ? nullptr : task.copy_state();
+        told.tasks.push_back({name, state, task.attempt(), task.process_expected()});
     }
     return told;
 }

@@ -122,7 +122,7 @@ public:
     [[nodiscard]] bool take_news();
     // What the servers should know: only the fields that a client owns, and the identity.
     [[nodiscard]] schema::Allocation report() const;
-    [[nodiscard]] AllocationSummary summary() const;
+    [[nodiscard]] AllocationSummary summary(bool is_brief) const;
     [[nodiscard]] AllocationProgress progress() const;
 
     [[nodiscard]] BrokenInvariant broken_invariant() const;

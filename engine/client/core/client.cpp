@@ -36,7 +36,10 @@ void Client::step(Instant now, WallTime wall, const std::vector<Input>& inputs,
 }
 
 std::optional<Instant> Client::next_deadline() const { return core_->next_deadline(); }
-std::vector<AllocationSummary> Client::allocations() const { return core_->allocations(); }
+std::vector<AllocationSummary> Client::allocations() const { return core_->allocations(false); }
+std::vector<AllocationSummary> Client::brief_allocations() const {
+    return core_->allocations(true);
+}
 std::optional<AllocationProgress> Client::progress(const Uuid& allocation) const {
     return core_->progress(allocation);
 }

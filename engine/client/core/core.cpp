@@ -218,9 +218,9 @@ std::optional<Instant> Client::Core::next_deadline() const {
     return next;
 }
 
-std::vector<AllocationSummary> Client::Core::allocations() const {
+std::vector<AllocationSummary> Client::Core::allocations(bool is_brief) const {
     std::vector<AllocationSummary> all;
-    for (const auto& [id, runner] : runners_) all.push_back(runner.summary());
+    for (const auto& [id, runner] : runners_) all.push_back(runner.summary(is_brief));
     return all;
 }
 

@@ -41,7 +41,7 @@ public:
               std::vector<Effect>& effects);
     [[nodiscard]] std::optional<Instant> next_deadline() const;
 
-    [[nodiscard]] std::vector<AllocationSummary> allocations() const;
+    [[nodiscard]] std::vector<AllocationSummary> allocations(bool is_brief) const;
     [[nodiscard]] std::optional<AllocationProgress> progress(const Uuid& allocation) const;
     [[nodiscard]] bool has_task_ended(const Uuid& allocation, const std::string& task) const;
     [[nodiscard]] std::optional<std::vector<CheckSummary>> checks(const Uuid& allocation) const;

@@ -181,6 +181,11 @@ std::vector<client::AllocationSummary> NodeProcess::allocations() const {
     return today != nullptr ? today->allocations() : engine_->released()->allocations();
 }
 
+std::vector<client::AllocationSummary> NodeProcess::brief_allocations() const {
+    const client::Client* const today = engine_->today();
+    return today != nullptr ? today->brief_allocations() : allocations();
+}
+
 bool NodeProcess::has_task_ended(const Uuid& allocation, const std::string& task) const {
     if (const client::Client* const today = engine_->today())
         return today->has_task_ended(allocation, task);
@@ -337,7 +342,7 @@ std::optional<NodeProcess::Confirmed> NodeProcess::known_with(
     if (!has_services_ || !request.has_update_allocations() || !reports_services())
         return std::nullopt;
     Confirmed known;
-    for (const client::AllocationSummary& one : allocations()) {
+    for (const client::AllocationSummary& one : brief_allocations()) {
         if (one.client_status == "pending" || one.client_status == "running") {
             known.not_ended.insert(one.id);
         }

@@ -87,6 +87,7 @@ public:
     [[nodiscard]] std::string overdue_work(const World& world, const state::StateView& view) const;
     // Of an agent that runs.
     [[nodiscard]] std::vector<client::AllocationSummary> allocations() const;
+    [[nodiscard]] std::vector<client::AllocationSummary> brief_allocations() const;
     // The agent must run today's release.
     [[nodiscard]] std::optional<client::AllocationProgress> progress(const Uuid& allocation) const {
         return engine_->today()->progress(allocation);

@@ -9,6 +9,7 @@ namespace {
 // Returns the braces, keywords and quoted texts. Blanks must separate the braces from the rest.
 std::vector<std::string_view> policy_tokens(std::string_view text) {
     std::vector<std::string_view> tokens;
+    tokens.reserve(text.size() / 4);
     for (std::size_t start = 0, at = 0; at <= text.size(); ++at) {
         const char sign = at < text.size() ? text[at] : ' ';
         if (sign != ' ' && sign != '\n' && sign != '=' && sign != '[' && sign != ']' && sign != ',')
