@@ -148,7 +148,7 @@ private:
     void probe_due(Turn& turn);
     void offer_report(AllocationRunner& runner, const Turn& turn);
     [[nodiscard]] bool is_reported(const Uuid& id) const {
-        return reports_.is_told(id) && !unstored_ends_.contains(id);
+        return reports_.is_end_told(id) && !unstored_ends_.contains(id);
     }
     void settle(Turn& turn);
     void settle_one(Runners::iterator runner, Turn& turn);

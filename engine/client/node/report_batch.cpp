@@ -82,6 +82,8 @@ void ReportBatch::offer(const Uuid& id, const schema::Allocation& report, Instan
     auto& slot = slots_[id];
     Report told{report.SerializeAsString(), report.client_status(),
                 report.deployment_status().has_healthy(), report.service_report().sequence()};
+    told.has_ended = std::ranges::all_of(report.task_states(),
+                                         [](const auto& task) { return task.state() == "dead"; });
     if (slot.latest && *slot.latest == told) return;
     slot.latest = std::make_shared<const Report>(std::move(told));
     refresh(slot, now);
@@ -104,6 +106,10 @@ void ReportBatch::withdraw(const Uuid& id) {
 bool ReportBatch::is_told(const Uuid& id) const {
     const auto found = slots_.find(id);
     return found != slots_.end() && found->second.acknowledged && !found->second.waiting_since;
+}
+
+bool ReportBatch::is_end_told(const Uuid& id) const {
+    return is_told(id) && slots_.at(id).acknowledged->has_ended;
 }
 
 void ReportBatch::count_anew() {

@@ -35,6 +35,8 @@ public:
     void withdraw(const Uuid& id);
     // The servers have acknowledged its latest report.
     [[nodiscard]] bool is_told(const Uuid& id) const;
+    // The same, and all tasks are dead in that report.
+    [[nodiscard]] bool is_end_told(const Uuid& id) const;
     // What the servers believed at that index; a contradiction to what they acknowledged is told
     // again.
     void servers_believe(const schema::Allocation& allocation, std::uint64_t index, Instant now);
@@ -60,6 +62,7 @@ private:
         std::string client_status;
         bool judged{};  // healthy or not
         std::uint64_t service_sequence{};
+        bool has_ended{};
 
         [[nodiscard]] schema::Allocation message() const;
         friend bool operator==(const Report& one, const Report& other) {

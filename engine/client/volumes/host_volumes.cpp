@@ -80,6 +80,10 @@ void HostVolumes::on(const VolumePluginEnded& ended, Turn& turn) {
         if (volume.failures == 1)
             turn.report(Severity::warning,
                         "host volume " + drover::quoted(call.volume->name()) + ": " + error);
+        // A restore may repeat a creation that had succeeded.
+        const schema::HostVolumeOperation& operation = call.volume->operation();
+        if (operation.kind() == schema::HostVolumeOperation::CREATE && !operation.is_done())
+            volume.outcome.set_is_ready(false);
         volume.retry_at = after(turn.now, retry_delay(restore_retry_first, restore_retry_max,
                                                       volume.failures, turn.prng));
     } else if (!call.deletes) {
