@@ -27,7 +27,10 @@ bool are_data_awaited(const World& world, const Uuid& id) {
     if (leader == nullptr || world.marks.count("cluster.restored") != 0) return false;
     const state::StateView& view = leader->view();
     const auto row = view.allocation(id);
-    if (!row) return false;
+    // Finished work needs no replacement, although a later version may give it one.
+    if (!row || (row->client_status == state::ClientStatus::complete && !row->server_terminal() &&
+                 row->job->type() != "service"))
+        return false;
     const auto next = view.allocation(state::to_uuid(row->body.next_allocation()));
     if (!next) {
         return row->body.next_allocation().empty() && !row->server_terminal() &&

@@ -102,6 +102,15 @@ bool follows_lost_task(const Allocation& allocation, const Task& task) {
     });
 }
 
+// "An allocation fails after 10 minutes of waiting for plugins alone." That also ends a start which
+// an earlier agent process has begun.
+void follow_mount_timeout(Allocation& allocation, const Task& task, const Moment& moment) {
+    if (allocation.has_dynamic_volumes() && task.phase == Phase::starting &&
+        !task.process.is_launched && task.process.predates_agent &&
+        moment.now - moment.agent.started_at >= 10min)
+        allow_abrupt_end(allocation, StopOrder::Kind::setup_failed, moment.now);
+}
+
 void judge_start(Allocation& allocation, Task& task, Moment& moment) {
     const Instant now = moment.now;
     const auto require = [&](Rule rule, bool holds, const char* otherwise) {
@@ -148,6 +157,7 @@ void judge_claims(Allocation& allocation, std::span<const Claim> claims, Moment&
         }
         if (task.phase == Phase::running)
             allocation.doubted_until = std::min(allocation.doubted_until, now);
+        follow_mount_timeout(allocation, task, moment);
         judge_own_end(allocation, task, claim, moment);
         judge_pause(task, claim, moment);
     });

@@ -70,6 +70,7 @@ void hand_over(Task& task, Instant now) {
     Process& process = task.process;
     if (!task.has_process() && task.phase != Phase::lost) {
         process = {};
+        process.predates_agent = task.phase == Phase::starting;
         return;
     }
     task.phase = Phase::recovering;

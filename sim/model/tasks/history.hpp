@@ -41,7 +41,7 @@ struct Process {
     std::optional<bool> early_success;  // of an exit that was reported before the start
     Window restart;
     bool has_outdated_files{};  // it waits for a rolling restart
-    bool predates_job_restart{};
+    bool predates_job_restart{}, predates_agent{};
     bool was_healthy_plugin{};
     Instant script_failed_at = never;  // with fail_on_error
     std::set<std::string> actions;     // the signals and scripts that changes call for
