@@ -97,6 +97,8 @@ void Client::Core::on(const GarbageAsked& event, Turn& turn) {
 
 // Servers that do not know of an allocation's end would have this node run it again.
 bool Client::Core::may_collect(const AllocationRunner& runner) const {
+    // Only the first list shows whether a damaged record was an orphan's.
+    if (runner.is_quarantined() && !reports_.is_allowed()) return false;
     return runner.is_orphaned() || is_reported(runner.assignment().id());
 }
 

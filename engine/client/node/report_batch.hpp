@@ -45,6 +45,7 @@ public:
     // Every run of the agent begins with a registration, which gets a new index of the log.
     void registered_at(std::uint64_t index);
     void allow() { allowed_ = true; }
+    [[nodiscard]] bool is_allowed() const { return allowed_; }
     // They want to hear once more how everything stands that has not ended.
     void repeat(Instant now);
 
