@@ -101,7 +101,14 @@ bool DataHandovers::on(const RequestFailed& event, Turn& turn) {
 
 bool DataHandovers::on(const ResponseReceived& event, Turn& turn) {
     const schema::Response& response = *event.response;
-    if (must_be_repeated(response)) return on(RequestFailed{event.ticket, {}}, turn);
+    // A purged node may not even read its own allocation until it has registered again.
+    const bool is_denied_own =
+        schema::has_failed_with(response, Errc::permission_denied) &&
+        std::ranges::any_of(open_, [&](const auto& one) {
+            return one.second.ticket == event.ticket && !one.second.replacement;
+        });
+    if (must_be_repeated(response) || is_denied_own)
+        return on(RequestFailed{event.ticket, {}}, turn);
     Handover* const handover = end_request(event.ticket, turn.config.retry_first, turn);
     if (handover == nullptr) return false;
     handover->index = response.index();
