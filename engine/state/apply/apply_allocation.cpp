@@ -148,17 +148,6 @@ void count_in_summary(Context& context, const AllocationRow& now, const Allocati
     if (was != ClientStatus::failed && was != ClientStatus::complete) counter_of(was)(*group, -1);
 }
 
-void count_children_anew(Context& context, const JobKey& key, schema::JobSummary& summary) {
-    if (!summary.has_children()) return;
-    schema::JobChildrenSummary children;
-    for (const JobPtr& child : children_of(context.tables(), key)) {
-        if (child->status() == "pending") children.set_pending(children.pending() + 1);
-        if (child->status() == "running") children.set_running(children.running() + 1);
-        if (child->status() == "dead") children.set_dead(children.dead() + 1);
-    }
-    *summary.mutable_children() = children;
-}
-
 }  // namespace
 
 Result<void> apply_body(Context& context, const schema::SummaryReconciliation&) {
@@ -174,7 +163,8 @@ Result<void> apply_body(Context& context, const schema::SummaryReconciliation&) 
             anew.set_queued(group.queued());  // the latest evaluation's word, not an allocation's
             group = std::move(anew);
         }
-        count_children_anew(context, key, summary);
+        if (summary.has_children())
+            *summary.mutable_children() = count_children(context.tables(), key);
     }
     for (const AllocationPtr& row : context.tables().of<Allocations>().all()) {
         Group* const group = counters_of(context, *row);

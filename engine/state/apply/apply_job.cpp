@@ -79,6 +79,10 @@ void ensure_summary(Context& context, const schema::Job& job) {
         fresh->set_job_id(key.id);
         fresh->set_namespace_(key.namespace_);
         fresh->set_create_index(context.index());
+        // The children of a purged job outlive it, and belong to the next job with its ID.
+        if (context.tables().feature_level >= release_0_5_level &&
+            !children_of(context.tables(), key).empty())
+            *fresh->mutable_children() = count_children(context.tables(), key);
         context.write.put<JobSummaries>(std::move(fresh));
         summary = context.edit_summary(key);
     }

@@ -15,6 +15,16 @@ std::vector<JobPtr> children_of(const Tables& tables, const JobKey& parent) {
     return children;
 }
 
+schema::JobChildrenSummary count_children(const Tables& tables, const JobKey& parent) {
+    schema::JobChildrenSummary children;
+    for (const JobPtr& child : children_of(tables, parent)) {
+        if (child->status() == "pending") children.set_pending(children.pending() + 1);
+        if (child->status() == "running") children.set_running(children.running() + 1);
+        if (child->status() == "dead") children.set_dead(children.dead() + 1);
+    }
+    return children;
+}
+
 JobPtr dispatched_with_token(const Tables& tables, const schema::Job& child) {
     const std::string& token = child.dispatch_idempotency_token();
     if (token.empty() || !child.dispatched()) return nullptr;

@@ -4,12 +4,14 @@
 
 #include <vector>
 
+#include "engine/schema/job.pb.h"
 #include "engine/state/tables.hpp"
 
 namespace drover::state {
 
 // By id.
 [[nodiscard]] std::vector<JobPtr> children_of(const Tables& tables, const JobKey& parent);
+[[nodiscard]] schema::JobChildrenSummary count_children(const Tables& tables, const JobKey& parent);
 
 // The child that carries out this dispatch already: it has the same parent and the same token. Null
 // where there is none, or where the job is no dispatch with a token.

@@ -51,21 +51,25 @@ void check_scaling_policies(const Commit& commit) {
                    "the scaling policies", "differ from those of the jobs");
 }
 
-void check_children(const Commit& commit, const schema::Job& child) {
-    const auto summary = commit.after.job_summary({child.namespace_(), child.parent_id()});
-    if (!summary || commit.after.feature_level() < state::newest_level) return;
+bool counts_children(const state::StateView& view, const state::JobKey& parent) {
+    const auto summary = view.job_summary(parent);
+    if (!summary) return true;
     std::map<std::string, std::int64_t> counts;
-    for (const state::JobPtr& job : commit.after.jobs()) {
-        if (job->parent_id() != child.parent_id() || job->namespace_() != child.namespace_())
-            continue;
-        if (job->create_index() < summary->create_index()) return;  // its parent was purged
-        ++counts[job->status()];
+    for (const state::JobPtr& job : view.jobs()) {
+        if (job->parent_id() == parent.id && job->namespace_() == parent.namespace_)
+            ++counts[job->status()];
     }
     const schema::JobChildrenSummary& shown = summary->children();
+    return shown.pending() == counts["pending"] && shown.running() == counts["running"] &&
+           shown.dead() >= counts["dead"];
+}
+
+// A lower feature level may have left wrong counts.
+void check_children(const Commit& commit, const state::JobKey& parent) {
+    if (commit.after.feature_level() < state::newest_level) return;
     commit.require("summary",
-                   shown.pending() == counts["pending"] && shown.running() == counts["running"] &&
-                       shown.dead() >= counts["dead"],
-                   "the summary of job " + child.parent_id(), "differs from its children");
+                   counts_children(commit.after, parent) || !counts_children(commit.before, parent),
+                   "the summary of job " + parent.id, "differs from its children");
 }
 
 bool has_running_child(const state::StateView& view, const schema::Job& parent) {
@@ -93,9 +97,13 @@ std::string wrong_launch(const Commit& commit, const state::StateView& view,
     const auto schedule = cron::Schedule::of(parent->periodic(), {});
     const auto last = view.periodic_launch(key);
     if (!schedule || !last) return {};
-    // The schedule ignores a launch that a wrong clock has dated in the future.
-    if (WallTime{last->launch()} > commit.time() && commit.clock_error() > std::chrono::minutes{1})
-        return {};
+    // The schedule ignores a launch that a wrong clock has dated in the future. The time that the
+    // new launch has in its ID must still have come.
+    if (WallTime{last->launch()} > commit.time() &&
+        commit.clock_error() > std::chrono::minutes{1}) {
+        const std::chrono::seconds named{std::stoll(child.id().substr(child.id().rfind('-') + 1))};
+        return WallTime{} + named <= commit.time() ? "" : "is launched before its time";
+    }
     const auto due = schedule->next(WallTime{last->launch()});
     return due && commit.has_reached(due->value()) ? "" : "is launched before its time";
 }
@@ -120,7 +128,9 @@ void check_job_changes(const Commit& commit) {
                                   "job " + was->id(), "is gone without a purge");
         if (!was || was->job_modify_index() != now->job_modify_index())
             check_new_version(commit, was, *now);
-        if (!now->parent_id().empty()) check_children(commit, *now);
+        if (!now->parent_id().empty())
+            check_children(commit, {now->namespace_(), now->parent_id()});
+        if (!was) check_children(commit, state::key_of(*now));
         if (!was && commit.is_automatic() && !now->parent_id().empty()) check_launch(commit, *now);
         if (!was || !now->stable() || (was->stable() && was->version() == now->version()) ||
             now->stop())

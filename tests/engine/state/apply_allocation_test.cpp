@@ -267,6 +267,60 @@ struct Rollout : Cluster {
     }
 };
 
+TEST(ApplyReap, FromLevelFiveOnItSparesWhatCameIntoUseMeanwhile) {
+    for (const std::uint32_t level : {4U, 5U}) {
+        Rollout world;
+        schema::Entry entry;
+        entry.mutable_change_feature_level()->set_level(level);
+        world.must(entry);
+        world.roll(1, false);
+        world.report(1, "running");
+        world.register_job(make_job("b", 1, "batch"), 2);
+        world.evaluate(make_evaluation(2, "b", "complete"));
+        schema::JobVersionTagging& tagging = *entry.mutable_tag_job_version();
+        tagging.set_namespace_("default");
+        tagging.set_job_id("b");
+        tagging.mutable_tag()->set_name("kept");
+        world.must(entry);
+
+        schema::Reaping& reap = *entry.mutable_reap();
+        reap.add_allocation_ids(allocation_id(1).raw());
+        reap.add_evaluation_ids(evaluation_id(1).raw());
+        reap.add_deployment_ids(deployment_id(1).raw());
+        schema::UnusedJob& job = *reap.add_jobs();
+        job.set_namespace_("default");
+        job.set_job_id("b");
+        job.set_job_modify_index(world.state.view().job(job_key("b"))->job_modify_index());
+        world.must(entry);
+        const StateView view = world.state.view();
+        EXPECT_EQ(view.allocation(allocation_id(1)) != nullptr, level == 5);
+        EXPECT_EQ(view.evaluation(evaluation_id(1)) != nullptr, level == 5);
+        EXPECT_EQ(view.deployment(deployment_id(1)) != nullptr, level == 5);
+        EXPECT_EQ(view.job(job_key("b")) != nullptr, level == 5);
+    }
+}
+
+TEST(ApplySummary, FromLevelFiveOnANewJobCountsTheChildrenOfItsPurgedNamesake) {
+    for (const std::uint32_t level : {4U, 5U}) {
+        World world;
+        schema::Entry entry;
+        entry.mutable_change_feature_level()->set_level(level);
+        world.must(entry);
+        schema::Job parent = make_job("a", 1, "batch"), child = make_job("a/1", 1, "batch");
+        parent.mutable_parameterized_job();
+        child.set_parent_id("a");
+        world.register_job(parent);
+        world.register_job(child, 1);
+        entry.mutable_deregister_job()->set_namespace_("default");
+        entry.mutable_deregister_job()->set_job_id("a");
+        entry.mutable_deregister_job()->set_purge(true);
+        world.must(entry);
+        world.register_job(parent);
+        EXPECT_EQ(world.state.view().job_summary(job_key("a"))->children().pending(),
+                  level == 5 ? 1 : 0);
+    }
+}
+
 TEST(ApplyDeployment, CountersFollowPlacementAndHealth) {
     Rollout world;
     world.roll(1, true);
