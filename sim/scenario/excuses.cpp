@@ -24,6 +24,11 @@ constexpr Excuse excuse_table[]{
     // ---- tasks on nodes
 
     {"task-due", "stalled-agent", 1s, "The agent was paused, or its last step was slow."},
+    {"collection", "report-undone", 5min,
+     "A restore has undone the report of an end, and the node keeps the files until it repeats "
+     "it."},
+    {"data", "replacement-undone", 5min,
+     "A restore has brought back a wait for data that the node had seen end."},
 
     // ---- access and data
 
@@ -31,8 +36,6 @@ constexpr Excuse excuse_table[]{
      "A server ends all blocking queries when a snapshot replaces its state."},
     {"converge", "late-report-before-0.4.0", 1h,
      "A leader of a release before 0.4.0 has shown an ended allocation as running again."},
-
-    // ---- regions
 };
 
 }  // namespace

@@ -33,11 +33,12 @@ std::uint64_t restore_index_of(const ServerProcess& server) {
     return server.view().table_index(state::Table::restoration_pieces);
 }
 
-void Backups::server_stepped(World& /*world*/, const ServerProcess& server,
+void Backups::server_stepped(World& world, const ServerProcess& server,
                              const std::vector<server::Effect>& /*effects*/) {
     if (!saved_ || restore_index_of(server) <= restore_index_) return;
     restore_index_ = restore_index_of(server);
     ++restore_count_;
+    restored_at_ = world.now();
 }
 
 void Backups::perform(World& world, Verb verb) {

@@ -25,6 +25,7 @@ public:
     // A restore undoes acknowledged writes, so clients must not rely on those before this index.
     [[nodiscard]] std::uint64_t restore_index() const { return restore_index_; }
     [[nodiscard]] std::uint32_t restore_count() const { return restore_count_; }
+    [[nodiscard]] std::optional<Instant> restored_at() const { return restored_at_; }
 
     void server_stepped(World& world, const ServerProcess& server,
                         const std::vector<server::Effect>& effects) override;
@@ -48,6 +49,7 @@ private:
     std::uint64_t generation_{};
     std::uint64_t restore_index_{1};
     std::uint32_t restore_count_{};
+    std::optional<Instant> restored_at_;
     std::set<Uuid> unowned_;
     std::set<Uuid> collected_;  // `node gc` removes their files once their tasks have stopped
 };

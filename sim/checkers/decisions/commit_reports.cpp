@@ -17,46 +17,47 @@ bool has_same_states(const schema::Allocation& one, const schema::Allocation& ot
 
 class AllocationWrite {
 public:
-    AllocationWrite(const Commit& commit, const schema::Allocation& told)
+    AllocationWrite(const Commit& commit, const schema::Allocation& written)
         : commit_{commit},
-          told_{told},
+          written_{written},
           was_{stored_in(commit.before)},
           now_{stored_in(commit.after)} {}
 
     void check_report() const {
         if (!was_ || !now_ || was_ == now_) return;
-        require(now_->client_status() == told_.client_status() &&
-                    now_->client_description() == told_.client_description() &&
-                    has_same_states(*now_, told_),
+        require(now_->client_status() == written_.client_status() &&
+                    now_->client_description() == written_.client_description() &&
+                    has_same_states(*now_, written_),
                 "differs from its node's report");
-        require(told_.report_sequence() == 0 || now_->report_sequence() == told_.report_sequence(),
+        require(written_.report_sequence() == 0 ||
+                    now_->report_sequence() == written_.report_sequence(),
                 "lacks the sequence number of its report");
         const auto is_dead = [](const schema::TaskState& task) { return task.state() == "dead"; };
         require(now_->client_status() != "complete" ||
                     std::ranges::all_of(now_->task_states(), is_dead),
                 "is complete, although a task has not ended");
-        require(!told_.has_network_status() ||
-                    now_->network_status().address() == told_.network_status().address(),
+        require(!written_.has_network_status() ||
+                    now_->network_status().address() == written_.network_status().address(),
                 "lacks the reported address");
         require(now_->desired_status() == was_->desired_status() &&
                     now_->deployment_status().canary() == was_->deployment_status().canary(),
                 "takes the servers' fields from a report");
-        require(now_->modify_time() ==
-                    (told_.modify_time() != 0 ? told_.modify_time() : commit_.entry.wall_ns()),
+        require(now_->modify_time() == (written_.modify_time() != 0 ? written_.modify_time()
+                                                                    : commit_.entry.wall_ns()),
                 "has a wrong modify time");
     }
 
     void check_placement() const {
         if (!now_ || was_ == now_) return;
         require(now_->alloc_modify_index() == index(), "is not sent to its node");
-        require(now_->name() == told_.name() && now_->node_id() == told_.node_id() &&
-                    now_->job_version() == told_.job_version() &&
-                    now_->deployment_id() == told_.deployment_id() &&
-                    now_->previous_allocation() == told_.previous_allocation() &&
-                    now_->followup_eval_id() == told_.followup_eval_id(),
+        require(now_->name() == written_.name() && now_->node_id() == written_.node_id() &&
+                    now_->job_version() == written_.job_version() &&
+                    now_->deployment_id() == written_.deployment_id() &&
+                    now_->previous_allocation() == written_.previous_allocation() &&
+                    now_->followup_eval_id() == written_.followup_eval_id(),
                 "differs from its plan");
         require(now_->allocated_resources().SerializeAsString() ==
-                    told_.allocated_resources().SerializeAsString(),
+                    written_.allocated_resources().SerializeAsString(),
                 "has other resources than in its plan");
         check_fields(commit_, was_.get(), *now_);
         if (was_) return check_kept();
@@ -101,7 +102,7 @@ private:
     }
 
     [[nodiscard]] model::Shared<schema::Allocation> stored_in(const state::StateView& view) const {
-        const state::AllocationPtr row = view.allocation(state::to_uuid(told_.id()));
+        const state::AllocationPtr row = view.allocation(state::to_uuid(written_.id()));
         return row ? commit_.world.part<ModelReader>().instance(row).row : nullptr;
     }
     [[nodiscard]] std::uint64_t index() const { return commit_.after.applied_index(); }
@@ -110,7 +111,7 @@ private:
     }
 
     const Commit& commit_;
-    const schema::Allocation& told_;
+    const schema::Allocation& written_;
     model::Shared<schema::Allocation> was_, now_;  // the same if the entry has left it alone
 };
 

@@ -5,6 +5,7 @@
 #include "engine/state/view.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/model/tasks/migration.hpp"
+#include "sim/workloads/backups.hpp"
 
 namespace drover::sim {
 namespace {
@@ -24,7 +25,7 @@ bool tells_end(const schema::Allocation& row) {
 // Its replacement has no directory yet, or is still to be placed.
 bool are_data_awaited(const World& world, const Uuid& id) {
     const ServerProcess* const leader = world.leader();
-    if (leader == nullptr || world.marks.count("cluster.restored") != 0) return false;
+    if (leader == nullptr) return false;
     const state::StateView& view = leader->view();
     const auto row = view.allocation(id);
     // Finished work needs no replacement, although a later version may give it one.
@@ -136,12 +137,13 @@ void FileRetention::judge_answer(World& world, const NodeProcess& node,
     const Uuid& id = request.mapped().allocation;
     const auto held = held_.find(id);
     if (held != held_.end()) held->second.is_released |= !answer.refusal;
-    if (now >= request.mapped().deadline || world.marks.count("cluster.restored") != 0) return;
+    if (now >= request.mapped().deadline) return;
     world.judge("collection");
     const bool is_wrong = answer.refusal ? held != held_.end() &&
                                                held->second.is_end_acknowledged && node.progress(id)
                                          : node.directories.exists(id);
-    if (is_wrong)
+    const auto restored_at = world.part<Backups>().restored_at();
+    if (is_wrong && !(restored_at && world.excuses("report-undone", *restored_at)))
         world.fail("collection",
                    "alloc gc leaves the finished allocation " + id.text() + " on " + node.name());
 }
@@ -159,7 +161,10 @@ void FileRetention::judge_removal(World& world, const NodeProcess& node, const U
         now - held.mapped().live_at >= task_model::migration_timeout)
         return;
     world.judge("data");
-    if (are_data_awaited(world, id)) world.fail("data", removal + ", which its replacement needs");
+    const auto restored_at = world.part<Backups>().restored_at();
+    if (are_data_awaited(world, id) &&
+        !(restored_at && world.excuses("replacement-undone", *restored_at)))
+        world.fail("data", removal + ", which its replacement needs");
 }
 
 // Returns 0 while a removal is in progress.
