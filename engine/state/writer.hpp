@@ -130,7 +130,9 @@ void TableWriter::erase(const typename Kind::Key& key) {
     if (before->hash) subtract(Kind::table, *before->hash);
     touched(Kind::table);
     follow(Kind{}, before->row, nullptr);
-    changes_.removed.push_back(before->row.get());
+    // Only a row that the changes own keeps its address. A later row could get that of another.
+    if (const auto& rows = changes_.of<Kind>(); !rows.empty() && rows.back() == before->row)
+        changes_.removed.push_back(before->row.get());
 }
 
 }  // namespace drover::state

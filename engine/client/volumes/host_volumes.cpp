@@ -38,13 +38,14 @@ std::string error_of_call(const RunVolumePlugin& call, const VolumePluginEnded& 
 }  // namespace
 
 bool HostVolumes::Volume::has_new_operation() const {
-    return !row->operation().is_done() && row->operation().id() != handled_operation;
+    return !row->operation().is_done() &&
+           (row->operation().id() != handled_operation || is_restored);
 }
 
 bool HostVolumes::Volume::needs_report() const {
     if (!row || row->operation().id() != handled_operation || reported_index == row->modify_index())
         return false;
-    if (!row->operation().is_done()) return true;
+    if (!row->operation().is_done()) return !is_restored;
     return outcome.is_ready() != (row->state() == "ready") ||
            (!outcome.is_ready() && reported_index == 0);
 }
@@ -75,6 +76,7 @@ void HostVolumes::on(const VolumePluginEnded& ended, Turn& turn) {
     wakes_users_ = true;
     const std::string error = error_of_call(call, ended);
     volume.handled_operation = call.volume->operation().id();
+    volume.is_restored = call.volume->operation().is_done();
     volume.failures = error.empty() ? 0 : volume.failures + 1;
     if (!error.empty()) {
         if (volume.failures == 1)

@@ -49,6 +49,7 @@ private:
         HostVolumePtr row;  // null if the servers no longer list it
         std::optional<RunVolumePlugin> running{};
         std::string handled_operation{};  // the operation's ID at the last call that has ended
+        bool is_restored{};  // `outcome` is that of a later call, not of that operation
         schema::HostVolumeReport outcome{};
         std::uint32_t failures{};  // in a row
         Instant retry_at{};

@@ -298,7 +298,8 @@ void Leader::expire_heartbeats(const state::StateView& applied, Moment moment) {
         change.set_updated_at_s(moment.wall.value() / 1'000'000'000);
         add_node_event(*change.mutable_event(), "Cluster", "Node heartbeat missed", moment.wall);
         if (status_change_matters(node->status(), status)) {
-            for (auto& evaluation : node_evaluations(applied, *node, mint)) {
+            // A plan that is still in the log may bring another job to the node.
+            for (auto& evaluation : node_evaluations(future_.view(applied), *node, mint)) {
                 *change.add_evaluations() = std::move(evaluation);
             }
         }

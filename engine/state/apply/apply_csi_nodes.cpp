@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/state/apply/apply_csi.hpp"
+#include "engine/state/features.hpp"
 
 namespace drover::state {
 namespace {
@@ -53,13 +54,15 @@ void wake_csi_node(Context& context, const std::string& node_id) {
 void review_csi_node(Context& context, const Uuid& node) {
     const Tables& tables = context.tables();
     const auto stored = borrowed_view(tables).find<CsiNodes>(node);
-    if (!stored) return;
-    if (context.node(node)) {
+    // A restore keeps the attachments of a node whose plugins the snapshot lacks.
+    if (!stored && (tables.feature_level < holders_level || attachments_on(tables, node).empty()))
+        return;
+    if (stored && context.node(node)) {
         auto row = std::make_shared<schema::CsiNode>(*stored);
         row->set_modify_index(context.index());
         row->set_work_index(context.index());
         context.write.put<CsiNodes>(std::move(row));
-    } else {
+    } else if (stored) {
         context.write.erase<CsiNodes>(node);
     }
     for (const auto& concerned :

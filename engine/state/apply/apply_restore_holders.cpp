@@ -87,7 +87,11 @@ void keep_attachments(Context& context, const Tables& before, const Tables& snap
         context.write.erase<CsiAttachments>(CsiAttachments::key(*old));
         wake_csi_node(context, old->node_id());
     }
+    const auto uid_in = [&](const Tables& tables) {
+        return borrowed_view(tables).find<CsiVolumes>(volume)->uid();
+    };
     for (const auto& current : attachments_of(before, volume)) {
+        if (uid_in(before) != uid_in(context.tables())) break;  // another volume had taken its ID
         put_attachment(context, *current);
         context.touch_csi(CsiAttachments::key(*current));
     }
@@ -126,14 +130,21 @@ bool share_a_server(const Tables& one, const Tables& other) {
 void keep_holders(Context& context, const Tables& before, const Tables& snapshot) {
     UnconfirmedNodeSet nodes{before};
     nodes.add_dropped_allocations(before, snapshot);
-    if (!share_a_server(before, snapshot)) nodes.add_unknown_nodes(before, snapshot);
+    const bool is_same_cluster = share_a_server(before, snapshot);
+    if (!is_same_cluster) nodes.add_unknown_nodes(before, snapshot);
     nodes.store(context);
     for (const auto& volume : before.of<CsiVolumes>().all()) {
         const JobKey key = CsiVolumes::key(*volume);
         const auto* const saved = snapshot.of<CsiVolumes>().find(key);
         if (saved == nullptr && !attachments_of(before, key).empty())
             keep_volume(context, before, *volume);
-        if (saved == nullptr || (*saved)->uid() == volume->uid())
+        if (saved == nullptr || (*saved)->uid() == volume->uid() || is_same_cluster)
+            keep_attachments(context, before, snapshot, key);
+    }
+    // A volume that was removed after the snapshot is attached nowhere.
+    for (const auto& volume : snapshot.of<CsiVolumes>().all()) {
+        const JobKey key = CsiVolumes::key(*volume);
+        if (is_same_cluster && !before.of<CsiVolumes>().contains(key))
             keep_attachments(context, before, snapshot, key);
     }
 }
