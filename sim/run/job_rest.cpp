@@ -47,6 +47,18 @@ bool is_as_imported(const World& world, const state::StateView& view, const sche
     return true;
 }
 
+// Another allocation's claim "ends after ... the controller has detached it", so not while no node
+// runs a plugin. The plugin's job is judged by itself.
+bool lacks_plugin(const state::StateView& view, const state::AllocationRow& row) {
+    if (row.client_status != state::ClientStatus::pending ||
+        !row.body.task_states_contain("waits for the claim"))
+        return false;
+    bool has_plugin = false;
+    for (const auto& node : view.tables().of<state::CsiNodes>().all())
+        has_plugin |= std::ranges::any_of(node->plugins(), &schema::CsiInfo::healthy);
+    return !has_plugin;
+}
+
 std::string unsettled(const World& world, const state::StateView& view,
                       const state::AllocationRow& row) {
     if (row.client_terminal() || (world.imported_index() > 0 && !view.node(row.node_id))) return {};
@@ -57,6 +69,7 @@ std::string unsettled(const World& world, const state::StateView& view,
     const auto& tasks = group_named(*row.job, row.body.task_group())->tasks();
     if (is_meant_to_fail(*row.job) || std::ranges::any_of(tasks, &schema::Task::has_schedule))
         return {};
+    if (lacks_plugin(view, row)) return {};
     if (row.client_status != state::ClientStatus::running)
         return "stays " + std::string{row.body.client_status()};
     return node.tasks.runs_any_of(row.id) ? "" : "counts as running, but has no running task";

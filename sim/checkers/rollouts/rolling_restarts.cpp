@@ -84,9 +84,11 @@ void RollingRestartChecker::check_job(World& world, const state::StateView& view
         std::exchange(rollout.job_modify_index, job->job_modify_index()) == job->job_modify_index();
     if (!is_same_job || job->status() == "dead") rollout.failed.clear();
     std::map<std::string, std::int32_t> held;
+    std::set<Uuid> broken;  // holders that have replaced each other are one instance
     for (auto at = rollout.failed.begin(); at != rollout.failed.end();) {
         const bool is_broken = is_still_broken(view, at->first, at->second);
-        if (is_broken) ++held[std::string{at->second->body.task_group()}];
+        if (is_broken && broken.insert(at->second->id).second)
+            ++held[std::string{at->second->body.task_group()}];
         at = is_broken ? std::next(at) : rollout.failed.erase(at);
     }
     std::set<std::string> with_new_slot;

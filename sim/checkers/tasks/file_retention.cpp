@@ -110,6 +110,7 @@ void FileRetention::take_list(const NodeProcess& node, const schema::AllocationL
                 std::ranges::all_of(progress->tasks, &client::AllocationProgress::Task::is_dead);
             held_[id] = {state::to_uuid(row.previous_allocation()), has_ended ? started_at_ : now,
                          job && std::ranges::any_of(job->task_groups(), migrates)};
+            held_[id].has_ended = has_ended && row.client_status() == "lost";
         }
         held_[id].has_ended |= tells_end(row);
     }

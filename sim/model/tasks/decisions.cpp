@@ -183,8 +183,8 @@ void add_start_duties(const Allocation& allocation, const Task& task, const Mome
                       Duty& duty) {
     if (task.has_ended() || may_be_dropped(allocation, task, moment.now)) return;
     if (allocation.has_dynamic_volumes() && !task.serves()) return;
-    const Instant ready = std::max(allocation.doubted_until,
-                                   later(allocation.prepared_at, registration_wait(allocation)));
+    const Instant ready = std::max({allocation.doubted_until, allocation.grace_until,
+                                    later(allocation.prepared_at, registration_wait(allocation))});
     duty.add(std::max({ready, task.start.latest, task.startable_since}), "the start", task.name());
     // The agent looks at its wall clock once in a minute.
     duty.add(std::max({ready, task.off_schedule_since, moment.agent.clock_jumped_at + 1min}),

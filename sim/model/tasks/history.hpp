@@ -155,7 +155,8 @@ struct Allocation {
     Instant prepared_at = never, first_start = never;
     // A restarted agent starts nothing before this, unless it learns that the allocation is wanted.
     Instant doubted_until = Instant::min();
-    bool is_confirmed = true;  // the servers have listed it for the present agent
+    Instant grace_until = Instant::min();  // of stop_on_client_after; no start is due before it
+    bool is_confirmed = true;              // the servers have listed it for the present agent
     bool resumes_checks{};
     std::uint64_t job_restart{}, used_restart_slot{};
     bool has_registered_services{};

@@ -154,15 +154,19 @@ void follow_silence(Allocation& allocation, const Moment& moment) {
     const Instant returned_at = std::max(agent.started_at, agent.clock_jumped_at);
     const Duration left = limit - agent.silence_max;
     if (limit <= 0s || left > (returned_at == now ? 5s : 0s)) return;
+    // A new allocation may arrive at the same instant as the response that ends the silence.
+    const auto earlier = allocation.orders.find(OrderKind::cut_off);
+    const bool is_new = allocation.prepared_at == never &&
+                        (earlier == allocation.orders.end() || earlier->second.given_at == now);
     const bool is_due =
-        now - returned_at > 6s &&
+        !is_new && now - returned_at > 6s &&
         agent.silence_min - 1s > std::max<Duration>(limit, agent.heartbeat_ttl + 4s) &&
         !allocation.any_task(is_plugin);
     StopOrder& order = give_order(allocation, OrderKind::cut_off, now,
                                   {now, is_due ? after_group_delay(allocation, now) : never});
     order.skips_delays = true;
     order.may_fail = is_batch(*allocation.job);
-    if (returned_at == now) allocation.doubted_until = std::max(allocation.doubted_until, now + 5s);
+    if (returned_at == now) allocation.grace_until = now + 5s;
 }
 
 void follow_ended_tasks(Allocation& allocation, Instant now) {
