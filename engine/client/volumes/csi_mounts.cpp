@@ -68,8 +68,11 @@ void CsiMounts::note_running(const Uuid& allocation) {
 
 const schema::CsiClaim* CsiMounts::claim_of(const Uuid& volume, const Uuid& allocation) const {
     const auto listed = listed_.find(volume);
-    return listed == listed_.end() ? nullptr
-                                   : schema::claim_of(listed->second.attachment, allocation.raw());
+    if (listed == listed_.end()) return nullptr;
+    const auto position = listed->second.claim_positions.find(allocation);
+    return position == listed->second.claim_positions.end()
+               ? nullptr
+               : &listed->second.attachment.claims(position->second);
 }
 
 bool CsiMounts::holds(const Uuid& volume, const Uuid& allocation) const {
@@ -170,8 +173,11 @@ void CsiMounts::take_work(const schema::CsiWork& work, const Turn& turn) {
             own[{one.namespace_(), one.volume_id()}] = &one;
     }
     for (const schema::CsiVolume& volume : work.volumes()) {
-        if (const auto* const attachment = own[{volume.namespace_(), volume.id()}])
-            listed_[id_or_nil(volume.uid())] = {volume, *attachment};
+        const auto* const attachment = own[{volume.namespace_(), volume.id()}];
+        if (attachment == nullptr) continue;
+        Listed& listed = listed_[id_or_nil(volume.uid())] = {volume, *attachment};
+        for (int i = 0; i < attachment->claims_size(); ++i)
+            listed.claim_positions.emplace(id_or_nil(attachment->claims(i).alloc_id()), i);
     }
 }
 

@@ -76,6 +76,7 @@ private:
     struct Listed {
         schema::CsiVolume volume;
         schema::CsiAttachment attachment;
+        std::map<Uuid, int> claim_positions{};  // by allocation
     };
 
     [[nodiscard]] const schema::CsiClaim* claim_of(const Uuid& volume,

@@ -62,6 +62,14 @@ public:
 
     // The volume's claims are settled when the entry ends.
     void touch_csi(const CsiAttachments::Key& key) { csi_[key.first].insert(key.second); }
+    [[nodiscard]] bool has_touched_csi(const CsiAttachments::Key& key) const {
+        const auto nodes = csi_.find(key.first);
+        return nodes != csi_.end() && nodes->second.contains(key.second);
+    }
+    // The claim is stored when the entry ends, with all others of its attachment.
+    void add_csi_claim(const CsiAttachments::Key& key, schema::CsiClaim claim) {
+        new_claims_[key].push_back(std::move(claim));
+    }
 
     // The summary of its parent counts it no longer.
     void leave_parent(const schema::Job& child);
@@ -77,6 +85,7 @@ private:
     std::set<JobKey> touched_;
     std::set<JobKey> turns_;
     std::map<JobKey, std::set<Uuid>> csi_;
+    std::map<CsiAttachments::Key, std::vector<schema::CsiClaim>> new_claims_;
     std::set<JobKey> reaped_;  // an evaluation of these was removed
 };
 

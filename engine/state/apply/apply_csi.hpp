@@ -13,6 +13,9 @@ namespace drover::state {
 // Adds a waiting claim for each CSI volume of a new allocation.
 void add_csi_claims(Context& context, const schema::Allocation& allocation,
                     const std::string& node_id);
+// Runs when an entry ends, with the claims that Context::add_csi_claim() was given.
+void store_csi_claims(Context& context, const CsiAttachments::Key& key,
+                      std::vector<schema::CsiClaim> claims);
 // The allocation was stopped, has ended, or was collected.
 void review_csi_claims(Context& context, const AllocationRow& row);
 // Stores the attachment, or erases it if nothing is left of it, and wakes its nodes.

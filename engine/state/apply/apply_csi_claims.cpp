@@ -47,6 +47,7 @@ public:
     struct Entry {
         CsiAttachments::Pointer attachment;
         const CsiClaim* claim;
+        int position{};  // among the attachment's claims
     };
 
     void add(const Entry& entry) {
@@ -101,18 +102,25 @@ public:
         EarlierClaims earlier;
         std::map<std::pair<std::uint64_t, std::string>, EarlierClaims::Entry> waiting;
         for (const auto& row : attachments_of(context_.tables(), key_)) {
-            for (const CsiClaim& claim : row->claims()) {
+            for (int i = 0; i < row->claims_size(); ++i) {
+                const CsiClaim& claim = row->claims(i);
                 if (claim.state() == CsiClaim::WAITING) {
-                    waiting[{claim.create_index(), claim.alloc_id()}] = {row, &claim};
+                    waiting[{claim.create_index(), claim.alloc_id()}] = {row, &claim, i};
                 } else {
                     earlier.add({row, &claim});
                 }
             }
         }
+        // An attachment may have thousands of claims, so it is copied and stored only once.
+        std::map<std::string_view, CsiAttachment> edited;
         for (const auto& [order, entry] : waiting) {
-            try_to_grant(entry, earlier.conflict_with(entry));
+            CsiAttachment& attachment =
+                edited.try_emplace(entry.attachment->node_id(), *entry.attachment).first->second;
+            try_to_grant(attachment, *attachment.mutable_claims(entry.position),
+                         earlier.conflict_with(entry));
             earlier.add(entry);
         }
+        for (auto& [node, attachment] : edited) put_attachment(context_, std::move(attachment));
     }
 
 private:
@@ -213,12 +221,10 @@ private:
                    : "";
     }
 
-    void try_to_grant(const EarlierClaims::Entry& entry, const EarlierClaims::Entry* rival) {
+    void try_to_grant(CsiAttachment& attachment, CsiClaim& claim,
+                      const EarlierClaims::Entry* rival) {
         const Tables& tables = context_.tables();
-        const Uuid node = to_uuid(entry.attachment->node_id());
-        CsiAttachment attachment = **tables.of<CsiAttachments>().find({key_, node});
-        CsiClaim& claim = *std::ranges::find(*attachment.mutable_claims(), entry.claim->alloc_id(),
-                                             &CsiClaim::alloc_id);
+        const Uuid node = to_uuid(attachment.node_id());
         const schema::CsiInfo* const plugin =
             healthy_plugin(tables, node, volume_->plugin_id(), CsiRole::node);
         const std::string obstacle = rival != nullptr
@@ -235,7 +241,6 @@ private:
             claim.set_waits_for(obstacle.empty() ? std::string{schema::waits_for_node_plugin}
                                                  : "waits for " + obstacle);
         }
-        put_attachment(context_, std::move(attachment));
     }
 
     void attach(CsiAttachment& attachment, const schema::CsiUsage& usage,
@@ -315,27 +320,39 @@ void add_csi_claims(Context& context, const schema::Allocation& allocation,
                                       to_uuid(node_id)};
         const auto volume = view.find<CsiVolumes>(key.first);
         if (!volume || volume->uid() != binding.volume_id()) continue;
-        const auto stored = view.find<CsiAttachments>(key);
-        CsiAttachment attachment = stored ? *stored : CsiAttachment{};
-        if (schema::claim_of(attachment, allocation.id()) != nullptr) continue;
-        attachment.set_namespace_(volume->namespace_());
-        attachment.set_volume_id(volume->id());
-        attachment.set_node_id(node_id);
-        CsiClaim& claim = *attachment.add_claims();
+        CsiClaim claim;
         claim.set_alloc_id(allocation.id());
         claim.set_alloc_name(allocation.name());
         *claim.mutable_usage() = binding.csi().usage();
         claim.set_create_index(context.index());
-        put_attachment(context, std::move(attachment));
-        context.touch_csi(key);
+        context.add_csi_claim(key, std::move(claim));
     }
+}
+
+void store_csi_claims(Context& context, const CsiAttachments::Key& key,
+                      std::vector<CsiClaim> claims) {
+    const auto stored = borrowed_view(context.tables()).find<CsiAttachments>(key);
+    CsiAttachment attachment = stored ? *stored : CsiAttachment{};
+    std::set<std::string> allocations;
+    for (const CsiClaim& claim : attachment.claims()) allocations.insert(claim.alloc_id());
+    for (CsiClaim& claim : claims) {
+        if (allocations.insert(claim.alloc_id()).second)
+            *attachment.add_claims() = std::move(claim);
+    }
+    if (stored && stored->claims_size() == attachment.claims_size()) return;
+    attachment.set_namespace_(key.first.namespace_);
+    attachment.set_volume_id(key.first.id);
+    attachment.set_node_id(key.second.raw());
+    put_attachment(context, std::move(attachment));
+    context.touch_csi(key);
 }
 
 void review_csi_claims(Context& context, const AllocationRow& row) {
     if (context.tables().of<CsiAttachments>().size() == 0) return;
     for (const auto& attachment : attachments_on(context.tables(), row.node_id)) {
-        if (schema::claim_of(*attachment, row.id.raw()) != nullptr)
-            context.touch_csi(CsiAttachments::key(*attachment));
+        const CsiAttachments::Key key = CsiAttachments::key(*attachment);
+        if (!context.has_touched_csi(key) && schema::claim_of(*attachment, row.id.raw()) != nullptr)
+            context.touch_csi(key);
     }
 }
 
@@ -349,9 +366,9 @@ void apply_mount_report(Context& context, const Uuid& node,
         attachment.set_node_error(report.error());
         attachment.set_is_stuck(report.is_stuck());
     }
+    const std::set<std::string_view> released{report.released().begin(), report.released().end()};
     for (CsiClaim& claim : *attachment.mutable_claims()) {
-        if (claim.state() == CsiClaim::ENDING &&
-            std::ranges::count(report.released(), claim.alloc_id()) != 0) {
+        if (claim.state() == CsiClaim::ENDING && released.contains(claim.alloc_id())) {
             claim.set_state(CsiClaim::RELEASED);
             claim.clear_waits_for();
         }

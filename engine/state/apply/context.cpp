@@ -96,6 +96,7 @@ schema::JobSummary* Context::edit_summary(const JobKey& key) {
 }
 
 void Context::finish() {
+    for (auto& [key, claims] : new_claims_) store_csi_claims(*this, key, std::move(claims));
     for (const auto& [volume, nodes] : csi_) settle_csi_volume(*this, volume, nodes);
     if (tables().feature_level >= holders_level) {
         // Any change of a job or its allocations may free its disruption budget.
