@@ -8,6 +8,7 @@
 #include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/groups.hpp"
+#include "engine/base/pattern.hpp"
 #include "engine/base/text.hpp"
 
 namespace drover::agent::go_template {
@@ -34,28 +35,29 @@ std::string pattern_in(const JsonValue& value) {
 class Matches {
 public:
     Matches(const JsonValue& pattern, const JsonValue& text)
-        : pattern_{pattern_in(pattern), RE2::Quiet}, text_{text_in(text)} {
-        if (!pattern_.ok()) return;
-        const auto groups = static_cast<std::size_t>(pattern_.NumberOfCapturingGroups());
+        : pattern_{compile_pattern(pattern_in(pattern))}, text_{text_in(text)} {
+        spend_steps(static_cast<std::size_t>(pattern_.steps));
+        if (!pattern_.compiled) return;
+        const auto groups = static_cast<std::size_t>(pattern_.compiled->NumberOfCapturingGroups());
         constexpr std::size_t groups_max = 256;
         if (groups > groups_max)
             refuse_at_limit(
                 "the regular expression has more than 256 groups; write (?:...) for some");
         groups_.resize(groups + 1);
         // A match cannot be interrupted, so charge its worst-case cost in advance.
-        spend_steps(program() + text_.size() * program() * (1 + groups / 16) / 32);
+        spend_steps(text_.size() * program() * (1 + groups / 16) / 32);
     }
 
-    [[nodiscard]] bool is_valid() const { return pattern_.ok(); }
+    [[nodiscard]] bool is_valid() const { return pattern_.compiled != nullptr; }
 
     // Advances to the next match. An empty match directly after the previous match is skipped.
     bool next() {
-        if (!is_valid()) refuse(pattern_.pattern() + ": " + pattern_.error());
+        if (!is_valid()) refuse(pattern_.compiled->pattern() + ": " + pattern_.error);
         previous_end_ = end_;
         do {
             if (at_ > text_.size() ||
-                !pattern_.Match(text_, at_, text_.size(), RE2::UNANCHORED, groups_.data(),
-                                static_cast<int>(groups_.size())))
+                !pattern_.compiled->Match(text_, at_, text_.size(), RE2::UNANCHORED, groups_.data(),
+                                          static_cast<int>(groups_.size())))
                 return false;
             pay_for_match();
             begin_ = static_cast<std::size_t>(groups_[0].data() - text_.data());
@@ -100,7 +102,7 @@ public:
 
 private:
     [[nodiscard]] std::size_t program() const {
-        return static_cast<std::size_t>(pattern_.ProgramSize());
+        return static_cast<std::size_t>(pattern_.compiled->ProgramSize());
     }
 
     // Checks the clock periodically, assuming that each match has scanned all the remaining text.
@@ -116,13 +118,13 @@ private:
     [[nodiscard]] std::string group(const std::string& name) const {
         std::int64_t number = parse_whole(name, 10).value_or(-1);
         if (name.size() > 1 && name[0] == '0') number = -1;
-        if (const auto& names = pattern_.NamedCapturingGroups(); names.contains(name))
+        if (const auto& names = pattern_.compiled->NamedCapturingGroups(); names.contains(name))
             number = names.at(name);
         if (number < 0 || number >= std::ssize(groups_)) return {};
         return std::string{groups_[static_cast<std::size_t>(number)]};
     }
 
-    RE2 pattern_;
+    Pattern pattern_;
     std::string text_;
     std::vector<re2::StringPiece> groups_;
     std::size_t at_ = 0, begin_ = 0, end_ = 0, previous_end_ = 0, scanned_ = 0;

@@ -9,6 +9,7 @@
 #include <ranges>
 
 #include "drivers/shared/logs/log_reader.hpp"
+#include "engine/base/pattern.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/view.pb.h"
@@ -176,13 +177,10 @@ Result<schema::LogMatches> search_log(const std::string& log_dir, const std::str
     if (search.pattern.size() > pattern_bytes_max)
         return fail(Errc::invalid_argument,
                     "the search text is longer than 1024 bytes; shorten it");
-    RE2::Options options{RE2::Quiet};
-    options.set_literal(!search.is_regex);
-    options.set_case_sensitive(search.is_regex);
-    const RE2 pattern{search.pattern, options};
-    if (!pattern.ok())
-        return fail(Errc::invalid_argument,
-                    "regex is not valid: " + repaired_utf8(pattern.error()));
+    const Pattern read = compile_pattern(
+        search.pattern, {.is_literal = !search.is_regex, .ignores_case = !search.is_regex});
+    if (!read.compiled) return fail(Errc::invalid_argument, "regex is not valid: " + read.error);
+    const RE2& pattern = *read.compiled;
     if (search.is_regex && pattern.ProgramSize() > regex_size_max)
         return fail(Errc::invalid_argument, "regex is too complex; use smaller repetition counts");
     const auto before = parse_position(search.before);

@@ -1,1 +1,1 @@
-drover_room(engine_base tl::expected)
+drover_room(engine_base tl::expected PkgConfig::RE2)

@@ -1,6 +1,5 @@
 // Rules of constraints, affinities, spreads and update strategies.
-#include <re2/re2.h>
-
+#include "engine/base/pattern.hpp"
 #include "engine/jobspec/validator.hpp"
 
 namespace drover::jobspec {
@@ -25,11 +24,9 @@ void validate_operand(const std::string& operand, const std::string& left, const
     findings.require(!needs_value || !right.empty(),
                      "operator " + quoted(operand) + " needs a value");
     if (operand == "regexp") {
-        RE2::Options options;
-        options.set_log_errors(false);
-        const RE2 pattern{right, options};
-        findings.require(pattern.ok(), "value " + quoted(right) +
-                                           " is no regular expression: " + pattern.error());
+        const Pattern pattern = compile_pattern(right);
+        findings.require(pattern.compiled != nullptr,
+                         "value " + quoted(right) + " is no regular expression: " + pattern.error);
     }
     if (operand == "distinct_property" && !right.empty()) {
         const std::optional<hcl::Number> limit = hcl::Number::parse(right);

@@ -1,21 +1,16 @@
 // Limits the products of a job's fields: the data that the scheduler copies for each allocation,
 // group and task. Sizes are estimated from the job alone. See bounds.hpp.
-#include <re2/re2.h>
-
 #include <algorithm>
-#include <map>
 
 #include "engine/base/saturating.hpp"
 #include "engine/jobspec/bounds.hpp"
+#include "engine/jobspec/work_budget.hpp"
 #include "engine/schema/job.pb.h"
 
 namespace drover::jobspec {
 namespace {
 
 constexpr std::int64_t canaries_max = 10'000;
-constexpr std::int64_t allocations_bytes_max = std::int64_t{128} << 20;
-constexpr std::int64_t inherited_bytes_max = std::int64_t{128} << 20;
-constexpr std::int64_t instructions_max = 1'000'000;  // total for all regular expressions
 
 // The memory that a task, port, device or rule uses in addition to its strings.
 constexpr std::int64_t bytes_per_part = 128;
@@ -33,14 +28,14 @@ std::int64_t bytes_of_all(const Parts& parts, std::int64_t each) {
     return bytes;
 }
 
-template <class Networks>
-std::int64_t network_bytes(const Networks& networks) {
-    std::int64_t bytes = 0;
-    for (const schema::NetworkResource& network : networks) {
-        const int ports = network.reserved_ports_size() + network.dynamic_ports_size();
-        bytes += bytes_per_part * (1 + ports) + 2 * bytes_of(network);
-    }
-    return bytes;
+// Blocks with one source share the options of one of them. A claim repeats the options, and each
+// change of a claim copies all claims of its node.
+std::int64_t claim_bytes(const schema::TaskGroup& group) {
+    constexpr std::int64_t copies = 4;
+    std::int64_t largest = 0;
+    for (const schema::VolumeRequest& volume : group.volumes())
+        largest = std::max(largest, unshared_bytes(volume.mount_options()));
+    return copies * largest * group.volumes_size();
 }
 
 // The servers store an instance of each of these services for each allocation.
@@ -65,24 +60,17 @@ std::int64_t longest_of(const Constraints& constraints) {
 }
 
 std::int64_t allocation_bytes(const schema::TaskGroup& group) {
-    std::int64_t bytes = 2 * bytes_of(group.name()) + network_bytes(group.networks()) +
-                         service_bytes(group.services());
+    std::int64_t bytes =
+        unshared_bytes(group) + claim_bytes(group) + service_bytes(group.services());
     std::int64_t constraint = longest_of(group.constraints());
     for (const schema::Task& task : group.tasks()) {
-        const schema::Resources& resources = task.resources();
-        bytes += bytes_per_part + 2 * bytes_of(task.name()) + network_bytes(resources.networks()) +
-                 bytes_per_part * resources.devices_size() + service_bytes(task.services());
+        bytes += service_bytes(task.services());
         constraint = std::max(constraint, longest_of(task.constraints()));
     }
     return bytes + constraint;
 }
 
-tl::unexpected<Error> beyond(std::int64_t limit, const std::string& what, const char* remedy) {
-    return fail(Errc::invalid_argument,
-                what + ", and the limit is " + std::to_string(limit) + "; " + remedy);
-}
-
-Result<void> check_allocations(const schema::Job& job, std::int64_t nodes) {
+Result<void> check_allocations(const schema::Job& job, std::int64_t nodes, WorkBudget& budget) {
     const bool on_every_node = job.type() == "system" || job.type() == "sysbatch";
     const std::int64_t of_job = bytes_of(job.id()) + bytes_of(job.name()) +
                                 bytes_of(job.namespace_()) + bytes_of(job.node_pool()) +
@@ -98,18 +86,17 @@ Result<void> check_allocations(const schema::Job& job, std::int64_t nodes) {
         bytes = saturating_add(bytes, saturating_mul(count, of_job + allocation_bytes(group)));
     }
     if (canaries > canaries_max) {
-        return beyond(canaries_max,
-                      "update.canary is " + std::to_string(canaries) + " in all groups together",
-                      "ask for fewer canaries");
+        return fail(Errc::invalid_argument, "update.canary is " + std::to_string(canaries) +
+                                                " in all groups together, and the limit is " +
+                                                std::to_string(canaries_max) +
+                                                "; ask for fewer canaries");
     }
-    if (bytes <= allocations_bytes_max) return {};
-    return beyond(allocations_bytes_max,
-                  "the " + std::to_string(allocations) + " allocations of the job take " +
-                      std::to_string(bytes) + " bytes",
-                  "lower the count, or shorten the id, names, ports and tags that each repeats");
+    return budget.spend_bytes(
+        bytes, "the " + std::to_string(allocations) + " allocations of the job",
+        "lower the count, or shorten the id, names, ports, volumes and tags that each repeats");
 }
 
-Result<void> check_inherited(const schema::Job& job) {
+Result<void> check_inherited(const schema::Job& job, WorkBudget& budget) {
     constexpr std::int64_t bytes_per_pair = 64;
     std::int64_t rules = bytes_per_group + bytes_of_all(job.constraints(), bytes_per_part) +
                          bytes_of_all(job.affinities(), bytes_per_part) +
@@ -123,69 +110,32 @@ Result<void> check_inherited(const schema::Job& job) {
         const std::int64_t per_task = meta + bytes_of_all(group.meta(), bytes_per_pair);
         bytes = saturating_add(bytes, rules + per_task * group.tasks_size());
     }
-    if (bytes <= inherited_bytes_max) return {};
-    return beyond(inherited_bytes_max,
-                  "the constraints, affinities, spreads and meta that the " +
-                      std::to_string(job.task_groups_size()) +
-                      " groups and their tasks inherit take " + std::to_string(bytes) + " bytes",
-                  "split the job, or move them to the groups and tasks that need them");
+    return budget.spend_bytes(bytes,
+                              "the constraints, affinities, spreads and meta that the " +
+                                  std::to_string(job.task_groups_size()) +
+                                  " groups and their tasks inherit",
+                              "split the job, or move them to the groups and tasks that need them");
 }
 
-// Counts the instructions of the compiled regular expressions, and stops compiling at the limit.
-class PatternCount {
-public:
-    template <class Owner>
-    void add(const Owner& owner, std::int64_t times) {
-        for (const auto& one : owner.constraints()) add_one(one.operand(), one.r_target(), times);
-        for (const auto& one : owner.affinities()) add_one(one.operand(), one.r_target(), times);
-    }
-    [[nodiscard]] std::int64_t instructions() const { return instructions_; }
-
-private:
-    void add_one(const std::string& operand, const std::string& pattern, std::int64_t times) {
-        if (operand != "regexp" || instructions_ > instructions_max) return;
-        const auto [known, is_new] = sizes_.try_emplace(pattern);
-        if (is_new) known->second = size_of(pattern);
-        instructions_ += known->second * times;
-    }
-
-    static std::int64_t size_of(const std::string& pattern) {
-        constexpr std::int64_t of_any_pattern = 16;
-        if (bytes_of(pattern) > instructions_max) return bytes_of(pattern);
-        RE2::Options options;
-        options.set_log_errors(false);
-        const RE2 compiled{pattern, options};
-        if (compiled.error_code() == RE2::ErrorPatternTooLarge) return instructions_max / 2;
-        return of_any_pattern + std::max<std::int64_t>(compiled.ProgramSize(), bytes_of(pattern));
-    }
-
-    std::map<std::string_view, std::int64_t> sizes_;
-    std::int64_t instructions_ = 0;
-};
-
-Result<void> check_patterns(const schema::Job& job) {
-    PatternCount count;
-    count.add(job, job.task_groups_size());
-    for (const schema::TaskGroup& group : job.task_groups()) {
-        count.add(group, 1);
-        for (const schema::Task& task : group.tasks()) {
-            count.add(task, 1);
-            for (const auto& device : task.resources().devices()) count.add(device, 1);
-        }
-    }
-    if (count.instructions() <= instructions_max) return {};
-    return beyond(instructions_max,
-                  "the regexp constraints and affinities of all groups compile to " +
-                      std::to_string(count.instructions()) + " instructions or more",
-                  "write fewer or simpler patterns");
+// Each group compiles the job's own patterns again.
+Result<void> check_patterns(const schema::Job& job, WorkBudget& budget) {
+    Result<void> spent = budget.spend_on_patterns(job);
+    const auto repeat = [&](const auto& condition) {
+        if (spent)
+            spent = budget.spend_on_patterns(condition, std::max(job.task_groups_size() - 1, 0));
+    };
+    std::ranges::for_each(job.constraints(), repeat);
+    std::ranges::for_each(job.affinities(), repeat);
+    return spent;
 }
 
 }  // namespace
 
 Result<void> check_workload(const schema::Job& job, std::uint64_t nodes) {
-    return check_allocations(job, static_cast<std::int64_t>(nodes))
-        .and_then([&] { return check_inherited(job); })
-        .and_then([&] { return check_patterns(job); });
+    WorkBudget budget{*schema::Job::descriptor()};
+    return check_allocations(job, static_cast<std::int64_t>(nodes), budget)
+        .and_then([&] { return check_inherited(job, budget); })
+        .and_then([&] { return check_patterns(job, budget); });
 }
 
 }  // namespace drover::jobspec

@@ -7,13 +7,11 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/multiregion.hpp"
+#include "engine/jobspec/work_budget.hpp"
 #include "engine/schema/objects/failure.hpp"
 
 namespace drover::regions {
 namespace {
-
-// Limits the size of a job times the number of its regions.
-constexpr std::size_t all_copies_bytes_max = std::size_t{128} << 20;
 
 schema::Request as_check(schema::Request request) {
     request.clear_request_id();
@@ -137,12 +135,10 @@ void MultiregionJobs::run(schema::Request request, const schema::Job& job, const
         return reply(schema::failed_response(valid.error()));
     const auto& regions = job.multiregion().regions();
     request.mutable_register_job()->clear_job();
-    if ((request.ByteSizeLong() + job.ByteSizeLong()) * static_cast<std::size_t>(regions.size()) >
-        all_copies_bytes_max) {
-        return reply(schema::failed_response(
-            {Errc::invalid_argument,
-             "multiregion: the job's copies for all regions exceed 128 MiB; split the job"}));
-    }
+    const auto within = jobspec::WorkBudget{*schema::Job::descriptor()}.spend_bytes(
+        (jobspec::memory_of(request) + jobspec::memory_of(job)) * regions.size(),
+        "multiregion: the job's copies for all regions", "split the job");
+    if (!within) return reply(schema::failed_response(within.error()));
     const bool runs_here = jobspec::find_region(job, context_.config.region) != nullptr;
     const auto registration = std::make_shared<Registration>(
         Registration{{}, runs_here ? context_.config.region : regions[0].name(), reply});

@@ -2,6 +2,7 @@
 #include "engine/regions/router.hpp"
 
 #include "engine/base/quoted.hpp"
+#include "engine/jobspec/work_budget.hpp"
 #include "engine/regions/gateway.hpp"
 #include "engine/schema/federation.pb.h"
 #include "engine/schema/objects/declarations.hpp"
@@ -51,6 +52,13 @@ bool names_other_region(const schema::Request& request, const std::string& regio
     return !request.region().empty() && request.region() != region;
 }
 
+// The gateway that spreads a multiregion job holds a check and a write for each region.
+std::size_t held_bytes(const schema::Request& request) {
+    const int regions = request.register_job().job().multiregion().regions_size();
+    if (regions == 0 || is_between_regions(request)) return request.ByteSizeLong();
+    return static_cast<std::size_t>(2 * jobspec::memory_of(request) * regions);
+}
+
 }  // namespace
 
 bool needs_gateway(const schema::Request& request, const std::string& region) {
@@ -94,7 +102,7 @@ void Router::on(const RequestReceived& received) {
         context_.effects->emplace_back(Respond{ticket, std::move(named)});
     };
     if (auto may = admit(received); !may) return reply(schema::failed_response(may.error()));
-    const std::size_t bytes = received.request->ByteSizeLong();
+    const std::size_t bytes = held_bytes(*received.request);
     open_[received.ticket] = {bytes};
     open_bytes_ += bytes;
     if (const Forwarder::Handle handle = route(received, reply))

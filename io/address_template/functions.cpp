@@ -11,6 +11,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/pattern.hpp"
 #include "engine/base/strings.hpp"
 #include "io/address_template/attributes.hpp"
 
@@ -290,8 +291,8 @@ private:
     using Filter = std::function<bool(const InterfaceAddress&)>;
     static Filter filter(const std::string& selector, const std::string& value) {
         if (selector == "name" || selector == "address") {
-            const auto pattern = std::make_shared<re2::RE2>(value, re2::RE2::Quiet);
-            if (!pattern->ok()) throw Failure{selector + " \"" + value + "\": " + pattern->error()};
+            const auto pattern = compile_pattern(value).compiled;
+            if (!pattern) throw Failure{selector + " \"" + value + "\": " + pattern->error()};
             return [pattern, is_name = selector == "name"](const auto& one) {
                 return re2::RE2::PartialMatch(is_name ? one.device : one.ip.text(), *pattern) ||
                        (!is_name && re2::RE2::PartialMatch(read(one, "string"), *pattern));

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/pattern.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/scheduler/feasible/text.hpp"
 #include "engine/schema/node.pb.h"
@@ -23,13 +24,6 @@ Side value_of(const Pairs& pairs, std::string_view key) {
         if (pair.key() == key) return pair.value();
     }
     return std::nullopt;
-}
-
-std::shared_ptr<const re2::RE2> compile(const std::string& pattern) {
-    re2::RE2::Options quiet;
-    quiet.set_log_errors(false);
-    auto compiled = std::make_shared<re2::RE2>(pattern, quiet);
-    return compiled->ok() ? compiled : nullptr;
 }
 
 template <class Number>
@@ -97,7 +91,7 @@ bool escapes_class(std::string_view target) {
 
 Condition::Condition(std::string left, std::string operation, std::string right)
     : left_{std::move(left)}, operation_{std::move(operation)}, right_{std::move(right)} {
-    if (operation_ == "regexp") pattern_ = compile(right_);
+    if (operation_ == "regexp") pattern_ = compile_pattern(right_).compiled;
     if (operation_ == "version") {
         versions_ = VersionConstraints::parse(right_, VersionStyle::lenient);
     }
@@ -139,7 +133,7 @@ std::string Condition::text() const {
 }
 
 bool Condition::matches_pattern(const std::string& text, const std::string& pattern) const {
-    const auto compiled = pattern == right_ ? pattern_ : compile(pattern);
+    const auto compiled = pattern == right_ ? pattern_ : compile_pattern(pattern).compiled;
     return compiled != nullptr && re2::RE2::PartialMatch(text, *compiled);
 }
 

@@ -1,10 +1,9 @@
 // See filter_reader.hpp.
 #include "engine/state/query/filter_reader.hpp"
 
-#include <re2/re2.h>
-
 #include <utility>
 
+#include "engine/base/pattern.hpp"
 #include "engine/base/text.hpp"
 #include "engine/state/query/filter_literals.hpp"
 
@@ -16,18 +15,8 @@ using Kind = Filter::Expression::Kind;
 constexpr int depth_max = 64;  // nesting of parentheses and `not`
 constexpr std::size_t filter_bytes_max = std::size_t{64} << 10;
 constexpr int patterns_max = 100;
-constexpr std::int64_t pattern_memory_max = std::int64_t{1} << 20;
+constexpr std::int64_t pattern_steps_max = 87'381;  // 1 MiB
 constexpr std::size_t error_bytes_max = 1024;
-
-// RE2 compilation cannot be interrupted, so it is charged in advance. A class such as \pL has
-// hundreds of ranges.
-std::uint64_t steps_to_compile(std::string_view pattern) {
-    std::uint64_t steps = pattern.size() * 200;
-    for (std::size_t at = 1; at < pattern.size(); ++at) {
-        if (pattern[at - 1] == '\\' && (pattern[at] == 'p' || pattern[at] == 'P')) steps += 20'000;
-    }
-    return steps;
-}
 
 struct Token {
     enum class Kind : std::uint8_t { word, text, symbol, end };
@@ -279,18 +268,14 @@ private:
     std::shared_ptr<const re2::RE2> compile(const std::string& pattern) {
         if (++patterns_ > patterns_max)
             throw FilterError{"it has more than 100 regular expressions; join them with |"};
-        spend(steps_to_compile(pattern));
-        re2::RE2::Options options;
-        options.set_log_errors(false);
-        options.set_max_mem(pattern_memory_max);
-        auto compiled = std::make_shared<const re2::RE2>(pattern, options);
+        spend(pattern.size() * 200);
+        const Pattern read = compile_pattern(pattern, {.steps_max = pattern_steps_max});
         const std::string shown = "\"" + std::string{cut_text(pattern, 256)} + "\"";
-        if (compiled->error_code() == re2::RE2::ErrorPatternTooLarge)
+        if (read.is_too_large)
             throw FilterError{shown + " exceeds the limit of 1 MiB when compiled; repeat less"};
-        if (!compiled->ok())
-            throw FilterError{shown + " is no regular expression: " + compiled->error()};
-        spend(static_cast<std::uint64_t>(compiled->ProgramSize()) * 10);
-        return compiled;
+        if (!read.compiled) throw FilterError{shown + " is no regular expression: " + read.error};
+        spend(static_cast<std::uint64_t>(read.steps) * 10);
+        return read.compiled;
     }
 
     ExpressionPtr operation(std::vector<std::string> selector, bool after_not) {

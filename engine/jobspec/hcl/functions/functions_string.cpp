@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/base/pattern.hpp"
 #include "engine/jobspec/hcl/characters.hpp"
 #include "engine/jobspec/hcl/function.hpp"
 
@@ -142,16 +143,12 @@ Value regex_replace(Arguments& arguments) {
     constexpr std::size_t pattern_size_max = std::size_t{64} << 10;
     if (arguments[1].weight() > pattern_size_max) return arguments.fail(1, "is longer than 64 KiB");
     if (!arguments.spend(16 * arguments[1].weight())) return {};
-    RE2::Options options;
-    options.set_log_errors(false);
-    const RE2 pattern{arguments.text(1), options};
-    // A pattern is too large once its program has filled RE2's memory.
-    constexpr int program_size_max = 500'000;
-    const bool too_large = pattern.error_code() == RE2::ErrorPatternTooLarge;
-    const auto program =
-        static_cast<std::size_t>(too_large ? program_size_max : std::max(pattern.ProgramSize(), 0));
-    if (!arguments.spend(8 * program + text.size() * program / 64)) return {};
-    if (!pattern.ok()) return arguments.fail(1, "is no regular expression: " + pattern.error());
+    const Pattern read = compile_pattern(arguments.text(1));
+    if (!arguments.spend(8 * static_cast<std::size_t>(read.steps))) return {};
+    if (!read.compiled) return arguments.fail(1, "is no regular expression: " + read.error);
+    const RE2& pattern = *read.compiled;
+    const auto program = static_cast<std::size_t>(pattern.ProgramSize());
+    if (!arguments.spend(text.size() * program / 64)) return {};
     std::vector<re2::StringPiece> groups(
         static_cast<std::size_t>(pattern.NumberOfCapturingGroups()) + 1);
     std::string result;
