@@ -27,6 +27,9 @@ constexpr std::array<std::string_view, 5> open_routes{"acl/bootstrap", "acl/logi
                                                       "acl/token/onetime/exchange",
                                                       "operator/upgrade/finalize"};
 
+constexpr std::array<std::string_view, 4> global_routes{"acl", "namespace", "node/pool",
+                                                        "node/pools"};
+
 // The first matching row applies. An empty `need` accepts any valid token.
 constexpr std::array needs_of_routes{RouteNeed{"jobs/statuses", ""},
                                      RouteNeed{"jobs/restart", ""},
@@ -86,8 +89,10 @@ BodyRule body_rule_for(const io::HttpRequest& request) {
         return rule;
     }
     const auto found = std::ranges::find_if(needs_of_routes, is_below, &RouteNeed::route);
-    if (found == needs_of_routes.end() || found->need.empty()) return {default_body_bytes_max};
-    return {large_body_bytes_max, false, {found->need}};
+    const bool is_global = std::ranges::any_of(global_routes, is_below);
+    if (found == needs_of_routes.end() || found->need.empty())
+        return {default_body_bytes_max, false, {}, is_global};
+    return {large_body_bytes_max, false, {found->need}, is_global};
 }
 
 // These two budgets and the body itself add up to ten times the body's size.

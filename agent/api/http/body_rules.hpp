@@ -19,6 +19,8 @@ struct BodyRule {
     // The caller needs one of these permissions (see schema::AccessCheck). If the list is empty,
     // any valid token is enough.
     std::vector<std::string_view> one_of{};
+    // A replica passes the write on as it is, and only the authority may know the token.
+    bool is_global = false;
 };
 
 [[nodiscard]] BodyRule body_rule_for(const io::HttpRequest& request);

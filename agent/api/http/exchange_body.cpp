@@ -16,7 +16,7 @@ bool is_denied(const schema::Response& response) {
 void Exchange::receive_body(std::function<void(const ExchangePtr&)> then) {
     const auto unread = gate_.responder_.unread_body();
     if (!unread) return then(shared_from_this());
-    const BodyRule rule = body_rule_for(request_);
+    BodyRule rule = body_rule_for(request_);
     const auto read = [bytes_max = rule.bytes_max, then = std::move(then)](Exchange& one) {
         one.gate_.responder_.read_body(
             bytes_max, [self = one.shared_from_this(), then](unsigned status, std::string text) {
@@ -26,12 +26,12 @@ void Exchange::receive_body(std::function<void(const ExchangePtr&)> then) {
                 then(self);
             });
     };
-    // A small body with a token is already in transit, and reading it is cheaper than an access
-    // check.
+    // A small body with a token is already in transit. Any valid token may send it, because the
+    // body may name another namespace, and the route then names the missing permission.
     const bool is_small = unread->bytes && *unread->bytes <= open_body_bytes_max;
-    if (!checks_access() || rule.is_open ||
-        (is_small && !unread->awaits_continue && !token_.empty()))
-        return read(*this);
+    const bool is_in_transit = is_small && !unread->awaits_continue && !token_.empty();
+    if (!checks_access() || rule.is_open || (is_in_transit && rule.is_global)) return read(*this);
+    if (is_in_transit) rule.one_of.clear();
 
     const auto check = [this, &rule](schema::Consistency consistency) {
         auto request = access_check("known");

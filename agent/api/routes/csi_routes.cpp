@@ -20,6 +20,7 @@ using schema::JsonValue;
 // The controller's node gives a request up before this time.
 constexpr Duration csi_operation_wait = std::chrono::minutes{5};
 constexpr std::size_t csi_batch_max = 1000;
+constexpr int csi_header_secrets_max = 256;
 
 JsonValue::Array csi_allocation_stubs(const schema::Response& response) {
     JsonValue::Array stubs;
@@ -47,13 +48,14 @@ JsonValue csi_volume_json(const schema::CsiVolume& volume, const schema::Respons
 class CsiBatch : public std::enable_shared_from_this<CsiBatch> {
 public:
     // `member` names the list in the response. Without one the response is empty.
-    CsiBatch(std::deque<CsiRequest> requests, std::string member)
-        : requests_{std::move(requests)}, member_{std::move(member)} {}
+    CsiBatch(std::deque<CsiRequest> requests, schema::CsiVolume common, std::string member)
+        : requests_{std::move(requests)}, common_{std::move(common)}, member_{std::move(member)} {}
 
     void send_next(Exchange& exchange) {
         auto request = exchange.envelope();
         *request->mutable_csi() = requests_.front();
         seen_index_ = 0;
+        request->mutable_csi()->mutable_volume()->MergeFrom(common_);
         send(exchange, std::move(request));
     }
 
@@ -127,6 +129,7 @@ private:
     }
 
     std::deque<CsiRequest> requests_;
+    schema::CsiVolume common_;  // is added to each request when it is sent
     std::string member_;
     JsonValue::Array results_;
     std::string warnings_;
@@ -139,18 +142,19 @@ void run_csi_requests(Exchange& exchange, std::deque<CsiRequest> requests,
     const std::string* const header =
         io::find_header(exchange.request().headers, "X-Nomad-CSI-Secrets");
     std::istringstream items{header != nullptr ? *header : ""};
+    schema::CsiVolume common;
     for (std::string item; std::getline(items, item, ',');) {
         const std::size_t equals = item.find('=');
         if (equals == std::string::npos || !is_utf8(item))
             return exchange.fail(
                 400, "X-Nomad-CSI-Secrets must be UTF-8 of the form key=value,key=value");
-        for (CsiRequest& request : requests) {
-            schema::StringPair& secret = *request.mutable_volume()->add_secrets();
-            secret.set_key(item.substr(0, equals));
-            secret.set_value(item.substr(equals + 1));
-        }
+        schema::StringPair& secret = *common.add_secrets();
+        secret.set_key(item.substr(0, equals));
+        secret.set_value(item.substr(equals + 1));
+        if (common.secrets_size() > csi_header_secrets_max)
+            return exchange.fail(400, "X-Nomad-CSI-Secrets has more than 256 secrets; send fewer");
     }
-    std::make_shared<CsiBatch>(std::move(requests), member)->send_next(exchange);
+    std::make_shared<CsiBatch>(std::move(requests), std::move(common), member)->send_next(exchange);
 }
 
 // An empty list becomes one empty request, so that the servers check the caller before they refuse
