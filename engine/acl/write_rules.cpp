@@ -114,8 +114,15 @@ Missing missing_for_csi(const Access& access, std::string_view namespace_,
                         const schema::CsiRequest& request) {
     using enum NamespaceCapability;
     using Kind = schema::CsiRequest;
-    if (request.kind() == Kind::LIST_VOLUMES || request.kind() == Kind::LIST_SNAPSHOTS)
-        return access.in(namespace_, csi_list_volume);
+    if (request.kind() == Kind::LIST_VOLUMES || request.kind() == Kind::LIST_SNAPSHOTS) {
+        // A provider lists the storage of all namespaces, so the right to read jobs is not enough.
+        for (const auto one :
+             {csi_list_volume, csi_read_volume, csi_mount_volume, csi_write_volume}) {
+            if (access.caller.permissions->names_somewhere(one))
+                return access.in(namespace_, csi_list_volume);
+        }
+        return "a rule that names the capability csi-list-volume";
+    }
     Missing missing =
         access.in(namespace_, request.kind() == Kind::DETACH ? csi_mount_volume : csi_write_volume);
     if (!missing.empty() || request.kind() == Kind::DEREGISTER) return missing;

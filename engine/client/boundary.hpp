@@ -309,6 +309,9 @@ struct CsiCallEnded {
     std::uint64_t call{};
     GrpcStatus status{};
     std::string response{};
+    // What the host has found at CallCsiPlugin::inspects.
+    enum class Path : std::uint8_t { may_be_mounted, has_own_files, is_vacant };
+    Path path{};
 };
 // The outcome of a driver or device plugin's first start, or of a SupervisePlugin.
 struct PluginObserved {
@@ -476,7 +479,9 @@ struct CallCsiPlugin {
     std::string request{};
     Duration timeout{};
     std::string creates{};               // a directory that must exist before the call
-    std::vector<std::string> removes{};  // directories to remove after a success, if they are empty
+    std::vector<std::string> removes{};  // directories to remove after an answer, if they are empty
+    // A path to look at after the call. Without a method, the host does nothing else.
+    std::string inspects{};
 };
 // Checks the health of a driver or device plugin, or replaces its process. PluginObserved answers.
 struct SupervisePlugin {

@@ -182,7 +182,8 @@ std::optional<client::Input> to_completion(const wire::ClientInput& from) {
         case Kind::kCsiCallEnded: {
             const auto& one = from.csi_call_ended();
             return client::CsiCallEnded{
-                one.call(), {to_grpc_code(one.code()), one.message()}, one.response()};
+                one.call(), {to_grpc_code(one.code()), one.message()}, one.response(),
+                static_cast<client::CsiCallEnded::Path>(one.path() <= 2 ? one.path() : 0)};
         }
         case Kind::kPluginObserved: {
             const auto& one = from.plugin_observed();
@@ -356,6 +357,7 @@ void fill(wire::ClientEffect::CallCsiPlugin& out, const client::CallCsiPlugin& c
     out.set_timeout_ns(call.timeout.count());
     out.set_creates(call.creates);
     out.mutable_removes()->Add(call.removes.begin(), call.removes.end());
+    out.set_inspects(call.inspects);
 }
 
 void fill(wire::ClientEffect::FetchIdentity& out, const client::FetchIdentity& fetch) {

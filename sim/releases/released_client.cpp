@@ -92,6 +92,7 @@ void fill_completion(wire::ClientInput& out, const client::Input& input) {
                 ended.set_code(static_cast<std::uint32_t>(one.status.code));
                 ended.set_message(one.status.message);
                 ended.set_response(one.response);
+                ended.set_path(static_cast<std::uint32_t>(one.path));
             },
             [&](const client::PluginObserved& one) {
                 out.mutable_plugin_observed()->set_name(one.name);
@@ -358,7 +359,8 @@ std::optional<client::Effect> task_effect_of(const wire::ClientEffect& effect) {
                 one.call(),    key_of(one.plugin()),
                 one.socket(),  one.method(),
                 one.request(), Duration{one.timeout_ns()},
-                one.creates(), {one.removes().begin(), one.removes().end()}};
+                one.creates(), {one.removes().begin(), one.removes().end()},
+                one.inspects()};
         }
         case Kind::kSupervisePlugin:
             return client::SupervisePlugin{effect.supervise_plugin().name(),

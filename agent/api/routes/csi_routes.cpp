@@ -105,9 +105,14 @@ private:
         send(exchange, std::move(request));
     }
 
+    void warn(const std::string& warning) {
+        if (!warning.empty()) warnings_ += (warnings_.empty() ? "" : "\n") + warning;
+    }
+
     void collect(const schema::Response& response) {
         const CsiRequest& request = requests_.front();
         const schema::CsiObjects& found = response.csi();
+        warn(found.operation().result().warning());
         for (schema::CsiSnapshot snapshot : found.operation().result().snapshots()) {
             snapshot.set_name(request.snapshot().name());
             snapshot.set_source_volume_id(request.volume().id());
@@ -121,9 +126,7 @@ private:
         } else if (request.kind() != CsiRequest::CREATE_SNAPSHOT) {
             for (const auto& one : found.volumes()) {
                 results_.push_back(csi_volume_json(one, response));
-                if (const auto warning = jobspec::csi_request_warning(request, one);
-                    !warning.empty())
-                    warnings_ += (warnings_.empty() ? "" : "\n") + warning;
+                warn(jobspec::csi_request_warning(request, one));
             }
         }
     }

@@ -51,6 +51,9 @@ Permissions::Permissions(std::span<const Policy> policies, std::optional<Workloa
         }
         operator_ |= policy.operator_capabilities;
     }
+    for (const auto& [name, capabilities] : namespaces) {
+        if (!capabilities.is_denied()) named_ |= capabilities;
+    }
     namespaces_ = prepared(std::move(namespaces));
     namespaces_.visit([&](const auto& capabilities) {
         if (!capabilities.is_denied()) somewhere_ |= capabilities;

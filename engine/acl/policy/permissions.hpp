@@ -32,6 +32,10 @@ public:
     // Whether any namespace grants the capability. This authorizes a list request for namespace
     // `*`; each listed item must then be checked with allows().
     [[nodiscard]] bool allows_somewhere(NamespaceCapability capability) const;
+    // The same, but a capability that is only implied by another one does not count.
+    [[nodiscard]] bool names_somewhere(NamespaceCapability capability) const {
+        return management_ || named_.allows(capability);
+    }
     // Whether the caller may see the namespace itself.
     [[nodiscard]] bool allows_anything_in(std::string_view namespace_) const;
     // Whether the rule that applies to the namespace is `deny`. A denial also covers the
@@ -60,7 +64,7 @@ private:
     bool management_ = false;
     std::optional<Workload> workload_{};
     RuleTable<Capabilities<NamespaceCapability>> namespaces_{};
-    Capabilities<NamespaceCapability> somewhere_{};
+    Capabilities<NamespaceCapability> somewhere_{}, named_{};
     RuleTable<PathRules> variables_{};  // by namespace, then by path
     RuleTable<Capabilities<NodePoolCapability>> node_pools_{};
     RuleTable<Capabilities<HostVolumeCapability>> host_volumes_{};

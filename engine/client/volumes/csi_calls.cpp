@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
 #include "engine/client/csi_paths.hpp"
 #include "engine/client/instants.hpp"
@@ -134,13 +135,40 @@ GrpcStatus read_created(const CsiCallEnded& ended, schema::CsiResult& result) {
     return {};
 }
 
-// Many plugins do not validate at all. Only an explained refusal counts.
-GrpcStatus read_validation(const CsiCallEnded& ended) {
+// Many plugins do not validate at all, and some send a remark in place of a confirmation.
+GrpcStatus read_validation(const CsiCallEnded& ended, schema::CsiResult& result) {
     if (ended.status.code == GrpcCode::unimplemented) return {};
     csi::ValidateResponse response;
     GrpcStatus status = parse_response(ended, response);
-    if (response.has_confirmed() || response.message().empty()) return status;
-    return {GrpcCode::invalid_argument, response.message()};
+    if (!response.has_confirmed() && !response.message().empty())
+        result.set_warning("the plugin has not confirmed the capabilities: " +
+                           clean_text(response.message(), csi_error_bytes_max));
+    return status;
+}
+
+bool has_mount_flag(const schema::CSIMountOptions& options, std::string_view flag) {
+    return std::ranges::any_of(options.mount_flags(), [&](const std::string& list) {
+        return std::ranges::count(split(list, ','), flag) != 0;
+    });
+}
+
+// All allocations of a node share the attachment and the staging, so one job's `ro` applies only to
+// its own mount. A file system whose journal is not replayed must stay read-only.
+csi::VolumeCapability shared_capability(const schema::CsiVolume& volume,
+                                        const schema::CsiUsage& usage) {
+    const schema::CSIMountOptions& own = usage.mount_options();
+    csi::VolumeCapability capability = capability_of(volume, usage, own);
+    if (!capability.has_mount() || !has_mount_flag(own, "ro") ||
+        schema::is_reader_only(usage.access_mode()) || has_mount_flag(own, "noload") ||
+        has_mount_flag(own, "norecovery"))
+        return capability;
+    capability.mutable_mount()->clear_mount_flags();
+    for (const std::string& list : own.mount_flags()) {
+        auto flags = split(list, ',');
+        std::erase(flags, "ro");
+        if (!flags.empty()) capability.mutable_mount()->add_mount_flags(joined(flags, ","));
+    }
+    return capability;
 }
 
 GrpcStatus gone_or(const GrpcStatus& status) {
@@ -167,7 +195,9 @@ bool CsiStep::is_due(Instant when) {
     return turn.now >= when;
 }
 
-void CsiCaller::send(CallCsiPlugin call, const CsiEndpoint& endpoint, CsiStep& step) {
+void CsiCaller::send(CallCsiPlugin call, const CsiEndpoint& endpoint, CsiStep& step,
+                     CsiRedaction redaction) {
+    redaction_ = std::move(redaction);
     call.call = call_ = ++step.last_call;
     call.plugin = endpoint.task;
     call.socket = endpoint.socket;
@@ -182,8 +212,10 @@ void CsiCaller::succeed(Instant next_at) {
 
 void CsiCaller::fail(const GrpcStatus& status, Turn& turn, Duration delay_max) {
     call_ = 0;
-    error_ = method_ + " failed: " +
-             GrpcStatus{status.code, clean_text(status.message, csi_error_bytes_max)}.text();
+    error_ =
+        method_ + " failed: " +
+        GrpcStatus{status.code, clean_text(redaction_.apply(status.message), csi_error_bytes_max)}
+            .text();
     next_at_ = after(turn.now, retry_delay(csi_retry_first, delay_max, ++failures_, turn.prng));
 }
 
@@ -240,7 +272,7 @@ GrpcStatus read_result(const CsiRequest& request, const CsiCallEnded& ended,
         case CsiRequest::CREATE:
             return read_created(ended, result);
         case CsiRequest::REGISTER:
-            return read_validation(ended);
+            return read_validation(ended, result);
         case CsiRequest::LIST_SNAPSHOTS:
             return read_list<csi::SnapshotList>(ended, result);
         case CsiRequest::LIST_VOLUMES:
@@ -272,8 +304,7 @@ CallCsiPlugin controller_call(const schema::CsiVolume& volume,
     }
     auto request = request_with_secrets<csi::ControllerPublish>(volume);
     request.set_node_id(attachment.external_node_id());
-    *request.mutable_capability() =
-        capability_of(volume, attachment.usage(), attachment.usage().mount_options());
+    *request.mutable_capability() = shared_capability(volume, attachment.usage());
     request.set_read_only(attachment.is_read_only() &&
                           plugin.info.controller_info().supports_read_only_attach());
     return call_of("Controller/ControllerPublishVolume", request);
@@ -293,7 +324,9 @@ GrpcStatus read_result(const schema::CsiAttachment& attachment, const CsiCallEnd
 }
 
 CallCsiPlugin stage_call(const CsiMountSpec& spec) {
-    CallCsiPlugin call = call_of("Node/NodeStageVolume", node_request<csi::NodeStage>(spec));
+    auto request = node_request<csi::NodeStage>(spec);
+    *request.mutable_capability() = shared_capability(spec.volume, spec.claim.usage());
+    CallCsiPlugin call = call_of("Node/NodeStageVolume", request);
     call.creates = spec.plugin.directory + csi_staging_path(id_or_nil(spec.volume.uid()));
     return call;
 }
@@ -302,7 +335,8 @@ CallCsiPlugin publish_call(const CsiMountSpec& spec) {
     const Uuid volume = id_or_nil(spec.volume.uid()), allocation = id_or_nil(spec.claim.alloc_id());
     auto request = node_request<csi::NodePublish>(spec);
     request.set_target_path(spec.plugin.seen_directory + csi_target_path(volume, allocation));
-    request.set_read_only(!spec.claim.usage().writes());
+    request.set_read_only(!spec.claim.usage().writes() ||
+                          has_mount_flag(spec.claim.usage().mount_options(), "ro"));
     CallCsiPlugin call = call_of("Node/NodePublishVolume", request);
     call.creates = spec.plugin.directory + csi_target_parent(volume, allocation);
     return call;
@@ -326,7 +360,8 @@ CallCsiPlugin unmount_call(const CsiEndpoint& plugin, const Uuid& volume,
     request.set_path(plugin.seen_directory + path);
     CallCsiPlugin call =
         call_of(allocation ? "Node/NodeUnpublishVolume" : "Node/NodeUnstageVolume", request);
-    call.removes.push_back(plugin.directory + path);
+    call.inspects = plugin.directory + path;
+    call.removes.push_back(call.inspects);
     if (allocation)
         call.removes.push_back(plugin.directory + csi_target_parent(volume, *allocation));
     return call;

@@ -6,6 +6,7 @@
 
 #include "engine/client/boundary.hpp"
 #include "engine/client/turn.hpp"
+#include "engine/client/volumes/csi_redaction.hpp"
 #include "engine/schema/objects/csi_rules.hpp"
 
 namespace drover::client {
@@ -38,13 +39,15 @@ public:
     [[nodiscard]] std::uint32_t failures() const { return failures_; }
     [[nodiscard]] const std::string& error() const { return error_; }
 
-    void send(CallCsiPlugin call, const CsiEndpoint& endpoint, CsiStep& step);
+    void send(CallCsiPlugin call, const CsiEndpoint& endpoint, CsiStep& step,
+              CsiRedaction redaction = {});
     void succeed(Instant next_at = {});
     void fail(const GrpcStatus& status, Turn& turn, Duration delay_max = std::chrono::seconds{15});
 
 private:
     std::uint64_t call_{};
     std::string method_, error_;
+    CsiRedaction redaction_;
     std::uint32_t failures_{};  // in a row
     Instant next_at_{};
 };

@@ -49,13 +49,16 @@ void CsiController::on(const CsiCallEnded& ended, Turn& turn) {
                                       : read_result(job.attachment, ended, result);
         if (status.ok()) {
             job.caller.succeed();
+            result.set_warning(CsiRedaction{job.volume(), job.attachment}.apply(result.warning()));
             job.result = std::move(result);
             continue;
         }
         job.caller.fail(status, turn);
         if (job.is_operation() &&
-            (!status.is_transient() || job.caller.failures() >= operation_attempts_max))
+            (!status.is_transient() || job.caller.failures() >= operation_attempts_max)) {
             job.result.emplace().set_error(job.caller.error());
+            job.result->set_found_nothing(status.code == GrpcCode::not_found);
+        }
     }
 }
 
@@ -86,7 +89,7 @@ void CsiController::advance(const CsiPlugins& plugins, CsiStep& step) {
             continue;
         job.caller.send(job.is_operation() ? controller_call(job.operation.request())
                                            : controller_call(job.volume(), job.attachment, *plugin),
-                        *plugin, step);
+                        *plugin, step, {job.volume(), job.attachment});
     }
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
+#include "engine/client/csi_paths.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/node.pb.h"
 
@@ -14,6 +15,15 @@ namespace {
 constexpr Duration csi_mount_timeout = std::chrono::minutes{10};
 constexpr Duration csi_unmount_timeout = std::chrono::minutes{5};
 constexpr std::uint32_t csi_refusals_max = 3;
+
+// Plugins answer with all kinds of errors when nothing is mounted. Unstaging may have more to undo
+// than a mount, so it gets several attempts.
+bool is_unmounted(const CsiCallEnded& ended, bool unstages, std::uint32_t failures) {
+    if (ended.status.code == GrpcCode::not_found) return true;
+    if (ended.status.is_transient()) return false;
+    return unstages ? ended.path == CsiCallEnded::Path::is_vacant && failures >= csi_refusals_max
+                    : ended.path != CsiCallEnded::Path::may_be_mounted;
+}
 
 }  // namespace
 
@@ -60,7 +70,7 @@ void CsiMounts::observe(const AllocationRunner& runner) {
 // A recovered task does not prove that its volume is staged: it may have ended, and a full disk may
 // have lost the record of the unstaging. So the next allocation stages the volume again.
 void CsiMounts::note_running(const Uuid& allocation) {
-    if (!users_.contains(allocation)) return;
+    if (!users_.contains(allocation) || users_.at(allocation).inspected_at) return;
     for (auto& [volume, mount] : mounts_) {
         if (mount.allocations.contains(allocation)) mount.published.insert(allocation);
     }
@@ -130,12 +140,49 @@ Result<bool> CsiMounts::is_available(AllocationRunner& runner, Turn& turn) {
         runner.tasks().note_progress("", "Volume", delay, turn);
     if (user.is_served || waits_for_rival) {
         user.fails_at.reset();
+        user.is_served = user.is_served && !awaits_inspection(user, runner, turn.now);
         return user.is_served;
     }
     if (!user.fails_at) user.fails_at = after(turn.now, csi_mount_timeout);
     if (turn.now < *user.fails_at) return false;
     return fail(Errc::timed_out,
                 "the CSI volumes were not mounted within 10 minutes. " + user.last_event);
+}
+
+bool CsiMounts::awaits_inspection(User& user, const AllocationRunner& runner, Instant now) {
+    if (!user.inspections.empty()) return true;
+    if (user.inspected_at && now < after(*user.inspected_at, std::chrono::seconds{1})) return false;
+    const std::vector<TaskFacts> tasks = runner.tasks().facts();
+    const bool has_running_task =
+        std::ranges::count(tasks, Situation::running, &TaskFacts::situation) != 0;
+    user.needs_inspection = std::ranges::any_of(tasks, [&](const TaskFacts& task) {
+        return task.situation == Situation::pending && !(is_poststop(task) && has_running_task);
+    });
+    return user.needs_inspection;
+}
+
+void CsiMounts::inspect(const Uuid& allocation, User& user, CsiStep& step) const {
+    for (const auto& [volume, name] : user.volumes) {
+        user.inspections[++step.last_call] = volume;
+        step.turn.ask(CallCsiPlugin{
+            .call = step.last_call,
+            .inspects = csi_plugin_directory(step.turn.config.csi_dir, mounts_.at(volume).plugin) +
+                        csi_target_path(volume, allocation)});
+    }
+}
+
+void CsiMounts::end_inspection(const CsiCallEnded& ended, Turn& turn) {
+    for (auto& [id, user] : users_) {
+        const auto volume = user.inspections.extract(ended.call);
+        if (!volume) continue;
+        user.inspected_at = turn.now;
+        if (ended.path == CsiCallEnded::Path::may_be_mounted) return;
+        Mount& mount = mounts_.at(volume.mapped());
+        turn.report(Severity::warning, "CSI volume " + drover::quoted(mount.external_id) +
+                                           " has lost its mount, and is mounted again");
+        mount.published.erase(id);
+        mount.is_staged = false;
+    }
 }
 
 void CsiMounts::hold_back(const Uuid& allocation, bool is_held_back) {
@@ -229,6 +276,15 @@ CallCsiPlugin CsiMounts::call_for(const Uuid& volume, const Mount& mount,
     return kind == Action::Kind::publish ? publish_call(spec) : expand_call(spec);
 }
 
+CsiRedaction CsiMounts::redaction_for(const Uuid& volume, const Uuid& allocation) const {
+    const auto listed = listed_.find(volume);
+    if (listed == listed_.end()) return {};
+    CsiRedaction redaction{listed->second.volume, listed->second.attachment};
+    if (const schema::CsiClaim* const claim = claim_of(volume, allocation))
+        redaction.hide(claim->usage().mount_options());
+    return redaction;
+}
+
 void CsiMounts::advance(const Uuid& volume, Mount& mount, const CsiEndpoint* plugin,
                         CsiStep& step) {
     if (std::ranges::any_of(mount.allocations,
@@ -254,7 +310,8 @@ void CsiMounts::advance(const Uuid& volume, Mount& mount, const CsiEndpoint* plu
     const bool mounts =
         mount.action.kind == Action::Kind::stage || mount.action.kind == Action::Kind::publish;
     if (mounts && (has_changed_ || !step.turn.journal.is_durable(write_))) return;
-    mount.caller.send(call_for(volume, mount, *plugin), *plugin, step);
+    mount.caller.send(call_for(volume, mount, *plugin), *plugin, step,
+                      redaction_for(volume, mount.action.allocation));
 }
 
 void CsiMounts::advance(const CsiPlugins& plugins, CsiStep& step) {
@@ -264,7 +321,8 @@ void CsiMounts::advance(const CsiPlugins& plugins, CsiStep& step) {
                !plugin->info.node_info().requires_node_stage_volume();
     };
     if (std::erase_if(mounts_, needs_no_unstaging) != 0) has_changed_ = true;
-    for (const auto& [id, user] : users_) {
+    for (auto& [id, user] : users_) {
+        if (std::exchange(user.needs_inspection, false)) inspect(id, user, step);
         if (user.fails_at) (void)step.is_due(*user.fails_at);
         for (const auto& [volume, name] : user.volumes) {
             if (!user.is_served && !user.is_held_back && may_mount(volume, id)) record(volume, id);
@@ -276,12 +334,13 @@ void CsiMounts::advance(const CsiPlugins& plugins, CsiStep& step) {
 void CsiMounts::on(const CsiCallEnded& ended, Turn& turn) {
     const auto found = std::ranges::find_if(
         mounts_, [&](const auto& one) { return one.second.caller.awaits(ended); });
-    if (found == mounts_.end()) return;
+    if (found == mounts_.end()) return end_inspection(ended, turn);
     Mount& mount = found->second;
     const auto [kind, allocation, bytes] = mount.action;
     const GrpcCode code = ended.status.code;
     const bool unmounts = kind == Action::Kind::unpublish || kind == Action::Kind::unstage;
-    if (code != GrpcCode::ok && !(unmounts && code == GrpcCode::not_found)) {
+    if (code != GrpcCode::ok && !(unmounts && is_unmounted(ended, kind == Action::Kind::unstage,
+                                                           mount.caller.failures()))) {
         mount.caller.fail(ended.status, turn);
         mount.is_refused = mount.caller.failures() >= csi_refusals_max &&
                            (code == GrpcCode::invalid_argument || code == GrpcCode::unimplemented);
@@ -293,7 +352,10 @@ void CsiMounts::on(const CsiCallEnded& ended, Turn& turn) {
     mount.caller.succeed();
     has_changed_ = has_changed_ || unmounts;
     if (kind == Action::Kind::stage) mount.is_staged = true;
-    if (kind == Action::Kind::publish) mount.published.insert(allocation);
+    if (kind == Action::Kind::publish) {
+        mount.published.insert(allocation);
+        if (users_.contains(allocation)) users_.at(allocation).inspected_at = turn.now;
+    }
     if (kind == Action::Kind::expand) mount.expanded_bytes = bytes;
     if (kind == Action::Kind::unpublish) {
         mount.published.erase(allocation);

@@ -72,6 +72,10 @@ private:
         bool is_stopping{}, is_served{}, is_held_back{};
         std::optional<Instant> fails_at{};
         std::string last_event{};
+        // Its mounts are inspected before a task starts, because they can vanish at any time.
+        std::optional<Instant> inspected_at{};
+        bool needs_inspection{};
+        std::map<std::uint64_t, Uuid> inspections{};  // the volumes, by call
     };
     struct Listed {
         schema::CsiVolume volume;
@@ -85,6 +89,11 @@ private:
     [[nodiscard]] bool may_mount(const Uuid& volume, const Uuid& allocation) const;
     [[nodiscard]] bool may_release(const Uuid& volume, const Uuid& allocation) const;
     [[nodiscard]] Result<bool> is_mounted(const Uuid& volume, const Uuid& allocation) const;
+    [[nodiscard]] static bool awaits_inspection(User& user, const AllocationRunner& runner,
+                                                Instant now);
+    void inspect(const Uuid& allocation, User& user, CsiStep& step) const;
+    void end_inspection(const CsiCallEnded& ended, Turn& turn);
+    [[nodiscard]] CsiRedaction redaction_for(const Uuid& volume, const Uuid& allocation) const;
     void record(const Uuid& volume, const Uuid& allocation);
     [[nodiscard]] std::vector<Action> open_actions(const Uuid& volume, const Mount& mount) const;
     void advance(const Uuid& volume, Mount& mount, const CsiEndpoint* plugin, CsiStep& step);

@@ -9,6 +9,9 @@
 
 namespace drover::schema {
 
+// Readers see this in place of a volume's mount flags.
+inline constexpr const char* redacted_flag = "[REDACTED]";
+
 // A node without this attribute runs a release that has no CSI.
 inline constexpr const char* csi_attribute = "plugins.csi.version";
 

@@ -6,6 +6,7 @@
 #include "engine/server/writes/draft.hpp"
 #include "engine/server/writes/writes.hpp"
 #include "engine/state/query/shown_csi.hpp"
+#include "engine/state/rules/csi_admission.hpp"
 
 namespace drover::server {
 namespace {
@@ -20,6 +21,8 @@ Result<Draft> draft_csi_request(const DraftContext& context) {
     jobspec::canonicalise_csi_request(request);
     if (auto valid = jobspec::validate_csi_request(request); !valid)
         return tl::unexpected{valid.error()};
+    if (auto may = state::check_deletion(context.view, request); !may)
+        return tl::unexpected{may.error()};
     // The name makes a retried call idempotent.
     if (request.snapshot().name().empty())
         request.mutable_snapshot()->set_name("snapshot-" + id.text());

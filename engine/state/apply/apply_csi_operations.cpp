@@ -5,6 +5,7 @@
 #include "engine/base/saturating.hpp"
 #include "engine/state/apply/apply_csi.hpp"
 #include "engine/state/rules/csi_admission.hpp"
+#include "engine/state/rules/csi_tour.hpp"
 #include "engine/state/rules/names.hpp"
 
 namespace drover::state {
@@ -134,22 +135,26 @@ Result<void> start_csi_operation(Context& context, schema::CsiOperation operatio
                                         " requests are waiting for CSI plugins; try again later");
     prune_csi_results(context);
     operation.set_controller_id(*controller);
-    controller->empty() ? finish_csi_operation(context, std::move(operation), {})
-                        : put_csi_operation(context, std::move(operation));
+    begin_tour(context.tables(), operation);
+    operation.controller_id().empty() ? finish_csi_operation(context, std::move(operation), {})
+                                      : put_csi_operation(context, std::move(operation));
     return {};
 }
 
 void finish_csi_operation(Context& context, schema::CsiOperation operation,
                           const schema::CsiResult& result) {
-    *operation.mutable_result() = result;
-    if (result.error().empty()) {
+    wake_csi_node(context, operation.controller_id());
+    auto whole = continue_tour(context.tables(), operation, result);
+    if (!whole) return put_csi_operation(context, std::move(operation));
+    operation.clear_tour();
+    *operation.mutable_result() = std::move(*whole);
+    if (operation.result().error().empty()) {
         if (const auto done = commit_csi_operation(context, operation); !done)
             operation.mutable_result()->set_error(done.error().message);
     }
     schema::CsiVolume& volume = *operation.mutable_request()->mutable_volume();
     context.touch_csi({CsiVolumes::key(volume), to_uuid(operation.request().node_id())});
     volume = schema::without_secrets(volume);
-    wake_csi_node(context, operation.controller_id());
     operation.clear_controller_id();
     put_csi_operation(context, std::move(operation));
 }
@@ -164,7 +169,9 @@ void reassign_csi_operations(Context& context, const Uuid& node) {
             healthy_plugin(tables, node, volume.plugin_id(), CsiRole::controller) != nullptr)
             continue;
         schema::CsiOperation operation = *stored;
-        operation.set_controller_id(choose_controller(tables, volume).node_id);
+        // Another topology's controller would answer for storage that it does not know.
+        operation.set_controller_id(
+            operation.has_tour() ? "" : choose_controller(tables, volume).node_id);
         if (!operation.controller_id().empty()) {
             put_csi_operation(context, std::move(operation));
         } else if (!serves_csi(tables, node)) {
@@ -172,6 +179,7 @@ void reassign_csi_operations(Context& context, const Uuid& node) {
             result.set_error(
                 "the node of the controller plugin is down, and the outcome is unknown; send the "
                 "request again");
+            operation.clear_tour();
             finish_csi_operation(context, std::move(operation), result);
         }
     }

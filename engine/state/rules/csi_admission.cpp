@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
+#include "engine/state/features.hpp"
 #include "engine/state/rules/names.hpp"
 
 namespace drover::state {
@@ -172,9 +173,21 @@ bool is_shared_freely(const CsiVolume& volume) {
            });
 }
 
+bool has_same_storage(const CsiVolume& one, const CsiVolume& other) {
+    return other.external_id() == one.external_id() && other.plugin_id() == one.plugin_id() &&
+           other.uid() != one.uid();
+}
+
+std::string where_registered(const CsiVolume& volume, const CsiVolume& other) {
+    return other.namespace_() == volume.namespace_() ? "as " + drover::quoted(other.id())
+                                                     : "in another namespace";
+}
+
 }  // namespace
 
 Result<std::string> admit_csi_request(const StateView& view, CsiRequest& request) {
+    if (auto may = check_deletion(view, request); !may && view.feature_level() >= release_0_5_level)
+        return tl::unexpected{may.error()};
     if (!request.volume().id().empty()) {
         if (auto admitted = admit_for_volume(view, request); !admitted)
             return tl::unexpected{admitted.error()};
@@ -202,19 +215,32 @@ Result<std::string> admit_csi_request(const StateView& view, CsiRequest& request
 // Plugins such as those for NFS ignore the ID, and find the storage through the context.
 Result<void> check_external_id(const StateView& view, const CsiVolume& volume) {
     for (const auto& other : view.tables().of<CsiVolumes>().all()) {
-        if (other->external_id() != volume.external_id() ||
-            other->plugin_id() != volume.plugin_id() || other->uid() == volume.uid())
-            continue;
+        if (!has_same_storage(volume, *other)) continue;
+        const auto change = pending_change(view.tables(), CsiVolumes::key(*other));
+        if (change && change->request().kind() == CsiRequest::DELETE &&
+            view.feature_level() >= release_0_5_level)
+            return refuse_for(volume, "its storage is being deleted; try again later");
         const bool is_elsewhere = !volume.needs_attach() && !volume.context().empty() &&
                                   !other->context().empty() &&
                                   map_of_pairs(volume.context()) != map_of_pairs(other->context());
         if (is_elsewhere || (is_shared_freely(volume) && is_shared_freely(*other))) continue;
-        const bool is_visible = other->namespace_() == volume.namespace_();
-        return refuse_for(
-            volume,
-            "the storage " + drover::quoted(volume.external_id()) + " is already registered " +
-                (is_visible ? "as " + drover::quoted(other->id()) : "in another namespace") +
-                "; choose another name or external_id");
+        return refuse_for(volume, "the storage " + drover::quoted(volume.external_id()) +
+                                      " is already registered " + where_registered(volume, *other) +
+                                      "; choose another name or external_id");
+    }
+    return {};
+}
+
+// A deletion gives the plugin only the ID, so different contexts protect nothing.
+Result<void> check_deletion(const StateView& view, const CsiRequest& request) {
+    const auto volume = view.find<CsiVolumes>(CsiVolumes::key(request.volume()));
+    if (request.kind() != CsiRequest::DELETE || !volume) return {};
+    for (const auto& other : view.tables().of<CsiVolumes>().all()) {
+        if (has_same_storage(*volume, *other))
+            return refuse_for(*volume, "the storage " + drover::quoted(volume->external_id()) +
+                                           " is also registered " +
+                                           where_registered(*volume, *other) +
+                                           "; use `drover volume deregister`");
     }
     return {};
 }

@@ -15,4 +15,7 @@ namespace drover::state {
 [[nodiscard]] Result<void> check_external_id(const StateView& view,
                                              const schema::CsiVolume& volume);
 
+// Refuses to delete storage that another volume names. Below feature level 5, only the leader asks.
+[[nodiscard]] Result<void> check_deletion(const StateView& view, const schema::CsiRequest& request);
+
 }  // namespace drover::state

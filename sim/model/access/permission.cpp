@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/model/access/refusals.hpp"
+#include "sim/model/access/rights.hpp"
 
 namespace drover::sim::model::access {
 namespace {
@@ -120,11 +121,21 @@ bool may_update_deployment(const Attempt& one) {
                   capabilities.at(update.action()));
 }
 
+bool names_csi_right(const Rules::value_type& rule) {
+    const auto is_named = [&](std::string_view word) { return has_word(rule.second, word); };
+    return rule.first.block == "namespace" && !denies(rule.second) &&
+           std::ranges::any_of(words_of("policy=read policy=write csi-list-volume csi-read-volume "
+                                        "csi-mount-volume csi-write-volume"),
+                               is_named);
+}
+
 bool may_call_plugin(const Attempt& one) {
     using Csi = schema::CsiRequest;
     const Csi::Kind kind = one.request.csi().kind();
     if (kind == Csi::LIST_VOLUMES || kind == Csi::LIST_SNAPSHOTS)
-        return one.here("csi-list-volume");
+        return one.here("csi-list-volume") &&
+               (one.caller.is_unlimited() ||
+                std::ranges::any_of(one.caller.rules, names_csi_right));
     return one.here(kind == Csi::DETACH ? "csi-mount-volume" : "csi-write-volume") &&
            (kind == Csi::DEREGISTER || one.caller.has_level("plugin", "read"));
 }

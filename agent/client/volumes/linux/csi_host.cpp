@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <fstream>
 
 #include "drivers/shared/os/posix.hpp"
@@ -38,23 +39,42 @@ Result<void> share_mounts_below(const std::string& path) {
     return {};
 }
 
+// Some plugins publish a link or a device file instead of a mount.
+client::CsiCallEnded::Path inspect_path(const std::string& path) {
+    using enum client::CsiCallEnded::Path;
+    struct statx info{};
+    if (path.empty()) return may_be_mounted;
+    if (::statx(AT_FDCWD, path.c_str(), AT_SYMLINK_NOFOLLOW | AT_STATX_DONT_SYNC, STATX_TYPE,
+                &info) != 0)
+        return errno == ENOENT ? is_vacant : may_be_mounted;
+    const bool is_plain = S_ISDIR(info.stx_mode) || S_ISREG(info.stx_mode);
+    if (!is_plain || (info.stx_attributes_mask & ~info.stx_attributes & STATX_ATTR_MOUNT_ROOT) == 0)
+        return may_be_mounted;
+    std::error_code ignored;
+    return std::filesystem::is_empty(path, ignored) ? is_vacant : has_own_files;
+}
+
 }  // namespace
 
 const bool runs_csi_plugins = true;
 
 void CsiCalls::start(const client::CallCsiPlugin& call,
                      const std::function<void(client::CsiCallEnded)>& on_end) {
+    if (call.method.empty())
+        return on_end({.call = call.call, .path = inspect_path(call.inspects)});
     if (!call.creates.empty()) {
         if (const auto made = drivers::make_directories(call.creates); !made)
             return on_end({call.call, {GrpcCode::internal, made.error().message}});
     }
     auto started = io::start_unary_call(
         {call.socket, call.method, call.request, call.timeout},
-        [id = call.call, removes = call.removes, on_end](io::GrpcReply reply) {
-            if (reply.status.ok() || reply.status.code == GrpcCode::not_found) {
+        [id = call.call, removes = call.removes, inspects = call.inspects,
+         on_end](io::GrpcReply reply) {
+            const auto found = inspect_path(inspects);
+            if (!reply.status.is_transient()) {
                 for (const std::string& path : removes) ::rmdir(path.c_str());
             }
-            on_end({id, std::move(reply.status), std::move(reply.message)});
+            on_end({id, std::move(reply.status), std::move(reply.message), found});
         });
     const std::lock_guard lock{mutex_};
     std::erase_if(calls_, [](const auto& one) { return one->has_ended(); });
