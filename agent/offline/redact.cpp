@@ -7,9 +7,11 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json/field_plan.hpp"
+#include "engine/schema/options.pb.h"
 #include "engine/schema/wire/decoding.hpp"
 #include "engine/state/kinds.hpp"
 #include "engine/state/rows.hpp"
+#include "engine/state/snapshot/snapshot_records.hpp"
 #include "engine/storage/snapshot_file.hpp"
 
 namespace drover::agent::offline {
@@ -23,7 +25,7 @@ bool clear_secret_fields(google::protobuf::Message& row) {
         const auto* const field = plan.field;
         const int count = field->is_repeated() ? reflection.FieldSize(row, field)
                                                : int{reflection.HasField(row, field)};
-        if (plan.secret && count != 0) {
+        if (count != 0 && (plan.secret || field->options().GetExtension(schema::sensitive))) {
             reflection.ClearField(&row, field);
             has_cleared = true;
         } else if (field->message_type() != nullptr) {
@@ -35,18 +37,6 @@ bool clear_secret_fields(google::protobuf::Message& row) {
         }
     }
     return has_cleared;
-}
-
-// Returns the row type of a section. Returns null for jobs and allocations, which have no secret
-// fields, and for sections that are not tables.
-const google::protobuf::Message* plain_row_of(std::string_view section) {
-    const google::protobuf::Message* found = nullptr;
-    state::for_each_kind([&]<class Kind>(Kind kind) {
-        if constexpr (state::Plain<Kind>) {
-            if (kind.name == section) found = &Kind::Row::default_instance();
-        }
-    });
-    return found;
 }
 
 // Returns true if the section cannot be searched for secrets. That applies to the chunks of a
@@ -68,7 +58,7 @@ Result<std::string> without_secrets(std::string_view snapshot) {
             writer.begin_section(section.name, section.ignorable);
             continue;
         }
-        const auto* const kind = plain_row_of(section.name);
+        const auto* const kind = state::record_prototype(section.name);
         if (kind == nullptr) {
             writer.keep(section);
             continue;

@@ -48,8 +48,9 @@ void validate_csi_volume(const schema::CsiVolume& volume, Findings findings) {
                      "capability is missing; add a block with access_mode and attachment_mode");
     for (const auto& one : volume.requested_capabilities())
         validate_csi_capability(one, findings.at("capability"));
-    const bool has_options =
-        !volume.mount_options().fs_type().empty() || !volume.mount_options().mount_flags().empty();
+    const bool has_options = !volume.mount_options().fs_type().empty() ||
+                             !volume.mount_options().mount_flags().empty() ||
+                             volume.has_sealed_flags();
     findings.require(
         !has_options || std::ranges::count(volume.requested_capabilities(), "file-system",
                                            &schema::CsiCapability::attachment_mode) != 0,
@@ -67,7 +68,8 @@ void canonicalise_csi_request(schema::CsiRequest& request) {
     std::vector<const google::protobuf::FieldDescriptor*> fields;
     schema::CsiVolume::GetReflection()->ListFields(volume, &fields);
     for (const auto* const field : fields) {
-        if (field->number() >= schema::CsiVolume::kCreateIndexFieldNumber)
+        if (field->number() >= schema::CsiVolume::kCreateIndexFieldNumber &&
+            field->message_type() != schema::SealedSecret::descriptor())
             schema::CsiVolume::GetReflection()->ClearField(&volume, field);
     }
     volume.clear_capacity();

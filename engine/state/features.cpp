@@ -8,6 +8,7 @@
 
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/csi_rules.hpp"
 #include "engine/schema/objects/declarations.hpp"
 #include "engine/schema/objects/services.hpp"
 #include "engine/schema/server.pb.h"
@@ -46,6 +47,7 @@ constexpr std::array<FeatureLevel, 6> levels{
                  {}},
     FeatureLevel{5, "0.5.0",
                  "a CSI volume changes its writer only when the old one has ended or is fenced, "
+                 "its secrets and mount flags are encrypted, "
                  "a restore waits for the nodes to confirm what they hold, and rolling restarts "
                  "share the disruption budget of their group",
                  {}},
@@ -86,6 +88,11 @@ bool has_parts_of_fourth_level(const schema::Entry& entry) {
            entry.register_job().job().multiregion().has_rollout() ||
            !entry.change_deployment().status().expected_status().empty() ||
            !sealed_secrets_of(entry.change_acl().put_auth_method()).empty();
+}
+
+bool has_parts_of_fifth_level(const schema::Entry& entry) {
+    const schema::CsiChange& csi = entry.change_csi();
+    return csi.has_reseal() || schema::is_sealed(csi.start().request().volume());
 }
 
 static_assert(levels.back().level == rehearsal_level && rehearsal_level == newest_level + 1);
@@ -145,6 +152,7 @@ std::uint32_t level_of_entry_type(std::uint32_t type) {
 std::uint32_t level_of_contents(const schema::Entry& entry) {
     if (entry.rehearse().level() != 0) return entry.rehearse().level();
     const std::uint32_t by_type = level_of_entry_type(entry.type());
+    if (has_parts_of_fifth_level(entry)) return std::max(by_type, release_0_5_level);
     if (has_parts_of_fourth_level(entry)) return std::max(by_type, release_0_4_level);
     if (has_parts_of_third_level(entry)) return std::max(by_type, release_0_3_level);
     return has_parts_of_second_level(entry) ? std::max(by_type, release_0_2_level) : by_type;

@@ -16,6 +16,15 @@ bool is_simulated_key(const schema::RootKey& key) {
     return key.material() == plain_material || key.material() == wrapped_material;
 }
 
+void check_volume_keys(World& world, const state::StateView& view) {
+    for (const auto& volume : view.tables().of<state::CsiVolumes>().all()) {
+        for (const schema::SealedSecret& secret : volume->sealed_secrets()) {
+            if (!view.find<state::RootKeys>(state::to_uuid(secret.key_id())))
+                world.fail("variables", "the key of CSI volume " + volume->id() + " is gone");
+        }
+    }
+}
+
 }  // namespace
 
 void VariableKeyChecker::server_stepped(World& world, const ServerProcess& server) {
@@ -37,6 +46,7 @@ void VariableKeyChecker::follow_keys(World& world, const state::StateView& view)
     const std::uint64_t index = view.table_index(state::Table::root_keys);
     if (index <= keys_index_) return;
     keys_index_ = index;
+    check_volume_keys(world, view);
     std::map<std::string, Key> before = std::exchange(keys_, {});
     for (const auto& row : view.tables().of<state::RootKeys>().all()) {
         auto known = before.extract(row->id());
@@ -82,6 +92,12 @@ std::string unfinished_key_work(const World& world, const state::StateView& view
         if (!is_simulated_key(*key)) continue;
         const std::string name = "root key " + state::to_uuid(key->id()).text();
         if (key->state() == "rekeying") return name + " is still rekeying";
+        for (const auto& volume : view.tables().of<state::CsiVolumes>().all()) {
+            const bool is_plain =
+                !volume->secrets().empty() || !volume->mount_options().mount_flags().empty();
+            if (is_plain && key->state() == "active" && view.feature_level() >= 5)
+                return "CSI volume " + volume->id() + " has secrets in plain text";
+        }
         if (can_protect && key->material() == plain_material)
             return name + " is not wrapped by the key file";
     }

@@ -83,6 +83,7 @@ inline constexpr std::array mark_forms{
     MarkForm{"plugin.restarted"},
     MarkForm{"volume.created"},
     MarkForm{"volume.deleted"},
+    MarkForm{"volume.sealed"},
     MarkForm{"volume.fenced"},
     MarkForm{"volume.mounted"},
     MarkForm{"volume.plugin_failed"},

@@ -21,8 +21,9 @@ using schema::JsonValue;
 constexpr std::string_view redacted = "<redacted>";
 
 bool names_secret(const std::string& name, const JsonValue& value) {
-    for (const char* const whole : {"Env", "Environment", "Config", "Items", "EmbeddedTmpl", "Args",
-                                    "Header", "Body", "GetterHeaders", "GetterOptions"}) {
+    for (const char* const whole :
+         {"Env", "Environment", "Config", "Items", "EmbeddedTmpl", "Args", "Header", "Body",
+          "GetterHeaders", "GetterOptions", "MountFlags"}) {
         if (name == whole) return true;
     }
     // A job's payload is a string. An event's payload is an object, which is redacted field by

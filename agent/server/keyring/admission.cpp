@@ -7,6 +7,7 @@
 #include "agent/server/keyring/identity_tokens.hpp"
 #include "agent/server/keyring/method_secrets.hpp"
 #include "agent/server/keyring/variable_encryption.hpp"
+#include "agent/server/keyring/volume_secrets.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/control/keys/key_policy.hpp"
 #include "engine/schema/objects/failure.hpp"
@@ -21,6 +22,11 @@ bool writes_items(const schema::Request& request) {
     return !change.variable().items().empty() &&
            (change.operation() == schema::VariableChange::SET ||
             change.operation() == schema::VariableChange::ACQUIRE);
+}
+
+bool has_csi_secrets(const schema::Request& request) {
+    return state::has_plain_secrets(request.csi().volume()) ||
+           !request.csi().snapshot().secrets().empty();
 }
 
 // Checks the caller's permission to write the variable by renewing a lock with a random id. The
@@ -56,23 +62,26 @@ bool Admission::concerns(const schema::Request& request) const {
            request.change_acl().has_put_auth_method() || request.change_acl().reseal() ||
            request.query().has_variable() || request.query().has_list_root_keys() ||
            request.query().has_replication() || request.has_restore_snapshot() ||
-           request.has_register_node() || verifies_jwt(request);
+           request.has_register_node() || request.has_csi() || request.query().has_node_work() ||
+           verifies_jwt(request);
 }
 
 bool Admission::holds_secrets(const schema::Request& request) {
-    return writes_items(request) ||
+    return writes_items(request) || has_csi_secrets(request) ||
            control::has_plain_secrets(request.change_acl().put_auth_method());
 }
 
 // ---- requests
 
 Result<Admission::Admitted> Admission::admit(schema::Request& request, Blocking blocking) {
-    if (request.change_root_key().has_rewrap() || request.change_acl().reseal())
+    if (request.change_root_key().has_rewrap() || request.change_acl().reseal() ||
+        !state::sealing_keys_of(request.csi().volume()).empty())
         return fail(Errc::permission_denied, "Permission denied: only servers re-key secrets");
     const KeySetPtr keys = keyring_.cached();
     const bool needs_keyring = request.change_root_key().has_add() ||
                                (request.query().has_list_root_keys() && keys->active_id.empty());
-    const bool waits = needs_keyring || (writes_items(request) && !keys->is_ready_to_seal()) ||
+    const bool waits = needs_keyring || has_csi_secrets(request) ||
+                       (writes_items(request) && !keys->is_ready_to_seal()) ||
                        control::has_plain_secrets(request.change_acl().put_auth_method());
     if (blocking == Blocking::none && waits) return Admitted{.must_wait = true};
     const Admitted admitted = vouch(request, blocking);
@@ -80,6 +89,7 @@ Result<Admission::Admitted> Admission::admit(schema::Request& request, Blocking 
     Result<void> prepared;
     if (request.has_change_variable()) prepared = prepare_variable(request, keys);
     if (request.change_acl().has_put_auth_method()) prepared = prepare_auth_method(request);
+    if (has_csi_secrets(request)) prepared = prepare_volume(request);
     if (needs_keyring) prepared = prepare_keyring(request);
     if (!prepared) return tl::unexpected{prepared.error()};
     return admitted;
@@ -151,6 +161,20 @@ Result<void> Admission::prepare_auth_method(schema::Request& request) {
     return seal_secrets(**keys, method);
 }
 
+// The same holds for the secrets and mount flags of a CSI volume.
+Result<void> Admission::prepare_volume(schema::Request& request) {
+    if (auto may = requests_.require(request, "known"); !may) return may;
+    const auto level = requests_.feature_level(schema::DEFAULT);
+    if (!level) return tl::unexpected{level.error()};
+    if (*level < state::sealed_volumes_level) return {};
+    const auto keys = keyring_.with_sealing_key();
+    if (!keys) return tl::unexpected{keys.error()};
+    schema::CsiRequest& csi = *request.mutable_csi();
+    csi.mutable_volume()->mutable_secrets()->MergeFrom(csi.snapshot().secrets());
+    csi.mutable_snapshot()->clear_secrets();
+    return seal_secrets(**keys, *csi.mutable_volume());
+}
+
 Result<void> Admission::prepare_keyring(schema::Request& request) {
     const bool rotates = request.has_change_root_key();
     if (auto may = requests_.require(request, rotates ? "keyring-rotate" : "keyring-read"); !may)
@@ -191,6 +215,8 @@ server::ResponsePtr Admission::release(const schema::Request& request, const std
     if (response->has_failure()) return response;
     if (!response->replication().rows().auth_methods().empty())
         return blocking == Blocking::none ? nullptr : with_method_secrets(*response);
+    if (state::has_sealed_secrets(response->allocations().csi()))
+        return with_volume_secrets(*response, blocking);
     if (response->has_variable() || response->has_variable_written())
         return with_items(std::move(response), blocking);
     if (request.has_change_root_key() || request.has_restore_snapshot())
@@ -215,6 +241,19 @@ server::ResponsePtr Admission::with_method_secrets(const schema::Response& respo
         update.set_withheld("the authority cannot decrypt the secret of auth method " +
                             drover::quoted(method.name()) + "; write the secret again");
     }
+    return opened;
+}
+
+// A volume that cannot be decrypted must not hold up the node's other work.
+server::ResponsePtr Admission::with_volume_secrets(const schema::Response& response,
+                                                   Blocking blocking) {
+    auto opened = std::make_shared<schema::Response>(response);
+    schema::CsiWork& work = *opened->mutable_allocations()->mutable_csi();
+    if (open_secrets(*keyring_.cached(), work)) return opened;
+    if (blocking == Blocking::none) return nullptr;
+    const KeySetPtr keys = keyring_.refresh(schema::STALE).value_or(keyring_.cached());
+    if (const auto done = open_secrets(*keys, work); !done)
+        log(LogLevel::error, "keyring", done.error().message);
     return opened;
 }
 

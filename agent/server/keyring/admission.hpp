@@ -41,10 +41,13 @@ public:
 
 private:
     [[nodiscard]] server::ResponsePtr with_method_secrets(const schema::Response& response);
+    [[nodiscard]] server::ResponsePtr with_volume_secrets(const schema::Response& response,
+                                                          Blocking blocking);
     [[nodiscard]] bool verifies_jwt(const schema::Request& request) const;
     [[nodiscard]] Admitted vouch(schema::Request& request, Blocking blocking);
     [[nodiscard]] Result<void> prepare_variable(schema::Request& request, KeySetPtr keys);
     [[nodiscard]] Result<void> prepare_auth_method(schema::Request& request);
+    [[nodiscard]] Result<void> prepare_volume(schema::Request& request);
     [[nodiscard]] Result<void> prepare_keyring(schema::Request& request);
     [[nodiscard]] server::ResponsePtr with_items(server::ResponsePtr response, Blocking blocking);
     [[nodiscard]] server::ResponsePtr after_key_change(server::ResponsePtr response);

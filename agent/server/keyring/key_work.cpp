@@ -6,6 +6,7 @@
 
 #include "agent/server/keyring/method_secrets.hpp"
 #include "agent/server/keyring/variable_encryption.hpp"
+#include "agent/server/keyring/volume_secrets.hpp"
 
 namespace drover::agent::secrets {
 namespace {
@@ -36,12 +37,13 @@ Result<void> reseal_variable(Keyring& keyring, schema::Variable& variable) {
     return seal_items(**keys, variable);
 }
 
-Result<void> reseal_method(Keyring& keyring, schema::AclAuthMethod& method) {
+// `owner` is an auth method or a CSI volume.
+Result<void> reseal_secrets(Keyring& keyring, auto& owner) {
     const auto keys =
         keyring.refresh().and_then([&](const KeySetPtr&) { return keyring.with_sealing_key(); });
     if (!keys) return tl::unexpected{keys.error()};
-    if (auto opened = open_secrets(**keys, method); !opened) return opened;
-    return seal_secrets(**keys, method);
+    if (auto opened = open_secrets(**keys, owner); !opened) return opened;
+    return seal_secrets(**keys, owner);
 }
 
 }  // namespace
@@ -85,7 +87,10 @@ Result<void> do_key_work(const control::KeyWork& work, Keyring& keyring,
             break;
         case Kind::reseal_method:
             ready =
-                reseal_method(keyring, *request.mutable_change_acl()->mutable_put_auth_method());
+                reseal_secrets(keyring, *request.mutable_change_acl()->mutable_put_auth_method());
+            break;
+        case Kind::reseal_volume:
+            ready = reseal_secrets(keyring, *request.mutable_csi()->mutable_volume());
             break;
     }
     if (!ready) return ready;

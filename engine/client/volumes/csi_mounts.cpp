@@ -309,6 +309,10 @@ void CsiMounts::advance(const Uuid& volume, Mount& mount, const CsiEndpoint* plu
     mount.is_refused = false;
     const bool mounts =
         mount.action.kind == Action::Kind::stage || mount.action.kind == Action::Kind::publish;
+    if (mounts && schema::is_sealed(listed_.at(volume).volume)) {
+        mount.error = "the servers cannot decrypt the volume's secrets; see their log";
+        return;
+    }
     if (mounts && (has_changed_ || !step.turn.journal.is_durable(write_))) return;
     mount.caller.send(call_for(volume, mount, *plugin), *plugin, step,
                       redaction_for(volume, mount.action.allocation));

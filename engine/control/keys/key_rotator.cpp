@@ -8,6 +8,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/control/keys/key_usage.hpp"
 #include "engine/schema/request.pb.h"
+#include "engine/state/rules/sealed_volumes.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "engine/state/view.hpp"
 
@@ -42,7 +43,7 @@ Report about_key(const schema::RootKey& key, const std::string& text) {
     return {Severity::info, "root key " + state::to_uuid(key.id()).text() + " " + text};
 }
 
-// Both writes fail with a conflict if the secret is changed in the meantime.
+// These writes fail with a conflict if the secret is changed in the meantime.
 KeyWork resealing_of(const schema::Variable& variable) {
     auto request = std::make_shared<schema::Request>();
     request->set_namespace_(variable.namespace_());
@@ -58,6 +59,19 @@ KeyWork resealing_of(const schema::AclAuthMethod& method) {
     request->mutable_change_acl()->set_reseal(true);
     *request->mutable_change_acl()->mutable_put_auth_method() = method;
     return {WorkKind::reseal_method, std::move(request)};
+}
+
+KeyWork resealing_of(const schema::CsiVolume& volume) {
+    auto request = std::make_shared<schema::Request>();
+    request->mutable_csi()->set_kind(schema::CsiRequest::RESEAL);
+    *request->mutable_csi()->mutable_volume() = volume;
+    return {WorkKind::reseal_volume, std::move(request)};
+}
+
+// An empty `key_id` stands for plain text.
+bool needs_resealing(const schema::CsiVolume& volume, const std::string& key_id) {
+    return key_id.empty() ? state::has_plain_secrets(volume)
+                          : std::ranges::count(state::sealing_keys_of(volume), key_id) != 0;
 }
 
 }  // namespace
@@ -96,8 +110,9 @@ void KeyRotator::step(Instant now, WallTime wall, const state::StateView& view, 
 void KeyRotator::observe(const Turn& turn) {
     const std::uint64_t keys_index = turn.view.table_index(state::Table::root_keys);
     if (std::exchange(keys_index_, keys_index) != keys_index) reload_at_ = turn.now;
-    const std::array<std::uint64_t, 3> now{
-        keys_index, turn.view.table_index(state::Table::auth_methods), turn.view.feature_level()};
+    const std::array<std::uint64_t, 4> now{
+        keys_index, turn.view.table_index(state::Table::auth_methods),
+        turn.view.table_index(state::Table::csi_operations), turn.view.feature_level()};
     if (std::exchange(observed_, now) != now) round_at_ = turn.now;
     if (std::exchange(leads_, turn.leads) == turn.leads) return;
     round_.clear();
@@ -149,6 +164,7 @@ void KeyRotator::plan_round(const Turn& turn) {
         if (turn.view.feature_level() >= state::sealed_secrets_level && has_plain_secrets(*method))
             round_.push_back({.method = method->name()});
     }
+    if (turn.view.feature_level() >= state::sealed_volumes_level) plan_volumes({}, turn);
     if (keys.empty()) return;
     // A new key would be wrapped by the key file, which some server may still lack.
     const bool awaits_key_file =
@@ -180,6 +196,7 @@ void KeyRotator::plan_key_file_actions(const std::vector<KeyAction>& actions, co
 
 void KeyRotator::plan_resealing(const std::string& key_id, const Turn& turn) {
     const KeyAction of_key{ActionKind::rekey, key_id};
+    plan_volumes(of_key, turn);
     for (const auto& method : turn.view.tables().of<state::AuthMethods>().all()) {
         if (has_secret_sealed_by(*method, key_id))
             round_.push_back({.action = of_key, .method = method->name()});
@@ -190,12 +207,25 @@ void KeyRotator::plan_resealing(const std::string& key_id, const Turn& turn) {
     }
 }
 
+void KeyRotator::plan_volumes(const KeyAction& action, const Turn& turn) {
+    for (const auto& volume : turn.view.tables().of<state::CsiVolumes>().all()) {
+        if (needs_resealing(*volume, action.key_id))
+            round_.push_back(
+                {.action = action, .namespace_ = volume->namespace_(), .volume = volume->id()});
+    }
+}
+
 std::optional<KeyRotator::Write> KeyRotator::write_for(const Item& item, const Turn& turn) {
     if (!item.variable.empty()) {
         SOMETIMES("control.variable_resealed");
         const auto variable = turn.view.find<state::Variables>({item.namespace_, item.variable});
         if (!variable || variable->key_id() != item.action.key_id) return std::nullopt;
         return Write{resealing_of(*variable)};
+    }
+    if (!item.volume.empty()) {
+        const auto volume = turn.view.find<state::CsiVolumes>({item.namespace_, item.volume});
+        if (!volume || !needs_resealing(*volume, item.action.key_id)) return std::nullopt;
+        return Write{resealing_of(*volume)};
     }
     if (item.method.empty()) return key_write_for(item.action, turn);
     const auto method = turn.view.find<state::AuthMethods>(item.method);

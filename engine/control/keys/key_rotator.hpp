@@ -1,6 +1,6 @@
 // Maintains the root keys. On the leader it rotates, re-keys and removes them as key_policy.hpp
-// decides, and encrypts the plain-text secrets of auth methods. On every server it has the host
-// reload the keys when they change.
+// decides, and encrypts the plain-text secrets of auth methods and CSI volumes. On every server it
+// has the host reload the keys when they change.
 //
 // A host steps the rotator after each step of its server. The host does the cryptography, and sends
 // the resulting write to that server.
@@ -40,6 +40,7 @@ struct KeyWork {
         rewrap,           // wrapped the key's material with the key file
         reseal_variable,  // encrypted the variable with the active key
         reseal_method,    // encrypted the auth method's secrets with the active key
+        reseal_volume,    // encrypted the CSI volume's secrets with the active key
     };
     Kind kind{};
     std::shared_ptr<const schema::Request> request{};
@@ -65,6 +66,7 @@ private:
         KeyAction action{};
         std::string namespace_{}, variable{};  // set to re-encrypt a variable
         std::string method{};                  // set to re-encrypt an auth method
+        std::string volume{};  // set, with the namespace, to re-encrypt a CSI volume
     };
     struct Write {
         KeyWork work;
@@ -75,13 +77,14 @@ private:
     void plan_round(const Turn& turn);
     void plan_key_file_actions(const std::vector<KeyAction>& actions, const Turn& turn);
     void plan_resealing(const std::string& key_id, const Turn& turn);
+    void plan_volumes(const KeyAction& action, const Turn& turn);
     [[nodiscard]] std::optional<Write> write_for(const Item& item, const Turn& turn);
     [[nodiscard]] std::optional<Write> key_write_for(const KeyAction& action, const Turn& turn);
     [[nodiscard]] std::optional<Write> wrap(const schema::RootKey& key, const Turn& turn);
 
     KeyRules rules_;
     // A new round is due when one of these changes.
-    std::array<std::uint64_t, 3> observed_{};
+    std::array<std::uint64_t, 4> observed_{};
     bool leads_{};
 
     std::uint64_t keys_index_{};

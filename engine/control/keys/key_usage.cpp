@@ -6,6 +6,7 @@
 #include "engine/control/keys/key_policy.hpp"
 #include "engine/schema/acl.pb.h"
 #include "engine/schema/node_pool.pb.h"
+#include "engine/state/rules/sealed_volumes.hpp"
 
 namespace drover::control {
 namespace {
@@ -27,7 +28,7 @@ bool encrypts_a_secret(const state::StateView& view, const std::string& key_id) 
     for (const auto& method : view.tables().of<state::AuthMethods>().all()) {
         if (has_secret_sealed_by(*method, key_id)) return true;
     }
-    return false;
+    return state::seals_a_volume(view.tables(), key_id);
 }
 
 // An identity without a TTL is valid as long as its allocation runs, and its signing key is not

@@ -83,10 +83,16 @@ bool uses_csi_volume(const TaskGroup& group) {
 
 CsiVolume without_secrets(CsiVolume volume) {
     volume.clear_secrets();
-    if (volume.mount_options().mount_flags().empty()) return volume;
+    volume.clear_sealed_secrets();
+    if (volume.mount_options().mount_flags().empty() && !volume.has_sealed_flags()) return volume;
+    volume.clear_sealed_flags();
     volume.mutable_mount_options()->clear_mount_flags();
-    volume.mutable_mount_options()->add_mount_flags("[REDACTED]");
+    volume.mutable_mount_options()->add_mount_flags(redacted_flag);
     return volume;
+}
+
+bool is_sealed(const CsiVolume& volume) {
+    return volume.has_sealed_flags() || !volume.sealed_secrets().empty();
 }
 
 }  // namespace drover::schema

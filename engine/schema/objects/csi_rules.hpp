@@ -53,5 +53,7 @@ inline constexpr std::array<std::string_view, 7> csi_access_modes{
 [[nodiscard]] bool uses_csi_volume(const TaskGroup& group);
 // Mount flags are hidden too, because they may hold a password.
 [[nodiscard]] CsiVolume without_secrets(CsiVolume volume);
+// Whether the volume has encrypted secrets or mount flags.
+[[nodiscard]] bool is_sealed(const CsiVolume& volume);
 
 }  // namespace drover::schema

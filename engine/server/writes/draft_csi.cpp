@@ -3,15 +3,30 @@
 
 #include "engine/control/watchers/node_changes.hpp"
 #include "engine/jobspec/csi_volume.hpp"
+#include "engine/server/writes/active_key.hpp"
 #include "engine/server/writes/draft.hpp"
 #include "engine/server/writes/writes.hpp"
 #include "engine/state/query/shown_csi.hpp"
 #include "engine/state/rules/csi_admission.hpp"
+#include "engine/state/rules/sealed_volumes.hpp"
 
 namespace drover::server {
 namespace {
 
+Result<Draft> draft_reseal(const DraftContext& context) {
+    if (!context.request.authentication().vouched().server())
+        return fail(Errc::permission_denied, "Permission denied: only servers re-key secrets");
+    auto entry = entry_for(context);
+    *entry->mutable_change_csi()->mutable_reseal() = context.request.csi().volume();
+    return Draft{sealed(std::move(entry))};
+}
+
 Result<Draft> draft_csi_request(const DraftContext& context) {
+    for (const std::string& key : state::sealing_keys_of(context.request.csi().volume())) {
+        if (auto active = check_sealed_by_active_key(context.view, key); !active)
+            return tl::unexpected{active.error()};
+    }
+    if (context.request.csi().kind() == schema::CsiRequest::RESEAL) return draft_reseal(context);
     auto entry = entry_for(context);
     schema::CsiOperation& operation = *entry->mutable_change_csi()->mutable_start();
     const Uuid id = context.mint.uuid();

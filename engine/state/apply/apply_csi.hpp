@@ -38,6 +38,7 @@ void wake_csi_node(Context& context, const std::string& node_id);
 
 // ---- apply_csi_operations.cpp
 
+[[nodiscard]] Result<void> reseal_csi_volume(Context& context, schema::CsiVolume volume);
 [[nodiscard]] Result<void> start_csi_operation(Context& context, schema::CsiOperation operation);
 void finish_csi_operation(Context& context, schema::CsiOperation operation,
                           const schema::CsiResult& result);

@@ -76,6 +76,7 @@ void review_csi_node(Context& context, const Uuid& node) {
 
 Result<void> apply_body(Context& context, const schema::CsiChange& body) {
     if (body.has_start()) return start_csi_operation(context, body.start());
+    if (body.has_reseal()) return reseal_csi_volume(context, body.reseal());
     const schema::CsiReport& report = body.report();
     const Uuid node = to_uuid(report.node_id());
     if (!context.node(node)) return fail(Errc::not_found, "node " + node.text() + " not found");

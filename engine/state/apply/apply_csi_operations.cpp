@@ -7,6 +7,8 @@
 #include "engine/state/rules/csi_admission.hpp"
 #include "engine/state/rules/csi_tour.hpp"
 #include "engine/state/rules/names.hpp"
+#include "engine/state/rules/sealed_volumes.hpp"
+#include "engine/state/sealed_secrets.hpp"
 
 namespace drover::state {
 namespace {
@@ -103,6 +105,17 @@ Result<void> commit_csi_operation(Context& context, const schema::CsiOperation& 
     }
 }
 
+// A key may have been replaced since the leader checked it.
+Result<void> check_sealing_keys(const Context& context, const schema::CsiVolume& volume) {
+    for (const std::string& id : sealing_keys_of(volume)) {
+        const auto key = borrowed_view(context.tables()).find<RootKeys>(to_uuid(id));
+        if (!key || key->state() != "active")
+            return fail(Errc::overloaded,
+                        "the active root key has changed" + std::string{seal_again_text});
+    }
+    return {};
+}
+
 }  // namespace
 
 // The provider may hold an attachment that the state lacks, for example after a snapshot was
@@ -125,8 +138,20 @@ void detach_by_force(Context& context, const schema::CsiVolume& volume, const Uu
     put_attachment(context, std::move(attachment));
 }
 
+Result<void> reseal_csi_volume(Context& context, schema::CsiVolume volume) {
+    if (auto checked = check_sealing_keys(context, volume); !checked) return checked;
+    const auto stored = borrowed_view(context.tables()).find<CsiVolumes>(CsiVolumes::key(volume));
+    if (!stored || stored->modify_index() != volume.modify_index())
+        return fail(Errc::conflict, "a CSI volume has changed while its secrets were encrypted");
+    volume.set_modify_index(context.index());
+    context.write.put<CsiVolumes>(std::make_shared<schema::CsiVolume>(std::move(volume)));
+    return {};
+}
+
 Result<void> start_csi_operation(Context& context, schema::CsiOperation operation) {
     if (auto checked = check_id("an operation", operation.id()); !checked) return checked;
+    if (auto checked = check_sealing_keys(context, operation.request().volume()); !checked)
+        return checked;
     const auto controller =
         admit_csi_request(borrowed_view(context.tables()), *operation.mutable_request());
     if (!controller) return tl::unexpected{controller.error()};

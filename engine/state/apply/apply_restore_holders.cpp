@@ -7,6 +7,7 @@
 #include "engine/state/apply/apply_csi.hpp"
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/names.hpp"
+#include "engine/state/rules/sealed_volumes.hpp"
 
 namespace drover::state {
 namespace {
@@ -115,6 +116,13 @@ void keep_volume(Context& context, const Tables& before, const schema::CsiVolume
     };
     const auto home = find_namespace(before, volume.namespace_());
     if (home && !find_namespace(context.tables(), home->name())) keep(Namespaces{}, *home);
+    for (const std::string& id : sealing_keys_of(volume)) {
+        const auto key = borrowed_view(before).find<RootKeys>(to_uuid(id));
+        if (!key || context.tables().of<RootKeys>().contains(to_uuid(id))) continue;
+        schema::RootKey outdated = *key;
+        outdated.set_state("rekeying");
+        keep(RootKeys{}, std::move(outdated));
+    }
     keep(CsiVolumes{}, volume);
 }
 

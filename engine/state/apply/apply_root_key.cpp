@@ -1,11 +1,12 @@
 // Applies changes to root keys. At most one key is active, and a key is removed only by force while
-// a variable, auth method or task needs it.
+// a variable, auth method, volume or task needs it.
 #include <algorithm>
 #include <vector>
 
 #include "engine/schema/job.pb.h"
 #include "engine/schema/variable.pb.h"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/rules/sealed_volumes.hpp"
 #include "engine/state/sealed_secrets.hpp"
 
 namespace drover::state {
@@ -107,6 +108,11 @@ Result<void> remove(Context& context, const schema::RootKey& key, bool force) {
                         ": rotate with -full and wait until it is inactive, or lose the secret "
                         "with -force");
     }
+    if (!force && seals_a_volume(context.tables(), key.id())) {
+        return fail(Errc::conflict,
+                    "root key in use, cannot delete; it seals the secrets of a CSI volume: rotate "
+                    "with -full and wait until it is inactive, or lose them with -force");
+    }
     if (const auto user = force ? nullptr : maybe_signed_for(context.tables(), key)) {
         return fail(
             Errc::conflict,
@@ -136,7 +142,8 @@ Result<void> apply_body(Context& context, const schema::RootKeyChange& body) {
         return {};
     }
     if (body.has_retire() && key->state() == "rekeying" &&
-        !seals_a_variable(context.tables(), *key) && !method_sealed_by(context.tables(), *key)) {
+        !seals_a_variable(context.tables(), *key) && !method_sealed_by(context.tables(), *key) &&
+        !seals_a_volume(context.tables(), key->id())) {
         put_with_state(context, *key, "inactive");
         return {};
     }

@@ -65,9 +65,15 @@ Result<void> admit_update(const Tables& tables, CsiRequest& request, CsiVolume v
     volume.set_requested_capacity_max(given.requested_capacity_max());
     *volume.mutable_requested_capabilities() = given.requested_capabilities();
     // A client that writes back what it has read must not destroy the hidden values.
-    if (std::ranges::count(given.mount_options().mount_flags(), "[REDACTED]") == 0)
+    if (std::ranges::count(given.mount_options().mount_flags(), schema::redacted_flag) == 0) {
         *volume.mutable_mount_options() = given.mount_options();
-    if (!given.secrets().empty()) *volume.mutable_secrets() = given.secrets();
+        volume.clear_sealed_flags();
+        if (given.has_sealed_flags()) *volume.mutable_sealed_flags() = given.sealed_flags();
+    }
+    if (!given.secrets().empty() || !given.sealed_secrets().empty()) {
+        *volume.mutable_secrets() = given.secrets();
+        *volume.mutable_sealed_secrets() = given.sealed_secrets();
+    }
     if (!given.context().empty()) *volume.mutable_context() = given.context();
     request.set_kind(grows ? CsiRequest::EXPAND : CsiRequest::REGISTER);
     *request.mutable_volume() = std::move(volume);
@@ -109,7 +115,9 @@ Result<void> admit_detach(const StateView& view, const CsiRequest& request) {
 void complete_with_stored(CsiVolume& volume, const CsiVolume& stored) {
     auto secrets = map_of_pairs(volume.secrets());
     secrets.merge(map_of_pairs(stored.secrets()));
+    const auto sealed = volume.sealed_secrets();
     (volume = stored).clear_secrets();
+    volume.mutable_sealed_secrets()->MergeFrom(sealed);
     for (const auto& [key, value] : secrets) {
         schema::StringPair& pair = *volume.add_secrets();
         pair.set_key(key);

@@ -26,6 +26,7 @@ constexpr std::pair<std::string_view, std::uint32_t> gated_fields[]{
     {"restore_state.pieces", 3},
     {"change_acl.reseal", 4},
     {"change_root_key.rewrap", 4},
+    {"change_csi.reseal", 5},
 };
 
 bool has_path(const google::protobuf::Message& message, std::string_view path) {

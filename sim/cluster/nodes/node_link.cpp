@@ -113,7 +113,8 @@ void NodeLink::complete(World& world, const Failover::Send& attempt, const Answe
     if (answer.never_sent) question->second.may_have_arrived = false;
     Failover::Effects effects;
     if (answer.response) {
-        failover_->answered(attempt.id, attempt.server, answer.response, effects);
+        failover_->answered(attempt.id, attempt.server, with_volume_secrets(answer.response),
+                            effects);
     } else {
         failover_->failed(attempt.id, attempt.server, "no answer", answer.never_sent, effects);
     }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/schema/request.pb.h"
+#include "engine/state/rules/sealed_volumes.hpp"
 #include "engine/state/view.hpp"
 #include "sim/cluster/world.hpp"
 
@@ -28,7 +29,28 @@ Result<void> outcome_of_write(const Answer& answer) {
                 answer.response->failure().message());
 }
 
+// The simulated cipher leaves the bytes as they are.
+Result<std::string> plain_text_of(const schema::SealedSecret& secret) { return secret.sealed(); }
+
+Result<void> reseal_volume(schema::CsiVolume& volume, const std::string& key_id) {
+    if (auto opened = state::open_volume(volume, plain_text_of); !opened) return opened;
+    state::seal_volume(volume, [&](std::string plain) {
+        schema::SealedSecret secret;
+        secret.set_key_id(key_id);
+        secret.set_sealed(std::move(plain));
+        return secret;
+    });
+    return {};
+}
+
 }  // namespace
+
+server::ResponsePtr with_volume_secrets(server::ResponsePtr response) {
+    if (!state::has_sealed_secrets(response->allocations().csi())) return response;
+    auto opened = std::make_shared<schema::Response>(*response);
+    (void)state::open_work(*opened->mutable_allocations()->mutable_csi(), plain_text_of);
+    return opened;
+}
 
 bool ServerKeys::add_key_file() { return !std::exchange(is_key_file_configured_, true); }
 
@@ -124,6 +146,10 @@ Result<void> ServerKeys::prepare(World& world, KeyWorkKind kind, schema::Request
     }
     if (kind == KeyWorkKind::rewrap)
         request.mutable_change_root_key()->mutable_rewrap()->set_material(material);
+    if (kind == KeyWorkKind::reseal_volume) {
+        if (!active_key_) return fail(Errc::not_found, "there is no active key");
+        return reseal_volume(*request.mutable_csi()->mutable_volume(), active_key_->id());
+    }
     if (kind != KeyWorkKind::reseal_variable) return {};
     if (!active_key_) return fail(Errc::not_found, "there is no active key");
     schema::Variable& variable = *request.mutable_change_variable()->mutable_variable();
@@ -135,6 +161,7 @@ Result<void> ServerKeys::prepare(World& world, KeyWorkKind kind, schema::Request
 void ServerKeys::finish(World& world, KeyWorkKind kind, const Result<void>& outcome) {
     if (!rotator_) return;
     if (outcome && kind == KeyWorkKind::reseal_variable) world.marks.add("variable.rekeyed");
+    if (outcome && kind == KeyWorkKind::reseal_volume) world.marks.add("volume.sealed");
     std::vector<control::KeyEffect> effects;
     rotator_->finish(world.now(server_), kind, outcome, effects);
     carry_out(world, effects);

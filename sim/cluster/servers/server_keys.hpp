@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/control/keys/key_rotator.hpp"
+#include "engine/server/boundary.hpp"
 
 namespace drover::sim {
 
@@ -57,5 +58,8 @@ private:
     bool has_key_file_{};
     std::uint64_t works_{};
 };
+
+// Decrypts the CSI work in a response to a node.
+[[nodiscard]] server::ResponsePtr with_volume_secrets(server::ResponsePtr response);
 
 }  // namespace drover::sim
