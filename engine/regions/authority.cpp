@@ -117,9 +117,18 @@ void AuthorityKeeper::move(schema::Request request, const Then& reply) {
     const bool is_forced = request.set_authority().force();
     schema::Authority authority = context_.authority();
     if (target.empty()) return refuse({Errc::invalid_argument, "name the new authority's region"});
+    const bool has_missed_move = highest_epoch() > authority.epoch();
+    if (has_missed_move && !is_forced &&
+        (target == authority.region() || own == authority.region())) {
+        return refuse({Errc::conflict,
+                       "region " + drover::quoted(own) +
+                           " has missed a move of the authority; try again, or, if it was restored "
+                           "from a snapshot, run the command with -force in region " +
+                           drover::quoted(target)});
+    }
     if (target == authority.region() && !is_forced)
         return reply(std::make_shared<const schema::Response>());
-    if (target != authority.region()) {
+    if (target != authority.region() || (has_missed_move && target == own)) {
         const std::string decider = is_forced ? target : authority.region();
         if (decider != own) {
             forwarder_.send_to(decider, std::move(request), reply);

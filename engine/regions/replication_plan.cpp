@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/state/rules/global_rows.hpp"
 #include "engine/state/rules/names.hpp"
 
@@ -22,6 +23,32 @@ std::string comparable(Row row) {
     return row.SerializeAsString();
 }
 
+template <class Kind>
+void add_to_list(ObjectList& list, const typename Kind::Key& key) {
+    if (++list.count > kept_listed_max) return;
+    list.first_names += (list.count > 1 ? ", " : "") + std::string{Kind::name} + "/";
+    if constexpr (std::is_same_v<typename Kind::Key, Uuid>) {
+        list.first_names += key.text().substr(0, 8);
+    } else {
+        list.first_names += key;
+    }
+}
+
+std::string list_text(const std::string& verb, const ObjectList& list) {
+    if (list.count == 0) return {};
+    const std::string text = verb + " " + list.first_names;
+    return list.count <= kept_listed_max
+               ? text
+               : text + " and " + std::to_string(list.count - kept_listed_max) + " more";
+}
+
+bool has_gone_back(const schema::ReplicationSource& source,
+                   const schema::ReplicationUpdate& update) {
+    const bool are_both_known = source.restore_index() != 0 && update.restore_index() != 0;
+    return update.position() < source.position() || update.restore_index() > source.position() ||
+           (are_both_known && update.restore_index() != source.restore_index());
+}
+
 class Planner {
 public:
     explicit Planner(const state::StateView& view) : view_{view} {}
@@ -30,8 +57,9 @@ public:
     void remove_absent(const schema::TableKeys& present) {
         for (const auto& row : view_.tables().of<Kind>().all()) {
             const std::string key = state::key_bytes(Kind::key(*row));
-            if (state::is_global_row(*row) && !std::ranges::binary_search(present.keys(), key))
-                remove(Kind::table, key);
+            if (state::is_global_row(*row) && !std::ranges::binary_search(present.keys(), key) &&
+                remove(Kind::table, key))
+                add_to_list<Kind>(plan_.removed, Kind::key(*row));
         }
     }
 
@@ -39,6 +67,7 @@ public:
     void put_if_changed(const typename Kind::Row& row, auto add) {
         const auto stored = view_.find<Kind>(Kind::key(row));
         if (stored && comparable(*stored) == comparable(row)) return;
+        add_to_list<Kind>(stored ? plan_.changed : plan_.added, Kind::key(row));
         // The host may fail to encrypt a method's secret, which must not hold back earlier objects.
         if (Kind::table == state::Table::auth_methods) bytes_ = batch_bytes;
         *(batch_for(row.ByteSizeLong()).mutable_rows()->*add)() = row;
@@ -47,19 +76,21 @@ public:
     ReplicationPlan take() { return std::move(plan_); }
 
 private:
-    void remove(state::Table table, const std::string& key) {
+    // Returns false if the object is in use.
+    bool remove(state::Table table, const std::string& key) {
         if (!state::check_name_unused(view_.tables(), table, key)) {
             const char* const kind =
                 table == state::Table::namespaces ? "namespace " : "node pool ";
             if (plan_.kept.size() < kept_listed_max)
                 plan_.kept.push_back(kind + drover::quoted(key));
-            return;
+            return false;
         }
         auto& removals = *batch_for(key.size()).mutable_removals();
         const auto number = static_cast<std::uint32_t>(table);
         if (removals.empty() || removals.rbegin()->table() != number)
             removals.Add()->set_table(number);
         removals.rbegin()->add_keys(key);
+        return true;
     }
 
     schema::RegionChange& batch_for(std::size_t bytes) {
@@ -91,6 +122,25 @@ ReplicationPlan plan_replication(const state::StateView& view,
         for (const auto& row : (update.rows().*list)()) planner.put_if_changed<Kind>(row, add);
     });
     return planner.take();
+}
+
+std::string reason_to_hold(const schema::Region& replica, const schema::ReplicationUpdate& update,
+                           const ReplicationPlan& plan) {
+    const bool goes_back = replica.has_source() && has_gone_back(replica.source(), update);
+    const bool joins =
+        !replica.has_source() && replica.authority().epoch() == 0 && !replica.accepts_any_state();
+    if (!goes_back && !joins) return {};
+    const std::string difference =
+        joined({list_text("delete", plan.removed), list_text("change", plan.changed),
+                goes_back ? list_text("add", plan.added) : ""},
+               "; ", EmptyParts::skip);
+    if (difference.empty()) return {};
+    return std::string{goes_back ? "the authority was restored from a snapshot"
+                                 : "this region has objects of its own"} +
+           ", so replication is on hold. It would " + difference +
+           ". Correct that in the authority, or accept it with `drover operator region "
+           "set-authority -force " +
+           replica.authority().region() + "` in region " + drover::quoted(replica.name());
 }
 
 }  // namespace drover::regions

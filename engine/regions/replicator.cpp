@@ -85,12 +85,16 @@ void Replicator::on_update(const ResponsePtr& response) {
                            authority + "` here");
     }
     ReplicationPlan plan = plan_replication(*context_.view, update);
+    if (std::string reason = reason_to_hold(session.region, update, plan); !reason.empty())
+        return retry_later(std::move(reason));
     session.kept = std::move(plan.kept);
     session.batches = std::move(plan.batches);
     session.update = response;
     // A forwarded write that has changed nothing still waits for the position to advance.
     const bool must_write =
-        session.needs_fence || (session.position != 0 && update.has_rows()) ||
+        session.needs_fence || update.position() < session.region.source().position() ||
+        update.restore_index() != session.region.source().restore_index() ||
+        (session.position != 0 && update.has_rows()) ||
         state::is_newer(update.region().authority(), session.region.authority());
     if (session.batches.empty() && must_write) session.batches.emplace_back();
     write_next_batch();
@@ -103,10 +107,13 @@ void Replicator::write_next_batch() {
     *request.mutable_change_region() = std::move(session.batches.front());
     session.batches.pop_front();
     schema::Region region = session.region;
+    // What an unfinished first round has written is not the region's own.
+    region.set_accepts_any_state(!region.has_source() && !session.batches.empty());
     if (session.batches.empty()) {
         const schema::ReplicationUpdate& update = session.update->replication();
         region.mutable_source()->set_cluster_id(update.region().cluster_id());
         region.mutable_source()->set_position(update.position());
+        region.mutable_source()->set_restore_index(update.restore_index());
         region.mutable_source()->set_time_ns(context_.wall.value());
         // A move takes effect with the last batch, so a new authority has all earlier writes.
         if (state::is_newer(update.region().authority(), region.authority())) {

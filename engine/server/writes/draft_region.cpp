@@ -20,8 +20,8 @@ Result<Draft> draft_change_region(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-// A forced request for the present authority only makes the region accept another cluster under
-// that name.
+// A forced request for the present authority only makes the region accept that authority's
+// state, whatever it is.
 Result<Draft> draft_set_authority(const DraftContext& context) {
     const schema::SetAuthorityRequest& request = context.request.set_authority();
     const schema::Region* const stored = state::region_row(context.view.tables());
@@ -38,6 +38,7 @@ Result<Draft> draft_set_authority(const DraftContext& context) {
     schema::Region& region = *entry->mutable_change_region()->mutable_region() = *stored;
     *region.mutable_authority() = request.authority();
     region.clear_source();
+    region.set_accepts_any_state(true);
     return Draft{sealed(std::move(entry))};
 }
 

@@ -16,6 +16,7 @@ void read_replication(const ReadContext& context) {
     if (const schema::Region* const region = region_row(view.tables()))
         *update.mutable_region() = *region;
     update.set_position(view.applied_index());
+    update.set_restore_index(view.table_index(Table::restoration_pieces));
     // A restored row differs from the replica's although its index is old. Every restore touches
     // the table of restoration pieces.
     std::uint64_t since = context.query.min_index();
