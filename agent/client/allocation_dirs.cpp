@@ -58,15 +58,14 @@ void AllocationDirs::build(const client::PrepareGround& effect) {
         for (const auto& task : effect.tasks) {
             if (built) built = directory.build_task(task, "");
         }
+        if (built && effect.heir_of)
+            built =
+                adopt_data(directory, {config_.alloc_dir(), effect.heir_of->text()}, effect.tasks);
         if (!built) {
             engine_.deliver(client::GroundFailed{
                 effect.allocation,
                 "the allocation's directory could not be built: " + built.error().message});
             return;
-        }
-        if (effect.heir_of) {
-            directory.inherit({config_.alloc_dir(), effect.heir_of->text()}, effect.tasks);
-            adopt_migrated_data(directory, effect.tasks);
         }
         const auto made = networks_.make(network_spec(effect));
         if (made && !made->mended.empty()) {

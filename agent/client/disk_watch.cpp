@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "drivers/shared/os/tree_walk.hpp"
 #include "engine/base/saturating.hpp"
 #include "io/os/file_status.hpp"
 #include "io/runtime/clock.hpp"
@@ -24,20 +25,15 @@ std::uint32_t percent(std::uint64_t used, std::uint64_t all) {
     return all == 0 ? 0 : static_cast<std::uint32_t>(used * 100 / all);
 }
 
-// Sums the sizes of the regular files below `folder`. Symlinks are not followed, and files that are
-// deleted during the scan are skipped.
+// Sums the blocks below `folder`. The names of a file share its blocks.
 std::uint64_t bytes_below(const fs::path& folder) {
+    const drivers::UniqueFd root{os::open_file(folder.string(), O_RDONLY | os::only_directory)};
     std::uint64_t bytes = 0;
-    std::error_code error;
-    fs::recursive_directory_iterator next{folder, fs::directory_options::skip_permission_denied,
-                                          error};
-    while (!error && next != fs::recursive_directory_iterator{}) {
-        std::error_code gone;
-        if (next->symlink_status(gone).type() == fs::file_type::regular) {
-            const auto size = next->file_size(gone);
-            if (!gone) bytes += size;
-        }
-        next.increment(error);
+    for (drivers::TreeWalk walk{root.get()}; const auto entry = walk.next();) {
+        const os::FileStatus& file = entry->status;
+        if (file.is_regular())
+            bytes += static_cast<std::uint64_t>(file.allocated_bytes) /
+                     std::max<std::uint64_t>(file.links, 1);
     }
     return bytes;
 }
@@ -62,7 +58,7 @@ DiskWatch::DiskWatch(std::string directory, Duration interval, Notify notify, Sp
       interval_{interval},
       report_{std::move(notify)},
       space_{std::move(space)},
-      next_scan_{saturating_add(io::now(), interval)} {
+      next_scan_{io::now() + std::min(interval, pause_when_full)} {
     report_space(space_);
     look_later();
 }

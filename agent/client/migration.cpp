@@ -7,9 +7,11 @@
 #include <optional>
 #include <utility>
 
+#include "agent/client/task_dir/put_tree.hpp"
 #include "agent/streams/archive_unpack.hpp"
 #include "agent/streams/file_stream.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/stream.pb.h"
 #include "io/os/directory.hpp"
 #include "io/runtime/clock.hpp"
@@ -61,7 +63,7 @@ public:
 private:
     using Inbox = io::FrameInbox<schema::LogStreamPiece>;
 
-    // Returns a note about skipped symlinks, or an empty string if there were none.
+    // Returns a note about what was left out, or an empty string.
     Result<std::string> fetch(const Open& open) {
         const std::string folder = directory_.shared() + "/" + arriving;
         const std::string whole = directory_.shared() + "/" + arrived;
@@ -82,7 +84,8 @@ private:
         stream_->reset("the receiving node needs no more of it");
         if (!unpacked) return tl::unexpected{unpacked.error()};
         if (!os::rename_file(folder, whole)) return drivers::fail_errno("renaming", folder, errno);
-        return unpacked->empty() ? std::string{} : names_of(*unpacked);
+        return joined({senders_note_, unpacked->empty() ? "" : names_of(*unpacked)}, "; ",
+                      EmptyParts::skip);
     }
 
     Result<std::string> next() {
@@ -100,6 +103,7 @@ private:
             }
             stream_->consumed(taken->frame->size);
             is_whole_ = is_whole_ || received.event() == all_data_sent;
+            if (received.event() == all_data_sent) senders_note_ = received.file();
             if (received.bytes().empty()) continue;
             note(received.bytes().size());
             return std::move(*received.mutable_bytes());
@@ -130,6 +134,7 @@ private:
     std::optional<io::Stream> stream_;
     std::uint64_t bytes_{};
     bool is_whole_{};
+    std::string senders_note_;
     bool is_broken_{};  // the connection or the servers failed, so a retry may succeed
     Instant report_at_ = io::now() + progress_interval;
 };
@@ -168,11 +173,21 @@ void Migrations::end_all() {
     threads_.stop();
 }
 
-void adopt_migrated_data(const drivers::AllocDir& allocation,
-                         const std::vector<std::string>& tasks) {
-    allocation.inherit({allocation.shared(), arrived}, tasks);
+Result<void> adopt_data(const drivers::AllocDir& allocation, const drivers::AllocDir& previous,
+                        const std::vector<std::string>& tasks) {
+    for (const drivers::AllocDir& from :
+         {previous, drivers::AllocDir{allocation.shared(), arrived}}) {
+        // Windows cannot rename a folder while a program has one of its files open.
+        for (const std::string& busy : allocation.inherit(from, tasks)) {
+            if (auto copied = put_tree(from.path() + "/" + busy, {allocation.path(), busy}, false,
+                                       std::nullopt);
+                !copied)
+                return copied;
+        }
+    }
     for (const char* folder : {arriving, arrived})
         (void)drivers::remove_tree(allocation.shared() + "/" + folder);
+    return {};
 }
 
 }  // namespace drover::agent

@@ -56,9 +56,9 @@ private:
     io::WorkerPool threads_{{.threads = 256}};  // further migrations wait
 };
 
-// Moves completely migrated data into the allocation's and the tasks' directories, which must
-// exist.
-void adopt_migrated_data(const drivers::AllocDir& allocation,
-                         const std::vector<std::string>& tasks);
+// Gives a new allocation the data of its predecessor, from this node or from a completed migration.
+[[nodiscard]] Result<void> adopt_data(const drivers::AllocDir& allocation,
+                                      const drivers::AllocDir& previous,
+                                      const std::vector<std::string>& tasks);
 
 }  // namespace drover::agent

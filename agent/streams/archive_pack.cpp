@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/tree_walk.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
 
@@ -24,6 +25,7 @@ using os::Extent;
 // A chunk is much smaller than the flow-control window of a new stream.
 constexpr std::size_t chunk_bytes = std::size_t{64} << 10;
 constexpr int steps_at_a_time = 64;
+constexpr std::size_t linked_bytes_max = std::size_t{32} << 20;  // later hard links become copies
 constexpr std::size_t extents_max = 4096;  // per file; later holes are sent as data
 
 // Opens `path` without following symlinks or crossing mount points.
@@ -84,7 +86,9 @@ struct ArchivePacker::Impl {
 
     UniqueFd root;
     std::string out;
-    std::vector<std::string> waiting;  // paths to pack; the next is at the back
+    std::vector<std::string> waiting;  // trees to pack; the next is at the back
+    std::optional<drivers::TreeWalk> walk;
+    std::size_t left_out{}, linked_bytes{};
     // The first path of each hard-linked file, by device and inode.
     std::map<std::pair<std::uint64_t, std::uint64_t>, std::string> linked;
     struct {
@@ -126,9 +130,15 @@ Result<void> ArchivePacker::Impl::begin() {
 
 Result<void> ArchivePacker::Impl::step() {
     if (file.fd.valid()) return copy_some();
+    if (walk) {
+        if (const auto entry = walk->next()) return add(entry->path);
+        left_out += walk->left_out();
+        walk.reset();
+    }
     if (!waiting.empty()) {
         const std::string path = std::move(waiting.back());
         waiting.pop_back();
+        walk.emplace(root.get(), path);
         return add(path);
     }
     over = true;
@@ -159,9 +169,6 @@ Result<void> ArchivePacker::Impl::add(const std::string& path) {
         opened = open_below(root.get(), path, O_RDONLY | os::no_wait);
         if (!opened.valid()) return drivers::fail_errno("packing", path, errno);
     }
-    if (info.is_directory()) {
-        for (const std::string& name : names_in(opened.get())) waiting.push_back(path + "/" + name);
-    }
     if (info.is_regular()) begin_file(entry.get(), std::move(opened), info);
     return ::archive_write_header(tar.get(), entry.get()) < ARCHIVE_WARN ? Result<void>{broken()}
                                                                          : Result<void>{};
@@ -170,13 +177,14 @@ Result<void> ArchivePacker::Impl::add(const std::string& path) {
 void ArchivePacker::Impl::begin_file(archive_entry* entry, UniqueFd opened,
                                      const os::FileStatus& info) {
     const std::string path = ::archive_entry_pathname(entry);
-    if (info.links > 1) {
-        const auto [first, fresh] = linked.try_emplace({info.device, info.inode}, path);
-        if (!fresh) {
-            ::archive_entry_set_size(entry, 0);
-            ::archive_entry_set_hardlink(entry, first->second.c_str());
-            return;
-        }
+    if (const auto first = linked.find({info.device, info.inode}); first != linked.end()) {
+        ::archive_entry_set_size(entry, 0);
+        ::archive_entry_set_hardlink(entry, first->second.c_str());
+        return;
+    }
+    if (info.links > 1 && linked_bytes < linked_bytes_max) {
+        linked[{info.device, info.inode}] = path;
+        linked_bytes += sizeof(*linked.begin()) + path.size();
     }
     if (info.size == 0) return;
     file.fd = std::move(opened);
@@ -241,6 +249,13 @@ Result<std::optional<std::string>> ArchivePacker::next() {
         if (auto done = impl_->step(); !done) return tl::unexpected{done.error()};
     }
     return std::optional{std::exchange(impl_->out, {})};
+}
+
+std::string ArchivePacker::note() const {
+    if (impl_->left_out == 0) return {};
+    return "left out " + std::to_string(impl_->left_out) +
+           " paths that cannot be read or are longer than " +
+           std::to_string(drivers::TreeWalk::path_bytes_max) + " bytes";
 }
 
 }  // namespace drover::agent::moving

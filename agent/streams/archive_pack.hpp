@@ -19,6 +19,8 @@ public:
     // Does a bounded amount of work and returns the next chunk, which may be empty. Returns nullopt
     // after the last chunk.
     [[nodiscard]] Result<std::optional<std::string>> next();
+    // Says what the archive lacks, if anything.
+    [[nodiscard]] std::string note() const;
 
 private:
     struct Impl;

@@ -98,7 +98,7 @@ Result<FileSource> open_migration(const std::string& alloc_dir) {
         if (!next) return tl::unexpected{next.error()};
         if (*next) return FileChunk{"", 0, std::move(**next), ""};
         if (std::exchange(over, true)) return std::nullopt;
-        return FileChunk{"", 0, "", all_data_sent};
+        return FileChunk{packing->note(), 0, "", all_data_sent};
     };
 }
 

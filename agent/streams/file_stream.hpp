@@ -19,7 +19,7 @@ struct FileChunk {
     std::string event;  // empty for data, "file truncated", or "file deleted" (the last chunk)
 };
 // The last chunk of a data migration carries this event.
-constexpr const char* all_data_sent = "all data sent";
+constexpr const char* all_data_sent = "all data sent";  // `file` then says what was left out
 
 struct FileRequest {
     // The values match those in node_request.proto. The exception is `kept`, which has its own

@@ -9,6 +9,7 @@
 #include <ranges>
 
 #include "drivers/shared/logs/log_reader.hpp"
+#include "drivers/shared/logs/log_rotator.hpp"
 #include "engine/base/pattern.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/base/text.hpp"
@@ -143,8 +144,7 @@ Result<schema::LogMatches> scan_files(const std::string& log_dir,
     std::string block;
     for (const drivers::LogFile& file : files | std::views::reverse) {
         if (file.number > before.file) continue;
-        const std::string path = log_dir + '/' + file.name;
-        const drivers::UniqueFd in{os::open_file(path, O_RDONLY | os::no_follow | os::no_wait)};
+        const drivers::UniqueFd in = drivers::open_log_file(log_dir, file.name, O_RDONLY);
         if (!in.valid() && errno == ENOENT) break;  // log rotation has removed it
         if (!in.valid()) return drivers::fail_errno("cannot open log file", file.name, errno);
         for (std::int64_t end =

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,6 +18,9 @@ extern const bool makes_symlinks;
 [[nodiscard]] std::optional<std::vector<std::string>> names_in(int directory,
                                                                std::size_t count_max = SIZE_MAX);
 [[nodiscard]] std::optional<std::vector<std::string>> names_in(const std::string& path);
+// Each call of a listing returns another name, or nothing at the end. It is null after an error.
+using Listing = std::function<std::optional<std::string>()>;
+[[nodiscard]] Listing open_listing(int directory);
 
 bool make_directory_at(int directory, const std::string& name, unsigned mode);
 inline bool make_directory(const std::string& path, unsigned mode) {

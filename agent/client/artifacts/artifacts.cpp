@@ -2,12 +2,10 @@
 #include "agent/client/artifacts/artifacts.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <utility>
 
 #include "agent/client/task_dir/put_tree.hpp"
-#include "drivers/shared/os/user.hpp"
 #include "engine/jobspec/hcl/functions/digest.hpp"
 #include "io/os/file_status.hpp"
 
@@ -30,8 +28,8 @@ fetch::FetchRequest request_of(const schema::TaskArtifact& artifact, const Artif
     return order;
 }
 
-// Returns the path of the file that lists the task's completed artifacts. Only the agent writes
-// there.
+// Returns the path of the file that lists the task's completed artifacts. A task that changes it
+// only repeats or skips a download of its own allocation.
 SafePath notes_of(const drivers::AllocDir& directory, const std::string& task) {
     return {directory.shared(), ".artifacts/" + task};
 }
@@ -59,22 +57,20 @@ Result<drivers::UniqueFd> open_local(const fetch::Source& source,
     return open_file(*target);
 }
 
-// Resolves the task's user, which may be numeric, as in "1000:1000". Returns nullopt for a name
-// that the host does not know.
-std::optional<Owner> user_of(const schema::Task& task, bool is_root) {
-    const std::string name = task.user().empty() && is_root ? "nobody" : task.user();
-    if (const auto ids = drivers::resolve_user(name)) return Owner{ids->user, ids->group};
-    Owner owner;
-    const char* const end = name.data() + name.size();
-    const auto user = std::from_chars(name.data(), end, owner.user);
-    if (user.ec != std::errc{} || (user.ptr != end && *user.ptr != ':')) return std::nullopt;
-    if (user.ptr != end) std::from_chars(user.ptr + 1, end, owner.group);
-    return owner;
+// A URL without a path gives the file no name, so the destination does, unless it is a folder.
+bool names_the_file(const schema::TaskArtifact& artifact, const fetch::Source& source,
+                    const SafePath& target) {
+    const auto status = os::status_of(target.whole(), os::no_follow);
+    return source.kind == fetch::Source::Kind::http &&
+           std::ranges::count(source.shown(), '/') == 2 && source.file_name.empty() &&
+           (source.archive.empty() || source.archive == "false") &&
+           !artifact.relative_dest().ends_with('/') && !(status && status->is_directory());
 }
 
-Result<void> put(const schema::TaskArtifact& artifact, const SafePath& target,
-                 const Fetched& fetched, bool moves, std::optional<Owner> owner) {
-    if (artifact.getter_mode() == "file")
+Result<void> put(const schema::TaskArtifact& artifact, const fetch::Source& source,
+                 const SafePath& target, const Fetched& fetched, std::optional<Owner> owner) {
+    const bool moves = fetched.use_count() == 1;
+    if (artifact.getter_mode() == "file" || names_the_file(artifact, source, target))
         return put_only_file(fetched->content(), target, moves, owner);
     return put_tree(fetched->content(), target, moves, owner);
 }
@@ -137,8 +133,10 @@ tl::expected<std::optional<DownloadRequest>, SetupFailure> advance_artifacts(
                 "it holds \"" + *forged +
                     "\", a folder that the agent reserves; choose a destination below local",
                 false);
-        const auto owner = artifact.chown() ? user_of(task, is_root) : std::nullopt;
-        if (auto there = put(artifact, *target, fetched, fetched.use_count() == 1, owner); !there)
+        const auto owner =
+            artifact.chown() ? owner_named(task.user().empty() && is_root ? "nobody" : task.user())
+                             : std::nullopt;
+        if (auto there = put(artifact, *source, *target, fetched, owner); !there)
             return refuse(there.error().message, true);
         done += mark;
         if (auto noted = write_safe_path(notes, done, {}); !noted)

@@ -4,19 +4,31 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/client/task_dir/put_tree.hpp"
 #include "agent/client/task_dir/safe_path.hpp"
 #include "agent/rpc/identity_calls.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/client/task/task_identities.hpp"
+#include "io/os/file_status.hpp"
+#include "io/os/process.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {
 
 constexpr Duration signing_timeout = std::chrono::seconds{15};
-// The file is world-readable, because a container may run as any user. The permissions of the
-// parent directories keep other users out.
-constexpr unsigned identity_file_mode = 0644;
+
+// The file belongs to the task's user, and a renewal keeps its owner. Without a known user it is
+// world-readable, because a container may run as anyone. The directories above keep others out.
+FileAttributes attributes_for(const SafePath& file, const std::string& user) {
+    if (const auto owner = user.empty() || !os::is_root() ? std::nullopt : owner_named(user))
+        return {.user = owner->user, .group = owner->group};
+    const auto opened = open_file(file);
+    const auto status = opened ? os::status_of(opened->get()) : std::nullopt;
+    if (status && status->mode == drivers::private_file)
+        return {.user = status->user, .group = status->group};
+    return {.mode = drivers::readable_file};
+}
 
 bool is_default_identity(const schema::WorkloadIdentity& block) {
     return block.name() == "default";
@@ -60,12 +72,13 @@ std::filesystem::path IdentityFiles::copy_of(const client::TaskKey& key,
 
 Result<void> IdentityFiles::write_task_file(const client::TaskKey& key,
                                             const schema::WorkloadIdentity& identity,
-                                            const std::string& token, bool is_root) const {
+                                            const std::string& token, bool is_root,
+                                            const std::string& user) const {
     if (!identity.file()) return {};
     const auto target = resolve_safe_path(drivers::AllocDir{alloc_dir_, key.allocation.text()},
                                           key.task, identity_path(identity), is_root);
     if (!target) return tl::unexpected{target.error()};
-    return write_safe_path(*target, token, {.mode = identity_file_mode});
+    return write_safe_path(*target, token, attributes_for(*target, user));
 }
 
 Result<StoredJwt> IdentityFiles::load(const client::FetchIdentity& fetch) const {
@@ -93,7 +106,7 @@ tl::expected<IdentityFiles::Environment, SetupFailure> IdentityFiles::hand_over(
         if (std::ranges::find(names, identity->name()) == names.end()) continue;
         const auto held = StoredJwt::load(copy_of(start.key, identity));
         const auto written = held.and_then([&](const StoredJwt& jwt) {
-            return write_task_file(start.key, *identity, jwt.token, is_root);
+            return write_task_file(start.key, *identity, jwt.token, is_root, start.task->user());
         });
         if (!written) {
             return tl::unexpected{SetupFailure{

@@ -44,7 +44,8 @@ private:
                                                 const schema::WorkloadIdentity* identity) const;
     [[nodiscard]] Result<void> write_task_file(const client::TaskKey& key,
                                                const schema::WorkloadIdentity& identity,
-                                               const std::string& token, bool is_root) const;
+                                               const std::string& token, bool is_root,
+                                               const std::string& user = "") const;
 
     std::string alloc_dir_;
     std::filesystem::path client_dir_;

@@ -2,8 +2,10 @@
 #include "agent/client/task_dir/put_tree.hpp"
 
 #include <cerrno>
+#include <charconv>
 #include <vector>
 
+#include "drivers/shared/os/user.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
 
@@ -97,6 +99,16 @@ Owner owner_of(const UniqueFd& folder) {
 }
 
 }  // namespace
+
+std::optional<Owner> owner_named(const std::string& name) {
+    if (const auto ids = drivers::resolve_user(name)) return Owner{ids->user, ids->group};
+    Owner owner;
+    const char* const end = name.data() + name.size();
+    const auto user = std::from_chars(name.data(), end, owner.user);
+    if (user.ec != std::errc{} || (user.ptr != end && *user.ptr != ':')) return std::nullopt;
+    if (user.ptr != end) std::from_chars(user.ptr + 1, end, owner.group);
+    return owner;
+}
 
 Result<void> put_tree(const std::string& from, const SafePath& to, bool moves,
                       std::optional<Owner> owner) {

@@ -1,10 +1,13 @@
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 
+#include <cerrno>
+
 #include "drivers/shared/executor/executor_client.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
 #include "io/os/path.hpp"
+#include "io/os/process.hpp"
 
 namespace drover::drivers {
 AllocDir::AllocDir(std::string root, std::string alloc_id)
@@ -28,10 +31,20 @@ Result<void> AllocDir::check() const {
 
 Result<void> AllocDir::build() const {
     if (auto checked = check(); !checked) return checked;
-    for (const char* name : {"", "/data", "/logs", "/tmp"}) {
-        if (auto made = make_directories(shared() + name); !made) return made;
+    return open_shared_folder(shared());
+}
+
+// A folder of an earlier release becomes sticky, because its executors would follow a link that
+// replaces `logs`. Once a folder is open, its content is up to the tasks.
+Result<void> open_shared_folder(const std::string& path) {
+    const auto before = os::status_of(path);
+    if (before && (before->mode & open_directory) == open_directory)
+        return make_directories(path + "/logs");
+    const bool is_old = os::status_of(path + "/logs", os::no_follow).has_value();
+    for (const char* name : {"/data", "/tmp", "/logs"}) {
+        if (auto made = make_directories(path + name, open_directory); !made) return made;
     }
-    return {};
+    return make_directories(path, is_old ? sticky_directory : open_directory);
 }
 
 Result<void> AllocDir::build_task(const std::string& name, const std::string& user) const {
@@ -44,21 +57,35 @@ Result<void> AllocDir::build_task(const std::string& name, const std::string& us
     for (const char* inner : {"", "/local", "/tmp", "/secrets"}) {
         if (auto made = make_directories(task(name) + inner); !made) return made;
     }
-    return let_user_in(task(name), user);
+    return user.empty() ? Result<void>{} : let_user_in(task(name), user);
 }
 
-void AllocDir::inherit(const AllocDir& previous, const std::vector<std::string>& tasks) const {
-    if (!check() || !previous.check()) return;
-    const auto move = [](const std::string& from, const std::string& to) {
+std::vector<std::string> AllocDir::inherit(const AllocDir& previous,
+                                           const std::vector<std::string>& tasks) const {
+    std::vector<std::string> busy;
+    if (!check() || !previous.check()) return busy;
+    constexpr int flags = O_RDONLY | os::only_directory;
+    const UniqueFd root{os::open_file(previous.root_, flags)};
+    const auto move = [&](const std::string& owner, const std::string& name) {
         // Tasks own these folders, and may have put a link in place of one.
-        const auto status = os::status_of(from, os::no_follow);
-        if (status && status->is_directory())
-            os::rename_file(from, to);  // only over an empty folder
+        const UniqueFd from{os::open_beneath(root.get(), previous.alloc_id_ + "/" + owner,
+                                             flags | os::no_follow, os::Steps::no_links)};
+        const auto status = os::status_at(from.get(), name, os::no_follow);
+        if (!from.valid() || !status || !status->is_directory()) return;
+        // It replaces only an empty folder.
+        if (!os::rename_at(from.get(), name, os::working_directory, task(owner) + "/" + name) &&
+            (errno == EACCES || errno == EBUSY))
+            busy.push_back(owner + "/" + name);
     };
-    move(previous.shared() + "/data", shared() + "/data");
+    move("alloc", "data");
     for (const std::string& task : tasks) {
-        if (is_plain_name(task)) move(previous.local(task), local(task));
+        if (is_plain_name(task)) move(task, "local");
     }
+    // An earlier release may have left it closed. A mode that a task has chosen stays.
+    const auto data = os::status_of(shared() + "/data", os::no_follow);
+    if (data && data->user == os::own_user())
+        (void)make_directories(shared() + "/data", open_directory);
+    return busy;
 }
 
 Result<void> AllocDir::destroy() const {

@@ -4,10 +4,9 @@
 //     alloc/{data,logs,tmp}           shared by the allocation's tasks
 //     <task>/{local,secrets,tmp}      of one task
 //
-// A task that runs as another user is let into its allocation, and nobody else is: an access list
-// names the users. Within, it owns the folders of its task, and what the tasks share is sticky, so
-// that nobody can replace what somebody else, the agent above all, has put there. The folders above
-// give passage then, and no listing.
+// The allocation's directory keeps others out. A task that runs as another user, without a root of
+// its own, is let in by an access list; the folders above then give passage, and no listing. Within,
+// `alloc` is open to all, so the agent must expect a link in place of anything below it.
 #pragma once
 
 #include <array>
@@ -25,7 +24,11 @@ inline constexpr std::array driver_folders{"container", "executor"};
 // Lets a user (name or number; empty for the agent's own) work in a task's directory, which lies in
 // that of its allocation. Without root all tasks run as the agent's user, and nothing needs to
 // change.
-[[nodiscard]] Result<void> let_user_in(const std::string& task_dir, const std::string& user);
+[[nodiscard]] Result<void> let_user_in(const std::string& task_dir, const std::string& user,
+                                       bool has_own_root = false);
+
+// Creates the folder that an allocation's tasks share, and opens it to all their users.
+[[nodiscard]] Result<void> open_shared_folder(const std::string& path);
 
 // Closes to other users what earlier releases left open to all of them in the directories of
 // allocations. Returns whether the folder that holds them must go on giving passage, because tasks
@@ -56,7 +59,9 @@ public:
 
     // Moves the data that tasks of another allocation have kept into this one, once: where there
     // are some here already, or none there, nothing happens. After build() and build_task().
-    void inherit(const AllocDir& previous, const std::vector<std::string>& tasks) const;
+    // Returns the folders that are in use and must be copied, as paths within an allocation.
+    std::vector<std::string> inherit(const AllocDir& previous,
+                                     const std::vector<std::string>& tasks) const;
 
     // Kills whatever still runs in it, then removes it all. A missing directory is a success.
     [[nodiscard]] Result<void> destroy() const;

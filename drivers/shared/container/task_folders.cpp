@@ -1,48 +1,35 @@
 #include "drivers/shared/container/task_folders.hpp"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/tree_walk.hpp"
 
 namespace drover::drivers {
 namespace {
 
-constexpr unsigned open_to_all = 0777;
-constexpr unsigned shared_by_users = 01777;
-
 // Makes the directories that the agent created for templates and artifacts world-readable. Files
 // keep the modes that the job gave them.
-void open_folders_below(UniqueFd folder) {
-    DIR* listing = ::fdopendir(folder.get());
-    if (listing == nullptr) return;
-    const int parent = folder.release();
-    while (const dirent* entry = ::readdir(listing)) {
-        if (!is_plain_name(entry->d_name)) continue;
-        constexpr int flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
-        UniqueFd inner{::openat(parent, entry->d_name, flags)};
-        struct stat info{};
-        if (!inner.valid() || ::fstat(inner.get(), &info) != 0) continue;
-        if (info.st_uid == ::geteuid() && (info.st_mode & 07777U) == private_directory) {
-            (void)!::fchmod(inner.get(), readable_directory);
-        }
-        open_folders_below(std::move(inner));
+void open_folders_below(const UniqueFd& folder) {
+    for (TreeWalk walk{folder.get()}; const auto entry = walk.next();) {
+        if (entry->status.user != ::geteuid() || entry->status.mode != private_directory) continue;
+        const UniqueFd inner{
+            os::open_at(entry->folder, entry->name, O_RDONLY | os::only_directory | os::no_follow)};
+        if (inner.valid()) os::set_mode(inner.get(), readable_directory);
     }
-    ::closedir(listing);
 }
 
 }  // namespace
 
 Result<void> open_task_folders(const TaskSpec& spec) {
-    const std::pair<std::string, unsigned> folders[]{
-        {spec.task_dir + "/local", open_to_all},    {spec.task_dir + "/secrets", open_to_all},
-        {spec.alloc_dir, shared_by_users},          {spec.alloc_dir + "/data", shared_by_users},
-        {spec.alloc_dir + "/tmp", shared_by_users}, {spec.alloc_dir + "/logs", shared_by_users}};
-    for (const auto& [folder, mode] : folders) {
-        if (auto opened = make_directories(folder, mode); !opened) return opened;
+    for (const char* name : {"/local", "/secrets"}) {
+        if (auto opened = make_directories(spec.task_dir + name, open_directory); !opened)
+            return opened;
     }
+    if (auto opened = open_shared_folder(spec.alloc_dir); !opened) return opened;
     // Change subdirectories only before the first container, so that the task's own are left alone.
     if (::access((spec.task_dir + "/container").c_str(), F_OK) == 0) return {};
     for (const char* name : {"/local", "/secrets"}) {

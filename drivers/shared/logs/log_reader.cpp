@@ -22,10 +22,11 @@ Result<std::vector<LogFile>> list_log_files(const std::string& log_dir, const st
     const std::string prefix = prefix_of(task, stream);
     const auto numbers = log_file_numbers(log_dir, prefix);
     if (!numbers) return tl::unexpected{numbers.error()};
+    const UniqueFd folder = open_log_directory(log_dir);
     std::vector<LogFile> files;
     for (const std::uint64_t number : *numbers) {
         const std::string name = prefix + "." + std::to_string(number);
-        const auto status = os::status_of(log_dir + "/" + name, os::no_follow);
+        const auto status = os::status_at(folder.get(), name, os::no_follow);
         // What the task planted here instead of a file is no log; what vanished was rotated away.
         if (status && status->is_regular()) files.push_back({name, number, status->size});
     }
@@ -66,8 +67,8 @@ Result<LogReader> LogReader::open(const std::string& log_dir, const std::string&
 }
 
 Result<void> LogReader::open_file(std::uint64_t number, std::int64_t offset) {
-    const std::string path = log_dir_ + "/" + prefix_ + "." + std::to_string(number);
-    UniqueFd file{os::open_file(path, O_RDONLY | os::no_follow | os::no_wait)};
+    const std::string name = prefix_ + "." + std::to_string(number), path = log_dir_ + "/" + name;
+    UniqueFd file = open_log_file(log_dir_, name, O_RDONLY);
     if (!file.valid()) return fail_errno("cannot open log file", path, errno);
     const auto status = os::status_of(file.get());
     if (!status) return fail_errno("cannot examine", path, errno);

@@ -8,12 +8,25 @@
 
 namespace drover::drivers {
 
+UniqueFd open_log_directory(const std::string& directory) {
+    return UniqueFd{os::open_file(directory, O_RDONLY | os::only_directory | os::no_follow)};
+}
+
+// Neither a link nor a pipe that the task may have planted is opened.
+UniqueFd open_log_file(const std::string& directory, const std::string& name, int flags) {
+    const UniqueFd folder = open_log_directory(directory);
+    if (!folder.valid()) return {};
+    return UniqueFd{os::open_at(folder.get(), name, flags | os::no_follow | os::no_wait)};
+}
+
 Result<std::vector<std::uint64_t>> log_file_numbers(const std::string& directory,
                                                     const std::string& prefix) {
-    const auto names = os::names_in(directory);
-    if (!names) return fail_errno("cannot list", directory, errno);
+    const UniqueFd folder = open_log_directory(directory);
+    const os::Listing listing = folder.valid() ? os::open_listing(folder.get()) : nullptr;
+    if (!listing) return fail_errno("cannot list", directory, errno);
     std::vector<std::uint64_t> numbers;
-    for (std::string_view name : *names) {
+    while (const auto entry = listing()) {
+        std::string_view name = *entry;
         if (!name.starts_with(prefix + ".")) continue;
         name.remove_prefix(prefix.size() + 1);
         std::uint64_t number = 0;
@@ -46,15 +59,15 @@ Result<void> LogRotator::open() {
 }
 
 Result<void> LogRotator::open_file(std::uint64_t number) {
-    const std::string path = directory_ + "/" + prefix_ + "." + std::to_string(number);
-    // Neither a link nor a pipe that the task may have planted is opened for writing.
-    UniqueFd file = open_private(os::working_directory, path, O_WRONLY | O_APPEND | os::no_wait);
+    const std::string name = prefix_ + "." + std::to_string(number), path = directory_ + "/" + name;
+    UniqueFd file = open_log_file(directory_, name, O_WRONLY | O_APPEND | O_CREAT);
     if (!file.valid()) return fail_errno("cannot open log file", path, errno);
     const auto status = os::status_of(file.get());
     if (!status) return fail_errno("cannot examine", path, errno);
     if (!status->is_regular() || status->links > 1) {
         return fail(Errc::conflict, path + " is no plain file of its own; remove it");
     }
+    os::set_mode(file.get(), readable_file);  // for a log shipper beside the task
     file_ = std::move(file);
     number_ = number;
     written_bytes_ = status->size;
@@ -64,9 +77,10 @@ Result<void> LogRotator::open_file(std::uint64_t number) {
 void LogRotator::remove_old_files() {
     const auto numbers = log_file_numbers(directory_, prefix_);
     if (!numbers) return;
+    const UniqueFd folder = open_log_directory(directory_);
     const auto kept = static_cast<std::size_t>(limits_.files_max);
     for (std::size_t i = 0; i + kept < numbers->size(); ++i) {
-        os::remove_file(directory_ + "/" + prefix_ + "." + std::to_string((*numbers)[i]));
+        os::remove_at(folder.get(), prefix_ + "." + std::to_string((*numbers)[i]));
     }
 }
 

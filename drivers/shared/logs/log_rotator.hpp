@@ -37,6 +37,11 @@ private:
     std::int64_t written_bytes_ = 0;
 };
 
+// A task may have put a link in place of the directory, so all access goes through this.
+[[nodiscard]] UniqueFd open_log_directory(const std::string& directory);
+[[nodiscard]] UniqueFd open_log_file(const std::string& directory, const std::string& name,
+                                     int flags);
+
 // The numbers of the files "<prefix>.<number>" in a directory, ascending.
 [[nodiscard]] Result<std::vector<std::uint64_t>> log_file_numbers(const std::string& directory,
                                                                   const std::string& prefix);

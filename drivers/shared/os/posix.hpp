@@ -47,6 +47,8 @@ constexpr unsigned private_directory = 0700;
 // For what a task of any user must read. A closed directory above it keeps other users out.
 constexpr unsigned readable_file = 0644;
 constexpr unsigned readable_directory = 0755;
+constexpr unsigned open_directory = 0777;
+constexpr unsigned sticky_directory = 01777;
 
 // os::open_at() with these flags, O_CREAT and os::no_follow, whatever the umask. One that
 // others could read is closed to them.

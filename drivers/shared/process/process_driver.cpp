@@ -177,7 +177,8 @@ Result<StartedTask> ProcessDriver::start(const TaskSpec& spec, ExitCallback on_e
     auto run = prepare_run(spec);
     if (!run) return tl::unexpected{run.error()};
     if (auto ended = end_runs(spec.task_dir); !ended) return tl::unexpected{ended.error()};
-    if (auto given = let_user_in(spec.task_dir, order->user); !given) {
+    const bool has_own_root = order->isolation.has_value();
+    if (auto given = let_user_in(spec.task_dir, order->user, has_own_root); !given) {
         return tl::unexpected{given.error()};
     }
     add_user_environment(*order);

@@ -16,18 +16,27 @@ namespace drover::os {
 namespace {
 
 // Takes over the descriptor.
-std::optional<std::vector<std::string>> list_and_close(int directory, std::size_t count_max) {
-    if (directory < 0) return std::nullopt;
-    const std::unique_ptr<DIR, int (*)(DIR*)> listing{::fdopendir(directory), ::closedir};
-    if (!listing) {
+Listing listing_of(int directory) {
+    if (directory < 0) return nullptr;
+    DIR* const opened = ::fdopendir(directory);
+    if (opened == nullptr) {
         ::close(directory);
+        return nullptr;
+    }
+    return [listing = std::shared_ptr<DIR>{opened, ::closedir}]() -> std::optional<std::string> {
+        while (const dirent* entry = ::readdir(listing.get())) {
+            const std::string_view name = entry->d_name;
+            if (name != "." && name != "..") return std::string{name};
+        }
         return std::nullopt;
-    }
+    };
+}
+
+std::optional<std::vector<std::string>> read_names(const Listing& listing, std::size_t count_max) {
+    if (!listing) return std::nullopt;
     std::vector<std::string> names;
-    while (const dirent* entry = names.size() < count_max ? ::readdir(listing.get()) : nullptr) {
-        const std::string_view name = entry->d_name;
-        if (name != "." && name != "..") names.emplace_back(name);
-    }
+    while (auto name = names.size() < count_max ? listing() : std::nullopt)
+        names.push_back(std::move(*name));
     return names;
 }
 
@@ -35,12 +44,16 @@ std::optional<std::vector<std::string>> list_and_close(int directory, std::size_
 
 const bool makes_symlinks = true;
 
+Listing open_listing(int directory) {
+    return listing_of(open_at(directory, ".", O_RDONLY | only_directory));
+}
+
 std::optional<std::vector<std::string>> names_in(int directory, std::size_t count_max) {
-    return list_and_close(open_at(directory, ".", O_RDONLY | only_directory), count_max);
+    return read_names(open_listing(directory), count_max);
 }
 
 std::optional<std::vector<std::string>> names_in(const std::string& path) {
-    return list_and_close(open_file(path, O_RDONLY | only_directory), SIZE_MAX);
+    return read_names(listing_of(open_file(path, O_RDONLY | only_directory)), SIZE_MAX);
 }
 
 bool make_directory_at(int directory, const std::string& name, unsigned mode) {

@@ -53,6 +53,14 @@ std::optional<std::vector<std::string>> names_in(const std::string& path) {
     return list_folder(native_path(working_directory, path), SIZE_MAX);
 }
 
+Listing open_listing(int directory) {
+    auto names = names_in(directory);
+    if (!names) return nullptr;
+    return [all = std::move(*names), next = std::size_t{}]() mutable {
+        return next < all.size() ? std::optional{std::move(all[next++])} : std::nullopt;
+    };
+}
+
 bool make_directory_at(int directory, const std::string& name, unsigned mode) {
     const auto path = native_path(directory, name);
     if (!path) return false;

@@ -5,7 +5,8 @@
 
 namespace drover::drivers {
 
-Result<void> let_user_in(const std::string& /*task_dir*/, const std::string& user) {
+Result<void> let_user_in(const std::string& /*task_dir*/, const std::string& user,
+                         bool /*has_own_root*/) {
     return user.empty() ? Result<void>{} : resolve_user(user).map([](const UserIds&) {});
 }
 

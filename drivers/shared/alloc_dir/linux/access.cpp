@@ -13,11 +13,10 @@
 #include "drivers/shared/os/posix.hpp"
 #include "drivers/shared/os/user.hpp"
 #include "io/os/directory.hpp"
+#include "io/os/file_status.hpp"
 
 namespace drover::drivers {
 namespace {
-
-constexpr unsigned shared_by_users = 01777;
 
 std::string above(const std::string& path) { return path.substr(0, path.rfind('/')); }
 
@@ -29,24 +28,25 @@ std::vector<std::string> entries_of(const std::string& path) {
 
 }  // namespace
 
-Result<void> let_user_in(const std::string& task_dir, const std::string& user) {
-    if (user.empty() || ::geteuid() != 0) return {};
-    const auto ids = resolve_user(user);
+Result<void> let_user_in(const std::string& task_dir, const std::string& user, bool has_own_root) {
+    if (::geteuid() != 0) return {};
+    const auto ids = resolve_user(user.empty() ? "0" : user);
     if (!ids) return tl::unexpected{ids.error()};
-    if (ids->user == ::geteuid()) return {};
-    for (const char* name : {"/local", "/tmp", "/secrets"}) {
-        if (auto given = chown_directory(task_dir + name, ids->user, ids->group); !given) {
-            return given;
-        }
+    // A task that starts as root may change to any user.
+    const bool is_root = ids->user == 0;
+    for (const auto& [name, mode] : {std::pair{"/local", open_directory},
+                                     {"/tmp", sticky_directory},
+                                     {"/secrets", open_directory}}) {
+        auto given = is_root ? make_directories(task_dir + name, mode)
+                             : chown_directory(task_dir + name, ids->user, ids->group);
+        if (!given) return given;
     }
     const std::string allocation = above(task_dir);
-    if (auto opened = make_directories(task_dir, shared_by_users); !opened) return opened;
-    if (auto opened = allow_traversal_for_all(allocation + "/alloc"); !opened) return opened;
-    for (const char* name : {"/alloc/data", "/alloc/logs", "/alloc/tmp"}) {
-        if (auto opened = make_directories(allocation + name, shared_by_users); !opened) {
-            return opened;
-        }
-    }
+    if (auto opened = make_directories(task_dir, is_root ? readable_directory : sticky_directory);
+        !opened)
+        return opened;
+    if (auto opened = open_shared_folder(allocation + "/alloc"); !opened) return opened;
+    if (is_root || has_own_root) return {};
     // Last, when nothing in there is still to be arranged.
     if (auto opened = allow_traversal(allocation, ids->user); !opened) return opened;
     const std::string root = above(allocation);
@@ -56,17 +56,6 @@ Result<void> let_user_in(const std::string& task_dir, const std::string& user) {
 }
 
 namespace {
-
-// What goes wrong leaves it as it was: the agent can work in it all the same.
-void close_one(const std::string& path, unsigned mode) {
-    const UniqueFd opened{::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)};
-    struct stat info{};
-    if (!opened.valid() || ::fstat(opened.get(), &info) != 0) return;
-    if (S_ISREG(info.st_mode) && info.st_nlink > 1) return;
-    if (info.st_uid == ::geteuid() && (info.st_mode & 0077U) != 0) {
-        (void)!::fchmod(opened.get(), mode);
-    }
-}
 
 // The owners of its tasks' secrets, but for the agent's own user.
 std::set<uid_t> other_users(const std::string& allocation) {
@@ -87,27 +76,17 @@ bool close_allocations(const std::string& root) {
     bool passage = false;
     for (const std::string& name : entries_of(root)) {
         const std::string allocation = root + "/" + name;
-        for (const std::string& log : entries_of(allocation + "/alloc/logs")) {
-            close_one(allocation + "/alloc/logs/" + log, private_file);
+        const auto status = os::status_of(allocation, os::no_follow);
+        if (!status || !status->is_directory()) continue;
+        // The mask of an access list shows as the group's bits.
+        if ((status->mode & 0067U) == 0) {
+            passage = passage || (status->mode & S_IXGRP) != 0;
+            continue;
         }
         const std::set<uid_t> users = other_users(allocation);
         for (const uid_t user : users) (void)allow_traversal(allocation, user);
         passage = passage || !users.empty();
-        if (!users.empty()) continue;
-        close_one(allocation, private_directory);
-        const auto folders = entries_of(allocation);
-        // A container's users need these folders. The allocation's directory keeps others out.
-        if (std::any_of(folders.begin(), folders.end(), [&](const std::string& task) {
-                return ::access((allocation + "/" + task + "/container").c_str(), F_OK) == 0;
-            })) {
-            continue;
-        }
-        for (const std::string& folder : folders) {
-            close_one(allocation + "/" + folder, private_directory);
-            for (const char* inner : {"/data", "/logs", "/local", "/tmp"}) {
-                close_one(allocation + "/" + folder + inner, private_directory);
-            }
-        }
+        if (users.empty()) os::set_mode(allocation, private_directory);
     }
     return passage;
 }

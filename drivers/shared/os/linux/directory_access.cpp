@@ -2,7 +2,6 @@
 // simple enough to write here without libacl.
 #include "drivers/shared/os/directory_access.hpp"
 
-#include <dirent.h>
 #include <endian.h>
 #include <fcntl.h>
 #include <linux/posix_acl.h>
@@ -17,6 +16,7 @@
 #include <vector>
 
 #include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/tree_walk.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -62,22 +62,13 @@ std::string list_for(const std::set<uid_t>& users) {
 // Changes the owner of the contents recursively. This is safe because no other user could reach the
 // directory so far, so none can have planted links. An owner or group that differs from the
 // directory's `former` one was chosen by the job and is kept.
-void chown_contents(UniqueFd directory, const struct stat& former, uid_t user, gid_t group) {
-    DIR* listing = ::fdopendir(directory.get());
-    if (listing == nullptr) return;
-    const int folder = directory.release();  // closedir() closes the descriptor
-    while (const dirent* entry = ::readdir(listing)) {
-        if (!is_plain_name(entry->d_name)) continue;
-        constexpr int flags = O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC;
-        UniqueFd one{::openat(folder, entry->d_name, flags)};
-        struct stat info{};
-        if (!one.valid() || ::fstat(one.get(), &info) != 0) continue;
-        if (S_ISREG(info.st_mode) && info.st_nlink > 1) continue;
-        (void)!::fchown(one.get(), info.st_uid == former.st_uid ? user : info.st_uid,
-                        info.st_gid == former.st_gid ? group : info.st_gid);
-        if (S_ISDIR(info.st_mode)) chown_contents(std::move(one), former, user, group);
+void chown_contents(int directory, const struct stat& former, uid_t user, gid_t group) {
+    for (TreeWalk walk{directory}; const auto entry = walk.next();) {
+        const os::FileStatus& file = entry->status;
+        if (!file.is_directory() && file.links > 1) continue;
+        os::set_owner_at(entry->folder, entry->name, file.user == former.st_uid ? user : file.user,
+                         file.group == former.st_gid ? group : file.group);
     }
-    ::closedir(listing);
 }
 
 }  // namespace
@@ -115,7 +106,7 @@ Result<void> chown_directory(const std::string& directory, uid_t user, gid_t gro
     }
     if (info.st_uid == user) return {};
     if ((info.st_mode & 0077U) == 0) {
-        chown_contents(UniqueFd{::openat(opened.get(), ".", folder_flags)}, info, user, group);
+        chown_contents(opened.get(), info, user, group);
     }
     if (::fchmod(opened.get(), private_directory) != 0 ||
         ::fchown(opened.get(), user, group) != 0) {

@@ -1,4 +1,7 @@
+#include <set>
+
 #include "drivers/shared/process/isolation_config.hpp"
+#include "io/os/directory.hpp"
 
 #include <linux/capability.h>
 
@@ -33,6 +36,16 @@ bool is_valid_path(const std::string& path) {
            !path.ends_with("/..");
 }
 
+// The task's directory is the root itself, and keeps its own folders.
+void add_entries_of(const std::string& source, Isolation& isolation) {
+    static const std::set<std::string> own{"alloc", "container", "dev",     "executor", "local",
+                                           "proc",  "private",   "secrets", "sys",      "tmp"};
+    for (const std::string& name : os::names_in(source).value_or(std::vector<std::string>{})) {
+        if (!own.contains(name))
+            isolation.host_paths.push_back({source + "/" + name, "/" + name, true, "private"});
+    }
+}
+
 }  // namespace
 
 const std::map<std::string, std::string>& default_host_paths() {
@@ -49,7 +62,7 @@ IsolationOptions read_isolation_options(ConfigReader& plugin) {
     read.host_paths = plugin.pairs("chroot_env");
     if (read.host_paths.empty()) read.host_paths = default_host_paths();
     for (const auto& [source, place] : read.host_paths) {
-        if (is_valid_path(source) && is_valid_path(place)) continue;
+        if (is_valid_path(source) && (is_valid_path(place) || place == "/")) continue;
         plugin.refuse("chroot_env", "\"" + source + "\" = \"" + place +
                                         "\": both must be absolute paths below /");
     }
@@ -67,7 +80,8 @@ Isolation isolation_of(const TaskSpec& spec, const IsolationOptions& options) {
     isolation.task_dir = spec.task_dir;
     isolation.alloc_dir = spec.alloc_dir;
     for (const auto& [source, place] : options.host_paths) {
-        isolation.host_paths.push_back({source, place, true, "private"});
+        place == "/" ? add_entries_of(source, isolation)
+                     : isolation.host_paths.push_back({source, place, true, "private"});
     }
     isolation.volumes = spec.mounts;
     isolation.hostname = spec.network.hostname;
