@@ -91,7 +91,9 @@ Result<void> TaskRoot::gather_host_paths() {
         if (!tree && tree.error().code == Errc::not_found) continue;
         if (!tree) return tl::unexpected{tree.error()};
         const unsigned attributes = harmless | (shown.read_only ? unsigned{MOUNT_ATTR_RDONLY} : 0U);
-        if (auto taken = take(std::move(*tree), shown.target, attributes, MS_PRIVATE); !taken) {
+        // A tree that contains the agent's directories contains the mounts of volumes too.
+        const unsigned mode = isolation_.task_dir.starts_with(shown.source) ? MS_SLAVE : MS_PRIVATE;
+        if (auto taken = take(std::move(*tree), shown.target, attributes, mode); !taken) {
             return taken;
         }
     }
@@ -171,7 +173,8 @@ Result<void> TaskRoot::mount_new_root() {
     if (!own.valid() || ::setns(own.get(), CLONE_NEWNS) != 0) {
         return fail_errno("cannot stand on", "/", errno);
     }
-    if (::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) {
+    // With no_pivot_root the host's mounts stay in the namespace, so unmounts must reach them.
+    if (::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0) {
         return fail_errno("cannot keep mounts from", "the host", errno);
     }
     if (::move_mount(root_.get(), "", AT_FDCWD, "/", MOVE_MOUNT_F_EMPTY_PATH) != 0 ||

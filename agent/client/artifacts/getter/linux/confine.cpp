@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <grp.h>
 #include <linux/landlock.h>
+#include <mntent.h>
 #include <poll.h>
 #include <pwd.h>
 #include <sched.h>
@@ -16,7 +17,9 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <filesystem>
 #include <thread>
+#include <vector>
 
 #include "agent/client/artifacts/getter/steps.hpp"
 #include "io/system_ca/system_ca.hpp"
@@ -65,13 +68,32 @@ void restrict_files() {
     (void)::close(rules);
 }
 
+// A new namespace has a copy of each mount, which keeps its file system in use. The host's unmount
+// reaches that copy only below a shared mount. The working directory lies in DATA_DIR/artifacts.
+void drop_volume_mounts() {
+    std::error_code ignored;
+    const std::string here = std::filesystem::current_path(ignored).string();
+    const std::string data_dir = here.substr(0, here.rfind("/artifacts/"));
+    FILE* const table = ::setmntent("/proc/self/mounts", "re");
+    if (table == nullptr) return;
+    std::vector<std::string> paths;
+    while (const mntent* const mount = ::getmntent(table)) paths.emplace_back(mount->mnt_dir);
+    ::endmntent(table);
+    for (const std::string& path : paths) {
+        if (path.starts_with(data_dir + "/csi/") || path.starts_with(data_dir + "/host_volumes/"))
+            (void)::umount2(path.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW);
+    }
+}
+
 // Mounts the working directory on /tmp in a private mount namespace. git resolves absolute paths,
 // and the unprivileged user may not traverse the directories of the original path.
 void move_to_tmp() {
-    if (::unshare(CLONE_NEWNS) != 0) return;
-    const bool moved = ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
-                       ::mount(".", "/tmp", nullptr, MS_BIND, nullptr) == 0 && ::chdir("/tmp") == 0;
-    if (moved) (void)::setenv("HOME", "/tmp", 1);
+    if (::unshare(CLONE_NEWNS) != 0 ||
+        ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
+        return;
+    drop_volume_mounts();
+    if (::mount(".", "/tmp", nullptr, MS_BIND, nullptr) == 0 && ::chdir("/tmp") == 0)
+        (void)::setenv("HOME", "/tmp", 1);
 }
 
 // The agent holds the other end of the standard output. PR_SET_PDEATHSIG would fire as soon as the
