@@ -5,6 +5,7 @@
 #include "agent/client/abandoned_tasks.hpp"
 #include "agent/client/checks/prober.hpp"
 #include "agent/client/consul_vault/consul_vault.hpp"
+#include "agent/client/disk_reserve.hpp"
 #include "agent/client/fingerprint/parallel_probes.hpp"
 #include "agent/client/identity/introduction.hpp"
 #include "agent/client/prestart.hpp"
@@ -184,6 +185,7 @@ Result<void> ClientHost::restore() {
 std::function<void(client::DiskSpaceMeasured)> ClientHost::on_space_measured() {
     return [this, is_due = true](client::DiskSpaceMeasured measured) mutable {
         engine_.deliver(std::move(measured));
+        if (!config_.dev_mode) fill_disk_reserve(config_.client_dir());
         is_due = !is_due;
         if (!is_due) return;
         work_.deliver([this] {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/client/disk_reserve.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "io/disk/durable_file.hpp"
@@ -55,6 +56,7 @@ Result<void> prepare_data_dir(const Config& config) {
     const fs::path data_dir{config.data_dir};
     std::vector<fs::path> folders{data_dir};
     if (config.client.enabled) {
+        use_disk_reserve(config.client_dir());
         folders.insert(folders.end(), {config.client_dir(), config.alloc_dir()});
     }
     for (const fs::path& folder : folders) {

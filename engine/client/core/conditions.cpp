@@ -4,6 +4,7 @@
 
 #include "engine/base/text.hpp"
 #include "engine/client/core/core.hpp"
+#include "engine/client/task/task_events.hpp"
 
 namespace drover::client {
 namespace {
@@ -65,6 +66,11 @@ void Client::Core::publish_disk_problem(Turn& turn) {
         turn.report(Severity::error, problem +
                                          "; the node takes no new allocations until there "
                                          "is space again, and running tasks go on");
+        for (auto& [id, runner] : runners_) {
+            if (runner.client_status() != "running") continue;
+            runner.tasks().note_all(events::disk_full(), turn);
+            touched_.insert(id);
+        }
     }
     published_disk_problem_ = std::move(problem);
     registration_.renew(turn.now);

@@ -245,6 +245,10 @@ schema::TaskEvent unhealthy(const std::string& reason) {
 
 schema::TaskEvent paused() { return event("Paused", "The task is paused"); }
 
+schema::TaskEvent disk_full() {
+    return event("Disk Full", "The node's disk is full, so lines of the task's logs may be lost");
+}
+
 schema::TaskEvent disk_exceeded(std::uint64_t used_mib, std::int64_t asked_mib) {
     auto made =
         event("Disk Resources Exceeded", "The allocation holds " + std::to_string(used_mib) +

@@ -42,6 +42,7 @@ constexpr const char* by_user = "User requested a restart";
 [[nodiscard]] bool is_servers_unreachable(const schema::TaskEvent& event);
 [[nodiscard]] bool is_awaiting_servers(const schema::TaskEvent& event);
 [[nodiscard]] schema::TaskEvent paused();
+[[nodiscard]] schema::TaskEvent disk_full();
 [[nodiscard]] schema::TaskEvent disk_exceeded(std::uint64_t used_mib, std::int64_t asked_mib);
 [[nodiscard]] schema::TaskEvent unhealthy(const std::string& reason);
 
