@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "io/curl/curl_handle.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::io {
 namespace {
@@ -23,6 +24,7 @@ void set_tls_options(CURL* curl, CurlRequest::Tls& tls) {
         ::curl_easy_setopt(curl, CURLOPT_CAINFO, text_or_null(tls.ca_file));
         ::curl_easy_setopt(curl, CURLOPT_CAPATH, text_or_null(tls.ca_path));
         ::curl_easy_setopt(curl, CURLOPT_SSL_OPTIONS, 0L);  // nor the native store
+        ::curl_easy_setopt(curl, CURLOPT_SSL_CTX_FUNCTION, nullptr);
     }
     if (!tls.ca_pem.empty()) {
         curl_blob blob{tls.ca_pem.data(), tls.ca_pem.size(), CURL_BLOB_COPY};
@@ -103,6 +105,8 @@ struct CurlClient::Transfer {
         ::curl_easy_setopt(curl, CURLOPT_USERAGENT, "drover");
         ::curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
         ::curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);  // cancelling does not wait for DNS
+        // With HTTP/2, a connection outlives a request that has timed out or was cancelled.
+        ::curl_easy_setopt(curl, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
         ::curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
         ::curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep_body);
         ::curl_easy_setopt(curl, CURLOPT_WRITEDATA, this);
@@ -145,8 +149,14 @@ void CurlClient::begin_waiting(const std::string& name) {
         if (found == transfers_.end()) continue;
         found->second->has_begun = true;
         ++lane.running;
-        multi_.add(found->second->prepare(),
-                   [this, ticket](CURLcode code) { finish(ticket, code); });
+        CURL* const curl = found->second->prepare();
+        if (timed_out_at_) {
+            const auto seconds =
+                static_cast<long>((now() - *timed_out_at_) / std::chrono::seconds{1});
+            ::curl_easy_setopt(curl, CURLOPT_MAXLIFETIME_CONN, seconds);
+            ::curl_easy_setopt(curl, CURLOPT_FRESH_CONNECT, seconds == 0 ? 1L : 0L);
+        }
+        multi_.add(curl, [this, ticket](CURLcode code) { finish(ticket, code); });
     }
 }
 
@@ -171,6 +181,7 @@ void CurlClient::finish(Ticket ticket, CURLcode code) {
                           std::move(transfer.received),
                           {},
                           location == nullptr ? "" : location};
+    if (code == CURLE_OPERATION_TIMEDOUT) timed_out_at_ = now();
     if (code == CURLE_OK) response.headers = response_headers(curl);
     const OnResponse on_response = std::move(transfer.on_response);
     cancel(ticket);

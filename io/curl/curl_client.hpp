@@ -89,6 +89,7 @@ private:
     const std::size_t requests_per_lane_;
     CurlMulti multi_;
     Ticket last_ticket_{};
+    std::optional<Instant> timed_out_at_;  // older connections may be dead too, and are not reused
     std::map<Ticket, std::unique_ptr<Transfer>> transfers_;
     std::map<std::string, Lane> lanes_;
 };

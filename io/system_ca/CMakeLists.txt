@@ -1,1 +1,1 @@
-drover_room(io_system_ca io_os)
+drover_room(io_system_ca io_os OpenSSL::SSL)

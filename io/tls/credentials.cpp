@@ -149,6 +149,7 @@ Result<void> trust(const Context& context, const CredentialFiles& files,
             const openssl::X509Ptr root{::d2i_X509(nullptr, &bytes, static_cast<long>(der.size()))};
             if (root) ::X509_STORE_add_cert(::SSL_CTX_get_cert_store(context.get()), root.get());
         }
+        if (fetches_root_certificates) trust_fetched_roots(context.get());
         ::ERR_clear_error();  // a machine may trust no CA at all
     }
     return {};

@@ -29,4 +29,8 @@ const char* system_ca_directory() {
 
 std::vector<std::string> system_ca_store() { return {}; }
 
+const bool fetches_root_certificates = false;
+
+std::string system_root_of(const std::vector<std::string>& /*chain*/) { return {}; }
+
 }  // namespace drover::io
