@@ -19,7 +19,7 @@ inline constexpr int no_follow = 1 << 24;       // a symlink as the last compone
 inline constexpr int no_wait = 1 << 25;         // opening a pipe or a device does not block
 inline constexpr int only_directory = 1 << 26;  // anything else is refused
 inline constexpr int only_path = 1 << 27;       // for status_of(); no_follow then opens the link
-inline constexpr int unbuffered = 1 << 28;      // aligned writes, each durable when it returns
+inline constexpr int unbuffered = 1 << 28;      // aligned writes; see sync_unbuffered()
 
 // As a directory, it stands for the working directory.
 inline constexpr int working_directory = -100;
@@ -49,6 +49,8 @@ enum class Steps : std::uint8_t { any, no_mounts, no_links };
 bool resize_file(int file, std::int64_t size);
 // Grows the file, and allocates its blocks.
 [[nodiscard]] bool reserve_space(int file, std::int64_t size);
+// Makes the writes to an unbuffered file durable, where they are not when they return.
+[[nodiscard]] bool sync_unbuffered(int file);
 
 // The file may be a directory. sync_data() skips metadata that reading does not need.
 [[nodiscard]] bool sync_file(int file);

@@ -103,6 +103,7 @@ public:
             if (const int error = write_buffer(); error != 0) return disk_error(file_, error);
             size_ += taken;
         }
+        if (!os::sync_unbuffered(descriptor_)) return disk_error(file_, errno);
         end_.set(size_);
         return IOStatus::OK();
     }

@@ -74,4 +74,6 @@ bool is_locked(int file) {
 
 std::string error_text(int number) { return std::generic_category().message(number); }
 
+bool sync_unbuffered(int /*file*/) { return true; }
+
 }  // namespace drover::os

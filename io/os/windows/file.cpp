@@ -169,6 +169,9 @@ bool resize_file(int file, std::int64_t size) {
 
 bool reserve_space(int file, std::int64_t size) { return resize_file(file, size); }
 
+// Many disks ignore the flag that write-through sets.
+bool sync_unbuffered(int file) { return sync_file(file); }
+
 // Flushing needs write access, which a directory or a file that is read lacks.
 bool sync_file(int file) {
     if (::FlushFileBuffers(handle_of(file))) return true;

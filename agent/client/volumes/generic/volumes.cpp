@@ -20,7 +20,10 @@ std::map<std::string, std::string> fingerprint(const Directories& /*directories*
 
 client::VolumePluginEnded run_plugin(const Directories& /*directories*/,
                                      const client::RunVolumePlugin& call) {
-    return {.volume = state::to_uuid(call.volume->id()), .error = call.deletes ? "" : needs_linux};
+    const bool has_nothing_to_delete =
+        call.deletes && (call.volume->host_path().empty() || call.volume->plugin_id().empty());
+    return {.volume = state::to_uuid(call.volume->id()),
+            .error = has_nothing_to_delete ? "" : needs_linux};
 }
 
 void CsiCalls::start(const client::CallCsiPlugin& call,
