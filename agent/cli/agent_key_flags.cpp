@@ -14,6 +14,7 @@ using schema::JsonValue;
 
 // Each flag sets the key of the same name: -consul-ca-file sets ca_file in the consul block.
 constexpr std::array block_flags{
+    FlagSpec{"acl-replication-token", true, "token for replication from the authoritative region"},
     FlagSpec{"consul-address", true, "address of Consul's agent (default 127.0.0.1:8500)"},
     FlagSpec{"consul-token", true, "ACL token for Consul"},
     FlagSpec{"consul-auth", true, "user:password for HTTP basic authentication to Consul"},
@@ -52,7 +53,6 @@ constexpr std::array idle_switches{"rejoin",
                                    "vault-allow-unauthenticated"};
 constexpr std::array idle_options{"alloc-mounts-dir",
                                   "eventlog-level",
-                                  "acl-replication-token",
                                   "consul-client-service-name",
                                   "consul-client-http-check-name",
                                   "consul-client-failures-before-critical",
@@ -100,7 +100,7 @@ Result<void> apply_key_flags(Config& config, const Flags& flags) {
                     std::string{"-"}.append(flag.name).append(" ").append(flag.help));
     }
     JsonValue::Object file;
-    for (const char* block : {"consul", "vault"}) {
+    for (const char* block : {"acl", "consul", "vault"}) {
         if (auto keys = keys_of_block(flags, block); !keys.empty())
             file.emplace_back(block, std::move(keys));
     }

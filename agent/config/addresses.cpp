@@ -49,8 +49,9 @@ public:
 
 private:
     [[noreturn]] static void refuse(const std::string& key, const std::string& value,
-                                    const std::string& message) {
-        throw fail(Errc::invalid_argument, key + " \"" + value + "\": " + message);
+                                    const std::string& message,
+                                    Errc code = Errc::invalid_argument) {
+        throw fail(code, key + " \"" + value + "\": " + message);
     }
 
     // Expands the address templates in `value`, and splits the result at spaces.
@@ -64,7 +65,7 @@ private:
         std::string own;
         for (const auto& one : interfaces_.addresses)
             own += (own.empty() ? "" : ", ") + one.ip.text() + " (" + one.device + ")";
-        refuse(key, value, "no address of this machine matches; it has " + own);
+        refuse(key, value, "no address of this machine matches; it has " + own, Errc::not_found);
     }
 
     std::string only_word(const std::string& key, const std::string& value) const {

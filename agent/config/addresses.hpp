@@ -24,7 +24,8 @@ struct Addressing {
     std::vector<std::string> warnings;
 };
 
-// Errors name the key, its value and the remedy.
+// Errors name the key, its value and the remedy. Errc::not_found means that a template matches no
+// address of this machine.
 [[nodiscard]] Result<Addressing> find_addresses(const Config& config,
                                                 const io::Interfaces& interfaces, bool has_ipv6);
 // Whether a "host:port" is reachable only from this machine.

@@ -1,5 +1,7 @@
 #include "agent/config/config_block.hpp"
 
+#include <boost/algorithm/string/predicate.hpp>
+
 #include <algorithm>
 #include <cctype>
 
@@ -92,7 +94,12 @@ void ConfigBlock::refuse(std::string_view key, const std::string& message) const
 
 const hcl::Value* ConfigBlock::take(std::string_view key) {
     known_.insert(std::string{key});
-    const auto found = values_.find(key);
+    auto found = values_.find(key);
+    if (found == values_.end()) {  // Nomad ignores the case of keys
+        found = std::ranges::find_if(
+            values_, [&](const auto& one) { return boost::iequals(one.first, key); });
+        if (found != values_.end()) known_.insert(found->first);
+    }
     return found == values_.end() || found->second.is_null() ? nullptr : &found->second;
 }
 
@@ -118,9 +125,11 @@ void ConfigBlock::read(std::string_view key, bool& target) {
     note(key, "boolean", target ? "true" : "false");
     const hcl::Value* const value = take(key);
     if (value == nullptr) return;
-    const auto truth = hcl::to_boolean(*value);
-    if (!truth) refuse(key, "must be true or false");
-    target = *truth;
+    const std::string word = hcl::to_string(*value).value_or("");
+    const bool is_true = word == "1" || boost::iequals(word, "true");
+    if (!is_true && word != "0" && !boost::iequals(word, "false"))
+        refuse(key, "must be true or false");
+    target = is_true;
 }
 
 void ConfigBlock::read(std::string_view key, std::optional<bool>& target) {

@@ -26,6 +26,23 @@ void read_unless_empty(ConfigBlock& block, std::string_view key, std::string& ta
     if (!configured.empty()) target = std::move(configured);
 }
 
+// Treats 0 as unset, for the same reason.
+template <class Integer>
+void read_unless_zero(ConfigBlock& block, std::string_view key, Integer& target, std::int64_t max) {
+    Integer configured = target;
+    block.read_number(key, configured, 0, max);
+    if (configured != 0) target = configured;
+}
+
+// Disks are measured in whole percent, so a fraction is rounded down.
+void read_percent(ConfigBlock& block, std::string_view key, std::uint32_t& target) {
+    double percent = target;
+    block.read(key, percent);
+    if (percent < 0 || percent > 100)
+        block.refuse(key, hcl::Number{percent}.text() + " is not between 0 and 100");
+    target = static_cast<std::uint32_t>(percent);
+}
+
 // "1M" and "1MB" are a million bytes, and "1MiB" is 2^20.
 std::optional<std::int64_t> size_in_bytes(std::string text) {
     std::erase(text, ' ');
@@ -151,14 +168,9 @@ void read_job_keys(ConfigBlock& block, ServerBlock& server) {
 
 void read_search(ConfigBlock& block, SearchBlock& search) {
     block.read("fuzzy_enabled", search.fuzzy_enabled);
-    // As in Nomad, 0 keeps a limit's current value.
-    for (const auto& [key, limit] : {std::pair{"limit_query", &search.limit_query},
-                                     std::pair{"limit_results", &search.limit_results},
-                                     std::pair{"min_term_length", &search.min_term_length}}) {
-        std::int32_t configured = *limit;
-        block.read_number(key, configured, 0, large);
-        if (configured != 0) *limit = configured;
-    }
+    read_unless_zero(block, "limit_query", search.limit_query, large);
+    read_unless_zero(block, "limit_results", search.limit_results, large);
+    read_unless_zero(block, "min_term_length", search.min_term_length, large);
     block.finish();
 }
 
@@ -263,18 +275,18 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
     block.read("cgroup_parent", client.cgroup_parent);
     block.read("gc_interval", client.gc_interval);
     client.gc_interval = std::max<Duration>(client.gc_interval, std::chrono::seconds{1});
-    block.read_number("gc_disk_usage_threshold", client.gc_disk_usage_threshold, 0, 100);
-    block.read_number("gc_inode_usage_threshold", client.gc_inode_usage_threshold, 0, 100);
+    read_percent(block, "gc_disk_usage_threshold", client.gc_disk_usage_threshold);
+    read_percent(block, "gc_inode_usage_threshold", client.gc_inode_usage_threshold);
     block.read_number("gc_max_allocs", client.gc_max_allocs, 0, large);
-    block.read_number("gc_parallel_destroys", client.gc_parallel_destroys, 1, large);
+    read_unless_zero(block, "gc_parallel_destroys", client.gc_parallel_destroys, large);
     block.read("preferred_address_family", client.preferred_address_family);
     block.read("max_kill_timeout", client.max_kill_timeout);
     block.read_number("cpu_total_compute", client.cpu_total_compute, 0, large);
     block.read_number("memory_total_mb", client.memory_total_mb, 0, large);
     block.read_number("disk_total_mb", client.disk_total_mb, 0, large);
     block.read_number("disk_free_mb", client.disk_free_mb, 0, large);
-    block.read_number("min_dynamic_port", client.min_dynamic_port, 1, 65535);
-    block.read_number("max_dynamic_port", client.max_dynamic_port, 1, 65535);
+    read_unless_zero(block, "min_dynamic_port", client.min_dynamic_port, 65535);
+    read_unless_zero(block, "max_dynamic_port", client.max_dynamic_port, 65535);
     block.read("reservable_cores", client.reservable_cores);
     std::map<std::string, std::string> host_paths;
     block.read("chroot_env", host_paths);
@@ -337,7 +349,7 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     read_plugins(root, config.client, ignored);
     external::read_clusters(root, config, ignored);
     root.read("plugin_dir", config.client.plugin_dir);
-    root.accept({"eventlog", "rpc", "reporting", "sentinel"}, ignored);
+    root.accept({"eventlog", "rpc", "reporting", "sentinel", "server_join"}, ignored);
     root.finish();
 }
 

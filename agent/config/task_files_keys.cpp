@@ -57,7 +57,7 @@ void read_templates(ConfigBlock& block, TemplateRules& rules, std::vector<std::s
     if (auto bounds = block.block("wait_bounds"))
         read_wait(*bounds, rules.wait_min_least, rules.wait_max_most);
     read_lookup_rules(block, rules);
-    block.accept({"vault_default_lease_duration"}, ignored);
+    block.accept({"vault_default_lease_duration", "use_client_consul_token"}, ignored);
     block.finish();
 }
 

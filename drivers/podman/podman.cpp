@@ -171,6 +171,7 @@ DriverKind podman::kind() {
     options.push_back(
         {"logging", Form::block, true, {{"driver", Form::text}, {"options", Form::named_texts}}});
     options.push_back({"recover_stopped", Form::truth, false});
+    options.push_back({"networking", Form::block, false, {{"default_rootless_mode", Form::text}}});
     options.push_back({"client_http_timeout", Form::text});
     options.push_back({"dns_servers", Form::texts});
     options.push_back(

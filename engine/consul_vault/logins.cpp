@@ -2,6 +2,7 @@
 #include "engine/consul_vault/logins.hpp"
 
 #include "engine/base/percent_encoding.hpp"
+#include "engine/consul_vault/vault_path.hpp"
 
 namespace drover::consul_vault {
 namespace {
@@ -38,8 +39,9 @@ void present_to_consul(Turn& turn, const Token& blank, const Json& workload, con
 
 void present_to_vault(Turn& turn, const Token& blank, const std::string& role,
                       const std::string& jwt, const OnToken& then) {
-    const std::string path =
-        "auth/" + percent_encoded(turn.settings.vault.at(blank.cluster).auth_path, "/") + "/login";
+    const std::string path = percent_encoded(
+        clean_vault_path("auth/" + turn.settings.vault.at(blank.cluster).auth_path + "/login"),
+        "/");
     const Json body = Json::Object{{"role", role}, {"jwt", jwt}};
     turn.send(blank.issuer(), {"PUT", "/v1/" + path, "", blank.space, body, {}, jwt},
               [=, sent_at = turn.wall](Turn& later, const Answer& answer) {

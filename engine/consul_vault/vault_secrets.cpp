@@ -67,7 +67,7 @@ std::string path_in_version_2(const SecretRequest& request, std::string mount) {
     if (!(request.path + '/').starts_with(mount)) return request.path;
     const std::string rest = request.path.substr(std::min(mount.size(), request.path.size()));
     const bool is_list = request.kind == SecretRequest::Kind::list;
-    if ((rest + '/').starts_with("metadata/") ||
+    if (rest.starts_with("metadata/") || (is_list && rest == "metadata") ||
         (!is_list && (rest.starts_with("data/") || rest.starts_with("subkeys/"))))
         return request.path;
     return mount + (is_list ? "metadata/" : "data/") + rest;
@@ -115,7 +115,12 @@ void VaultSecrets::take(Turn& turn, const FetchSecret& input) {
     const auto found = of_task.find(input.request.key());
     if (found == of_task.end()) return find_mount(turn, refresh);
     const Cached& held = found->second;
-    if (held.token != token->secret) return find_mount(turn, refresh);
+    if (held.token != token->secret) {
+        // Vault revokes leases with their token, but a certificate without a lease stays valid.
+        const bool outlives_token = held.is_dynamic && !has_lease(held.answer) &&
+                                    member(held.answer, "data").find("certificate") != nullptr;
+        if (!outlives_token || held.is_due(turn.wall)) return find_mount(turn, refresh);
+    }
     if (input.is_first && !held.is_dynamic) return find_mount(turn, refresh);
     if (!held.is_due(turn.wall)) return answer(turn, refresh, held);
     if (held.is_renewable) return renew(turn, refresh, held);

@@ -20,6 +20,21 @@ schema::UpdateStrategy default_update() {
     return update;
 }
 
+// Nomad stores only two attributes of a job's own update block, and exports zeros for the others.
+void drop_exported_zeros(schema::Job& job, bool deploys) {
+    const schema::UpdateStrategy given = job.update();
+    if (!given.has_health_check() || !given.health_check().empty() ||
+        !given.has_healthy_deadline() || given.healthy_deadline() != 0)
+        return;
+    schema::UpdateStrategy& update = *job.mutable_update();
+    update.clear_health_check();
+    update.clear_healthy_deadline();
+    if (given.min_healthy_time() == 0) update.clear_min_healthy_time();
+    if (given.progress_deadline() == 0) update.clear_progress_deadline();
+    if (given.stagger() == 0) update.clear_stagger();
+    if (!deploys && given.max_parallel() == 0) job.clear_update();
+}
+
 schema::PeriodicConfig default_periodic() {
     schema::PeriodicConfig periodic;
     periodic.set_enabled(true);
@@ -64,6 +79,7 @@ void canonicalise(schema::Job& job, const CanonicaliseDefaults& defaults) {
     if (job.datacenters().empty()) job.add_datacenters("*");
     if (job.node_pool().empty()) job.set_node_pool(defaults.node_pool);
     const bool deploys = job.type() == "service" || job.type() == "system";
+    drop_exported_zeros(job, deploys);
     if (job.has_update() || deploys) fill_in(*job.mutable_update(), default_update());
     if (job.has_periodic()) fill_in(*job.mutable_periodic(), default_periodic());
     if (job.has_multiregion()) canonicalise_multiregion(*job.mutable_multiregion());

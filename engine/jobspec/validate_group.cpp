@@ -23,8 +23,9 @@ void validate_restart(const schema::RestartPolicy& policy, Level level, Findings
     require(is_one_of(policy.mode(), {"fail", "delay"}),
             "mode " + quoted(policy.mode()) + " is not known: it must be fail or delay",
             "it counts as fail");
-    require(policy.attempts() >= 0, "attempts must not be negative", "the task never restarts");
-    require(policy.mode() != "delay" || policy.attempts() > 0,
+    if (policy.attempts() < 0)
+        findings.warning("attempts must not be negative; the task never restarts");
+    require(policy.mode() != "delay" || policy.attempts() != 0,
             "mode delay needs attempts to be more than 0", "the task never restarts");
     require(policy.delay() >= 0, "delay must not be negative", "a restart waits the minimum");
     if (policy.attempts() > 0 && policy.delay() >= 0 &&

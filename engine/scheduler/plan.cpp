@@ -6,6 +6,7 @@
 #include "engine/scheduler/placement/annotations.hpp"
 #include "engine/scheduler/placement/failed_plan.hpp"
 #include "engine/scheduler/placement/placer.hpp"
+#include "engine/scheduler/placement/spread_survivors.hpp"
 #include "engine/scheduler/reconcile/job_to_place.hpp"
 #include "engine/scheduler/reconcile/reconcile.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
@@ -92,6 +93,11 @@ ReconcileInputs Run::reconcile_inputs() {
         }
         inputs.updates =
             UpdateDecisions{view_, evaluation_, inputs.allocations, shapes_, inputs_.wall}.decide();
+        if (!inputs.batch) {
+            inputs.survivors_first = [this](const std::string& group, auto rows) {
+                put_survivors_first(view_, shapes_.at(group), rows);
+            };
+        }
         note_awaited_clients(inputs);
         note_looks(inputs);
         if (!inputs.allocations.empty()) inputs.versions = {view_, job_};

@@ -98,8 +98,8 @@ void read_part(const ExchangePtr& exchange, FileRequest file_spec) {
     const auto limit = exchange->integer("limit", -1);
     if (!offset || !limit) return;
     file_spec.offset = *offset;
-    // `nomad alloc fs -tail -n` requests the rest of a file with the limit -1.
-    if (*limit >= 0) file_spec.limit = *limit;
+    // `nomad alloc fs -tail -n` requests the rest of a file with the limit -1 or 0.
+    if (*limit > 0) file_spec.limit = *limit;
     read_file(exchange, file_spec, FileForm::text);
 }
 

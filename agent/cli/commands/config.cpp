@@ -4,6 +4,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/config/addresses.hpp"
 #include "agent/config/config.hpp"
 #include "agent/config/plugin_programs.hpp"
 
@@ -17,6 +18,16 @@ int config_validate(const Invocation& invocation) {
         if (valid) valid = merge_path(config, path);
     }
     if (valid) valid = check(config);
+    if (valid) {
+        const io::Interfaces interfaces = io::read_interfaces().value_or(io::Interfaces{});
+        const auto found = find_addresses(config, interfaces, io::has_ipv6());
+        // The file may be meant for another machine, on which an address template matches.
+        if (!found && found.error().code == Errc::not_found) {
+            config.warnings.push_back(found.error().message);
+        } else if (!found) {
+            valid = tl::unexpected{found.error()};
+        }
+    }
     if (valid) {
         const PluginPrograms programs = find_plugin_programs(config);
         for (const std::string& warning : programs.warnings) config.warnings.push_back(warning);

@@ -11,6 +11,7 @@
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/base/strings.hpp"
+#include "engine/consul_vault/vault_path.hpp"
 
 namespace drover::agent::external {
 namespace {
@@ -49,6 +50,14 @@ Json names_of_secrets(const Json& answer) {
     return sorted_texts(member(member(answer, "data"), "keys"));
 }
 
+// With format=pem_bundle, Vault puts the private key and the chain into the same field.
+std::string first_certificate(const std::string& bundle) {
+    constexpr std::string_view footer = "-----END CERTIFICATE-----";
+    const std::size_t begin = bundle.find("-----BEGIN CERTIFICATE-----");
+    const std::size_t end = bundle.find(footer, begin);
+    return end == std::string::npos ? bundle : bundle.substr(begin, end + footer.size() - begin);
+}
+
 Json certificate_of_secret(const Json& answer) {
     const Json& data = member(answer, "data");
     const auto pem = [](const std::string& text) {
@@ -58,7 +67,7 @@ Json certificate_of_secret(const Json& answer) {
     for (const Json& one : items_of(member(data, "ca_chain"))) {
         if (one.text() != nullptr) chain.emplace_back(pem(*one.text()));
     }
-    Json parts = Json::Object{{"Cert", pem(text_in(data, "certificate"))},
+    Json parts = Json::Object{{"Cert", pem(first_certificate(text_in(data, "certificate")))},
                               {"Key", pem(text_in(data, "private_key"))},
                               {"CA", pem(text_in(data, "issuing_ca"))},
                               {"CAChain", std::move(chain)}};
@@ -72,9 +81,7 @@ SecretRequest request_for_secret(SecretRequest::Kind kind, std::string text) {
         request.query += (request.query.empty() ? "" : "&") + percent_encoded(name) + '=' +
                          percent_encoded(value);
     if (kind == SecretRequest::Kind::list) request.query = "list=true";
-    const std::size_t first = text.find_first_not_of("/ ");
-    if (first != std::string::npos)
-        request.path = text.substr(first, text.find_last_not_of("/ ") + 1 - first);
+    request.path = consul_vault::clean_vault_path(std::move(text));
     return request;
 }
 

@@ -13,6 +13,9 @@ struct Owner {
     unsigned group{};
 };
 
+// Returns nothing if the machine has no such user.
+[[nodiscard]] std::optional<Owner> owner_named(const std::string& name);
+
 // Merges the contents of the directory `from` into `to`, replacing files of the same name. The
 // files get `owner`, or by default the owner of `to`. They are moved if `moves` is set, and copied
 // otherwise.

@@ -32,7 +32,7 @@ Result<void> restart_tasks(AllocationRunner& runner, const RestartAsked& request
     const auto named = find_running(runner, request.task);
     if (!named) return tl::unexpected{named.error()};
     if (*named != nullptr) {
-        if ((*named)->restart(runner.assignment(), turn)) return {};
+        if ((*named)->restart(turn)) return {};
         return fail(Errc::conflict, "task \"" + request.task +
                                         "\" is not running; a restart of all tasks (-all-tasks) "
                                         "also starts those that have ended");
@@ -42,12 +42,12 @@ Result<void> restart_tasks(AllocationRunner& runner, const RestartAsked& request
                                         " has failed for good; `alloc stop` replaces it");
     }
     if (request.all_tasks) {
-        runner.tasks().restart_all(runner.assignment(), turn);
+        runner.tasks().restart_all(turn);
         return {};
     }
     bool any = false;
     for (auto& [name, task] : runner.tasks()) {
-        if (task.restart(runner.assignment(), turn)) any = true;
+        if (task.restart(turn)) any = true;
     }
     if (any) return {};
     return fail(Errc::conflict, "no task of the allocation is running");

@@ -199,6 +199,7 @@ void AllocationRunner::settle(bool clear, Turn& turn) {
         services()->await_registration(setup_, shutdown_, assignment_, turn);
         if (!shutdown_.has_begun()) services()->restart_for_checks(tasks_, assignment_, turn);
     }
+    tasks_.continue_restarts(assignment_, turn);
     settle_tasks(turn);
     if (services() != nullptr) settle_services(*services(), turn);
     conclude(tasks_.facts());
@@ -216,6 +217,7 @@ void AllocationRunner::settle_services(AllocationServices& services, Turn& turn)
     if (!shutdown_.has_begun()) {
         if (services.follow_job_restart(assignment_, turn.wall)) save(turn);
         if (services.advance_restart(tasks_, assignment_, turn)) save(turn);
+        tasks_.continue_restarts(assignment_, turn);
     }
     // This deregisters the tasks whose rolling restart has just begun.
     services.reconcile(setup_, shutdown_, tasks_, assignment_, turn);

@@ -11,13 +11,9 @@
 namespace drover::client {
 namespace {
 
-// The leader goes first and alone, so that it can still reach the other tasks.
-enum class KillStage : std::uint8_t { leader, main, sidecars, never };
-
 KillStage kill_stage_of(const TaskFacts& task, KillOptions options) {
     if (is_poststop(task)) return options.includes_poststop ? KillStage::main : KillStage::never;
-    if (task.leader) return KillStage::leader;
-    return is_sidecar(task.kind) ? KillStage::sidecars : KillStage::main;
+    return kill_stage(task.kind, task.leader);
 }
 
 void announce_kill(const schema::TaskEvent& reason, KillOptions options, TaskSet& tasks,

@@ -82,12 +82,18 @@ void TaskSet::fail_setup(const std::string& reason, const Assignment& assignment
     for (auto& [name, task] : tasks_) task.fail_setup(reason, assignment, turn);
 }
 
-void TaskSet::restart_all(const Assignment& assignment, Turn& turn) {
+void TaskSet::restart_all(Turn& turn) {
     for (auto& [name, task] : tasks_) {
         task.revive(turn);
-        task.restart(assignment, turn);
+        task.restart(turn);
     }
     lifecycle_.reset();
+}
+
+void TaskSet::continue_restarts(const Assignment& assignment, Turn& turn) {
+    KillStage stage = KillStage::never;
+    for (const auto& [name, task] : tasks_) stage = std::min(stage, task.restart_stage());
+    for (auto& [name, task] : tasks_) task.continue_restart(stage, assignment, turn);
 }
 
 void TaskSet::advance_lifecycle(bool is_killing) {

@@ -50,7 +50,9 @@ public:
     void fail_setup(const std::string& reason, const Assignment& assignment, Turn& turn);
 
     // Also restarts the tasks that have ended. The lifecycle begins again once no process is left.
-    void restart_all(const Assignment& assignment, Turn& turn);
+    void restart_all(Turn& turn);
+    // Tasks that restart together end in the order of a stop.
+    void continue_restarts(const Assignment& assignment, Turn& turn);
     void advance_lifecycle(bool is_killing);
     [[nodiscard]] bool admits(const TaskRunner& task) const {
         return lifecycle_ && lifecycle_->admits(task.facts().kind);

@@ -191,6 +191,7 @@ Interpolation group_interpolation(const Config& config, const Assignment& assign
     const schema::Job job = assignment.job()->head();
     add_allocation(variables, config, assignment, job);
     add_group_ports(variables, *assignment.allocation());
+    variables["NOMAD_ALLOC_DIR"] = config.alloc_dir + "/" + assignment.id().text() + "/alloc";
     Interpolation known{*config.node, config.region};
     known.add_environment(variables);
     add_meta(known, assignment, job, nullptr);

@@ -46,6 +46,14 @@ struct TaskFacts {
     return task.kind == TaskKind::poststop;
 }
 
+// The leader goes first and alone, so that it can still reach the other tasks.
+enum class KillStage : std::uint8_t { leader, main, sidecars, never };
+
+[[nodiscard]] inline KillStage kill_stage(TaskKind kind, bool is_leader) {
+    if (is_leader) return KillStage::leader;
+    return is_sidecar(kind) ? KillStage::sidecars : KillStage::main;
+}
+
 class Lifecycle {
 public:
     // Moves on as far as the tasks allow. Stages are never taken back.

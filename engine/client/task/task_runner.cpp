@@ -413,7 +413,7 @@ void TaskRunner::start_again(Duration delay, const std::string& reason, Turn& tu
     save(Record::IDLE, turn);
 }
 
-bool TaskRunner::restart(const Assignment& assignment, Turn& turn) {
+bool TaskRunner::restart(Turn& turn) {
     if (kill_ || is<Waiting>() || is<Lost>() || is<Dead>()) return false;
     if (restart_asked_) return true;
     note(events::restart_signaled(), turn);
@@ -423,7 +423,6 @@ bool TaskRunner::restart(const Assignment& assignment, Turn& turn) {
         return true;
     }
     restart_asked_ = true;  // what is only being started is stopped once it runs
-    if (is<Running>()) send_stop(assignment, turn);
     return true;
 }
 
@@ -545,7 +544,7 @@ void TaskRunner::advance(bool admitted, const Assignment& assignment, Turn& turn
     if (is_running()) identities_.renew_due(turn);
     follow_files(assignment, turn);
     if (const auto* delaying = std::get_if<DelayingStop>(&phase_)) {
-        if (turn.now >= delaying->until) send_stop(assignment, turn);
+        if (kill_ && turn.now >= delaying->until) send_stop(assignment, turn);
     } else if (const auto* stopping = std::get_if<Stopping>(&phase_)) {
         if (turn.now >= stopping->again_at) {
             SOMETIMES("client.stop_repeated");
@@ -566,7 +565,8 @@ std::optional<Instant> TaskRunner::deadline() const {
 
 std::optional<Instant> TaskRunner::own_deadline() const {
     if (const auto* back = std::get_if<BackingOff>(&phase_)) return back->until;
-    if (const auto* delaying = std::get_if<DelayingStop>(&phase_)) return delaying->until;
+    const auto* const delaying = std::get_if<DelayingStop>(&phase_);
+    if (delaying != nullptr && (kill_ || !awaits_stage_)) return delaying->until;
     if (const auto* stopping = std::get_if<Stopping>(&phase_)) return stopping->again_at;
     if (!file_news_.empty() && is<Running>()) return file_news_.front().at;
     return std::nullopt;

@@ -95,7 +95,11 @@ public:
     void kill(ShutdownDelay delay, const Assignment& assignment, Turn& turn);
     // Somebody wants it to begin anew, whatever its policy says. False where it has ended, or waits
     // for its turn.
-    bool restart(const Assignment& assignment, Turn& turn);
+    bool restart(Turn& turn);
+    // Returns `never` unless its process has to end for a restart.
+    [[nodiscard]] KillStage restart_stage() const;
+    // Stops the process for a requested restart, if no task of an earlier stage still has to end.
+    void continue_restart(KillStage stage, const Assignment& assignment, Turn& turn);
     // Ends it as if it had failed: its restart policy decides what follows.
     void restart_unhealthy(const std::string& check, const Assignment& assignment, Turn& turn);
     // Its templates have changed, and it is its turn. Its services go a shutdown delay before it.
@@ -182,7 +186,7 @@ private:
     [[nodiscard]] std::optional<Instant> own_deadline() const;
     void announce(const Assignment& assignment, Turn& turn);
     void start(const Assignment& assignment, Turn& turn);
-    // Stops the process for a restart, after the shutdown delay.
+    // Begins the shutdown delay of a restart, if there is one.
     void leave(const Assignment& assignment, Turn& turn);
     // Continues the restart that an earlier agent process has begun.
     void resume_restart(const Assignment& assignment, Turn& turn);
@@ -236,6 +240,7 @@ private:
     bool restart_asked_{};  // by somebody: the end of the latest attempt is no failure
     bool is_unhealthy_{};   // the latest attempt has failed, however it ends
     bool is_leaving_{};
+    bool awaits_stage_{};   // its restart waits for the end of other tasks
     bool is_destroying_{};  // the attempt that has the handle
     TaskIdentities identities_;
     Phase phase_;

@@ -180,10 +180,22 @@ void Parser::body_item(Body& into, SeenNames& seen) {
     if (at(TokenKind::assign) || (dialect_ == Dialect::config && at(TokenKind::colon))) {
         return attribute(into, std::move(name->text), name->range, seen);
     }
+    if (skip_to_brace()) return block(into, std::move(name->text), name->range);
     const bool header =
         at(TokenKind::open_brace) || at(TokenKind::quote) || at(TokenKind::identifier);
     if (!header) return fail_unexpected("\"=\" or \"{\" after \"" + name->text + "\"");
     block(into, std::move(name->text), name->range);
+}
+
+// HCL 1 allows line breaks before the brace of a block. They are skipped if a brace follows.
+bool Parser::skip_to_brace() {
+    if (dialect_ != Dialect::config || !at(TokenKind::newline)) return false;
+    Lexer ahead = lexer_;
+    Token next = ahead.next();
+    while (next.kind == TokenKind::newline) next = ahead.next();
+    if (next.kind != TokenKind::open_brace) return false;
+    while (at(TokenKind::newline)) take();
+    return true;
 }
 
 // Old job files quote names, which only a map can have.
@@ -217,7 +229,7 @@ void Parser::block(Body& into, std::string type, const Range& type_range) {
         return fail(type_range, too_many_blocks());
     }
     Block result{std::move(type), type_range, {}, {}};
-    while (!at(TokenKind::open_brace)) {
+    while (!at(TokenKind::open_brace) && !skip_to_brace()) {
         std::optional<Label> label = name_or_string();
         if (!label) return fail_unexpected("a label or \"{\" after \"" + result.type + "\"");
         if (result.labels.size() == label_count_max) {

@@ -65,6 +65,7 @@ private:
     void fail(const Range& range, std::string summary, std::string detail = {});
     void fail_unexpected(std::string_view wanted);
     void fail_quoted_name();
+    [[nodiscard]] bool skip_to_brace();
     void explain_interpolation();
     bool check_source();
     // Fails the parser if `count` parts of a text are more than the limit.

@@ -150,13 +150,27 @@ bool Placer::may_rank(const GroupShape& shape) {
            budget_.may_rank((rankings_.size() + 1) * fleet_.size());
 }
 
+std::vector<state::NodePtr> Placer::canary_nodes(const std::string& group) const {
+    std::vector<state::NodePtr> nodes;
+    for (const auto& row : inputs_.view.allocations_of(state::key_of(*inputs_.job))) {
+        if (row->terminal() || row->body.task_group() != group || fleet_.is_stopped(row->id) ||
+            !row->body.deployment_status().canary())
+            continue;
+        if (auto node = inputs_.view.node(row->node_id)) nodes.push_back(std::move(node));
+    }
+    return nodes;
+}
+
 // Null if the job has no such group, or if the budget is spent.
 Ranking* Placer::ranking_of(const state::JobPtr& job, const Placement& placement) {
     if (budget_.is_spent()) return nullptr;
     const auto* group = state::indexed_group(job, placement.group);
     if (group == nullptr) return nullptr;
+    // Canaries will replace the other allocations, so those must not push them to one side.
+    const bool spreads_canaries =
+        placement.canary && job->spreads_size() + group->spreads_size() > 0;
     const RankingKey key{job->create_index(), job->version(), placement.group,
-                         volume_suffix_of(*group, placement.name)};
+                         volume_suffix_of(*group, placement.name), spreads_canaries};
     const auto known = rankings_.find(key);
     if (known != rankings_.end()) return known->second;
     GroupShape shape = shape_of(job, *group, inputs_.plan);
@@ -164,6 +178,7 @@ Ranking* Placer::ranking_of(const state::JobPtr& job, const Placement& placement
     if (!may_rank(shape)) return nullptr;
     Ranking& ranking = memory_.ranking(std::move(shape), inputs_.plan);
     rankings_.emplace(key, &ranking);
+    if (spreads_canaries) ranking.spread_among(canary_nodes(placement.group));
     escaped_ = escaped_ || !ranking.shape().escaped.empty();
     if (classes_.size() > 1)
         classes_ = {std::make_shared<std::map<std::string, bool>>(class_eligibility())};

@@ -57,8 +57,8 @@ private:
         state::JobPtr job;
         std::string deployment_id;
     };
-    // Version of the job, group, and the allocation's own volumes where it has some.
-    using RankingKey = std::tuple<std::uint64_t, std::uint64_t, std::string, std::string>;
+    // Version of the job, group, the allocation's own volumes, and whether it spreads canaries.
+    using RankingKey = std::tuple<std::uint64_t, std::uint64_t, std::string, std::string, bool>;
     // Where the next allocation of a group goes, as long as the numbers stay as they are.
     struct NamedNode {
         NotedNode node;
@@ -82,6 +82,7 @@ private:
     void refuse(const Placement& placement);
     void add_exhausted(schema::AllocMetric& metrics, const GroupShape& shape);
     [[nodiscard]] Source source_of(const Placement& placement) const;
+    [[nodiscard]] std::vector<state::NodePtr> canary_nodes(const std::string& group) const;
     [[nodiscard]] Ranking* ranking_of(const state::JobPtr& job, const Placement& placement);
     [[nodiscard]] Wish wish_of(const Placement& placement, const Source& source) const;
     [[nodiscard]] bool may_come_back(const state::AllocationPtr& previous,

@@ -206,6 +206,11 @@ void Ranking::count_for_spread(const Fleet::Event& event) {
     }
 }
 
+void Ranking::spread_among(const std::vector<state::NodePtr>& nodes) {
+    spreads_.clear_counts();
+    for (const state::NodePtr& node : nodes) spreads_.count(*node, +1);
+}
+
 void Ranking::apply_to_properties(const Fleet::Event& event) {
     for (auto& property : properties_) {
         if (property.property.scope == Scope::group && event.group != shape_.name) continue;

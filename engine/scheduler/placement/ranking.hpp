@@ -75,6 +75,8 @@ public:
 
     // Nodes that would do if they had the room.
     [[nodiscard]] std::vector<std::uint32_t> exhausted_nodes();
+    // Of the allocations so far, the spread counts only those on these nodes, one for each entry.
+    void spread_among(const std::vector<state::NodePtr>& nodes);
     // A mean as a fraction.
     struct Mean {
         Score sum;

@@ -71,6 +71,11 @@ void SpreadScores::count(std::uint32_t bucket, int delta) {
     stale_ = true;
 }
 
+void SpreadScores::clear_counts() {
+    for (auto& rule : rules_) std::ranges::fill(rule.used, 0);
+    stale_ = true;
+}
+
 Score SpreadScores::score(std::uint32_t bucket) {
     if (stale_) refresh();
     return scores_[bucket];

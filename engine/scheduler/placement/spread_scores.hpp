@@ -25,6 +25,7 @@ public:
     // An allocation of the group came to the node, or left it.
     void count(const schema::Node& node, int delta);
     void count(std::uint32_t bucket, int delta);  // the same for a node whose bucket is known
+    void clear_counts();
 
     // What one more allocation there adds to a node's score; 0 adds no component.
     [[nodiscard]] Score score(std::uint32_t bucket);

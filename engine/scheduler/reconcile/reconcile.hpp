@@ -3,9 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -41,6 +43,8 @@ struct ReconcileInputs {
     WallTime now;
     state::DisruptionBudget budget;  // for updates
     ReplacementVersions versions;
+    // Reorders the allocations of a group that is scaled down. May be empty.
+    std::function<void(const std::string& group, std::span<state::AllocationPtr>)> survivors_first;
 };
 
 inline constexpr const char* stopped_for_update = "alloc is being updated due to job update";

@@ -341,6 +341,11 @@ void GroupRun::stop_surplus() {
         std::stable_sort(turn.begin(), turn.end(), [&](const auto& a, const auto& b) {
             return attachment(classes_.migrate, *a) > attachment(classes_.migrate, *b);
         });
+        const auto settled_end = std::ranges::find_if(
+            turn, [&](const auto& row) { return attachment(classes_.migrate, *row) < 2; });
+        // Canaries take the lowest names, and replace the allocations that have them.
+        if (job_.inputs.survivors_first && trials_.empty())
+            job_.inputs.survivors_first(group_.name(), {turn.begin(), settled_end});
         for (std::size_t i = count_; i < turn.size(); ++i) {
             const auto& row = turn[i];
             const bool is_told = classes_.lost.erase(row->id) > 0 || row->server_terminal() ||

@@ -144,7 +144,8 @@ void NodeRun::look_at_version(const state::AllocationPtr& row) {
     const auto host = inputs_.hosts.find(row->node_id);
     const bool in_use = host != inputs_.hosts.end() && host->second != nullptr &&
                         ready_for_placement(*host->second);
-    if (!in_use) return changed ? stop(row, tainted_node) : ignore(*row);
+    // The update follows when the node is eligible again.
+    if (!in_use) return ignore(*row);
     // The node has gone over to another pool or datacenter, or the job has.
     if (!inputs_.nodes.contains(row->node_id)) return stop(row, not_needed);
     if (!changed) return ignore(*row);

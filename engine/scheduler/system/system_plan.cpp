@@ -304,7 +304,7 @@ schema::SchedulerOutput SystemRun::run() {
     }
     write_stops(inputs, result);
     look_at_outdated(result);
-    for (const auto& placement : result.place) fill(placement);
+    for (const auto& placement : result.place) fill(placement, result.desired[placement.group]);
     update(result);
     if (budget_.is_spent()) return failed_plan(evaluation_, inputs_.wall, budget_.failure());
     finish(result);

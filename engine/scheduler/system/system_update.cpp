@@ -39,14 +39,17 @@ bool SystemRun::must_leave(const state::AllocationRow& row) {
 
 // Places the job on a node that lacks it. The replacement of an earlier version gets the new one
 // only if the rollout can take it as one of its steps.
-void SystemRun::fill(const NodePlacement& placement) {
+void SystemRun::fill(const NodePlacement& placement, schema::DesiredUpdates& desired) {
     const std::string& group = placement.group;
     const state::JobPtr kept = kept_version(placement);
     const bool is_step = kept && rollout_ && rollout_->may_replace(group);
     const auto placed_before = explanations_[group].placed();
-    place(placement, source_of(is_step ? nullptr : kept, group));
+    const bool is_settled = place(placement, source_of(is_step ? nullptr : kept, group));
     if (kept && !is_step && rollout_ && !rollout_->is_on_trial(group)) rollout_->count(group);
-    if (explanations_[group].placed() == placed_before) return;
+    if (explanations_[group].placed() == placed_before) {
+        if (is_settled) desired.set_place(desired.place() - 1);  // the job excludes the node
+        return;
+    }
     if (is_step && rollout_) rollout_->replaced(group);
     if (placement.previous) disruptions_.force(placement.previous);
 }

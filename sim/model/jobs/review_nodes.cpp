@@ -117,7 +117,7 @@ private:
     [[nodiscard]] std::string better_node(const Instance& one, const Instance* previous,
                                           const Host& chosen) const {
         const Ask ask = ask_of(one);
-        ScoreRules rules{plan_.settings.scheduler_algorithm() != "spread", {}};
+        ScoreRules rules{plan_.settings.scheduler_algorithm() != "spread", {}, one.is_canary()};
         if (previous != nullptr) {
             if (const Host* const home = sticky_host(ask, *previous)) {
                 if (home == &chosen) return {};

@@ -46,6 +46,10 @@ bool has_lower_index(const Instance& one, const Instance& other) {
 
 // Scaling down takes the highest names of the allocations that are in order.
 bool is_surplus(const PlanCase& plan, const Instance& one, const schema::TaskGroup& group) {
+    const schema::Job& job = *plan.records.job;
+    const bool keeps_spread =
+        job.type() == "service" && job.spreads_size() + group.spreads_size() > 0 &&
+        std::ranges::none_of(group.volumes(), &schema::VolumeRequest::per_alloc);
     std::set<std::string> names;
     for (const Instance& other : plan.records.instances_of(group)) {
         const bool stays = other.is_wanted()
@@ -53,7 +57,7 @@ bool is_surplus(const PlanCase& plan, const Instance& one, const schema::TaskGro
                                      lost_from(plan.fleet, other) || other.must_migrate()
                                : other.job->type() == "batch";
         if (stays && !other.is_canary() && other->id() != one->id() &&
-            (one.is("unknown") || has_lower_index(other, one)))
+            (one.is("unknown") || keeps_spread || has_lower_index(other, one)))
             names.insert(other->name());
     }
     return std::ssize(names) >= group.count();
@@ -66,9 +70,8 @@ bool has_cause_per_node(const PlanCase& plan, const Instance& one, const schema:
     if (!is_in_reach(job, *host.node)) return true;
     // As in Nomad, an old version leaves a node that cannot take the new one.
     if (plan.records.is_current(one)) return false;
-    return !takes_work(*host.node) ||
-           (may_stay(plan.fleet, one, job) != Fit::yes &&
-            fits_on(rest, host, {job, group, one->name()}).answer != Fit::yes);
+    return takes_work(*host.node) && may_stay(plan.fleet, one, job) != Fit::yes &&
+           fits_on(rest, host, {job, group, one->name()}).answer != Fit::yes;
 }
 
 bool has_cause(const PlanCase& plan, const Instance& one) {

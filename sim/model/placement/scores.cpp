@@ -74,6 +74,12 @@ std::optional<double> spread_score(const Fleet& fleet, const Host& host, const A
     return sum;
 }
 
+Fleet only_canaries(Fleet fleet) {
+    for (auto& [id, host] : fleet.hosts)
+        std::erase_if(host.live, [](const Instance& one) { return !one.is_canary(); });
+    return fleet;
+}
+
 std::vector<schema::Affinity> affinities_of(const Ask& ask) {
     std::vector<schema::Affinity> all;
     const auto add = [&](const auto& owner) {
@@ -94,7 +100,8 @@ bool prefers_devices(const schema::Task& task) {
 
 std::optional<double> score_of(const Fleet& fleet, const Host& host, const Ask& ask,
                                const ScoreRules& rules) {
-    const auto spread = spread_score(fleet, host, ask);
+    const auto spread = rules.is_canary ? spread_score(only_canaries(fleet), host, ask)
+                                        : spread_score(fleet, host, ask);
     if (!spread || std::ranges::any_of(ask.group.tasks(), prefers_devices)) return std::nullopt;
     std::vector<double> parts{packing_score(host, ask, rules.packs)};
     if (std::abs(*spread) > 1e-9) parts.push_back(*spread);

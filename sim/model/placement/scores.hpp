@@ -13,6 +13,7 @@ namespace drover::sim::model {
 struct ScoreRules {
     bool packs{};                        // the scheduler algorithm is `binpack`, and not `spread`
     std::set<std::string> failed_nodes;  // the IDs of the nodes where predecessors have failed
+    bool is_canary{};                    // a spread counts only the other canaries
 };
 
 // Returns nothing if the job has a preference that the model leaves out.

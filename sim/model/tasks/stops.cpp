@@ -239,7 +239,11 @@ void add_stop_duty(const Allocation& allocation, const Task& task, const Moment&
     duty.add(later(std::max(process.script_failed_at, process.running_since),
                    Duration{task.block->shutdown_delay()}),
              "the stop after the failed script", task.name());
-    if (!allocation.may_end(moment.now))
+    const bool awaits_others = allocation.any_task([&](const Task& other) {
+        return stop_rank(*other.block) < stop_rank(*task.block) && other.has_process() &&
+               other.process.stop_cause != StopCause::none;
+    });
+    if (!allocation.may_end(moment.now) && !awaits_others)
         duty.add(std::max(process.restart.latest, process.running_since), "the restart or pause",
                  task.name());
 }

@@ -45,7 +45,7 @@ TEST(System, every_eligible_node_runs_it_once_and_a_new_node_gets_it_too) {
     EXPECT_TRUE(again.plan().placements().empty());
 }
 
-TEST(System, an_ineligible_node_keeps_what_it_has_until_the_job_changes) {
+TEST(System, an_ineligible_node_keeps_its_version_until_it_is_eligible_again) {
     Harness harness;
     harness.add_nodes(2);
     harness.run(system_job());
@@ -55,8 +55,11 @@ TEST(System, an_ineligible_node_keeps_what_it_has_until_the_job_changes) {
     auto changed = system_job();
     changed.mutable_task_groups(0)->mutable_tasks(0)->mutable_resources()->set_cpu(600);
     harness.run(std::move(changed));
-    EXPECT_EQ(live_on(harness, 1), 0U);
-    EXPECT_EQ(live_on(harness, 2), 1U);
+    EXPECT_EQ(live_on(harness, 1), 1U);
+    harness.make_healthy("agent");
+    harness.set_eligibility(1, "eligible");
+    harness.evaluate("agent", "system");
+    for (const auto& row : harness.live("agent")) EXPECT_EQ(row->body.job_version(), 1U);
 }
 
 TEST(System, a_node_that_goes_over_to_another_pool_leaves_the_job_behind) {

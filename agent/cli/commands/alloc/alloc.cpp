@@ -211,61 +211,6 @@ int alloc_stop(const Invocation& invocation) {
     return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
 }
 
-std::string task_for_logs(const Invocation& invocation, const JsonValue& allocation) {
-    if (const auto* named = invocation.flags.value("task")) return *named;
-    return task_to_act_on(invocation.arguments().size() == 2 ? invocation.arguments()[1] : "",
-                          allocation);
-}
-
-// The last `count` lines of a text that may lack the final newline.
-std::string last_lines(const std::string& text, std::size_t count) {
-    std::size_t at = text.size();
-    if (at > 0 && text[at - 1] == '\n') --at;
-    while (at > 0) {
-        const auto before = text.rfind('\n', at - 1);
-        if (before == std::string::npos) return text;
-        if (--count == 0) return text.substr(before + 1);
-        at = before;
-    }
-    return text;
-}
-
-int alloc_logs(const Invocation& invocation) {
-    const auto allocation = allocation_to_act_on(invocation, "alloc logs");
-    if (!allocation) return 1;
-    const std::string task = task_for_logs(invocation, *allocation);
-    if (task.empty()) return 1;
-    const auto* lines = invocation.flags.value("n");
-    const auto* bytes = invocation.flags.value("c");
-    const bool tail = invocation.flags.on("tail") || lines != nullptr || bytes != nullptr;
-    const long long wanted_lines = lines != nullptr ? std::atoll(lines->c_str()) : 10;
-    const long long wanted_bytes =
-        bytes != nullptr ? std::atoll(bytes->c_str()) : wanted_lines * 120;
-    Parameters parameters{{"task", task},
-                          {"type", invocation.flags.on("stderr") ? "stderr" : "stdout"},
-                          {"plain", "true"},
-                          {"follow", invocation.flags.on("f") ? "true" : "false"}};
-    if (tail) {
-        parameters.emplace_back("origin", "end");
-        parameters.emplace_back("offset", std::to_string(std::max(0LL, wanted_bytes)));
-    }
-    const bool trims = tail && bytes == nullptr && !invocation.flags.on("f");
-    std::string kept;
-    const auto done = invocation.api->stream("/v1/client/fs/logs/" + text(*allocation, "ID"),
-                                             parameters, [&](std::string_view piece) {
-                                                 if (trims) {
-                                                     kept += piece;
-                                                 } else {
-                                                     raw_output() << piece << std::flush;
-                                                 }
-                                                 return raw_output().good();
-                                             });
-    if (!done) return report_error("Error reading logs: " + done.error().message);
-    if (trims)
-        raw_output() << last_lines(kept, static_cast<std::size_t>(std::max(1LL, wanted_lines)));
-    return 0;
-}
-
 }  // namespace
 
 std::vector<Command> alloc_commands() {
@@ -281,21 +226,7 @@ std::vector<Command> alloc_commands() {
                    ui_flag},
          .arguments = {0, 1},
          .run = alloc_status},
-        {.names = {"alloc logs", "logs"},
-         .usage = "[options] <allocation> [task]",
-         .summary = "Print the logs of a task",
-         .flags = {{"f", false, "keep streaming new log output"},
-                   {"stderr", false, "print standard error"},
-                   {"stdout", false, "print standard output (the default)"},
-                   {"tail", false, "print only the last 10 lines"},
-                   {"n", true, "with -tail: number of lines to print (default 10)"},
-                   {"c", true, "with -tail: number of bytes to print"},
-                   {"task", true, "task whose logs to print, if the allocation has several tasks"},
-                   for_job_flag,
-                   of_group_flag,
-                   verbose_flag},
-         .arguments = {1, 2},
-         .run = alloc_logs},
+        alloc_logs_command(),
         {.names = {"alloc stop"},
          .usage = "[options] <allocation>",
          .summary = "Stop an allocation and replace it",

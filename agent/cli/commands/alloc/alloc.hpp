@@ -11,6 +11,7 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> alloc_task_commands();
 [[nodiscard]] std::vector<Command> alloc_exec_commands();
 [[nodiscard]] std::vector<Command> alloc_check_commands();
+[[nodiscard]] Command alloc_logs_command();
 
 // Prints the health checks for `alloc status`. Prints nothing if the allocation has no checks or
 // its node does not respond.

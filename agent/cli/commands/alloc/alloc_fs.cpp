@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "agent/cli/allocations/allocation.hpp"
+#include "agent/cli/allocations/tail.hpp"
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/alloc/alloc.hpp"
 #include "agent/cli/commands/tables.hpp"
@@ -17,9 +18,7 @@ namespace {
 
 using schema::JsonValue;
 
-constexpr std::int64_t tail_lines = 10;
 // The search for the last lines of a file stops after this many bytes.
-constexpr std::int64_t tail_bytes_max = std::int64_t{64} << 20;
 
 // Replaces control characters. Tasks choose their file names, which could hold terminal escapes.
 std::string printable(std::string name) {
@@ -46,64 +45,18 @@ int print_files(const Invocation& invocation, const JsonValue::Array& files) {
     return 0;
 }
 
-// Parses a flag's value as a count. Prints an error and returns nullopt if the value is invalid.
-std::optional<std::int64_t> count_of(const Invocation& invocation, const char* flag,
-                                     std::int64_t absent) {
-    const std::string* const given = invocation.flags.value(flag);
-    if (given == nullptr) return absent;
-    std::int64_t count = 0;
-    const char* const end = given->data() + given->size();
-    const auto [stop, error] = std::from_chars(given->data(), end, count);
-    if (error == std::errc{} && stop == end && count >= 0) return count;
-    report_error(std::string{"-"} + flag + " must be a number of 0 or more, not \"" + *given +
-                 "\"");
-    return std::nullopt;
-}
-
-// Returns the offset at which the last `lines` lines of the file begin.
-Result<std::int64_t> start_of_lines(ApiClient& api, const std::string& allocation,
-                                    const std::string& path, std::int64_t size,
-                                    std::int64_t lines) {
-    if (lines == 0) return size;
-    for (std::int64_t back = 4096;; back *= 8) {
-        const std::int64_t start = std::max<std::int64_t>(size - back, 0);
-        std::string bytes;
-        const auto read = api.stream("/v1/client/fs/readat/" + allocation,
-                                     {{"path", path},
-                                      {"offset", std::to_string(start)},
-                                      {"limit", std::to_string(size - start)}},
-                                     [&](std::string_view piece) {
-                                         bytes += piece;
-                                         return true;
-                                     });
-        if (!read) return tl::unexpected{read.error()};
-        std::size_t at = bytes.size() - (bytes.ends_with('\n') ? 1 : 0);
-        std::int64_t left = lines;
-        while (left > 0 && at > 0 && at != std::string::npos) {
-            at = bytes.rfind('\n', at - 1);
-            --left;
-        }
-        if (left == 0 && at != std::string::npos && bytes[at] == '\n')
-            return start + static_cast<std::int64_t>(at) + 1;
-        if (start == 0 || back >= tail_bytes_max) return start;
-    }
-}
-
 int print_content(const Invocation& invocation, const std::string& allocation,
                   const std::string& path, std::int64_t size) {
-    const auto lines = count_of(invocation, "n", tail_lines);
-    const auto bytes = count_of(invocation, "c", -1);
-    if (!lines || !bytes) return 1;
-    const bool cuts = invocation.flags.on("tail") || invocation.flags.value("n") != nullptr ||
-                      invocation.flags.value("c") != nullptr;
-    std::int64_t start = 0;
-    if (*bytes >= 0) {
-        start = std::max<std::int64_t>(size - *bytes, 0);
-    } else if (cuts) {
-        const auto found = start_of_lines(*invocation.api, allocation, path, size, *lines);
-        if (!found) return report_error("Error reading file: " + found.error().message);
-        start = *found;
-    }
+    const auto start_of = [&](std::int64_t bytes) { return size - std::min(bytes, size); };
+    const auto tail = tail_bytes(invocation.flags, [&](std::int64_t bytes, const auto& receiver) {
+        return invocation.api->stream("/v1/client/fs/readat/" + allocation,
+                                      {{"path", path},
+                                       {"offset", std::to_string(start_of(bytes))},
+                                       {"limit", std::to_string(size - start_of(bytes))}},
+                                      receiver);
+    });
+    if (!tail) return report_error("Error reading file: " + tail.error().message);
+    const std::int64_t start = start_of(tail->value_or(size));
     const auto done =
         invocation.api->stream("/v1/client/fs/stream/" + allocation,
                                {{"path", path},
