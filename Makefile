@@ -193,6 +193,10 @@ explore: build ## try every action and fault in the six waits, then pairs: CASES
 real: build ## run every scenario that real agents can carry out, in network namespaces
 	$(SUDO) python3 -B tests/sim/real/scenarios_test $(BUILD)/bin --all
 
+.PHONY: compare
+compare: build deps-engines ## perform the same operations on the program NOMAD=path and on Drover, and list what differs
+	$(SUDO) tests/e2e/nomad/compare $(BUILD)/bin $(or $(NOMAD),$(error name Nomad's program, as in make compare NOMAD=/usr/bin/nomad))
+
 .PHONY: mutants
 mutants: build ## plant known faults one after another, and time how soon a scenario finds each
 	tests/mutants/run build/mutants $(JOBS)

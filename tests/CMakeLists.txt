@@ -34,7 +34,7 @@ set(slow_tests sim_test docs_test agent_multi_host_test agent_cluster_test agent
                agent_awkward_test agent_services_test container_drivers_test agent_api_test drivers_test io_test
                agent_releases_test agent_operations_test)
 # These programs have property tests, or use long_form.hpp.
-set(long_tests "engine_.*|sim|io|drivers|crash_images|agent_(awkward|cluster|go_template)")
+set(long_tests "engine_.*|growth|sim|io|drivers|crash_images|agent_(awkward|cluster|go_template)")
 # The in-process tests of `make sanitize` and `make tsan`. Isolated tasks cannot start under ThreadSanitizer.
 set(tsan_tests "io|agent")
 set(asan-ubsan_tests "${tsan_tests}|drivers|engine_.*|sim|agent_(cli|client|go_template)")

@@ -150,12 +150,15 @@ void dispatch_with_body(const ExchangePtr& exchange) {
 // A task's socket bypasses TLS and the network's rules, so it needs a valid token on every route,
 // also without ACLs. This request does not open the gate: the route checks permissions as usual.
 void authenticate_task(const ExchangePtr& exchange) {
-    if (exchange->token().empty())
-        return exchange->fail(401, "Unauthorized: send the task's identity as the token");
+    // Programs compare both refusals with Nomad's texts.
+    if (exchange->token().empty()) return exchange->fail(401, "Unauthorized");
     auto request = exchange->envelope();
     request->clear_region();
     request->mutable_host_call()->set_name(secrets::token_check_call);
     (void)exchange->backend().ask(std::move(request), [exchange](const server::ResponsePtr& reply) {
+        if (reply->has_failure() &&
+            static_cast<Errc>(reply->failure().code()) == Errc::permission_denied)
+            return exchange->fail(403, "Forbidden");
         reply->has_failure() ? exchange->fail(*reply) : exchange->receive_body(dispatch_with_body);
     });
 }

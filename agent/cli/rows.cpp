@@ -79,7 +79,7 @@ std::optional<JsonValue> find_job(const Invocation& invocation, const std::strin
         return std::nullopt;
     }
     if (listed->json.array() == nullptr || listed->json.array()->empty()) {
-        report_error("No job(s) with prefix or id \"" + id + "\" found");
+        report_error("No job(s) with prefix or ID \"" + id + "\" found");
         return std::nullopt;
     }
     if (listed->json.array()->size() > 1) {

@@ -11,6 +11,7 @@
 #include "agent/client/prestart.hpp"
 #include "agent/client/task_dir/crash_log.hpp"
 #include "agent/client/task_manager.hpp"
+#include "agent/client/templates/secret_plugins.hpp"
 #include "agent/client/unclaimed_folders.hpp"
 #include "agent/client/volumes/volume_plugins.hpp"
 #include "agent/log/log.hpp"
@@ -101,6 +102,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     PrestartConfig rules;
     rules.ask_server = ask_own_cluster();
     rules.external = external_.get();
+    rules.secret_plugin_dir = secret_plugin_directory(config_);
     rules.alloc_dir = config_.alloc_dir();
     rules.client_dir = config_.client_dir();
     rules.csi_dir = volumes::csi_directory(config_.data_dir);

@@ -7,6 +7,7 @@
 #include "agent/client/fingerprint/meta.hpp"
 #include "agent/client/fingerprint/node.hpp"
 #include "agent/client/fingerprint/parallel_probes.hpp"
+#include "agent/client/templates/secret_plugins.hpp"
 #include "agent/client/volumes/csi_host.hpp"
 #include "agent/client/volumes/volume_plugins.hpp"
 #include "agent/log/log.hpp"
@@ -25,6 +26,7 @@ Result<void> LocalNode::fingerprint(const std::string& http_address, ParallelPro
     if (!node) return tl::unexpected{node.error()};
     node_ = std::move(*node);
     schema::set_attributes(*node_, volumes::fingerprint(volumes::Directories{config_}));
+    schema::set_attributes(*node_, fingerprint_secret_providers(config_));
     if (volumes::runs_csi_plugins) schema::set_attributes(*node_, {{schema::csi_attribute, "1"}});
     unanswered_plugins_ = probes.unanswered_plugins();
     auto meta = load_node_meta(config_);
@@ -75,13 +77,17 @@ void LocalNode::moved(const std::string& http_address) {
     update([&](schema::Node& node) { renew_network(node, config_, http_address); });
 }
 
-void LocalNode::reload_volume_plugins() {
+void LocalNode::reload_plugin_programs() {
     work_.deliver([this] {
-        const auto found = volumes::fingerprint(volumes::Directories{config_});
+        auto found = volumes::fingerprint(volumes::Directories{config_});
+        found.merge(fingerprint_secret_providers(config_));
         update([&](schema::Node& node) {
             auto& all = *node.mutable_attributes();
             for (auto one = all.begin(); one != all.end();)
-                one = one->key().starts_with("plugins.host_volume.") ? all.erase(one) : one + 1;
+                one = one->key().starts_with("plugins.host_volume.") ||
+                              one->key().starts_with("plugins.secrets.")
+                          ? all.erase(one)
+                          : one + 1;
             schema::set_attributes(node, found);
         });
     });

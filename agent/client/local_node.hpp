@@ -48,7 +48,7 @@ public:
     // The machine's addresses may have changed.
     void moved(const std::string& http_address);
     // Looks for host volume plugins again, in the background.
-    void reload_volume_plugins();
+    void reload_plugin_programs();
     // These two block on other processes.
     void refresh_runtimes();
     void retry_network_plugins();

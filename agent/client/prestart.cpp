@@ -7,6 +7,7 @@
 #include "agent/client/consul_vault/consul_vault.hpp"
 #include "agent/client/task_dir/volumes.hpp"
 #include "agent/client/templates/cluster_functions.hpp"
+#include "agent/client/templates/secret_plugins.hpp"
 #include "agent/client/volumes/csi_host.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/alloc_dir/task_file.hpp"
@@ -240,10 +241,22 @@ TemplateTask Prestart::templates_of(const client::TaskKey& key, const schema::Ta
             node_()->secret_id()};
 }
 
+Result<void> Prestart::call_secret_plugins(TemplateTask& task) const {
+    return fetch_plugin_secrets(
+        rules_.secret_plugin_dir, task.secrets,
+        {{"NOMAD_NAMESPACE", task.origin.namespace_}, {"NOMAD_JOB_ID", task.origin.job}},
+        task.view.sources);
+}
+
 void Prestart::render_templates(const RequestPtr& request) {
     const client::StartTask& start = *request->effect.start;
     TemplateTask task = templates_of(start.key, *start.task, request->prepared->environment,
                                      templates::origin_of(start));
+    if (const auto fetched = call_secret_plugins(task); !fetched) {
+        const bool is_recoverable = fetched.error().code != Errc::invalid_argument;
+        return finish_step(*request,
+                           tl::unexpected{SetupFailure{fetched.error().message, is_recoverable}});
+    }
     task.keeps = start.keeps_templates;
     if (!task.templates.empty()) origins_.save(start.key, task.origin);
     auto on_rendered = [this, request](RenderOutcome outcome) {
@@ -306,8 +319,13 @@ client::VariablesPtr Prestart::recovered(const client::RecoverTask& task) {
         std::make_shared<const SavedValuesFile::Variables>(kept_file_of(task.key).load_variables());
     if (task.task->templates().empty()) return variables;
     for (const auto& pair : task.task->env()) environment.emplace(pair.key(), pair.value());
-    watch_.recover_templates(
-        templates_of(task.key, *task.task, std::move(environment), origins_.load(task)));
+    TemplateTask watched =
+        templates_of(task.key, *task.task, std::move(environment), origins_.load(task));
+    if (!watched.origin.secrets_in_env.empty()) {
+        if (const auto fetched = call_secret_plugins(watched); !fetched)
+            log(LogLevel::warn, "client.secrets", task.key.task + ": " + fetched.error().message);
+    }
+    watch_.recover_templates(std::move(watched));
     return variables;
 }
 

@@ -48,6 +48,7 @@ struct PrestartConfig {
     lookups::AskCluster ask_server{};
     ConsulVault* external{};  // may be null; must outlive Prestart
     std::string csi_dir{};
+    std::string secret_plugin_dir{};
 };
 
 class Prestart {
@@ -110,6 +111,7 @@ private:
     [[nodiscard]] TemplateTask templates_of(const client::TaskKey& key, const schema::Task& task,
                                             std::map<std::string, std::string> environment,
                                             TaskOrigin origin);
+    [[nodiscard]] Result<void> call_secret_plugins(TemplateTask& task) const;
     [[nodiscard]] Step add_variables(const client::StartTask& start,
                                      std::map<std::string, std::string> added,
                                      PreparedTask& prepared) const;

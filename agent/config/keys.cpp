@@ -302,8 +302,8 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
     read_networks(block, client.network);
     read_join(block, client.join);
     read_task_file_settings(block, client, ignored);
-    block.accept({"alloc_mounts_dir", "common_plugin_dir", "cpu_disable_dmidecode",
-                  "client_min_port", "client_max_port", "users", "fingerprint", "log_file"},
+    block.accept({"alloc_mounts_dir", "cpu_disable_dmidecode", "client_min_port", "client_max_port",
+                  "users", "fingerprint", "log_file"},
                  ignored);
     block.finish();
 }

@@ -98,6 +98,7 @@ void read_task_file_settings(ConfigBlock& block, ClientBlock& client,
         read_artifacts(*artifacts, client.artifacts, ignored);
     block.read("host_volumes_dir", client.host_volumes_dir);
     block.read("host_volume_plugin_dir", client.host_volume_plugin_dir);
+    block.read("common_plugin_dir", client.common_plugin_dir);
     block.read("gc_volumes_on_node_gc", client.gc_volumes_on_node_gc);
     for (auto& [name, volume] : block.labelled("host_volume")) {
         HostVolume& one = client.host_volumes[name];

@@ -25,7 +25,7 @@ Result<void> Agent::Impl::reload() {
     const std::lock_guard lock{reload_mutex};
     log(LogLevel::info, "agent", "reloading the configuration");
     if (certificate) certificate->reload();
-    if (client) client->node().reload_volume_plugins();
+    if (client) client->node().reload_plugin_programs();
     if (!load_config) return {};
     const Result<Config> loaded = load_config();
     const Result<void> applied =

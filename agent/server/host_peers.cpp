@@ -74,12 +74,14 @@ void ServerHost::sync_connections() {
 }
 
 void ServerHost::peer_event(const io::PeerEvent& event) {
+    std::optional<raft::RaftId> reconnected;
     std::visit(Match{[&](const io::PeerConnected& one) {
                          if (!one.dialled) meter_.accepted_connections.add(io::now());
                          const auto id = server_of(one.peer, one.address);
                          if (!id) return node_connected(one.peer.node);
                          learn([&](membership::AddressBook& book, Instant now) {
                              book.opened(now, *id, connection_of(one));
+                             if (disconnected_.erase(*id) != 0) reconnected.emplace(*id);
                          });
                      },
                      [&](const io::PeerDisconnected& one) {
@@ -87,6 +89,7 @@ void ServerHost::peer_event(const io::PeerEvent& event) {
                          if (!id) return node_disconnected(one.peer.node);
                          learn([&](membership::AddressBook& book, Instant now) {
                              book.closed(now, *id, connection_of(one));
+                             if (*id == leader_) disconnected_.insert(*id);
                          });
                      },
                      [&](const io::DialFailed& one) {
@@ -99,6 +102,7 @@ void ServerHost::peer_event(const io::PeerEvent& event) {
                      [](const io::ConnectionRejected&) {}, [](const io::MessageTooLarge&) {}},
                event);
     if (!running_) return;
+    if (reconnected) engine_->deliver(server::PeerReconnected{*reconnected});
     const raft::RaftId leader{leader_};
     std::unique_lock lock{mutex_};
     const bool is_lost = book_.is_lost(leader.value());

@@ -200,6 +200,7 @@ private:
     membership::AddressBook book_;
     std::set<membership::PeerEndpoint>
         kept_;  // where connections are kept or tried, as the book says
+    std::set<std::uint64_t> disconnected_;  // leaders that have lost a connection to us
     Instant last_address_query_;
     std::map<std::string, int> nodes_;  // agents without a server, and how often each is connected
     std::vector<std::string> notified_addresses_;

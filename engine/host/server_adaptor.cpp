@@ -159,6 +159,9 @@ Result<void> add_input(const wire::ServerInput& from, std::deque<std::uint64_t>&
             batch.push_back(server::SelfChanged{
                 std::make_shared<const schema::ServerInfo>(from.self_changed())});
             break;
+        case Kind::kPeerReconnected:
+            batch.push_back(server::PeerReconnected{raft::RaftId{from.peer_reconnected()}});
+            break;
         case Kind::kPeerLost:
             batch.push_back(server::PeerLost{raft::RaftId{from.peer_lost()}});
             break;

@@ -69,7 +69,7 @@ constexpr std::array table{
         "Vault",
         "role namespace cluster env disable_file change_mode change_signal allow_token_expiration",
         "policies"},
-    Parts{"Secret", "name provider path config", "env"},
+    Parts{"Secret", "name provider path config env", ""},
     Parts{"VolumeRequest",
           "name type source read_only sticky per_alloc access_mode attachment_mode mount_options",
           ""},

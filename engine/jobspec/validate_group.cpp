@@ -39,7 +39,7 @@ void validate_restart(const schema::RestartPolicy& policy, Level level, Findings
     const char* const endless = "the task may restart without end";
     if (policy.interval() < 5 * second)
         return require(false, "interval " + interval + " must be at least 5s", endless);
-    require(policy.attempts() == 0 ||
+    require(policy.attempts() <= 0 ||
                 policy.delay() <= policy.interval() / std::max(policy.attempts(), 1),
             std::to_string(policy.attempts()) + " attempts with a delay of " +
                 duration_text(Duration{policy.delay()}) + " do not fit in the interval of " +

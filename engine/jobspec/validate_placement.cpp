@@ -12,10 +12,19 @@ bool is_operand(std::string_view operand) {
                   "distinct_property", "is_set", "is_not_set"});
 }
 
+void warn_of_platform(const std::string& target, Findings& findings) {
+    if (!target.starts_with("${attr.platform.") && !target.starts_with("${attr.unique.platform."))
+        return;
+    findings.warning(quoted(target) + " is not supported: nodes read no cloud metadata; " +
+                     "set the value in client.meta, and use ${meta.NAME}");
+}
+
 void validate_operand(const std::string& operand, const std::string& left, const std::string& right,
                       Findings findings) {
     if (!is_operand(operand))
         return findings.error("operator " + quoted(operand) + " is not known");
+    warn_of_platform(left, findings);
+    warn_of_platform(right, findings);
     if (operand == "distinct_hosts") return;
     findings.require(!left.empty(), "attribute is missing");
     const bool needs_value =
@@ -71,6 +80,7 @@ void validate_spreads(const google::protobuf::RepeatedPtrField<schema::Spread>& 
     for (const schema::Spread& spread : spreads) {
         Findings of_one = findings.at("spread " + std::to_string(++number));
         of_one.require(!spread.attribute().empty(), "attribute is missing");
+        warn_of_platform(spread.attribute(), of_one);
         of_one.require(spread.weight() >= 1 && spread.weight() <= 100,
                        "weight " + std::to_string(spread.weight()) + " must be between 1 and 100");
         std::set<std::string> seen;

@@ -122,6 +122,10 @@ void validate_paths(const schema::Job& job, const schema::Task& task, const Find
     for (const schema::TaskArtifact& artifact : task.artifacts()) {
         Findings of_one = findings.at("artifact " + quoted(artifact.getter_source()));
         warn_of_archive(artifact, of_one);
+        for (const std::string getter : {"gcs::", "hg::"}) {
+            if (artifact.getter_source().starts_with(getter))
+                of_one.warning(getter + " is not supported, so the task will fail; use https://");
+        }
         of_one.require(!artifact.getter_source().empty(), "source is missing");
         of_one.require(is_one_of(artifact.getter_mode(), {"any", "file", "dir"}),
                        "mode " + quoted(artifact.getter_mode()) +

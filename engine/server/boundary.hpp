@@ -145,9 +145,14 @@ struct SelfChanged {
 struct PeerLost {
     raft::RaftId peer;
 };
+// A connection to this server has opened after another was closed, so messages may have been lost.
+struct PeerReconnected {
+    raft::RaftId peer;
+};
 using Input =
     std::variant<TimePassed, PeerMessageReceived, RequestReceived, RequestAbandoned, WriteCompleted,
-                 WriteFailed, PlanComputed, SnapshotSaved, SnapshotFailed, SelfChanged, PeerLost>;
+                 WriteFailed, PlanComputed, SnapshotSaved, SnapshotFailed, SelfChanged, PeerLost,
+                 PeerReconnected>;
 
 // ---- effects
 

@@ -90,6 +90,7 @@ std::vector<schema::Secret> interpolated_secrets(
     interpolation.add_environment(environment);
     for (schema::Secret& secret : secrets) {
         secret.set_path(interpolation.text(secret.path()));
+        for (auto& pair : *secret.mutable_env()) pair.set_value(interpolation.text(pair.value()));
         for (auto& pair : *secret.mutable_config()) interpolation.apply(*pair.mutable_value());
     }
     return secrets;

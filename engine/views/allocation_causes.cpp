@@ -7,6 +7,7 @@
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/state/rules/csi.hpp"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/start_waits.hpp"
 #include "engine/views/words.hpp"
@@ -91,6 +92,27 @@ Cause of_failed(const state::StateView& view, const state::AllocationRow& row) {
     return *cause;
 }
 
+// Turns "nomad.var.block(db@default.global)" into "the variable db in namespace default".
+std::string with_variable_names(std::string text) {
+    constexpr std::string_view call = "nomad.var.block(";
+    for (std::size_t at = text.find(call); at != std::string::npos; at = text.find(call, at + 1)) {
+        const std::size_t space = text.find('@', at), region = text.find('.', space);
+        const std::size_t end = text.find(')', region);
+        if (end == std::string::npos) break;
+        text.erase(region, end + 1 - region).replace(space, 1, " in namespace ");
+        text.replace(at, call.size(), "the variable ");
+    }
+    return text;
+}
+
+bool must_end_first(const state::AllocationRow& row, const std::string& task) {
+    const schema::TaskGroup* const group = state::indexed_group(row.job, row.body.task_group());
+    return group != nullptr && std::ranges::any_of(group->tasks(), [&](const schema::Task& one) {
+               return one.name() == task && one.lifecycle().hook() == "prestart" &&
+                      !one.lifecycle().sidecar();
+           });
+}
+
 std::optional<Cause> of_pending_task(const state::AllocationRow& row,
                                      const schema::TaskState& task) {
     if (task.events().empty()) return std::nullopt;
@@ -100,7 +122,8 @@ std::optional<Cause> of_pending_task(const state::AllocationRow& row,
     if (last.display_message().starts_with("Missing: "))
         return make_cause(Cause::WAITING, Cause::TASK_BLOCKED,
                           "a template waits for" +
-                              last.display_message().substr(last.display_message().find(' ')));
+                              with_variable_names(
+                                  last.display_message().substr(last.display_message().find(' '))));
     if (auto failure = task_failure(row, task)) {
         const auto restart =
             std::find_if(task.events().rbegin(), task.events().rend(),
@@ -118,6 +141,9 @@ std::optional<Cause> of_pending_task(const state::AllocationRow& row,
 
 std::optional<Cause> of_running_task(const state::AllocationRow& row,
                                      const schema::TaskState& task) {
+    if (task.state() == "running" && must_end_first(row, task.task()))
+        return make_cause(Cause::UPDATING, Cause::TASK_BLOCKED,
+                          "the main tasks wait for this prestart task to end");
     if (task.events().empty() || row.body.restart_wish() == 0) return std::nullopt;
     const std::string& last = task.events().rbegin()->display_message();
     if (!last.starts_with("The rolling restart waits")) return std::nullopt;

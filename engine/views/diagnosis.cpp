@@ -200,7 +200,7 @@ private:
             Cause cause = make_cause(Cause::WAITING, Cause::NOT_PLACED,
                                      metrics != nullptr || is_blocked
                                          ? placement_text(view_, job_, group, metrics, amounts)
-                                         : no_node_text(*job_));
+                                         : no_node_text(view_, *job_, amounts));
             cause.set_group(group.name());
             cause.set_allocations(count);
             if (metrics != nullptr) (*cause.mutable_metrics() = *metrics).clear_placement_scores();

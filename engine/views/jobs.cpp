@@ -52,8 +52,9 @@ void add_addresses(const state::StateView& view, const state::JobKey& key, schem
 }  // namespace
 
 JobReader::JobReader(Context& context)
-    : context_{context},
-      amounts_{context.may_read_all_jobs() ? Amounts::free : Amounts::capacity} {}
+    : context_{context}, amounts_{context.may_read_all_jobs() ? Amounts::free : Amounts::capacity} {
+    if (amounts_ == Amounts::free && context.may_read_nodes()) amounts_ = Amounts::nodes;
+}
 
 std::vector<state::JobPtr> JobReader::top_level_jobs() {
     std::vector<state::JobPtr> jobs;

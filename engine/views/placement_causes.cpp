@@ -5,8 +5,11 @@
 #include <array>
 #include <map>
 
+#include "engine/base/quoted.hpp"
 #include "engine/scheduler/feasible/group_shape.hpp"
+#include "engine/scheduler/feasible/volume_binding.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/disk_problem.hpp"
 #include "engine/views/words.hpp"
 
 namespace drover::views {
@@ -42,7 +45,7 @@ std::optional<state::Capacity> largest_amounts(const state::StateView& view,
             feasible->second = scheduler::in_reach(*shape.job, *facts.node) &&
                                scheduler::class_objection(shape, *facts.node).empty();
         if (!feasible->second || !scheduler::node_objection(shape, *facts.node).empty()) continue;
-        const state::Usage used = amounts == Amounts::free
+        const state::Usage used = amounts >= Amounts::free
                                       ? view.usage(state::to_uuid(facts.node->id()))
                                       : state::Usage{};
         state::Capacity& most = largest ? *largest : largest.emplace();
@@ -62,7 +65,7 @@ std::string shortage_text(const state::StateView& view, const scheduler::GroupSh
         if (needed <= most) continue;
         const bool exact = one.text(needed) == one.text(most);
         return "needs " + one.text(needed, exact) + " of " + std::string{one.noun} + "; the " +
-               (amounts == Amounts::free ? "freest" : "largest") + " node has " +
+               (amounts >= Amounts::free ? "freest" : "largest") + " node has " +
                one.text(most, exact);
     }
     return {};
@@ -82,11 +85,49 @@ std::string exhaustion_text(const schema::TaskGroup& group, const schema::IntPai
            std::string{one->noun} + ", which is not free on " + nodes;
 }
 
+// Returns a few of the distinct texts that `text_of` gives for the nodes that are up.
+std::string node_sample(const state::StateView& view, const auto& text_of) {
+    constexpr std::size_t shown_max = 5;
+    std::set<std::string> texts;
+    for (const state::NodeFacts& facts : view.node_facts().all()) {
+        if (facts.node->status() != "ready") continue;
+        std::string text = text_of(*facts.node);
+        if (text.empty() || texts.contains(text)) continue;
+        if (texts.size() == shown_max) return listed(texts) + " and more";
+        texts.insert(std::move(text));
+    }
+    return listed(texts);
+}
+
+// `rule` is the text of a constraint, which begins with its attribute.
+std::string values_text(const state::StateView& view, const schema::Job& job,
+                        const std::string& rule) {
+    if (!rule.starts_with("${")) return {};
+    const std::string target = rule.substr(0, rule.find('}') + 1);
+    const std::string values = node_sample(view, [&](const schema::Node& node) {
+        const auto value = scheduler::resolve_target(target, node);
+        return value && scheduler::in_reach(job, node) ? drover::quoted(*value) : "";
+    });
+    return values.empty() ? "; no node has this attribute" : "; the nodes have " + values;
+}
+
+std::string host_volumes_text(const schema::TaskGroup& group, const std::string& nodes) {
+    std::set<std::string_view> sources;
+    for (const schema::VolumeRequest& volume : group.volumes()) {
+        if (volume.type() != "csi") sources.insert(volume.source());
+    }
+    return "needs " +
+           (sources.size() == 1 ? "the host volume " + listed(sources) + ", which"
+                                : "the host volumes " + listed(sources) + ", and one") +
+           " is missing or not usable on " + nodes;
+}
+
 std::string constraint_text(const schema::TaskGroup& group, const schema::AllocMetric& metrics) {
     const schema::IntPair& rule = most_frequent(metrics.constraint_filtered());
     const std::string nodes =
         std::to_string(rule.value()) + " of " + counted(metrics.nodes_evaluated(), "node");
     if (rule.key().starts_with("CSI ")) return "is ruled out on " + nodes + ": " + rule.key();
+    if (rule.key() == scheduler::missing_host_volumes) return host_volumes_text(group, nodes);
     if (rule.key() != "missing drivers") return "is ruled out on " + nodes + " by " + rule.key();
     std::set<std::string_view> drivers;
     for (const schema::Task& task : group.tasks()) drivers.insert(task.driver());
@@ -98,10 +139,22 @@ std::string constraint_text(const schema::TaskGroup& group, const schema::AllocM
 
 }  // namespace
 
-std::string no_node_text(const schema::Job& job) {
+std::string no_node_text(const state::StateView& view, const schema::Job& job, Amounts amounts) {
     const std::string datacenters = listed(job.datacenters());
-    return "no ready node is in the pool " + job.node_pool() +
-           (datacenters == "*" ? "" : " and the datacenters " + datacenters);
+    std::string text = "no ready node is in the pool " + job.node_pool() +
+                       (datacenters == "*" ? "" : " and the datacenters " + datacenters);
+    if (amounts != Amounts::nodes) return text;
+    const std::string full = node_sample(view, [&](const schema::Node& node) {
+        return scheduler::in_reach(job, node) && !schema::disk_problem(node).empty() ? node.name()
+                                                                                     : "";
+    });
+    if (!full.empty()) return text + "; the disk is full on " + full;
+    const std::string others = node_sample(view, [&](const schema::Node& node) {
+        if (scheduler::in_reach(job, node)) return std::string{};
+        return node.datacenter() +
+               (scheduler::in_pool(job, node) ? "" : " of the pool " + node.node_pool());
+    });
+    return others.empty() ? text : text + "; there are nodes in " + others;
 }
 
 std::string placement_text(const state::StateView& view, const state::JobPtr& job,
@@ -114,8 +167,10 @@ std::string placement_text(const state::StateView& view, const state::JobPtr& jo
     }
     if (metrics == nullptr) return "waits for a node that it fits on";
     if (is_exhausted) return exhaustion_text(group, most_frequent(metrics->dimension_exhausted()));
-    return metrics->constraint_filtered().empty() ? no_node_text(*job)
-                                                  : constraint_text(group, *metrics);
+    if (metrics->constraint_filtered().empty()) return no_node_text(view, *job, amounts);
+    const std::string& rule = most_frequent(metrics->constraint_filtered()).key();
+    return constraint_text(group, *metrics) +
+           (amounts != Amounts::nodes ? "" : values_text(view, *job, rule));
 }
 
 }  // namespace drover::views

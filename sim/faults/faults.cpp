@@ -59,7 +59,9 @@ bool harm_disk(const World& world, ServerProcess& server, const Step& step) {
 
 void report_as_lost(World& world, const ServerProcess& suspect) {
     for (ServerProcess& other : world.servers) {
-        if (&other != &suspect) other.tell(world, server::PeerLost{suspect.raft_id()});
+        if (&other == &suspect) continue;
+        other.tell(world, server::PeerLost{suspect.raft_id()});
+        other.tell(world, server::PeerReconnected{suspect.raft_id()});
     }
 }
 

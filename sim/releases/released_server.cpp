@@ -89,6 +89,7 @@ void fill(wire::ServerInput& out, const server::Input& input) {
                 out.mutable_snapshot_failed()->set_reason(one.reason);
             },
             [&](const server::SelfChanged& one) { *out.mutable_self_changed() = *one.self; },
+            [&](const server::PeerReconnected& one) { out.set_peer_reconnected(one.peer.value()); },
             [&](const server::PeerLost& one) { out.set_peer_lost(one.peer.value()); }},
         input);
 }

@@ -163,6 +163,8 @@ std::optional<std::int64_t> Exchange::integer(std::string_view name, std::int64_
 // ---- answers
 
 void Exchange::send(unsigned status, std::string body, io::HttpFields headers) const {
+    if (status == 200 && !warning_.empty())
+        headers.emplace_back("Warning", "299 - \"" + warning_ + "\"");
     if (status == 200) warn_of_idle_parameters(headers);
     gate_.respond({status, std::move(headers), std::move(body)});
 }

@@ -105,6 +105,8 @@ public:
     void answer_file(const std::string& bytes, io::HttpFields headers,
                      const schema::Response& response) const;
     void answer_empty(const schema::Response* response = nullptr) const;
+    // A successful response gets this Warning header. The text must not come from the request.
+    void warn(std::string text) { warning_ = std::move(text); }
 
     // ---- questions
 
@@ -173,6 +175,7 @@ private:
     std::string token_;
     Gate gate_;
     mutable std::set<std::string, std::less<>> asked_for_;
+    std::string warning_;
     std::size_t body_bytes_ = 0;
     bool is_global_literal_ = false;
     std::atomic<bool> has_caller_left_ = false;

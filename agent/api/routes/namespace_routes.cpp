@@ -32,6 +32,16 @@ void answer_written(Exchange& one, const schema::Response& response) {
     one.answer_empty(&response);
 }
 
+std::string ignored_namespace_fields(const JsonValue& body) {
+    std::string ignored;
+    for (const char* key : {"NodePoolConfiguration", "VaultConfiguration", "ConsulConfiguration",
+                            "RequiredExtraClaims", "OptionalExtraClaims"}) {
+        if (const JsonValue* const value = body.find(key); value != nullptr && !value->is_null())
+            ignored.append(ignored.empty() ? "" : ", ").append(key);
+    }
+    return ignored;
+}
+
 // `name` is that of the path, where it has one.
 void write_namespace(const ExchangePtr& exchange, const std::string* name) {
     const auto body = exchange->body();
@@ -44,6 +54,8 @@ void write_namespace(const ExchangePtr& exchange, const std::string* name) {
     if (name != nullptr && wanted.name() != *name) {
         return exchange->fail(400, "Namespace name does not match request path");
     }
+    if (const std::string ignored = ignored_namespace_fields(*body); !ignored.empty())
+        exchange->warn("these fields have no effect, and are not stored: " + ignored);
     exchange->ask(std::move(request), answer_written);
 }
 

@@ -227,8 +227,6 @@ Result<std::shared_ptr<schema::Node>> describe_node(const Config& config,
     facts.attributes["drover.version"] = std::string{release};
     facts.attributes["nomad.service_discovery"] =
         config.client.service_discovery ? "true" : "false";
-    facts.attributes["plugins.secrets.nomad.version"] = "1.0.0";
-    facts.attributes["plugins.secrets.vault.version"] = "1.0.0";
     for (const auto& [key, value] : facts.attributes) {
         auto& pair = *node->add_attributes();
         pair.set_key(key);

@@ -32,8 +32,11 @@ Result<std::string> text_of(const schema::Template& block, const TemplateView& v
     if (block.source_path().empty()) return block.embedded_tmpl();
     RenderedTemplate read;
     auto text = read_named(block.source_path(), view, read);
-    if (!text) return fail(text.error().code, "source: " + text.error().message);
-    return text;
+    if (text) return text;
+    const bool escapes = read.files.empty();
+    return fail(text.error().code,
+                (escapes ? "template source path escapes alloc directory: " : "source: ") +
+                    text.error().message);
 }
 
 Result<FileAttributes> attributes_of(const schema::Template& block) {

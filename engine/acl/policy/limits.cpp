@@ -64,8 +64,12 @@ Result<void> check_token_rights(TokenType type, std::size_t policies, std::size_
 Result<void> check_token_lifetime(Duration lifetime, const LifetimeBounds& bounds) {
     if (lifetime == Duration::zero()) return {};
     if (lifetime >= bounds.shortest && lifetime <= bounds.longest) return {};
-    return refuse("a token cannot last " + duration_text(lifetime) + ": give it between " +
-                  duration_text(bounds.shortest) + " and " + duration_text(bounds.longest) +
+    const std::string bound = lifetime < bounds.shortest
+                                  ? "less than " + duration_text(bounds.shortest)
+                                  : "more than " + duration_text(bounds.longest);
+    return refuse("expiration time cannot be " + bound + " in the future (was " +
+                  duration_text(lifetime) + "): give it between " + duration_text(bounds.shortest) +
+                  " and " + duration_text(bounds.longest) +
                   ", or let it last for ever; acl.token_min_expiration_ttl and "
                   "acl.token_max_expiration_ttl set these bounds");
 }

@@ -30,6 +30,9 @@ Result<TaskRunner*> find_running(AllocationRunner& runner, const std::string& ta
 
 Result<void> restart_tasks(AllocationRunner& runner, const RestartAsked& request, Turn& turn) {
     const auto named = find_running(runner, request.task);
+    if (!named && named.error().code == Errc::conflict)  // programs match Nomad's words
+        return fail(Errc::conflict,
+                    "restart of an alloc that should not run: " + named.error().message);
     if (!named) return tl::unexpected{named.error()};
     if (*named != nullptr) {
         if ((*named)->restart(turn)) return {};

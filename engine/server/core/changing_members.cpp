@@ -120,6 +120,7 @@ void Server::Core::apply_conf_change(Step& step, const raft::Entry& entry) {
         belonging_.take_in();
     } else if (before.contains(raft_.id())) {
         SOMETIMES("server.own_removal_applied");
+        registration_.stay_out(step.now);
         leave(step, view().server(raft_.id().value()) != nullptr,
               "by the entry at index " + std::to_string(entry.index.value()));
     }

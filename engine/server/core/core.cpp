@@ -128,6 +128,7 @@ void Server::Core::step(Instant now, WallTime wall, std::span<const Input> input
                       snapshots_.on(step, one, raft_, view().applied_index(), config_);
                   },
                   [&](const SelfChanged& one) { on(step, one); },
+                  [&](const PeerReconnected& one) { hurry_forwarded(step, one.peer); },
                   [&](const PeerLost& one) { raft_.peer_lost(now, one.peer); }},
             input);
         if (halted_) return;

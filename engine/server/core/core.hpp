@@ -165,6 +165,7 @@ private:
     void answer_written(Step& step, RequestKey key, const schema::Entry& entry,
                         const state::ApplyResult& result);
     void heard_of_node(Step& step, const schema::Request& request, schema::Response& response);
+    void hurry_forwarded(Step& step, raft::RaftId peer);
     void on_forwarded_response(Step& step, raft::RaftId from, const ForwardedResponse& response);
     void respond(Step& step, RequestKey key, schema::Response response);
     void refuse(Step& step, RequestKey key, Error why);

@@ -94,7 +94,9 @@ void Server::Core::on(Step& step, raft::RaftId from, const NoMember& notice) {
                   (teller == nullptr ? "server " + std::to_string(from.value()) : teller->name()) +
                   " tells");
     }
-    if (belonging_.wants_to_return() && !registration_.under_way()) register_self(step, from);
+    if (belonging_.wants_to_return() && !registration_.under_way() &&
+        registration_.may_rejoin(step.now))
+        register_self(step, from);
 }
 
 void Server::Core::leave(Step& step, bool may_return, const std::string& how) {

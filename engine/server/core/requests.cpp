@@ -277,6 +277,17 @@ void Server::Core::leader_changed(Step& step) {
     retry_held(step);
 }
 
+// The request or its response may be lost. If the write has happened, our log shows it soon.
+void Server::Core::hurry_forwarded(Step& step, raft::RaftId peer) {
+    constexpr Duration log_timeout = std::chrono::seconds{1};
+    for (const RequestKey key : requests_.in_phase(Phase::forwarded)) {
+        Pending& pending = requests_.at(key);
+        if (pending.forwarded_to != peer) continue;
+        pending.deadline = std::min(pending.deadline, step.now + log_timeout);
+        requests_.wake_at(key, pending.deadline);
+    }
+}
+
 void Server::Core::expire(Step& step, RequestKey key) {
     Pending& pending = requests_.at(key);
     const bool over = step.now >= pending.deadline;

@@ -72,6 +72,9 @@ void Registration::end(Instant now) {
 
 void Registration::pause(Instant now) { next_try_ = now + interval; }
 
+// Programs that poll the members must get to see the effect of `force-leave`.
+void Registration::stay_out(Instant now) { rejoin_at_ = now + std::chrono::seconds{5}; }
+
 void Registration::metadata_changed(Instant now) {
     row_.reset();
     hurry(now);

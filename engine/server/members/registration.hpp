@@ -34,6 +34,9 @@ public:
     void end(Instant now);
     void hurry(Instant now) { next_try_ = std::min(next_try_, now); }
     void pause(Instant now);
+    // Call this when the server applies its own removal.
+    void stay_out(Instant now);
+    [[nodiscard]] bool may_rejoin(Instant now) const { return now >= rejoin_at_; }
     // Call this when the server's own metadata has changed.
     void metadata_changed(Instant now);
 
@@ -42,6 +45,7 @@ private:
                             const schema::ServerInfo& self) const;
 
     Instant next_try_;
+    Instant rejoin_at_{};
     bool under_way_ = false;
     state::ServerPtr row_;  // last row found up to date; saves a comparison in every step
     raft::RaftId last_asked_;

@@ -121,10 +121,27 @@ Result<void> complete_new_token(const DraftContext& context, schema::AclToken& t
     return {};
 }
 
+// Creates a token with the IDs that it has in another cluster.
+Result<void> complete_uploaded_token(const DraftContext& context, schema::AclToken& token) {
+    const schema::AclToken given = token;
+    const auto secret = Uuid::from_text(given.secret_id());
+    if (given.type() != "client")
+        return fail(Errc::invalid_argument,
+                    "token 0 invalid: cannot upload management tokens; create a new one");
+    if (!secret || secret->raw() == given.accessor_id())
+        return fail(Errc::invalid_argument,
+                    "token 0 invalid: SecretID must be a UUID, and differ from AccessorID");
+    if (auto made = complete_new_token(context, token); !made) return made;
+    token.set_accessor_id(given.accessor_id());
+    token.set_secret_id(given.secret_id());
+    return {};
+}
+
 // An update may change only the name, type, policies and roles.
 Result<void> complete_changed_token(const DraftContext& context, schema::AclToken& token) {
     const Uuid accessor = state::to_uuid(token.accessor_id());
     const auto stored = context.view.find<state::AclTokens>(accessor);
+    if (!stored && !token.secret_id().empty()) return complete_uploaded_token(context, token);
     if (!stored) return fail(Errc::invalid_argument, "cannot find token " + accessor.text());
     if (token.global() != stored->global())
         return fail(Errc::invalid_argument, "cannot toggle global mode of " + accessor.text());

@@ -150,6 +150,17 @@ void warn_of_idle_multiregion(const state::StateView& view, const schema::Job& j
                             : "no other region has joined; run `drover server join`"));
 }
 
+// Returns "2.0 MB" or "15 kB". Programs match Nomad's warning, which has sizes in this form.
+std::string decimal_size(std::uint64_t bytes) {
+    constexpr std::array units{" B", " kB", " MB", " GB", " TB"};
+    std::size_t unit = 0;
+    std::uint64_t scale = 1;
+    for (; bytes / scale >= 1000 && unit + 1 < units.size(); ++unit) scale *= 1000;
+    const std::uint64_t tenths = (bytes * 10 + scale / 2) / scale;
+    if (unit == 0 || tenths >= 100) return std::to_string((tenths + 5) / 10) + units.at(unit);
+    return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + units.at(unit);
+}
+
 }  // namespace
 
 // Source of the usual size is kept, and nobody waits for a job because of it.
@@ -169,8 +180,8 @@ bool admit_source(const state::StateView& view, const schema::JobSubmission& sub
     std::size_t size = submission.source().size() + submission.variables().size();
     for (const auto& flag : submission.variable_flags()) size += 1 + flag.ByteSizeLong();
     if (size <= bounds.source_bytes_max) return true;
-    return refuse("the source of the job has " + std::to_string(size) + " bytes and is not kept: " +
-                  std::to_string(bounds.source_bytes_max) + " are the most");
+    return refuse("job source size of " + decimal_size(size) + " exceeds maximum of " +
+                  decimal_size(bounds.source_bytes_max) + " and will be discarded");
 }
 
 bool only_a_parent(const schema::Job& job) {

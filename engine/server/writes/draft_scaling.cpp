@@ -43,8 +43,8 @@ Result<void> check_count(const schema::Job& job, const schema::ScaleJobRequest& 
     const bool everywhere = job.type() == "system" || job.type() == "sysbatch";
     if (everywhere && request.count() > 1) {
         return fail(Errc::invalid_argument,
-                    "count " + std::to_string(request.count()) + " means nothing to a " +
-                        job.type() + " job, which runs once on every node; write 0 or 1");
+                    "jobs of type \"" + job.type() + "\" can only be scaled between 0 and 1, " +
+                        "not to " + std::to_string(request.count()));
     }
     return {};
 }
@@ -57,8 +57,8 @@ Result<void> check_total(const schema::Job& job, const schema::ScaleJobRequest& 
     }
     if (total <= max_count) return {};
     return fail(Errc::invalid_argument,
-                "count " + std::to_string(request.count()) + " makes " + std::to_string(total) +
-                    " allocations of the job, and job_max_count is " + std::to_string(max_count));
+                "total count was greater than configured job_max_count: " + std::to_string(total) +
+                    " > " + std::to_string(max_count));
 }
 
 // A registration has the same rule. A count that an earlier release has accepted may still fall.

@@ -46,13 +46,43 @@ private:
     int documents_{0};
 };
 
+std::string with_line_feeds(std::string text) {
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        if (text[at] == '\r' && text[at + 1] != '\n') text[at] = '\n';
+    }
+    return text;
+}
+
+// The parser's own error names neither the character nor, in most cases, its line.
+void refuse_in_indentation(const std::string& text, std::string_view blank, const char* name) {
+    std::istringstream lines{text};
+    int number = 1;
+    for (std::string line; std::getline(lines, line); ++number) {
+        std::size_t at = line.find_first_not_of(" -");
+        if (blank != "\t") {  // after a key, only a tab counts as a space
+            const std::size_t colon = line.find_first_not_of("abcdefghijklmnopqrstuvwxyz_", at);
+            if (colon != std::string::npos && line[colon] == ':') at = colon + 1;
+        }
+        if (at == std::string::npos || line.compare(at, blank.size(), blank) != 0) continue;
+        throw ReadingError{{number, static_cast<int>(at) + 1},
+                           std::string{"not valid YAML: replace this "} + name + " by spaces"};
+    }
+}
+
 }  // namespace
 
-YAML::Node load_document(const std::string& text) {
+YAML::Node load_document(const std::string& given) {
+    const std::string text = with_line_feeds(given);
     std::istringstream first{text};
     Shape shape;
     YAML::Parser parser{first};
-    while (parser.HandleNextDocument(shape)) {
+    try {
+        while (parser.HandleNextDocument(shape)) {
+        }
+    } catch (const YAML::Exception&) {
+        refuse_in_indentation(text, "\xc2\xa0", "no-break space (U+00A0)");
+        refuse_in_indentation(text, "\t", "tab");
+        throw;
     }
     return YAML::Load(text);
 }

@@ -129,6 +129,7 @@ class Federation:
         self.config = ""
         self.server_config = ""
         self.client_config = ""
+        self.node_config = ""
 
     def use_tls(self) -> None:
         self.has_tls = True
@@ -178,6 +179,7 @@ class Federation:
               servers = ["FIRST_SERVER"]
               network_interface = "wan"
               cpu_total_compute = 8000
+              {self.node_config}
               options = {{
                 "driver.allowlist" = "{self.drivers}"
                 {self.client_config}

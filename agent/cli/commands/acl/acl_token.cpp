@@ -85,7 +85,7 @@ void warn_of_unknown_policies(const Invocation& invocation) {
 }
 
 // Reads the bootstrap secret from a file. Errors never quote the file's content.
-Result<std::string> read_bootstrap_secret(const std::string& path) {
+Result<std::string> read_secret_file(const std::string& path) {
     auto contents = read_source(path);
     if (!contents) return contents;
     constexpr const char* blanks = " \t\r\n";
@@ -112,7 +112,7 @@ std::optional<std::string> path_of_named_token(const Invocation& invocation) {
 int acl_bootstrap(const Invocation& invocation) {
     JsonValue body = JsonValue::Object{};
     if (!invocation.arguments().empty()) {
-        const auto secret = read_bootstrap_secret(invocation.arguments()[0]);
+        const auto secret = read_secret_file(invocation.arguments()[0]);
         if (!secret) return report_error("Error reading the secret: " + secret.error().message);
         body.set("BootstrapSecret", *secret);
     }
@@ -131,7 +131,18 @@ int acl_token_create(const Invocation& invocation) {
                                 " is not a duration; use a value such as 30m or 8h");
         token.set("ExpirationTTL", *lifetime);
     }
-    const auto reply = invocation.api->put("/v1/acl/token", token);
+    std::string path = "/v1/acl/token";
+    const std::string* const accessor = invocation.flags.value("accessor");
+    if ((accessor == nullptr) != invocation.arguments().empty())
+        return report_error("To upload a token, give both -accessor and a file with its secret");
+    if (accessor != nullptr) {
+        const auto secret = read_secret_file(invocation.arguments().front());
+        if (!secret) return report_error("Error reading the secret: " + secret.error().message);
+        token.set("AccessorID", *accessor);
+        token.set("SecretID", *secret);
+        path += "/" + segment(*accessor);
+    }
+    const auto reply = invocation.api->put(path, token);
     if (!reply) return report_acl_error("creating token", reply.error());
     const int code = print_token(invocation, reply->json);
     warn_of_unknown_policies(invocation);
@@ -145,6 +156,7 @@ int acl_token_update(const Invocation& invocation) {
     if (!stored) return report_acl_error("fetching token", stored.error());
     if (stored->json.object() == nullptr) return report_error("The agent answered with no token");
     take_token_flags(invocation.flags, stored->json);
+    stored->json.set("SecretID", "");  // or it would upload a token that was deleted meanwhile
     stored->json.set("Global", invocation.flags.on("global", truth(stored->json, "Global")));
     const auto reply = invocation.api->put(*path, stored->json);
     if (!reply) return report_acl_error("updating token", reply.error());
@@ -267,14 +279,17 @@ std::vector<Command> acl_token_commands() {
          .arguments = {0, 1},
          .run = acl_bootstrap},
         {.names = {"acl token create"},
-         .usage = "[options]",
+         .usage = "[options] [file]",
          .summary = "Create a token",
          .help = "A client token needs at least one policy or role. A management token has no "
                  "policies or roles, and has every permission.",
          .flags = with_token_flags(
              {{"type", true, "type of the token: client (default) or management"},
               {"ttl", true, "lifetime of the token, such as 8h (default: no expiry)"},
-              {"global", false, "make the token valid in all regions"}}),
+              {"global", false, "make the token valid in all regions"},
+              {"accessor", true,
+               "upload a client token with this ID; the file (or -) has its secret"}}),
+         .arguments = {0, 1},
          .run = acl_token_create},
         {.names = {"acl token delete"},
          .usage = "[options] <accessor-id>",

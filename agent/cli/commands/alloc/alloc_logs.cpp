@@ -6,6 +6,7 @@
 #include "agent/cli/allocations/tail.hpp"
 #include "agent/cli/commands/alloc/alloc.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/jobs/narrow_token.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"

@@ -1,5 +1,6 @@
 // Outside Linux no driver can mount a volume, so a node offers no plugins and gets no calls.
 #include "agent/client/volumes/csi_host.hpp"
+#include "agent/client/volumes/program_plugin.hpp"
 #include "agent/client/volumes/volume_plugins.hpp"
 #include "engine/schema/host_volume.pb.h"
 #include "engine/schema/task.pb.h"
@@ -24,6 +25,12 @@ client::VolumePluginEnded run_plugin(const Directories& /*directories*/,
         call.deletes && (call.volume->host_path().empty() || call.volume->plugin_id().empty());
     return {.volume = state::to_uuid(call.volume->id()),
             .error = has_nothing_to_delete ? "" : needs_linux};
+}
+
+Result<std::string> output_of(std::vector<std::string> command,
+                              const std::map<std::string, std::string>& /*variables*/,
+                              Duration /*timeout*/) {
+    return fail(Errc::unsupported, std::move(command.front()) + " needs a Linux node");
 }
 
 void CsiCalls::start(const client::CallCsiPlugin& call,
