@@ -172,4 +172,4 @@ phases:
   - {name: chaos, for: 105s}
   - {name: liveness, converge: 20m}
 check:
-  sometimes: ["mark(volume.mounted)", "mark(volume.fenced)", "mark(volume.plugin_failed)", "mark(plugin.restarted)"]
+  sometimes: ["mark(volume.mounted)", "mark(volume.sealed)", "mark(volume.fenced)", "mark(volume.plugin_failed)", "mark(plugin.restarted)"]

@@ -24,6 +24,9 @@ def start_site(program: Path, drivers: list[str]) -> Site:
     if "docker" in drivers:
         subprocess.run([HERE.parents[1] / "docs/stand-ins/with-engine", "docker", IMAGE], check=True)
         world.config += '\nplugin "docker" {\nconfig {\ngc { image = false }\n}\n}\n'
+    # Nomad gives the name "root" every capability, and fails on a machine that lacks one. The probe uses a second name for user 0.
+    Path("passwd").write_text(Path("/etc/passwd").read_text() + "administrator:x:0:0::/root:/bin/sh\n")
+    subprocess.run(["mount", "--bind", "passwd", "/etc/passwd"], check=True)
     # Nomad copies the files of a chroot for each task, so the nodes offer only what the probe needs.
     programs = [f"/bin/{name}" for name in "sh env grep sed id ls touch rm stat cat mv chmod sleep".split()]
     libraries = re.findall(r"(/\S+) \(", subprocess.check_output(["ldd", *programs], text=True))

@@ -29,6 +29,8 @@ class Probe:
         if self.driver == "docker":
             task["Config"] |= {"image": IMAGE, "network_mode": "none"}
             task["User"] = {"root": "0", "nobody": "65534"}[task["User"]]
+        if (self.driver, self.user) == ("exec", "root"):
+            task["User"] = "administrator"
         return task
 
     def allocation(self, job: str) -> Any:
@@ -46,8 +48,10 @@ class Probe:
                           Env={"FROM_JOB": "${node.datacenter} ${NOMAD_ALLOC_INDEX}"}, Identity={"Name": "default", "Env": True, "File": True})
         self.server.api("jobs", job_of(job, "batch", [prepare, probe], Networks=[{"DynamicPorts": [{"Label": "http"}]}]))
         wait_for(lambda: self.allocation(job).get("ClientStatus") in ("complete", "failed"), True)
+        assert self.allocation(job)["ClientStatus"] == "complete", [
+            event["DisplayMessage"] for task in self.allocation(job)["TaskStates"].values() for event in task["Events"]]
         pairs = (line.partition("=") for line in self.read(job, "logs/probe.stdout.0"))
-        return {name: without_ids(name, value) for name, _, value in pairs if name != "end"} | {"outcome": self.allocation(job)["ClientStatus"]}
+        return {name: without_ids(name, value) for name, _, value in pairs if name != "end"}
 
     def order(self) -> Observations:
         job = f"order-{self.driver}-{self.user}"

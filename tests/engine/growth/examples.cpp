@@ -137,7 +137,7 @@ const state::StateView& example_state() {
 }
 
 std::map<std::string, schema::Request> written_examples() {
-    schema::Request report = request_of(R"(update_allocations { node_id: "node-of-16-bytes"
+    schema::Request report = request_of(R"(update_allocations {
         allocations { client_status: "running" node_id: "node-of-16-bytes"
                       task_states { task: "app" state: "running" events { type: "Started" } } } })");
     report.mutable_update_allocations()->mutable_allocations(0)->set_id(
