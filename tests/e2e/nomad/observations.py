@@ -35,6 +35,8 @@ def start_site(program: Path, drivers: list[str]) -> Site:
     paths = "".join(f'"{one.resolve()}" = "/{one.name}"\n' for one in Path("chroot").iterdir())
     world.node_config = f"chroot_env {{\n{paths}}}"
     world.client_config += '\n"user.denylist" = "daemon"'
+    for number in (2, 3, 4):
+        Path(f"site{number}").mkdir()  # Nomad would close its data directory to the tasks' users
     return Site(world, nodes=3)
 
 
