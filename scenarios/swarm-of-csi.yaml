@@ -16,6 +16,7 @@ swarm:
   stability: {min: 500ms, max: 10s}
 load:
   - client: {kind: csi-operator, rate: 2/s}
+  - client: {kind: variable-writer, rate: 1/10s}  # the servers then have root keys
   - job:
       hcl: |
         job "nodes" {

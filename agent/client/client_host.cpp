@@ -11,7 +11,7 @@
 #include "agent/client/prestart.hpp"
 #include "agent/client/task_dir/crash_log.hpp"
 #include "agent/client/task_manager.hpp"
-#include "agent/client/templates/secret_plugins.hpp"
+#include "agent/client/secret_plugins.hpp"
 #include "agent/client/unclaimed_folders.hpp"
 #include "agent/client/volumes/volume_plugins.hpp"
 #include "agent/log/log.hpp"

@@ -7,7 +7,7 @@
 #include "agent/client/fingerprint/meta.hpp"
 #include "agent/client/fingerprint/node.hpp"
 #include "agent/client/fingerprint/parallel_probes.hpp"
-#include "agent/client/templates/secret_plugins.hpp"
+#include "agent/client/secret_plugins.hpp"
 #include "agent/client/volumes/csi_host.hpp"
 #include "agent/client/volumes/volume_plugins.hpp"
 #include "agent/log/log.hpp"

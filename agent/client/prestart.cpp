@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "agent/client/consul_vault/consul_vault.hpp"
+#include "agent/client/secret_plugins.hpp"
 #include "agent/client/task_dir/volumes.hpp"
 #include "agent/client/templates/cluster_functions.hpp"
-#include "agent/client/templates/secret_plugins.hpp"
 #include "agent/client/volumes/csi_host.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/alloc_dir/task_file.hpp"

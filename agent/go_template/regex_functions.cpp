@@ -35,7 +35,7 @@ std::string pattern_in(const JsonValue& value) {
 class Matches {
 public:
     Matches(const JsonValue& pattern, const JsonValue& text)
-        : pattern_{compile_pattern(pattern_in(pattern))}, text_{text_in(text)} {
+        : source_{pattern_in(pattern)}, pattern_{compile_pattern(source_)}, text_{text_in(text)} {
         spend_steps(static_cast<std::size_t>(pattern_.steps));
         if (!pattern_.compiled) return;
         const auto groups = static_cast<std::size_t>(pattern_.compiled->NumberOfCapturingGroups());
@@ -52,7 +52,7 @@ public:
 
     // Advances to the next match. An empty match directly after the previous match is skipped.
     bool next() {
-        if (!is_valid()) refuse(pattern_.compiled->pattern() + ": " + pattern_.error);
+        if (!is_valid()) refuse(source_ + ": " + pattern_.error);
         previous_end_ = end_;
         do {
             if (at_ > text_.size() ||
@@ -124,6 +124,7 @@ private:
         return std::string{groups_[static_cast<std::size_t>(number)]};
     }
 
+    std::string source_;
     Pattern pattern_;
     std::string text_;
     std::vector<re2::StringPiece> groups_;

@@ -6,7 +6,6 @@
 #include <memory>
 
 #include "engine/base/quoted.hpp"
-#include "engine/schema/json/field_plan.hpp"
 #include "engine/schema/options.pb.h"
 #include "engine/schema/wire/decoding.hpp"
 #include "engine/state/kinds.hpp"
@@ -21,11 +20,12 @@ namespace {
 bool clear_secret_fields(google::protobuf::Message& row) {
     const auto& reflection = *row.GetReflection();
     bool has_cleared = false;
-    for (const schema::FieldPlan& plan : schema::plan_of(*row.GetDescriptor()).fields) {
-        const auto* const field = plan.field;
+    for (int number = 0; number < row.GetDescriptor()->field_count(); ++number) {
+        const auto* const field = row.GetDescriptor()->field(number);
         const int count = field->is_repeated() ? reflection.FieldSize(row, field)
                                                : int{reflection.HasField(row, field)};
-        if (count != 0 && (plan.secret || field->options().GetExtension(schema::sensitive))) {
+        if (count != 0 && (field->options().GetExtension(schema::secret) ||
+                           field->options().GetExtension(schema::sensitive))) {
             reflection.ClearField(&row, field);
             has_cleared = true;
         } else if (field->message_type() != nullptr) {

@@ -4,8 +4,8 @@
 
 #include "engine/base/saturating.hpp"
 #include "engine/jobspec/bounds.hpp"
-#include "engine/jobspec/work_budget.hpp"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/work_budget.hpp"
 
 namespace drover::jobspec {
 namespace {
@@ -34,7 +34,7 @@ std::int64_t claim_bytes(const schema::TaskGroup& group) {
     constexpr std::int64_t copies = 4;
     std::int64_t largest = 0;
     for (const schema::VolumeRequest& volume : group.volumes())
-        largest = std::max(largest, unshared_bytes(volume.mount_options()));
+        largest = std::max(largest, schema::unshared_bytes(volume.mount_options()));
     return copies * largest * group.volumes_size();
 }
 
@@ -61,7 +61,7 @@ std::int64_t longest_of(const Constraints& constraints) {
 
 std::int64_t allocation_bytes(const schema::TaskGroup& group) {
     std::int64_t bytes =
-        unshared_bytes(group) + claim_bytes(group) + service_bytes(group.services());
+        schema::unshared_bytes(group) + claim_bytes(group) + service_bytes(group.services());
     std::int64_t constraint = longest_of(group.constraints());
     for (const schema::Task& task : group.tasks()) {
         bytes += service_bytes(task.services());
@@ -70,7 +70,8 @@ std::int64_t allocation_bytes(const schema::TaskGroup& group) {
     return bytes + constraint;
 }
 
-Result<void> check_allocations(const schema::Job& job, std::int64_t nodes, WorkBudget& budget) {
+Result<void> check_allocations(const schema::Job& job, std::int64_t nodes,
+                               schema::WorkBudget& budget) {
     const bool on_every_node = job.type() == "system" || job.type() == "sysbatch";
     const std::int64_t of_job = bytes_of(job.id()) + bytes_of(job.name()) +
                                 bytes_of(job.namespace_()) + bytes_of(job.node_pool()) +
@@ -96,7 +97,7 @@ Result<void> check_allocations(const schema::Job& job, std::int64_t nodes, WorkB
         "lower the count, or shorten the id, names, ports, volumes and tags that each repeats");
 }
 
-Result<void> check_inherited(const schema::Job& job, WorkBudget& budget) {
+Result<void> check_inherited(const schema::Job& job, schema::WorkBudget& budget) {
     constexpr std::int64_t bytes_per_pair = 64;
     std::int64_t rules = bytes_per_group + bytes_of_all(job.constraints(), bytes_per_part) +
                          bytes_of_all(job.affinities(), bytes_per_part) +
@@ -118,7 +119,7 @@ Result<void> check_inherited(const schema::Job& job, WorkBudget& budget) {
 }
 
 // Each group compiles the job's own patterns again.
-Result<void> check_patterns(const schema::Job& job, WorkBudget& budget) {
+Result<void> check_patterns(const schema::Job& job, schema::WorkBudget& budget) {
     Result<void> spent = budget.spend_on_patterns(job);
     const auto repeat = [&](const auto& condition) {
         if (spent)
@@ -132,7 +133,7 @@ Result<void> check_patterns(const schema::Job& job, WorkBudget& budget) {
 }  // namespace
 
 Result<void> check_workload(const schema::Job& job, std::uint64_t nodes) {
-    WorkBudget budget{*schema::Job::descriptor()};
+    schema::WorkBudget budget{*schema::Job::descriptor()};
     return check_allocations(job, static_cast<std::int64_t>(nodes), budget)
         .and_then([&] { return check_inherited(job, budget); })
         .and_then([&] { return check_patterns(job, budget); });

@@ -7,8 +7,8 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/multiregion.hpp"
-#include "engine/jobspec/work_budget.hpp"
 #include "engine/schema/objects/failure.hpp"
+#include "engine/schema/objects/work_budget.hpp"
 
 namespace drover::regions {
 namespace {
@@ -135,8 +135,8 @@ void MultiregionJobs::run(schema::Request request, const schema::Job& job, const
         return reply(schema::failed_response(valid.error()));
     const auto& regions = job.multiregion().regions();
     request.mutable_register_job()->clear_job();
-    const auto within = jobspec::WorkBudget{*schema::Job::descriptor()}.spend_bytes(
-        (jobspec::memory_of(request) + jobspec::memory_of(job)) * regions.size(),
+    const auto within = schema::WorkBudget{*schema::Job::descriptor()}.spend_bytes(
+        (schema::memory_of(request) + schema::memory_of(job)) * regions.size(),
         "multiregion: the job's copies for all regions", "split the job");
     if (!within) return reply(schema::failed_response(within.error()));
     const bool runs_here = jobspec::find_region(job, context_.config.region) != nullptr;

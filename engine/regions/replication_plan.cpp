@@ -42,6 +42,19 @@ std::string list_text(const std::string& verb, const ObjectList& list) {
                : text + " and " + std::to_string(list.count - kept_listed_max) + " more";
 }
 
+// An unused namespace or pool without settings holds nothing that an operator could miss.
+template <class Row>
+bool is_only_a_name(const Row& row) {
+    if constexpr (std::is_same_v<Row, schema::Namespace> || std::is_same_v<Row, schema::NodePool>) {
+        Row rest = row;
+        rest.clear_name();
+        rest.clear_create_index();
+        rest.clear_modify_index();
+        return rest.ByteSizeLong() == 0;
+    }
+    return false;
+}
+
 bool has_gone_back(const schema::ReplicationSource& source,
                    const schema::ReplicationUpdate& update) {
     const bool are_both_known = source.restore_index() != 0 && update.restore_index() != 0;
@@ -58,7 +71,7 @@ public:
         for (const auto& row : view_.tables().of<Kind>().all()) {
             const std::string key = state::key_bytes(Kind::key(*row));
             if (state::is_global_row(*row) && !std::ranges::binary_search(present.keys(), key) &&
-                remove(Kind::table, key))
+                remove(Kind::table, key) && !is_only_a_name(*row))
                 add_to_list<Kind>(plan_.removed, Kind::key(*row));
         }
     }

@@ -2,11 +2,11 @@
 #include "engine/regions/router.hpp"
 
 #include "engine/base/quoted.hpp"
-#include "engine/jobspec/work_budget.hpp"
 #include "engine/regions/gateway.hpp"
 #include "engine/schema/federation.pb.h"
 #include "engine/schema/objects/declarations.hpp"
 #include "engine/schema/objects/failure.hpp"
+#include "engine/schema/objects/work_budget.hpp"
 
 namespace drover::regions {
 namespace {
@@ -56,7 +56,7 @@ bool names_other_region(const schema::Request& request, const std::string& regio
 std::size_t held_bytes(const schema::Request& request) {
     const int regions = request.register_job().job().multiregion().regions_size();
     if (regions == 0 || is_between_regions(request)) return request.ByteSizeLong();
-    return static_cast<std::size_t>(2 * jobspec::memory_of(request) * regions);
+    return static_cast<std::size_t>(2 * schema::memory_of(request) * regions);
 }
 
 }  // namespace

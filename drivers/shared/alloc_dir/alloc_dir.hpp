@@ -5,8 +5,8 @@
 //     <task>/{local,secrets,tmp}      of one task
 //
 // The allocation's directory keeps others out. A task that runs as another user, without a root of
-// its own, is let in by an access list; the folders above then give passage, and no listing. Within,
-// `alloc` is open to all, so the agent must expect a link in place of anything below it.
+// its own, is let in by an access list; the folders above then give passage, and no listing.
+// Within, `alloc` is open to all, so the agent must expect a link in place of anything below it.
 #pragma once
 
 #include <array>

@@ -22,7 +22,8 @@ BrokenInvariant TaskRunner::broken_invariant() const {
     if (is_destroying_ && (has_started || !handle_)) return "the wrong attempt is being destroyed";
     if (kill_ && (is<Running>() || is<Waiting>() || is<BackingOff>() || is<Lost>()))
         return "it was killed, but is not stopping";
-    if (restart_asked_ && is<Running>()) return "it must restart, but is not stopping";
+    if (restart_asked_ && is<Running>() && !awaits_stage_)
+        return "it must restart, but is not stopping";
     return std::nullopt;
 }
 

@@ -141,7 +141,9 @@ Result<void> complete_uploaded_token(const DraftContext& context, schema::AclTok
 Result<void> complete_changed_token(const DraftContext& context, schema::AclToken& token) {
     const Uuid accessor = state::to_uuid(token.accessor_id());
     const auto stored = context.view.find<state::AclTokens>(accessor);
-    if (!stored && !token.secret_id().empty()) return complete_uploaded_token(context, token);
+    // A token that was read from here has an index, and an update must not revive it.
+    if (!stored && !token.secret_id().empty() && token.create_index() == 0)
+        return complete_uploaded_token(context, token);
     if (!stored) return fail(Errc::invalid_argument, "cannot find token " + accessor.text());
     if (token.global() != stored->global())
         return fail(Errc::invalid_argument, "cannot toggle global mode of " + accessor.text());

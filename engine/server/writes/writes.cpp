@@ -2,7 +2,7 @@
 #include "engine/server/writes/writes.hpp"
 
 #include "engine/jobspec/bounds.hpp"
-#include "engine/jobspec/work_budget.hpp"
+#include "engine/schema/objects/work_budget.hpp"
 
 namespace drover::server {
 
@@ -21,7 +21,7 @@ Result<Draft> draft(const DraftContext& context) {
     if (auto within = jobspec::check_bounds(context.request); !within) {
         return tl::unexpected{std::move(within.error())};
     }
-    jobspec::WorkBudget budget{*schema::Request::descriptor()};
+    schema::WorkBudget budget{*schema::Request::descriptor()};
     if (auto within = budget.spend_on_patterns(context.request); !within)
         return tl::unexpected{std::move(within.error())};
     const Write* const write = find_write(context.request);

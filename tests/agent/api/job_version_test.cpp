@@ -275,7 +275,7 @@ TEST_F(JobVersions, each_keeps_the_text_that_it_was_written_as) {
     // More than is kept: the job runs all the same.
     const JsonValue large =
         put("/v1/jobs", registration("3", std::string((1 << 20) + 1, '#')), "JobRegisterResponse");
-    EXPECT_NE(text_at(large, "Warnings").find("not kept"), std::string::npos);
+    EXPECT_NE(text_at(large, "Warnings").find("discarded"), std::string::npos);
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 """The cluster of a comparison, and the verdict on two sets of observations."""
+import os
 import re
 import subprocess
 import sys
@@ -19,6 +20,7 @@ Observations = dict[str, str]
 
 def start_site(program: Path, drivers: list[str]) -> Site:
     world = Federation(drivers=",".join(drivers))
+    del os.environ["NOMAD_ADDR"]  # tasks would inherit it
     world.program = program
     keep_nomad_offline(world)
     if "docker" in drivers:

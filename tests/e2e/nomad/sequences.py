@@ -17,6 +17,7 @@ class Sequence:
         self.canaries = self.draw.choice([0, 1]) if self.type == "service" else 0
         self.edits = {"update": 0, "update in place": 0}
         self.known: set[str] = set()
+        self.last: Any = {}
 
     def job(self) -> Any:
         task = task_of("app", f"exec sleep {3600 + self.edits['update']}") | {"KillTimeout": 10**9 + self.edits["update in place"]}
@@ -52,9 +53,14 @@ class Sequence:
         job, live = self.read(), [one for one in allocations if one["JobID"] == self.id]
         new = f", {sum(one['ID'] not in self.known for one in live)} new" if counts_new else ""
         self.known |= {one["ID"] for one in live}
-        running = " ".join(sorted(f"{one['Name'][-3:]}v{one['JobVersion']}" for one in live)) or "nothing"
+        running = " ".join(sorted(one["Name"][-3:] + "old" * (one["JobVersion"] != job.get("Version")) for one in live)) or "nothing"
         deploys = ", deploys" if self.read("/deployment").get("Status") == "running" else ""
-        return f"version {job.get('Version')} runs {running}{new}{deploys}"
+        return f"{'runs' if job else 'is unknown, and runs'} {running}{new}{deploys}"
+
+    def version_step(self) -> tuple[str, str]:
+        before, self.last = self.last, self.read()
+        is_same = all(before.get(key) == self.last.get(key) for key in ("Stop", "TaskGroups"))
+        return f"new version {'without' if is_same else 'with'} a change", str(before.get("Version") != self.last.get("Version"))
 
 
 def settled_allocations(site: Site, quiet_seconds: float) -> list[Any]:
@@ -94,7 +100,13 @@ def run_round(site: Site, number: int, quiet_seconds: float = 3) -> Observations
             answers = [one.perform(operation) for one, operation in zip(sequences, operations)]
         live = settled_allocations(site, quiet_seconds)
         for one, operation, answer in zip(sequences, operations, answers):
-            found[f"{one.type} {one.id}: step {step}, {operation}"] = f"{answer}; {one.outcome(live, operation != 'drain')}"
+            name, (kind, is_new) = f"{one.type} {one.id}: step {step}, {operation}", one.version_step()
+            found[name] = f"{answer}; {one.outcome(live, operation != 'drain')}"
+            if operation in ("scale", "stop", "run"):
+                found[f"{name}, {kind}"] = is_new
+            if (one.type, operation) == ("batch", "drain"):  # the programs differ here, so the job begins anew
+                one.perform("purge")
+                one.id, one.last = one.id + "b", {}
     for one in sequences:
         one.perform("purge")
     settled_allocations(site, 0.5)

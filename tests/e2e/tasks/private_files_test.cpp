@@ -113,14 +113,16 @@ protected:
         const auto look_at = [&](const fs::path& path) {
             struct stat info{};
             if (::lstat(path.c_str(), &info) != 0 || S_ISLNK(info.st_mode)) return;
-            // A task may change its user. The directory above the socket keeps all others out.
-            if (S_ISSOCK(info.st_mode) && path.string().ends_with("/secrets/api.sock")) return;
             if ((info.st_mode & 0077U) != 0) {
                 found[path.lexically_relative(data).string()] = info.st_mode & 07777U;
             }
         };
         look_at(data);
-        for (const auto& entry : fs::recursive_directory_iterator{data}) look_at(entry.path());
+        for (auto at = fs::recursive_directory_iterator{data}; at != fs::end(at); ++at) {
+            look_at(at->path());
+            // An allocation's own directory keeps others out of what its tasks share.
+            if (at->path().parent_path() == data / "alloc") at.disable_recursion_pending();
+        }
         return found;
     }
 
@@ -148,8 +150,6 @@ TEST_F(PrivateFiles, whatever_the_umask_nothing_of_an_agent_is_readable_for_othe
         const fs::path snapshots = machine_->directory() / "data/server/raft/snapshots";
         EXPECT_TRUE(eventually([&] { return !fs::is_empty(snapshots); }));
         auto open = open_to_others();
-        // Ignore the file that the task wrote, because the task sets its own umask.
-        std::erase_if(open, [](const auto& one) { return one.first.ends_with("/written"); });
         EXPECT_EQ(open, (std::map<std::string, unsigned>{})) << "umask " << umask;
         ASSERT_EQ(machine_->stop(), 0);
     }
@@ -175,7 +175,6 @@ TEST_F(PrivateFiles, loose_permissions_from_an_earlier_release_are_fixed_at_star
     }
     start(0022);
     auto open = open_to_others();
-    std::erase_if(open, [](const auto& one) { return one.first.ends_with("/written"); });
     EXPECT_EQ(open, (std::map<std::string, unsigned>{}));
 }
 

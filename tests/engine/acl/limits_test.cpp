@@ -60,7 +60,7 @@ TEST(Limits, a_token_lasts_for_ever_or_between_its_bounds) {
     }
     EXPECT_NE(check_token_lifetime(seconds{5}, bounds)
                   .error()
-                  .message.find("cannot last 5s: give it between 1m0s and 24h0m0s"),
+                  .message.find("(was 5s): give it between 1m0s and 24h0m0s"),
               std::string::npos);
     EXPECT_TRUE(check_token_lifetime(seconds{5}, {.shortest = seconds{5}, .longest = seconds{5}}));
 }

@@ -3,7 +3,7 @@ job "example" {
   meta { owner = "a" }
   constraint {
     attribute = "${node.datacenter}"
-    regexp    = "dc1|\\pL{9}"
+    regexp    = "dc1|a"
   }
   affinity {
     attribute = "${node.class}"

@@ -35,7 +35,8 @@ constexpr const char* plugin_text = R"(report_csi {
     plugins { plugin_id: "disks" healthy: true task: "plugin" node_info { id: "a" } } })";
 
 constexpr const char* volume_text = R"(csi { kind: REGISTER volume {
-    id: "data" name: "data" external_id: "data" plugin_id: "disks" parameters { key: "a" value: "a" }
+    id: "data" name: "data" external_id: "data" plugin_id: "disks"
+    parameters { key: "a" value: "a" }
     requested_capabilities { access_mode: "multi-node-multi-writer" attachment_mode: "file-system" }
     } })";
 
@@ -139,7 +140,7 @@ const state::StateView& example_state() {
 std::map<std::string, schema::Request> written_examples() {
     schema::Request report = request_of(R"(update_allocations {
         allocations { client_status: "running" node_id: "node-of-16-bytes"
-                      task_states { task: "app" state: "running" events { type: "Started" } } } })");
+            task_states { task: "app" state: "running" events { type: "Started" } } } })");
     report.mutable_update_allocations()->mutable_allocations(0)->set_id(
         allocation_of(example_state(), "web").id.raw());
     return {
@@ -155,7 +156,8 @@ std::map<std::string, schema::Request> written_examples() {
         {"a plugin", plugin_report(example_state())},
         {"a CSI volume", request_of(volume_text)},
         {"a host volume", request_of(R"(create_host_volume { name: "a" plugin_id: "mkdir"
-             constraints { l_target: "${node.datacenter}" operand: "regexp" r_target: "dc1|\\pL{30}" } })")},
+             constraints { l_target: "${node.datacenter}" operand: "regexp"
+                           r_target: "dc1|\\pL{30}" } })")},
         {"a token", request_of(R"(change_acl { put_token { type: "client" policies: "a" } })")}};
 }
 

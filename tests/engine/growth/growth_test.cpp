@@ -5,7 +5,7 @@
 
 #include <cmath>
 
-#include "engine/jobspec/work_budget.hpp"
+#include "engine/schema/objects/work_budget.hpp"
 #include "tests/engine/growth/allocation_meter.hpp"
 #include "tests/engine/growth/dimension.hpp"
 #include "tests/engine/growth/examples.hpp"
@@ -62,7 +62,7 @@ private:
     [[nodiscard]] Cost measure(const Sizes& sizes, Depth depth = Depth::apply) const {
         schema::Request request = example_;
         for (const Size& size : sizes) size.dimension->grow(request, size.value);
-        Cost cost{.input = static_cast<double>(jobspec::memory_of(request))};
+        Cost cost{.input = static_cast<double>(schema::memory_of(request))};
         state::State state = state::State::fork(example_state());
         const AllocationMeter meter{static_cast<std::int64_t>(3 * excess_max)};
         try {

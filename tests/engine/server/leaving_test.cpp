@@ -206,8 +206,8 @@ TEST(ForceLeave, a_server_that_lives_comes_back_by_itself) {
     const std::size_t leader = cluster.elect();
     const std::size_t lives = (leader + 1) % 3;
     ASSERT_EQ(failure_of(cluster.call(leader, force_leave(name_of(lives)))), std::nullopt);
-    EXPECT_FALSE(votes(cluster, lives));
-    EXPECT_TRUE(cluster.run_until([&] { return votes(cluster, lives); }, 4s));
+    EXPECT_FALSE(cluster.run_until([&] { return votes(cluster, lives); }, 4s));
+    EXPECT_TRUE(cluster.run_until([&] { return votes(cluster, lives); }, 5s));
 }
 
 TEST(ForceLeave, a_pruned_server_is_forgotten_and_stays_out) {

@@ -96,8 +96,8 @@ TEST(Scaling, a_count_that_cannot_be_is_refused_and_nothing_is_noted) {
     };
     for (const auto& [request, part] :
          {Row{both, "leave Count out, or Error"}, Row{scale("web", -1), "count -1"},
-          Row{scale("web", 7), "makes 11 allocations of the job, and job_max_count is 10"},
-          Row{scale("agent", 2), "write 0 or 1"}, Row{nowhere, "task group \"third\""}}) {
+          Row{scale("web", 7), "greater than configured job_max_count: 11 > 10"},
+          Row{scale("agent", 2), "between 0 and 1"}, Row{nowhere, "task group \"third\""}}) {
         const auto refused = cluster.call(0, request);
         EXPECT_EQ(failure_of(refused), Errc::invalid_argument) << part;
         EXPECT_NE(refused.failure().message().find(part), std::string::npos)

@@ -130,7 +130,7 @@ TEST(JobWarnings, a_follower_returns_those_of_the_leader) {
     };
     const std::string warnings = warnings_from(leader, "a");
     EXPECT_NE(warnings.find("max_parallel"), std::string::npos);
-    EXPECT_NE(warnings.find("not kept"), std::string::npos);
+    EXPECT_NE(warnings.find("discarded"), std::string::npos);
     EXPECT_EQ(warnings_from(cluster.follower(), "b"), warnings);
 }
 

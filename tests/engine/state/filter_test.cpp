@@ -164,7 +164,7 @@ const std::string endless_filter =
 TEST(Filter, that_multiplies_work_is_refused_with_its_limit) {
     for (const auto& [text, limit] : std::vector<std::pair<std::string, const char*>>{
              {endless_filter, "limit of 10000000 steps"},
-             {"Name matches `" + repeated_text("\\pL", 1000) + "`", "limit of 10000000 steps"},
+             {"Name matches `" + repeated_text("\\pL", 1000) + "`", "limit of 1 MiB"},
              {"Name matches `\\pL{1000}`", "limit of 1 MiB"},
              {repeated_text("Name matches a or ", 100) + "Name matches a", "more than 100"},
              {"Name == " + std::string(70'000, 'x'), "limit is 65536"}}) {

@@ -156,7 +156,6 @@ int acl_token_update(const Invocation& invocation) {
     if (!stored) return report_acl_error("fetching token", stored.error());
     if (stored->json.object() == nullptr) return report_error("The agent answered with no token");
     take_token_flags(invocation.flags, stored->json);
-    stored->json.set("SecretID", "");  // or it would upload a token that was deleted meanwhile
     stored->json.set("Global", invocation.flags.on("global", truth(stored->json, "Global")));
     const auto reply = invocation.api->put(*path, stored->json);
     if (!reply) return report_acl_error("updating token", reply.error());

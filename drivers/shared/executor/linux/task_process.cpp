@@ -6,8 +6,10 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <charconv>
 #include <csignal>
@@ -159,7 +161,10 @@ void redirect_output(const Preparation& made, bool discarded) {
 }
 
 void reset_signals() {
-    for (int number = 1; number < NSIG; ++number) ::signal(number, SIG_DFL);
+    // posix_spawn() leaves the C library's two own signals ignored, and signal() refuses them.
+    const std::array<std::uint64_t, 4> default_action{};
+    for (int number = 1; number < NSIG; ++number)
+        ::syscall(SYS_rt_sigaction, number, default_action.data(), nullptr, sizeof(std::uint64_t));
     sigset_t none;
     ::sigemptyset(&none);
     ::sigprocmask(SIG_SETMASK, &none, nullptr);

@@ -38,7 +38,9 @@ TEST(AllocDir, the_tree_is_built_once_and_kept_afterwards) {
     ASSERT_TRUE(dir.build_task("web", "").has_value());
     for (const char* path : {"", "/alloc", "/alloc/data", "/alloc/logs", "/alloc/tmp", "/web",
                              "/web/local", "/web/tmp", "/web/secrets"}) {
-        EXPECT_EQ(mode_of(dir.path() + path), 0700U) << path;
+        EXPECT_EQ(mode_of(dir.path() + path),
+                  std::string_view{path}.starts_with("/alloc") ? 0777U : 0700U)
+            << path;
     }
     ASSERT_TRUE(replace_file(dir.local("web"), "kept", "x", Durability::process_crash));
     ASSERT_TRUE(dir.build().has_value());
@@ -111,7 +113,7 @@ TEST(Files, are_closed_to_other_users_whatever_the_umask) {
         EXPECT_EQ(mode_of(root.path() + "/a"), 0700U);
         EXPECT_EQ(mode_of(root.path() + "/a/b"), 0700U);
         EXPECT_EQ(mode_of(root.path() + "/a/b/c"), 0600U);
-        EXPECT_EQ(mode_of(root.path() + "/a/web.stdout.0"), 0600U);
+        EXPECT_EQ(mode_of(root.path() + "/a/web.stdout.0"), 0644U) << "for a log shipper";
     }
 }
 

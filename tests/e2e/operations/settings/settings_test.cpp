@@ -248,7 +248,7 @@ TEST(Keys, of_jobs_events_and_searches_take_effect) {
     const cluster::TestAgent bare{
         cluster::one_server("enable_event_broker = false\nsearch { fuzzy_enabled = false }")};
     ASSERT_TRUE(agent.await_leader() && bare.await_leader());
-    EXPECT_TRUE(says(submit(agent, "site-1"), "is not kept: 1000 are the most"));
+    EXPECT_TRUE(says(submit(agent, "site-1"), "exceeds maximum of 1.0 kB"));
     EXPECT_EQ(cluster::number(agent.json("GET", "/v1/job/site-1"), {"Priority"}), 60U);
     EXPECT_EQ(agent.send("GET", "/v1/job/site-1/submission?version=0").status, 404U);
     EXPECT_TRUE(says(submit(agent, "site-2", 201), "between 1 and 200"));

@@ -12,6 +12,7 @@
 #include "agent/config/keys.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/base/percent_encoding.hpp"
+#include "engine/schema/csi.pb.h"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/json_text.hpp"
 #include "engine/schema/options.pb.h"
@@ -35,6 +36,8 @@ const std::map<std::string, Names> marks_of_fields{
     {"Authentication.token", {"management token", "wrong token", "workload identity"}},
     {"CsiAttachment.publish_context", {}},  // needs a running plugin; csi_volumes_test plants it
     {"CsiSnapshot.secrets", {"volume secret"}},
+    {"CsiVolume.sealed_flags", {}},  // encrypted, like the next
+    {"CsiVolume.sealed_secrets", {}},
     {"CsiVolume.secrets", {"volume secret"}},
     {"HostCall.payload", {"login token"}},
     {"Node.secret_id", {"node secret"}},
@@ -53,8 +56,7 @@ const std::map<std::string, std::string> marks_of_keys{
     {"vault.token", "other systems token"}};
 // The replicated state stores these secrets unencrypted, so they also appear in snapshots and in a
 // server's data_dir.
-const Names in_the_state{"management token", "client token", "one-time token", "node secret",
-                         "volume secret"};
+const Names in_the_state{"management token", "client token", "one-time token", "node secret"};
 
 bool is_secret(const pb::FieldDescriptor& field) {
     return field.options().GetExtension(schema::secret);
@@ -132,6 +134,7 @@ TEST(Secrets, every_secret_field_and_key_has_a_mark) {
     for (const KnownKey& key : known_keys()) {
         // this key is a file path, not a secret
         if (key.path == "plugin.docker.config.tls.key") continue;
+        if (key.path == "client.template.use_client_consul_token") continue;  // a switch
         for (const char* ending : {"token", "secret", "password", "encrypt", "key"})
             EXPECT_TRUE(!key.path.ends_with(ending) || marks_of_keys.contains(key.path))
                 << key.path;
@@ -144,7 +147,12 @@ TEST(Secrets, the_json_form_blanks_every_secret_field) {
         const std::unique_ptr<pb::Message> message{
             pb::MessageFactory::generated_factory()->GetPrototype(field->containing_type())->New()};
         const pb::Reflection& reflection = *message->GetReflection();
-        if (field->message_type() != nullptr) {
+        if (field->message_type() == schema::SealedSecret::descriptor()) {
+            dynamic_cast<schema::SealedSecret&>(
+                field->is_repeated() ? *reflection.AddMessage(message.get(), field)
+                                     : *reflection.MutableMessage(message.get(), field))
+                .set_sealed(mark);
+        } else if (field->message_type() != nullptr) {
             dynamic_cast<schema::StringPair&>(*reflection.AddMessage(message.get(), field))
                 .set_value(mark);
         } else if (field->is_repeated()) {

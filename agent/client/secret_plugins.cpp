@@ -1,5 +1,5 @@
 // See secret_plugins.hpp.
-#include "agent/client/templates/secret_plugins.hpp"
+#include "agent/client/secret_plugins.hpp"
 
 #include <array>
 #include <atomic>

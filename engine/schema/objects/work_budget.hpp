@@ -1,5 +1,5 @@
 // The bytes and steps that the servers may spend on one request or job. The limit of a field
-// (bounds.hpp) bounds that field alone; whatever multiplies fields draws on this budget.
+// (jobspec/bounds.hpp) bounds that field alone; whatever multiplies fields draws on this budget.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ class Descriptor;
 class Message;
 }  // namespace google::protobuf
 
-namespace drover::jobspec {
+namespace drover::schema {
 
 class WorkBudget {
 public:
@@ -42,4 +42,4 @@ private:
 // Estimates what each allocation repeats of a part of its job: all but the `shared_fields`.
 [[nodiscard]] std::int64_t unshared_bytes(const google::protobuf::Message& part);
 
-}  // namespace drover::jobspec
+}  // namespace drover::schema

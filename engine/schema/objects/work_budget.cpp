@@ -1,5 +1,5 @@
 // See work_budget.hpp.
-#include "engine/jobspec/work_budget.hpp"
+#include "engine/schema/objects/work_budget.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -10,7 +10,7 @@
 #include "engine/schema/options.pb.h"
 #include "engine/schema/request.pb.h"
 
-namespace drover::jobspec {
+namespace drover::schema {
 namespace {
 
 using google::protobuf::Descriptor;
@@ -26,12 +26,12 @@ struct CostlyFields {
 };
 
 bool is_condition(const Descriptor* type) {
-    return type == schema::Constraint::descriptor() || type == schema::Affinity::descriptor();
+    return type == Constraint::descriptor() || type == Affinity::descriptor();
 }
 
 class CostlyFieldTable {
 public:
-    CostlyFieldTable() { add(*schema::Request::descriptor()); }
+    CostlyFieldTable() { add(*Request::descriptor()); }
     [[nodiscard]] const CostlyFields& of(const Descriptor& type) const {
         return types_.at(type.full_name());
     }
@@ -41,7 +41,7 @@ private:
         const auto [at, is_new] = types_.try_emplace(type.full_name());
         CostlyFields& fields = at->second;
         if (!is_new) return fields;
-        const auto shared = split(type.options().GetExtension(schema::shared_fields), ' ');
+        const auto shared = split(type.options().GetExtension(shared_fields), ' ');
         for (int i = 0; i < type.field_count(); ++i) {
             const FieldDescriptor* const field = type.field(i);
             const Descriptor* const inner = field->message_type();
@@ -49,7 +49,7 @@ private:
             fields.sized.push_back(field);
             if (std::ranges::count(shared, field->name()) == 0) fields.unshared.push_back(field);
             if (inner != nullptr && (!add(*inner).with_patterns.empty() || is_condition(inner)) &&
-                !inner->options().HasExtension(schema::budget_steps))
+                !inner->options().HasExtension(budget_steps))
                 fields.with_patterns.push_back(field);
         }
         return fields;
@@ -87,8 +87,8 @@ std::string_view pattern_in(const Message& message) {
 }  // namespace
 
 WorkBudget::WorkBudget(const Descriptor& type)
-    : bytes_max_{std::int64_t{type.options().GetExtension(schema::budget_mib)} << 20},
-      steps_max_{type.options().GetExtension(schema::budget_steps)} {}
+    : bytes_max_{std::int64_t{type.options().GetExtension(budget_mib)} << 20},
+      steps_max_{type.options().GetExtension(budget_steps)} {}
 
 Result<void> WorkBudget::spend_bytes(std::int64_t bytes, const std::string& what,
                                      const char* remedy) {
@@ -103,8 +103,8 @@ Result<void> WorkBudget::spend_bytes(std::int64_t bytes, const std::string& what
 
 Result<void> WorkBudget::spend_on_patterns(const Message& message, std::int64_t times) {
     if (is_condition(message.GetDescriptor())) {
-        return spend_on_pattern(pattern_in<schema::Constraint>(message), times).and_then([&] {
-            return spend_on_pattern(pattern_in<schema::Affinity>(message), times);
+        return spend_on_pattern(pattern_in<Constraint>(message), times).and_then([&] {
+            return spend_on_pattern(pattern_in<Affinity>(message), times);
         });
     }
     Result<void> spent;
@@ -153,4 +153,4 @@ std::int64_t unshared_bytes(const Message& part) {
     return bytes;
 }
 
-}  // namespace drover::jobspec
+}  // namespace drover::schema
