@@ -21,6 +21,7 @@ struct Arguments {
     std::string from, to, like, keep;  // used by upgrade-proof; `keep` also by --real
     unsigned threads{std::max(1U, std::thread::hardware_concurrency())};
     Question question;
+    std::string health_file;
     std::vector<std::string> kept_meta;
     std::string timeline, key_file, step;
     bool force{}, prints_state{}, real{};

@@ -48,16 +48,33 @@ inline void describe_what_if(CLI::App& app, Arguments& arguments) {
     change("--run", question.job_files, "run this job file");
     change("--scale", question.scalings, "JOB=COUNT or JOB/GROUP=COUNT");
     change("--add-nodes", question.new_nodes, "NODE=COUNT adds empty nodes like this one");
-    command.add_option("--survive", question.survive, "lose each `datacenter` or `node` in turn");
+    command.add_option("--survive", question.survive,
+                       "lose each `datacenter`, `node` or `server` in turn");
     command.add_option("--namespace", question.namespace_, "of the jobs in --run and --scale");
-    command.add_option("--drain-deadline", question.drain_deadline, "the deadline of each drain")
+    command
+        .add_option("--drain-deadline", question.drain_deadline,
+                    "the deadline of each drain, `none` or `force`")
         ->capture_default_str()
         ->needs("--drain");
     command.add_option("--horizon", question.horizon, "the longest time to simulate")
+        ->default_str("2h");
+    command
+        .add_flag("--ignore-system", question.ignores_system_jobs,
+                  "drains leave system jobs running")
+        ->needs("--drain");
+    command
+        .add_option("--max-outage", question.max_outage, "how long a service may have no instance")
         ->capture_default_str();
+    command
+        .add_option("--seeds", question.seeds,
+                    "how many runs to compare (default: by the cluster's size)")
+        ->check(CLI::Range(1, 1000));
+    command.add_option("--health", arguments.health_file,
+                       "a response of /v1/operator/autopilot/health from the time of the snapshot");
     command.add_option("--timeline", arguments.timeline, "write the worst case as an HTML page");
     command.add_flag("--json", arguments.json, "print JSON");
-    command.footer("Exit codes: 0 the cluster survives, 2 error, 10 it does not survive");
+    command.footer(
+        "Exit codes: 0 the cluster survives, 2 error, 10 it does not survive, 14 cannot tell");
 }
 
 inline CLI::App& describe_upgrade_plan(CLI::App& app, Arguments& arguments) {

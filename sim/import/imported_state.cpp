@@ -71,6 +71,8 @@ raft::ConfState copy_voters(const Backup& backup, state::TableWriter& to) {
     return conf;
 }
 
+}  // namespace
+
 WallTime latest_change(const state::StateView& view) {
     constexpr std::int64_t second = 1'000'000'000;
     constexpr std::int64_t year_2020_s = 1'577'836'800, year_2200_s = 7'258'118'400;
@@ -83,8 +85,6 @@ WallTime latest_change(const state::StateView& view) {
         seconds = std::max(seconds, row->body.modify_time() / second);
     return WallTime{(std::clamp(seconds, year_2020_s, year_2200_s) + 1) * second};
 }
-
-}  // namespace
 
 ImportedStatePtr import_state(const Backup& backup, Scrubber scrubber) {
     const state::Tables& from = backup.view.tables();

@@ -1,6 +1,7 @@
 // A cluster's state without its secrets, and the file that holds it.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -9,6 +10,10 @@
 #include "engine/raft/types.hpp"
 #include "engine/state/view.hpp"
 #include "sim/import/scrubber.hpp"
+
+namespace drover::server {
+struct Config;
+}
 
 namespace drover::sim {
 
@@ -24,6 +29,7 @@ struct ImportedState {
     raft::Snapshot snapshot;            // from which each simulated server starts
     WallTime time;                      // of the latest change
     std::vector<state::NodePtr> nodes;  // by name
+    std::function<void(server::Config&)> configure_server{};  // empty: the defaults
 
     // Whether the allocation was running, and nothing in the state was about to stop or restart it.
     [[nodiscard]] bool is_steady(const Uuid& allocation) const;
@@ -37,6 +43,7 @@ using ImportedStatePtr = std::shared_ptr<const ImportedState>;
 [[nodiscard]] Result<Backup> parse_backup(std::string_view bytes);
 [[nodiscard]] Result<Backup> read_backup(const std::string& file);
 
+[[nodiscard]] WallTime latest_change(const state::StateView& view);
 [[nodiscard]] ImportedStatePtr import_state(const Backup& backup, Scrubber scrubber = {});
 
 [[nodiscard]] std::string state_file_bytes(const ImportedState& state);

@@ -10,6 +10,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/state/rules/group_index.hpp"
 #include "sim/import/allowlist.hpp"
+#include "sim/import/dependencies.hpp"
 
 namespace drover::sim {
 namespace {
@@ -48,6 +49,16 @@ void simplify(google::protobuf::RepeatedPtrField<schema::Service>& services) {
     }
 }
 
+void keep_dependencies(const schema::Task& original, schema::Task& copy) {
+    std::string names;
+    for (const std::string& name : services_read_by(original))
+        names += (names.empty() ? "" : " ") + name;
+    if (names.empty()) return;
+    schema::StringPair& pair = *copy.add_meta();
+    pair.set_key(dependencies_meta_key);
+    pair.set_value(names);
+}
+
 // A snapshot does not say when a batch task ends, so the task keeps its resources. Future launches
 // do end, or they would fill the cluster.
 bool ends_soon(const schema::Job& job, const schema::Task& task) {
@@ -84,7 +95,11 @@ state::JobPtr Scrubber::job(const state::JobPtr& original) {
     for (schema::TaskGroup& group : *job->mutable_task_groups())
         std::ranges::for_each(*group.mutable_tasks(), require_secret_providers);
     keep_allowed_fields(*job);
-    for (schema::TaskGroup& group : *job->mutable_task_groups()) {
+    for (auto written = original->task_groups().begin();
+         schema::TaskGroup & group : *job->mutable_task_groups()) {
+        for (int i = 0; i < group.tasks_size(); ++i)
+            keep_dependencies(written->tasks(i), *group.mutable_tasks(i));
+        ++written;
         simplify(*group.mutable_services());
         const std::int64_t variant = variant_of(original, group.name());
         for (schema::Task& task : *group.mutable_tasks()) {
@@ -93,6 +108,7 @@ state::JobPtr Scrubber::job(const state::JobPtr& original) {
             add_variable(task, "SIM_VARIANT", variant);
         }
     }
+    if (finish_) finish_(original, *job);
     jobspec::canonicalise(*job);  // the cleared fields get their defaults
     keep_meta_used_by(*job);
     return state::with_group_index(std::move(job));

@@ -34,6 +34,19 @@ bool may_stop_slowly(const TaskInJob& in) {
            in.task.lifecycle().hook() == "poststop";
 }
 
+bool migrates_data(const TaskInJob& in) { return in.group.ephemeral_disk().migrate(); }
+
+bool reads_pem_bundle(const schema::Template& block) {
+    const std::string& text = block.embedded_tmpl();
+    return text.find("pkiCert") != std::string::npos &&
+           text.find("pem_bundle") != std::string::npos;
+}
+
+bool has_no_path(const schema::TaskArtifact& artifact) {
+    return artifact.getter_source().starts_with("http") &&
+           std::ranges::count(artifact.getter_source(), '/') == 2;
+}
+
 constexpr TaskRule task_rules[]{
     {[](auto& in) { return in.job.type() == "service" && in.group.count() == 1; },
      "A replacement on another node waits until the old instance has ended, so a drain or an "
@@ -55,20 +68,36 @@ constexpr TaskRule task_rules[]{
      "max_run_duration counts from the start of the first task."},
     {[](auto& in) { return std::ranges::any_of(in.group.networks(), has_static_port); },
      "A node with IPv4 and IPv6, or several default addresses, offers a static port only once."},
-    {[](auto& in) { return in.group.ephemeral_disk().migrate(); },
+    {migrates_data,
      "A node keeps the data until the replacement has fetched it, even on a full disk."},
+    {[](auto& in) {
+         return in.job.type() == "service" && in.job.spreads_size() + in.group.spreads_size() > 0;
+     },
+     "Canaries and scaling down keep the spread, so an allocation's index may exceed the count."},
+    {[](auto& in) {
+         return in.task.lifecycle().sidecar() || (in.task.leader() && in.group.tasks_size() > 1);
+     },
+     "Tasks that restart together end in the order of a stop."},
+    {[](auto& in) { return in.job.type() == "system"; },
+     "An update leaves the allocation on an ineligible node running."},
+    {[](auto& in) { return std::ranges::any_of(in.task.templates(), reads_pem_bundle); },
+     "The .Cert of pkiCert no longer holds the key and the chain. The template renders "
+     "differently, and its change_mode applies when the node is upgraded."},
+    {[](auto& in) { return std::ranges::any_of(in.task.artifacts(), has_no_path); },
+     "An artifact URL without a path is saved as its destination."},
 };
 
-constexpr std::pair<const char*, const char*> changed_keys[]{
-    {"client.drain_on_shutdown",
-     "The agent stays until its ephemeral disks have been migrated, or until the deadline."},
-};
-
-template <class Matches>
-std::vector<std::string> jobs_where(const state::StateView& view, Matches matches) {
+std::vector<std::string> jobs_where(const state::StateView& view,
+                                    bool (*applies)(const TaskInJob&)) {
     std::vector<std::string> names;
     for (const auto& job : view.jobs()) {
-        if (!job->stop() && job->parent_id().empty() && matches(*job))
+        const auto has_such_task = [&](const schema::TaskGroup& group) {
+            return group.count() > 0 && std::ranges::any_of(group.tasks(), [&](const auto& task) {
+                       return applies({*job, group, task});
+                   });
+        };
+        if (!job->stop() && job->status() != "dead" && job->parent_id().empty() &&
+            std::ranges::any_of(job->task_groups(), has_such_task))
             names.push_back(job->namespace_() + "/" + job->id());
     }
     return names;
@@ -100,24 +129,23 @@ std::vector<std::string> unfenced_volumes(const state::StateView& view) {
 
 std::vector<ChangedBehaviour> changed_behaviour(const state::StateView& view) {
     std::vector<ChangedBehaviour> all;
-    for (const TaskRule& rule : task_rules) {
-        const auto has_such_task = [&](const schema::Job& job) {
-            return std::ranges::any_of(job.task_groups(), [&](const auto& group) {
-                return std::ranges::any_of(group.tasks(), [&](const auto& task) {
-                    return rule.applies({job, group, task});
-                });
-            });
-        };
-        all.push_back({"job", jobs_where(view, has_such_task), rule.change});
-    }
+    for (const TaskRule& rule : task_rules)
+        all.push_back({"job", jobs_where(view, rule.applies), rule.change});
     all.push_back({"volume", unfenced_volumes(view),
                    "Its plugin is not known to fence, so after finalizing, the writer of a lost "
                    "node is replaced only after `drover node fence`. Set csi_plugin.detach_fences "
                    "if a detach ends a running node's access."});
-    for (const auto& [key, change] : changed_keys)
-        all.push_back({"configuration key", {key}, change});
+    if (!jobs_where(view, migrates_data).empty())
+        all.push_back({"configuration key",
+                       {"client.drain_on_shutdown"},
+                       "If it is set, the agent stays until its ephemeral disks have been "
+                       "migrated, or until the deadline."});
     std::erase_if(all, [](const auto& one) { return one.names.empty(); });
     return all;
+}
+
+std::vector<std::string> jobs_with_templates(const state::StateView& view) {
+    return jobs_where(view, [](const TaskInJob& in) { return !in.task.templates().empty(); });
 }
 
 }  // namespace drover::sim

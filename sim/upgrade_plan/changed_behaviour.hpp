@@ -14,7 +14,8 @@ struct ChangedBehaviour {
     std::string change;
 };
 
-// A snapshot holds no agent configuration, so all changed keys are listed.
+// A snapshot holds no agent configuration, so a key is listed if it would affect a job.
 [[nodiscard]] std::vector<ChangedBehaviour> changed_behaviour(const state::StateView& view);
+[[nodiscard]] std::vector<std::string> jobs_with_templates(const state::StateView& view);
 
 }  // namespace drover::sim

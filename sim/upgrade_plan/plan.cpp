@@ -54,21 +54,29 @@ void add_steps(UpgradePlan& plan, const state::StateView& view) {
     plan.steps.emplace_back("Run `drover operator upgrade finalize`.");
 }
 
-// The path that the plan recommends comes first, because a large cluster has time for
-// few of them. The built-in paths add ACLs, locks and templates.
+// The recommended path and the way back come first, because a large cluster has time for
+// few paths. The built-in paths add ACLs, locks and templates.
 Result<std::vector<ProofCase>> paths_for(const Backup& backup, const std::string& from) {
     auto own = proof_cases({from, "HEAD", own_cluster, "plan", import_state(backup), probe_steps});
     auto built_in = proof_cases({from, "HEAD", {}, {}});
     if (!own || !built_in) return own ? built_in : own;
+    const auto is_way_back = [](const ProofCase& one) {
+        return one.name.starts_with("back after");
+    };
+    std::ranges::stable_partition(
+        *own, [](const auto& one) { return one.name.starts_with("agents up and back"); });
+    if (const auto last = std::find_if(own->rbegin(), own->rend(), is_way_back);
+        last != own->rend())
+        std::rotate(own->begin(), std::prev(last.base()), last.base());
     std::ranges::stable_partition(
         *own, [](const auto& one) { return one.name == "agents after servers"; });
     for (ProofCase& one : *own) {
-        one.name = "your cluster: " + one.name;
+        one.name = own_path_prefix + one.name;
         one.scenario.phases.converge = std::chrono::minutes{20};
         if (backup.view.node_count() < 100) one.scenario.cluster.knobs.snapshot_entries = 120;
     }
     for (ProofCase& one : *built_in) one.name = "built-in load: " + one.name;
-    own->insert(own->begin() + 1, built_in->begin(), built_in->end());
+    own->insert(own->end(), built_in->begin(), built_in->end());
     return own;
 }
 
@@ -99,6 +107,7 @@ Result<UpgradePlan> plan_upgrade(const Backup& backup, Duration limit, const Run
         plan.warnings.emplace_back(
             "With fewer than 3 servers, the API is down while one restarts.");
     plan.changes = changed_behaviour(backup.view);
+    plan.jobs_with_templates = jobs_with_templates(backup.view);
     Duration own_path_time{};
     for (const ProofCase& path : *paths) {
         const auto began = Clock::now();
@@ -110,7 +119,8 @@ Result<UpgradePlan> plan_upgrade(const Backup& backup, Duration limit, const Run
         plan.paths.push_back(run_path(path, end - began));
         if (is_own) own_path_time = Clock::now() - began;
     }
-    if (plan.paths.front().verdict == Class::budget) plan.verdict = Verdict::incomplete;
+    if (plan.paths.at(0).verdict == Class::budget || plan.paths.at(1).verdict == Class::budget)
+        plan.verdict = Verdict::incomplete;
     plan.paths.push_back(*schemas);
     for (const ProofRow& row : plan.paths) {
         if (row.verdict != Class::pass && row.verdict != Class::budget)

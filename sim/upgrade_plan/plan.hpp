@@ -9,6 +9,9 @@
 
 namespace drover::sim {
 
+// The name of each path that starts from the user's state begins with this.
+inline constexpr const char* own_path_prefix = "your cluster: ";
+
 struct UpgradePlan {
     enum class Verdict : std::uint8_t { safe, unsafe, incomplete, up_to_date };
 
@@ -18,6 +21,7 @@ struct UpgradePlan {
     std::vector<std::string> warnings{};
     std::vector<ChangedBehaviour> changes{};
     std::vector<ProofRow> paths{};  // one that the time did not allow has the verdict `budget`
+    std::vector<std::string> jobs_with_templates{};  // no path renders them
 };
 
 // Runs one path within a time limit. The caller may isolate it, so that a crash is a verdict.

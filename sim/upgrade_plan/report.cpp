@@ -12,6 +12,14 @@ std::string result_of(const ProofRow& row) {
     return row.verdict == Class::pass ? "pass" : row.verdict == Class::budget ? "skipped" : "fail";
 }
 
+bool is_own_path(const ProofRow& row) { return row.name.starts_with(own_path_prefix); }
+
+std::string tally_of(std::vector<ProofRow> paths, bool own) {
+    std::erase_if(paths, [&](const ProofRow& row) { return is_own_path(row) != own; });
+    return std::to_string(std::ranges::count(paths, "pass", result_of)) + " of " +
+           std::to_string(paths.size()) + " paths pass.";
+}
+
 std::string failure_of(const ProofRow& row) {
     if (result_of(row) != "fail") return {};
     return (row.step.empty() ? "" : "after " + row.step + ": ") + row.check + ": " +
@@ -40,16 +48,25 @@ std::string plan_text(const UpgradePlan& plan) {
         line("  " + one.change);
     }
     text += "\nProof\n";
-    line(std::to_string(std::ranges::count(plan.paths, "pass", result_of)) + " of " +
-         std::to_string(plan.paths.size()) + " paths pass.");
+    line("With your state, up and back: " + tally_of(plan.paths, true));
+    line("With a built-in load: " + tally_of(plan.paths, false));
     if (const auto skipped = std::ranges::count(plan.paths, "skipped", result_of))
         line("The time limit left out " + views::counted(skipped, "path") + "; raise --limit.");
     for (const ProofRow& row : plan.paths) {
         if (result_of(row) == "fail") line("FAIL " + row.name + ": " + failure_of(row));
     }
+    text += "\nNot Run\n";
+    line("Drivers, plugins and the agents' configuration are not simulated.");
+    if (!plan.jobs_with_templates.empty()) {
+        line("The templates of these jobs are not rendered: " +
+             views::listed(plan.jobs_with_templates));
+        line(
+            "  A template that renders differently can restart its task, so upgrade one node "
+            "first.");
+    }
     return text + "\nResult: " +
-           (plan.verdict == Verdict::safe
-                ? "The upgrade is safe on these paths, and no task restarts.\n"
+           (plan.verdict == Verdict::safe ? "The upgrade is safe on these paths. They do not cover "
+                                            "what is listed under Not Run.\n"
             : plan.verdict == Verdict::unsafe ? "Do not upgrade.\n"
                                               : "The proof did not finish with your state.\n");
 }
@@ -64,8 +81,10 @@ std::string plan_json(const UpgradePlan& plan) {
             Json::Object{{"kind", one.kind}, {"names", list(one.names)}, {"change", one.change}});
     }
     for (const ProofRow& row : plan.paths) {
-        paths.emplace_back(Json::Object{
-            {"name", row.name}, {"result", result_of(row)}, {"failure", failure_of(row)}});
+        paths.emplace_back(Json::Object{{"name", row.name},
+                                        {"own_state", is_own_path(row)},
+                                        {"result", result_of(row)},
+                                        {"failure", failure_of(row)}});
     }
     return schema::print_json(
         Json::Object{{"from", plan.from},
@@ -74,6 +93,7 @@ std::string plan_json(const UpgradePlan& plan) {
                      {"steps", list(plan.steps)},
                      {"point_of_no_return", std::int64_t{std::ssize(plan.steps)}},
                      {"warnings", list(plan.warnings)},
+                     {"unrendered_jobs", list(plan.jobs_with_templates)},
                      {"changes", std::move(changes)},
                      {"paths", std::move(paths)}},
         true);

@@ -5,6 +5,7 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/jobspec/multiregion.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/writes/draft.hpp"
@@ -44,11 +45,17 @@ std::pair<std::string, std::int64_t> name_and_count(const std::string& flag,
     return {text.substr(0, sign), *count};
 }
 
-Duration time_option(const std::string& flag, const std::string& text) {
+Duration time_option(const std::string& flag, const std::string& text,
+                     Duration least = std::chrono::seconds{1}) {
     const auto time = drover::parse_duration(text);
-    if (!time || *time < std::chrono::seconds{1} || *time > std::chrono::hours{168})
-        reject(flag, text, "write a duration from 1s to 168h");
+    if (!time || *time < least || *time > std::chrono::hours{168})
+        reject(flag, text, "write a duration from " + duration_text(least) + " to 168h");
     return *time;
+}
+
+Duration deadline_option(const std::string& text) {
+    if (text == "none") return {};
+    return text == "force" ? Duration{-1} : time_option("drain-deadline", text);
 }
 
 // A server's name is that of its machine, followed by its region.
@@ -56,27 +63,90 @@ std::string host_name(const schema::ServerInfo& server) {
     return server.name().substr(0, server.name().rfind('.'));
 }
 
+// Returns nothing if the job does not run in this region.
+std::optional<schema::Job> share_of_region(schema::Job job, const WhatIf& what_if, WhatIfCase& to) {
+    if (!jobspec::is_multiregion(job)) return job;
+    const std::string& name = what_if.voters.front()->region();
+    const schema::MultiregionRegion* const region = jobspec::find_region(job, name);
+    // A cluster without other regions ignores the block.
+    if (what_if.live.is_federated == false &&
+        (region == nullptr || job.multiregion().regions_size() > 1)) {
+        to.assumptions.push_back("No other region has joined, so the multiregion block of " +
+                                 job.id() + " has no effect.");
+        return job;
+    }
+    to.assumptions.push_back("Only the share of region " + name + " in " + job.id() +
+                             " is judged; ask each other region with -region.");
+    if (region == nullptr) return std::nullopt;
+    schema::Job share = jobspec::job_for_region(job, *region);
+    share.clear_multiregion();
+    return share;
+}
+
 // The job is admitted with its secrets, because its removed blocks imply constraints.
-void add_job_file(WhatIfCase& to, const std::string& file, const std::string& namespace_,
-                  const Backup& backup, Scrubber& scrubber) {
+state::JobPtr read_admitted_job(const std::string& file, const std::string& namespace_,
+                                const Backup& backup, const WhatIf& what_if, WhatIfCase& to) {
     YAML::Node keys;
     keys["file"] = file;
     Section section{keys, "run"};
-    const schema::Job job = parse_job_source(section, {}).job;
-    auto request = std::make_shared<schema::Request>();
-    request->set_namespace_(namespace_);
-    const auto admitted = server::admit_job(backup.view, *request, job, scaled_count_max, {});
-    if (!admitted) reject("run", job.id(), admitted.error().message);
-    request->set_namespace_(admitted->job.namespace_());
-    *request->mutable_register_job()->mutable_job() =
-        *scrubber.job(std::make_shared<const schema::Job>(admitted->job));
-    to.texts.push_back("job " + job.id() + " is run");
-    to.requests.push_back(std::move(request));
+    const schema::Job written = parse_job_source(section, {}).job;
+    to.texts.push_back("job " + written.id() + " is run");
+    const auto job = share_of_region(written, what_if, to);
+    if (!job) return nullptr;
+    server::Config config;
+    what_if.live.configure(config);
+    schema::Request request;
+    request.set_namespace_(namespace_);
+    const auto admitted =
+        server::admit_job(backup.view, request, *job, config.job_max_count, config.job_bounds);
+    if (!admitted) reject("run", job->id(), admitted.error().message);
+    to.changed_jobs.insert(state::key_of(admitted->job));
+    return std::make_shared<const schema::Job>(admitted->job);
+}
+
+void keep_time_zones(const schema::Job& original, schema::Job& copy) {
+    if (original.has_periodic())
+        copy.mutable_periodic()->set_time_zone(original.periodic().time_zone());
+}
+
+// Fills in `state` and `jobs`, and adds the job files to the case.
+void import_cluster(Backup backup, const Question& question, WhatIf& what_if, WhatIfCase& base) {
+    const WallTime changed_at = latest_change(backup.view);
+    const WallTime now = std::clamp(what_if.live.time.value_or(changed_at), changed_at,
+                                    changed_at + std::chrono::years{10});
+    const TaskBehaviour behaviour{backup.view, now};
+    Scrubber scrubber{[&](const state::JobPtr& original, schema::Job& copy) {
+        behaviour.apply(original, copy);
+        if (what_if.live.zones) keep_time_zones(*original, copy);
+    }};
+    for (const state::JobPtr& job : backup.view.jobs()) {
+        if (!job->stop())
+            what_if.jobs[state::key_of(*job)] = facts_of_job(backup.view, job, behaviour);
+    }
+    for (const std::string& file : question.job_files) {
+        const state::JobPtr job =
+            read_admitted_job(file, question.namespace_, backup, what_if, base);
+        if (!job) continue;
+        what_if.jobs[state::key_of(*job)] = facts_of_job(backup.view, job, behaviour);
+        auto request = std::make_shared<schema::Request>();
+        request->set_namespace_(job->namespace_());
+        *request->mutable_register_job()->mutable_job() = *scrubber.job(job);
+        base.requests.push_back(std::move(request));
+    }
+    auto& voters = backup.meta.conf.voters;
+    voters.erase(std::next(voters.begin()), voters.end());
+    ImportedState state = *import_state(backup, std::move(scrubber));
+    state.time = now;
+    state.configure_server = [live = what_if.live](server::Config& config) {
+        live.configure(config);
+    };
+    what_if.state = std::make_shared<const ImportedState>(std::move(state));
 }
 
 class CaseBuilder {
 public:
-    CaseBuilder(const ImportedState& state, WhatIfCase& target) : state_{state}, case_{target} {}
+    CaseBuilder(const WhatIf& what_if, WhatIfCase& target)
+        : state_{*what_if.state}, voters_{what_if.voters}, case_{target} {}
 
     void lose_datacenter(const std::string& name) {
         if (const auto known = datacenters(); !known.contains(name))
@@ -151,6 +221,7 @@ public:
                 request->mutable_scale_job()->set_group(group.name());
                 request->mutable_scale_job()->set_count(count);
                 case_.requests.push_back(std::move(request));
+                case_.changed_jobs.insert(state::key_of(*job));
                 return case_.texts.push_back(usual + " is scaled to " + std::to_string(count));
             }
         }
@@ -176,7 +247,7 @@ public:
     [[nodiscard]] std::set<std::string> datacenters() const {
         std::set<std::string> names;
         for (const auto& node : state_.nodes) names.insert(node->datacenter());
-        for (const auto& server : state_.view.servers()) names.insert(server->datacenter());
+        for (const auto& server : voters_) names.insert(server->datacenter());
         return names;
     }
 
@@ -188,46 +259,65 @@ private:
 
     bool lose_servers_if(const std::function<bool(const schema::ServerInfo&)>& matches) {
         bool has_match = false;
-        for (const auto& server : state_.view.servers()) {
+        for (const auto& server : voters_) {
             if (!matches(*server)) continue;
-            case_.lost_servers.insert(static_cast<std::uint32_t>(server->raft_id() - 1));
+            case_.lost_servers.insert(state::to_uuid(server->id()).text());
             has_match = true;
         }
         return has_match;
     }
 
     const ImportedState& state_;
+    const std::vector<state::ServerPtr>& voters_;
     WhatIfCase& case_;
 };
 
-std::vector<WhatIfCase> each_loss(const ImportedState& state, WhatIfCase base,
-                                  const std::string& kind) {
+std::vector<WhatIfCase> each_loss(const WhatIf& what_if, WhatIfCase base, const std::string& kind) {
     std::vector<WhatIfCase> cases;
     if (kind == "datacenter") {
-        for (const std::string& name : CaseBuilder{state, base}.datacenters())
-            CaseBuilder{state, cases.emplace_back(base)}.lose_datacenter(name);
+        for (const std::string& name : CaseBuilder{what_if, base}.datacenters())
+            CaseBuilder{what_if, cases.emplace_back(base)}.lose_datacenter(name);
         return cases;
     }
-    if (kind != "node") reject("survive", kind, "write datacenter or node");
+    if (kind == "server") {
+        for (const auto& server : what_if.voters)
+            CaseBuilder{what_if, cases.emplace_back(base)}.lose_server(server->name());
+        return cases;
+    }
+    if (kind != "node") reject("survive", kind, "write server, datacenter or node");
+    const ImportedState& state = *what_if.state;
     for (std::uint32_t i = 0; i < state.nodes.size(); ++i) {
         if (state.nodes[i]->status() == "ready" && !base.lost_nodes.contains(i))
-            CaseBuilder{state, cases.emplace_back(base)}.lose_node(i);
+            CaseBuilder{what_if, cases.emplace_back(base)}.lose_node(i);
     }
     if (cases.empty()) reject("survive", kind, "the cluster has no ready node");
     return cases;
 }
 
-WhatIf resolve(const Backup& backup, const Question& question) {
-    WhatIf result{{},
-                  {},
-                  time_option("drain-deadline", question.drain_deadline),
-                  time_option("horizon", question.horizon)};
+unsigned usual_seeds(const ImportedState& state) {
+    const std::size_t size =
+        std::max(state.nodes.size(), state.view.tables().of<state::Allocations>().size() / 20);
+    return size <= 20 ? 16 : size <= 500 ? 5 : 1;
+}
+
+WhatIf resolve(const Backup& backup, const Question& question, const LiveFacts& live) {
+    WhatIf result;
+    result.live = live;
+    result.drain_deadline = deadline_option(question.drain_deadline);
+    // A drain is followed to its deadline.
+    result.horizon = question.horizon.empty()
+                         ? std::max<Duration>(result.drain_deadline, std::chrono::hours{1}) +
+                               std::chrono::hours{1}
+                         : time_option("horizon", question.horizon);
+    result.max_outage = time_option("max-outage", question.max_outage, {});
+    result.ignores_system_jobs = question.ignores_system_jobs;
+    for (const raft::RaftId id : backup.meta.conf.voters)
+        result.voters.push_back(backup.view.server(id.value()));
+    std::ranges::sort(result.voters, {}, [](const auto& one) { return one->name(); });
     WhatIfCase base;
-    Scrubber scrubber;
-    for (const auto& file : question.job_files)
-        add_job_file(base, file, question.namespace_, backup, scrubber);
-    result.state = import_state(backup, std::move(scrubber));
-    CaseBuilder add{*result.state, base};
+    import_cluster(backup, question, result, base);
+    result.seeds = question.seeds != 0 ? question.seeds : usual_seeds(*result.state);
+    CaseBuilder add{result, base};
     for (const auto& text : question.scalings) add.scale(text, question.namespace_);
     for (const auto& text : question.new_nodes) add.add_nodes(text);
     for (const auto& name : question.lost_datacenters) add.lose_datacenter(name);
@@ -237,16 +327,17 @@ WhatIf resolve(const Backup& backup, const Question& question) {
     for (const auto& name : question.drained_nodes) add.drain(name);
     if (question.survive.empty() && base.texts.empty())
         throw ReadingError{{}, "no change is named; add one, such as --survive=datacenter"};
-    result.cases = question.survive.empty() ? std::vector{base}
-                                            : each_loss(*result.state, base, question.survive);
+    result.cases =
+        question.survive.empty() ? std::vector{base} : each_loss(result, base, question.survive);
     return result;
 }
 
 }  // namespace
 
-Result<WhatIf> prepare_what_if(const Backup& backup, const Question& question) {
+Result<WhatIf> prepare_what_if(const Backup& backup, const Question& question,
+                               const LiveFacts& live) {
     try {
-        return resolve(backup, question);
+        return resolve(backup, question, live);
     } catch (const ReadingError& error) {
         return fail(Errc::invalid_argument, error.message);
     }

@@ -7,24 +7,37 @@
 
 #include "engine/server/boundary.hpp"
 #include "sim/import/imported_state.hpp"
+#include "sim/what_if/job_facts.hpp"
+#include "sim/what_if/live_facts.hpp"
 #include "sim/what_if/question.hpp"
 
 namespace drover::sim {
 
-// Changes that happen together. Machines count from 0.
+// Changes that happen together. Nodes count from 0.
 struct WhatIfCase {
-    std::vector<std::string> texts;  // such as "datacenter dc1 is lost"
-    std::set<std::uint32_t> lost_servers, lost_nodes, drained_nodes;
+    std::vector<std::string> texts;      // such as "datacenter dc1 is lost"
+    std::set<std::string> lost_servers;  // their IDs as text
+    std::set<std::uint32_t> lost_nodes, drained_nodes;
+    std::set<state::JobKey> changed_jobs;
+    std::vector<std::string> assumptions;
     std::vector<state::NodePtr> new_nodes;
     std::vector<server::RequestPtr> requests;
 };
 
 struct WhatIf {
+    // The state has one server, because only the quorum and the leader matter, and both are
+    // counted.
     ImportedStatePtr state;
+    std::vector<state::ServerPtr> voters;
+    LiveFacts live;
+    std::map<state::JobKey, JobFacts> jobs;
     std::vector<WhatIfCase> cases;
-    Duration drain_deadline{}, horizon{};
+    Duration drain_deadline{}, horizon{}, max_outage{};  // a deadline of 0 is none, below 0 at once
+    bool ignores_system_jobs{};
+    unsigned seeds{};
 };
 
-[[nodiscard]] Result<WhatIf> prepare_what_if(const Backup& backup, const Question& question);
+[[nodiscard]] Result<WhatIf> prepare_what_if(const Backup& backup, const Question& question,
+                                             const LiveFacts& live = {});
 
 }  // namespace drover::sim

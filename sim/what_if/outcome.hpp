@@ -6,9 +6,12 @@
 #include <vector>
 
 #include "engine/state/view.hpp"
+#include "sim/what_if/changes.hpp"
 #include "sim/what_if/instances.hpp"
 
 namespace drover::sim {
+
+enum class Survival : std::uint8_t { survives, cannot_tell, fails };
 
 struct JobOutcome {
     state::JobKey job;
@@ -19,6 +22,12 @@ struct JobOutcome {
     bool recovers{true};
     std::string reason{};
     std::map<Duration, std::int64_t> instances{};  // by the time since the change
+    Duration outage{};  // the longest time for which one of its groups had no serving instance
+    bool is_down{};     // that time does not end
+    // The ends of each figure's range over all seeds.
+    std::pair<std::int64_t, std::int64_t> running_range{};
+    std::pair<Duration, Duration> outage_range{};
+    std::vector<std::string> lost_dependencies{};
 
     [[nodiscard]] std::int64_t newly_missing() const {
         return std::max<std::int64_t>(missing - missing_before, 0);
@@ -32,17 +41,33 @@ struct WhatIfOutcome {
     Duration time{};
     std::vector<JobOutcome> jobs{};  // only the affected ones, the worst first
     std::vector<std::pair<Duration, std::string>> events{};
+    // These are sentences. A failure or a doubt decides the verdict.
+    std::vector<std::string> failures{}, doubts{}, assumptions{}, lost_data{};
+    std::int64_t seeds{1}, failed_seeds{};
 
     [[nodiscard]] bool keeps_quorum() const { return servers_left > servers / 2; }
     [[nodiscard]] std::int64_t newly_missing() const;
-    [[nodiscard]] bool survives() const {
-        return keeps_quorum() && has_settled && newly_missing() == 0;
-    }
+    [[nodiscard]] Survival verdict() const;
+    [[nodiscard]] bool survives() const { return verdict() == Survival::survives; }
     [[nodiscard]] bool is_worse_than(const WhatIfOutcome& other) const;
+    // Keeps the worse of two outcomes of one case, and the ranges of both.
+    void merge(WhatIfOutcome other);
 };
 
-// Fills in `jobs`. The change was made at `began`, when the state was `before`.
-void add_job_outcomes(WhatIfOutcome& outcome, const Instances& instances, Instant began,
-                      const state::StateView& before, const state::StateView& after);
+// What a simulated case has left behind.
+struct CaseRecord {
+    const WhatIf& what_if;
+    const WhatIfCase& changes;
+    const Instances& instances;
+    state::StateView before, after;
+    Instant began, ended;
+    std::set<state::JobKey> overdue;  // the jobs that were on a drained node at its deadline
+};
+
+// Returns the affected jobs.
+[[nodiscard]] std::vector<JobOutcome> job_outcomes(const CaseRecord& record, bool keeps_quorum);
+
+[[nodiscard]] std::string job_label(const state::JobKey& job);
+[[nodiscard]] std::string whole_seconds(Duration time);
 
 }  // namespace drover::sim

@@ -11,9 +11,12 @@ struct Question {
     std::vector<std::string> drained_nodes{}, job_files{};
     std::vector<std::string> scalings{};   // JOB=COUNT or JOB/GROUP=COUNT
     std::vector<std::string> new_nodes{};  // NODE=COUNT
-    std::string survive{};                 // datacenter or node
+    std::string survive{};                 // datacenter, node or server
     std::string namespace_{"default"};
-    std::string drain_deadline{"1h"}, horizon{"2h"};
+    std::string drain_deadline{"1h"}, horizon{};
+    std::string max_outage{"1m"};
+    bool ignores_system_jobs{};  // in a drain
+    unsigned seeds{};            // 0: by the size of the cluster
 };
 
 }  // namespace drover::sim

@@ -16,59 +16,98 @@ namespace {
 using schema::JsonValue;
 using std::to_string;
 
-std::string whole_seconds(Duration time) {
-    return duration_text(std::chrono::ceil<std::chrono::seconds>(time));
-}
-
 double in_seconds(Duration time) {
     return std::chrono::duration<double>{std::chrono::floor<std::chrono::milliseconds>(time)}
         .count();
 }
 
-std::string job_label(const state::JobKey& job) {
-    return job.namespace_ == "default" ? job.id : job.id + " (" + job.namespace_ + ")";
+const char* name_of(Survival verdict) {
+    return std::array{"survives", "cannot-tell", "fails"}.at(static_cast<std::size_t>(verdict));
 }
 
 std::string verdict_of(const WhatIfOutcome& outcome) {
-    if (!outcome.keeps_quorum()) return "The servers lose their quorum.";
-    if (!outcome.has_settled)
-        return "The cluster is still busy after " + whole_seconds(outcome.time) +
-               "; raise --horizon to see the end.";
-    if (outcome.survives()) return "The cluster survives.";
-    const auto jobs = std::ranges::count_if(outcome.jobs, &JobOutcome::newly_missing);
-    return views::counted(outcome.newly_missing(), "instance") + " of " +
-           views::counted(jobs, "job") + " cannot run.";
+    if (outcome.verdict() == Survival::fails) return outcome.failures.front();
+    if (outcome.failed_seeds > 0)
+        return "Cannot tell. It fails with " + to_string(outcome.failed_seeds) + " of " +
+               to_string(outcome.seeds) + " seeds: " + outcome.failures.front();
+    if (!outcome.doubts.empty()) return "Cannot tell. " + outcome.doubts.front();
+    const auto worst = std::ranges::max_element(outcome.jobs, {}, &JobOutcome::outage);
+    if (worst == outcome.jobs.end() || worst->outage == Duration{}) return "The cluster survives.";
+    return "The cluster survives. The job " + job_label(worst->job) + " is down for up to " +
+           whole_seconds(worst->outage) + ".";
+}
+
+std::string range_text(const std::string& low, const std::string& high) {
+    return low == high ? low : low + "-" + high;
 }
 
 std::string jobs_table(const WhatIfOutcome& outcome) {
     if (outcome.jobs.empty()) return "No job is affected.\n";
-    Table rows{{"Job", "Before", "Lowest", "After", "Missing", "Preempted", "Degraded", "Reason"}};
+    Table rows{{"Job", "Before", "Lowest", "After", "Missing", "Preempted", "Degraded", "Outage",
+                "Reason"}};
     for (const JobOutcome& job : outcome.jobs) {
-        rows.push_back({job_label(job.job), to_string(job.before), to_string(job.lowest),
-                        to_string(job.running), to_string(job.missing), to_string(job.preempted),
-                        job.recovers ? whole_seconds(job.degraded_for) : "permanently",
-                        job.reason});
+        const auto [shortest, longest] = job.outage_range;
+        rows.push_back(
+            {job_label(job.job), to_string(job.before), to_string(job.lowest),
+             range_text(to_string(job.running_range.first), to_string(job.running_range.second)),
+             to_string(job.missing), to_string(job.preempted),
+             job.recovers ? whole_seconds(job.degraded_for) : "permanently",
+             job.is_down ? "permanently"
+                         : range_text(whole_seconds(shortest), whole_seconds(longest)),
+             job.reason});
     }
     return table_text(rows);
+}
+
+std::string findings_text(const WhatIfOutcome& outcome) {
+    constexpr std::size_t lines_max = 20;
+    std::string text;
+    const auto add = [&](const char* title, std::vector<std::string> lines) {
+        // The result's own line has the gravest finding.
+        std::erase_if(lines, [result = verdict_of(outcome)](const auto& line) {
+            return result.ends_with(line);
+        });
+        if (!lines.empty()) text += std::string{"\n"} + title + "\n";
+        for (std::size_t i = 0; i < std::min(lines.size(), lines_max); ++i)
+            text += "  " + escaped_for_terminal(lines[i]) + "\n";
+        if (lines.size() > lines_max)
+            text += "  --json lists " + to_string(lines.size() - lines_max) + " more.\n";
+    };
+    add("Lost Data", outcome.lost_data);
+    add("Other Failures", outcome.failures);
+    add("Unknown", outcome.doubts);
+    add("Assumptions", outcome.assumptions);
+    return text;
+}
+
+JsonValue json_list(const std::vector<std::string>& texts) {
+    return JsonValue::Array(texts.begin(), texts.end());
 }
 
 JsonValue job_json(const JobOutcome& job) {
     JsonValue::Array timeline;
     for (const auto& [time, count] : job.instances)
         timeline.emplace_back(JsonValue::Object{{"seconds", in_seconds(time)}, {"running", count}});
-    return JsonValue::Object{{"namespace", job.job.namespace_},
-                             {"id", job.job.id},
-                             {"before", job.before},
-                             {"lowest", job.lowest},
-                             {"running", job.running},
-                             {"missing", job.missing},
-                             {"missing_before", job.missing_before},
-                             {"blocked", job.blocked},
-                             {"preempted", job.preempted},
-                             {"degraded_seconds", in_seconds(job.degraded_for)},
-                             {"recovers", job.recovers},
-                             {"reason", job.reason},
-                             {"timeline", std::move(timeline)}};
+    return JsonValue::Object{
+        {"namespace", job.job.namespace_},
+        {"id", job.job.id},
+        {"before", job.before},
+        {"lowest", job.lowest},
+        {"running", job.running},
+        {"missing", job.missing},
+        {"missing_before", job.missing_before},
+        {"blocked", job.blocked},
+        {"preempted", job.preempted},
+        {"degraded_seconds", in_seconds(job.degraded_for)},
+        {"recovers", job.recovers},
+        {"running_range", JsonValue::Array{job.running_range.first, job.running_range.second}},
+        {"outage_seconds", in_seconds(job.outage)},
+        {"outage_range",
+         JsonValue::Array{in_seconds(job.outage_range.first), in_seconds(job.outage_range.second)}},
+        {"down", job.is_down},
+        {"lost_dependencies", json_list(job.lost_dependencies)},
+        {"reason", job.reason},
+        {"timeline", std::move(timeline)}};
 }
 
 }  // namespace
@@ -82,9 +121,10 @@ std::string what_if_text(const std::vector<WhatIfOutcome>& outcomes) {
     }
     const WhatIfOutcome& worst = outcomes.front();
     return text + "What if " + escaped_for_terminal(worst.change) + "?\n\n" + jobs_table(worst) +
+           findings_text(worst) + "\nSeeds: " + to_string(worst.seeds) +
            "\nQuorum: " + (worst.keeps_quorum() ? "kept" : "lost") + ", with " +
            to_string(worst.servers_left) + " of " + views::counted(worst.servers, "server") +
-           "\nResult: " + verdict_of(worst) + "\n";
+           "\nResult: " + escaped_for_terminal(verdict_of(worst)) + "\n";
 }
 
 std::string what_if_json(const std::vector<WhatIfOutcome>& outcomes) {
@@ -96,6 +136,14 @@ std::string what_if_json(const std::vector<WhatIfOutcome>& outcomes) {
             events.emplace_back(JsonValue::Object{{"seconds", in_seconds(time)}, {"text", text}});
         cases.emplace_back(JsonValue::Object{{"change", one.change},
                                              {"survives", one.survives()},
+                                             {"verdict", name_of(one.verdict())},
+                                             {"result", verdict_of(one)},
+                                             {"failures", json_list(one.failures)},
+                                             {"unknown", json_list(one.doubts)},
+                                             {"assumptions", json_list(one.assumptions)},
+                                             {"lost_data", json_list(one.lost_data)},
+                                             {"seeds", one.seeds},
+                                             {"failed_seeds", one.failed_seeds},
                                              {"quorum", one.keeps_quorum()},
                                              {"servers", one.servers},
                                              {"servers_left", one.servers_left},
@@ -105,6 +153,7 @@ std::string what_if_json(const std::vector<WhatIfOutcome>& outcomes) {
                                              {"events", std::move(events)}});
     }
     return schema::print_json(JsonValue::Object{{"survives", outcomes.front().survives()},
+                                                {"verdict", name_of(outcomes.front().verdict())},
                                                 {"worst", outcomes.front().change},
                                                 {"cases", std::move(cases)}},
                               true);

@@ -8,8 +8,13 @@
 
 namespace drover::sim {
 
+struct WhatIfPosition {
+    unsigned seed{};
+    std::size_t cases_done{}, cases{};
+    Duration simulated{};
+};
 // Runs once for each simulated second.
-using WhatIfProgress = std::function<void(std::size_t cases_done, Duration simulated)>;
+using WhatIfProgress = std::function<void(const WhatIfPosition&)>;
 
 // Returns the worst outcome first. Fails if the servers refuse a change.
 [[nodiscard]] Result<std::vector<WhatIfOutcome>> run_what_if(const WhatIf& what_if,

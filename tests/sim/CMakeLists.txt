@@ -14,7 +14,7 @@ add_test(NAME timeline_page_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/timeline/pa
 add_test(NAME timeline_page_test_long COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/timeline/page_test $<TARGET_FILE:sim> CONFIGURATIONS long)
 set_tests_properties(timeline_page_test timeline_page_test_long PROPERTIES SKIP_RETURN_CODE 77)
 set_tests_properties(timeline_page_test_long PROPERTIES ENVIRONMENT DROVER_LONG_TESTS=1 LABELS long)
-foreach(name IN ITEMS recorder scenarios upgrade_plan what_if)
+foreach(name IN ITEMS recorder scenarios upgrade_plan what_if hard_questions predictions)
   add_test(NAME real_${name}_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real/${name}_test $<TARGET_FILE_DIR:sim>)
   set_tests_properties(real_${name}_test PROPERTIES SKIP_RETURN_CODE 77 COST 960 ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 endforeach()

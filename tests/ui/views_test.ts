@@ -191,12 +191,23 @@ describe("a cluster with problems", () => {
   );
 
   test(
+    "the failure points name what each loss would do",
+    inTab(server, async (tab) => {
+      await tab.go("failure-points");
+      await tab.sees(/If node \S+ is lost.*storefront/s);
+      await tab.go("failure-points/servers");
+      await tab.sees("The servers lose their quorum.");
+    }),
+  );
+
+  test(
     "a drain shows what would move, and moves it",
     inTab(server, async (tab) => {
       const { NodeID, Name } = await server.allocationOf("storefront");
       await tab.go(`clients/${NodeID}`);
       await tab.click("Drain");
       await tab.sees(`${Name}\tmoves to another node`, "dialog");
+      await tab.sees(/Prediction:.*Before\tLowest\tAfter.*storefront\t\d/s, "dialog");
       await tab.page.getByLabel("Deadline").selectOption("Stop everything now");
       await tab.submit();
       await tab.act("Make eligible", "drover node eligibility -enable");

@@ -113,7 +113,37 @@ void write_autopilot(const ExchangePtr& exchange) {
         });
 }
 
-JsonValue health_json(const schema::AutopilotHealth& health) {
+// The names are those of /v1/agent/self.
+JsonValue settings_json(const schema::ServerSettings& settings) {
+    return JsonValue::Object{{"MinHeartbeatTTL", settings.min_heartbeat_ttl()},
+                             {"HeartbeatGrace", settings.heartbeat_grace()},
+                             {"FailoverHeartbeatTTL", settings.failover_heartbeat_ttl()},
+                             {"MaxHeartbeatsPerSecond", settings.max_heartbeats_per_second()},
+                             {"JobDefaultPriority", settings.job_default_priority()},
+                             {"JobMaxPriority", settings.job_max_priority()},
+                             {"JobMaxCount", settings.job_max_count()}};
+}
+
+// The status is 429 while any server is unhealthy, so that load balancers can use this route.
+void show_autopilot_health(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_autopilot_health();
+    (void)exchange->parameter("stale");  // ignored: only the leader has this data
+    const auto always_ok = exchange->truth("always_ok");
+    if (!always_ok) return;
+    exchange->ask(std::move(request),
+                  [is_ok = *always_ok](Exchange& one, const schema::Response& response) {
+                      const JsonValue json = autopilot_health_json(response.autopilot_health());
+                      if (is_ok || response.autopilot_health().healthy())
+                          return one.answer(json, &response);
+                      one.responder().respond(
+                          {429, {{"Content-Type", "application/json"}}, schema::print_json(json)});
+                  });
+}
+
+}  // namespace
+
+JsonValue autopilot_health_json(const schema::AutopilotHealth& health) {
     JsonValue::Array servers;
     JsonValue::Array voters;
     std::string leader;
@@ -135,31 +165,14 @@ JsonValue health_json(const schema::AutopilotHealth& health) {
                               {"Voter", one.voter()},
                               {"StableSince", schema::rfc3339_text(one.stable_since_ns())}});
     }
-    return JsonValue::Object{{"Healthy", health.healthy()},
-                             {"FailureTolerance", health.failure_tolerance()},
-                             {"Leader", leader},
-                             {"Voters", std::move(voters)},
-                             {"Servers", std::move(servers)}};
+    return JsonValue::Object{
+        {"Healthy", health.healthy()},
+        {"FailureTolerance", health.failure_tolerance()},
+        {"Leader", leader},
+        {"Settings", health.has_settings() ? settings_json(health.settings()) : JsonValue{}},
+        {"Voters", std::move(voters)},
+        {"Servers", std::move(servers)}};
 }
-
-// The status is 429 while any server is unhealthy, so that load balancers can use this route.
-void show_autopilot_health(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_autopilot_health();
-    (void)exchange->parameter("stale");  // ignored: only the leader has this data
-    const auto always_ok = exchange->truth("always_ok");
-    if (!always_ok) return;
-    exchange->ask(std::move(request),
-                  [is_ok = *always_ok](Exchange& one, const schema::Response& response) {
-                      const JsonValue json = health_json(response.autopilot_health());
-                      if (is_ok || response.autopilot_health().healthy())
-                          return one.answer(json, &response);
-                      one.responder().respond(
-                          {429, {{"Content-Type", "application/json"}}, schema::print_json(json)});
-                  });
-}
-
-}  // namespace
 
 void route_autopilot(const ExchangePtr& exchange, const Rest& rest) {
     if (rest == Rest{"health"}) {

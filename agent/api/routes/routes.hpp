@@ -39,6 +39,8 @@ void route_scaling(const ExchangePtr& exchange, const Rest& rest);      // /v1/s
 void route_system(const ExchangePtr& exchange, const Rest& rest);       // /v1/system/…
 void route_events(const ExchangePtr& exchange, const Rest& rest);       // /v1/event/stream
 void route_autopilot(const ExchangePtr& exchange, const Rest& rest);    // /v1/operator/autopilot/…
+[[nodiscard]] schema::JsonValue autopilot_health_json(const schema::AutopilotHealth& health);
+void route_what_if(const ExchangePtr& exchange);
 
 // ---- overviews
 

@@ -99,6 +99,14 @@ void Server::Core::tell_health(Step& step, RequestKey key) {
     schema::Response response = new_response(*requests_.at(key).request);
     response.set_index(view().applied_index());
     schema::AutopilotHealth& health = *response.mutable_autopilot_health();
+    schema::ServerSettings& settings = *health.mutable_settings();
+    settings.set_min_heartbeat_ttl(config_.control.heartbeat_ttl_min.count());
+    settings.set_heartbeat_grace(config_.control.heartbeat_grace.count());
+    settings.set_failover_heartbeat_ttl(config_.control.heartbeat_failover_ttl.count());
+    settings.set_max_heartbeats_per_second(config_.control.heartbeat_rate_max);
+    settings.set_job_default_priority(config_.job_bounds.default_priority);
+    settings.set_job_max_priority(config_.job_bounds.priority_max);
+    settings.set_job_max_count(config_.job_max_count);
     const control::Autopilot& autopilot = leadership_->steering.autopilot();
     int voters = 0;
     int healthy_voters = 0;

@@ -109,7 +109,8 @@ void NodeDriver::start_pulled(World& world, const client::StartTask& effect) {
             world, Duration{},
             client::TaskStartFailed{effect.key, "the container engine does not answer", true});
     }
-    const Duration delay = world.scenario.world.tasks.start.draw(node.prng());
+    const Duration delay = world.scenario.world.tasks.start.draw(node.prng()) +
+                           Duration{environment_number(effect, "SIM_START_NS").value_or(0)};
     if (world.scenario.world.tasks.start_failure.happens(node.prng())) {
         failed_starts_.insert(effect.key);
         world.marks.add("task.start_failed");
@@ -127,6 +128,7 @@ void NodeDriver::start_pulled(World& world, const client::StartTask& effect) {
     if (const auto hangs = environment_number(effect, "SIM_HANGS_AFTER_NS")) {
         launch.hangs_after = Duration{*hangs};
     }
+    launch.stop_time = Duration{environment_number(effect, "SIM_STOP_NS").value_or(0)};
     if (broken_templates_.contains(effect.allocation->job_id())) launch.hangs_after = Duration{};
     if (!effect.task->templates().empty() || node.integrations.is_running())
         launch.task = effect.task;
@@ -161,7 +163,8 @@ void NodeDriver::spawn(World& world, const Launch& launch) {
     const client::TaskKey& key = launch.key;
     NodeTasks::Task task{.job = launch.allocation->job_id(),
                          .ready_at = world.now() + launch.ready_after,
-                         .definition = launch.task};
+                         .definition = launch.task,
+                         .stop_time = launch.stop_time};
     if (launch.hangs_after) task.hangs_at = world.now() + *launch.hangs_after;
     node.directories.note_run(world, key.allocation);
     const std::uint64_t process = node.tasks.start(world, key, task, *launch.allocation);
@@ -227,7 +230,7 @@ void NodeDriver::stop(World& world, const client::StopTask& effect) {
     if (retry_when_back(world, again)) return;
     const auto* const task = node.tasks.find(effect.key);
     if (task == nullptr) return;
-    const Duration graceful = world.scenario.world.tasks.stop.draw(node.prng());
+    const Duration graceful = world.scenario.world.tasks.stop.draw(node.prng()) + task->stop_time;
     const bool killed = graceful > effect.kill_timeout;
     const client::ExitStatus status{killed ? 137 : 143, killed ? 9 : 15, false, {}};
     world.after(std::min(graceful, effect.kill_timeout),

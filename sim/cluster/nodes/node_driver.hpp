@@ -53,6 +53,7 @@ private:
         Duration ready_after{};
         std::optional<Duration> hangs_after{};
         std::shared_ptr<const schema::Task> task{};  // only if it has a template or a token
+        Duration stop_time{};
     };
 
     [[nodiscard]] Duration time_to_pull(World& world, const client::StartTask& effect);

@@ -14,10 +14,33 @@ namespace {
 
 constexpr Duration remaining_run_time = std::chrono::seconds{2};
 
-bool ends_by_itself(const state::AllocationRow& row, const std::string& name) {
+std::optional<Duration> time_setting(const state::AllocationRow& row, const std::string& name,
+                                     const char* variable) {
     const auto& tasks = state::indexed_group(row.job, row.body.task_group())->tasks();
     const auto task = std::ranges::find(tasks, name, &schema::Task::name);
-    return task != tasks.end() && !variable_of(*task, "SIM_RUN_FOR_NS").empty();
+    if (task == tasks.end() || variable_of(*task, variable).empty()) return std::nullopt;
+    return Duration{std::stoll(std::string{variable_of(*task, variable)})};
+}
+
+void import_process(World& world, NodeProcess& node, const state::AllocationRow& row,
+                    const schema::TaskState& state) {
+    const client::TaskKey key{row.id, state.task(), 1};
+    NodeTasks::Task task{
+        .job = row.job->id(),
+        .stop_time = time_setting(row, key.task, "SIM_STOP_NS").value_or(Duration{})};
+    if (time_setting(row, key.task, "SIM_HANGS_AFTER_NS")) task.hangs_at = world.now();
+    const std::uint64_t process = node.tasks.add(world, key, task);
+    const auto length = time_setting(row, key.task, "SIM_RUN_FOR_NS");
+    if (!length) return;
+    const Duration elapsed =
+        world.wall() - std::clamp(WallTime{state.started_at()}, WallTime{}, world.wall());
+    // Work that already takes longer than usual may take as long again.
+    const Duration rest = *length <= remaining_run_time ? remaining_run_time
+                          : elapsed < *length           ? *length - elapsed
+                                                        : elapsed;
+    world.after(rest, [number = node.number(), key, process](World& later) {
+        later.nodes[number].tasks.end(later, key, process, {});
+    });
 }
 
 void import_task(World& world, NodeProcess& node, const state::AllocationRow& row,
@@ -29,13 +52,7 @@ void import_task(World& world, NodeProcess& node, const state::AllocationRow& ro
         record.set_attempt(1);
         record.set_handle_attempt(1);
         record.set_driver("imported");
-        const client::TaskKey key{row.id, task.task(), 1};
-        const std::uint64_t process = node.tasks.add(world, key, {row.job->id()});
-        if (ends_by_itself(row, key.task)) {
-            world.after(remaining_run_time, [number = node.number(), key, process](World& later) {
-                later.nodes[number].tasks.end(later, key, process, {});
-            });
-        }
+        import_process(world, node, row, task);
     }
     node.disk.preload(client::records::task_key(row.id, task.task()),
                       client::records::with_state(task, record).bytes);

@@ -36,6 +36,7 @@ public:
         Instant ready_at{};
         std::optional<Instant> hangs_at{};
         std::shared_ptr<const schema::Task> definition{};  // only if it has a template or a token
+        Duration stop_time{};  // beyond the time that the scenario draws
     };
 
     // Both return the number of the process. Use add() for a task that ran before the simulation.

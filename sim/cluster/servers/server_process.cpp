@@ -15,6 +15,7 @@
 #include "engine/server/wire.hpp"
 #include "engine/state/features.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/import/imported_state.hpp"
 
 namespace drover::sim {
 namespace {
@@ -61,6 +62,8 @@ server::Config ServerProcess::configuration(const World& world) const {
     config.bootstrap = first_voters_;
     config.supported_level = level_;
     config.acl.enabled = checks_access(world);
+    if (const auto& imported = scenario.cluster.state; imported && imported->configure_server)
+        imported->configure_server(config);
     if (knobs.tick) config.raft.tick = *knobs.tick;
     if (knobs.election_ticks) config.raft.election_ticks = *knobs.election_ticks;
     if (knobs.heartbeat_ttl) {

@@ -76,7 +76,7 @@ class Cluster:
             command = ["ip", "netns", "exec", name, str(self.program), "agent", "-config", f"{name}.hcl"]
             self.agents[name] = subprocess.Popen(command, stdout=log, stderr=log)
 
-    def start_servers(self, count: int, config: str = "") -> None:
+    def start_servers(self, count: int, config: str = "", settings: str = 'heartbeat_grace = "6s"') -> None:
         for number in range(count):
             self.start(f"server{number + 1}", f"""{config}
                 server {{
@@ -85,7 +85,7 @@ class Cluster:
                   retry_join = ["10.0.0.1"]
                   retry_interval = "1s"
                   min_heartbeat_ttl = "2s"
-                  heartbeat_grace = "6s"
+                  {settings}
                 }}""")
         wait_for(lambda: len(get("status/peers")) == count and get("operator/upgrade/status")["Level"] > 1, True)
 

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "sim/what_if/what_if.hpp"
 #include "tests/sim/import/snapshots.hpp"
 
 namespace drover::sim {
@@ -60,6 +61,28 @@ void what_if_datacenter(benchmark::State& state) {
     state.SkipWithError("the report does not name the 10,004 instances that cannot fit");
 }
 BENCHMARK(what_if_datacenter)->Iterations(1)->UseRealTime()->Unit(benchmark::kSecond);
+
+// Losing each of 200 nodes with 4,000 allocations may take 20 times as long as losing one.
+void what_if_each_node(benchmark::State& state) {
+    const std::string snapshot = snapshot_at(scenario_with(R"(
+large: true
+cluster: {nodes: [{count: 200, mem: 32GiB}]}
+load: [{job: {id: service, copies: 200, apart: 10ms, at: 5s, count: 20, mem: 1GiB}}]
+)"),
+                                             std::chrono::seconds{30});
+    const auto seconds_for = [&](const Question& question) {
+        const auto began = std::chrono::steady_clock::now();
+        benchmark::DoNotOptimize(
+            run_what_if(prepare_what_if(parse_backup(snapshot).value(), question).value()).value());
+        return std::chrono::duration<double>{std::chrono::steady_clock::now() - began}.count();
+    };
+    for (auto _ : state) {
+        const double one = seconds_for({.lost_nodes = {"node-1"}});
+        state.counters["one_node_s"] = one;
+        state.counters["ratio"] = seconds_for({.survive = "node"}) / one;
+    }
+}
+BENCHMARK(what_if_each_node)->Iterations(1)->Unit(benchmark::kSecond);
 
 }  // namespace
 }  // namespace drover::sim

@@ -99,6 +99,7 @@ export class Shop {
       services: `services?open=${instance?.ID}`,
       variables: "variables",
       variable: "variables/var/nomad/jobs/billing@default",
+      "failure-points": "failure-points",
       nodes: "clients",
       map: "topology?group=Datacenter",
       node: `clients/${NodeID}`,

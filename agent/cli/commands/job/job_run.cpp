@@ -15,6 +15,7 @@
 #include "agent/cli/jobs/narrow_token.hpp"
 #include "agent/cli/jobs/preemptions.hpp"
 #include "agent/cli/rows.hpp"
+#include "agent/cli/simulator.hpp"
 #include "agent/cli/text/go_template.hpp"
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
@@ -257,7 +258,21 @@ int plan_in_regions(const Invocation& invocation, const jobspec::Parsed& parsed,
     return code;
 }
 
+int predict_run(const Invocation& invocation) {
+    if (invocation.flags.value("t") != nullptr)
+        return report_error("-t formats a plan; use -json-output with -what-if", simulation_error);
+    const auto parsed = read_job(invocation);
+    if (!parsed) return report_error(parsed.error().message, simulation_error);
+    for (const std::string& warning : parsed->warnings) std::cerr << warning << "\n";
+    std::vector<std::string> options;
+    if (invocation.flags.on("json-output")) options.emplace_back("--json");
+    return run_what_if(invocation, std::move(options), {parsed->job});
+}
+
 int job_plan(const Invocation& invocation) {
+    if (invocation.flags.on("what-if")) return predict_run(invocation);
+    if (invocation.flags.value("max-outage") != nullptr)
+        return report_error("-max-outage needs -what-if", plan_error_code);
     auto parsed = read_job(invocation);
     if (!parsed) return report_error(parsed.error().message, plan_error_code);
     if (parsed->job.has_multiregion()) {
@@ -393,6 +408,8 @@ std::vector<Command> job_run_commands() {
          .flags =
              with_variables({{"diff", false, "show a diff against the running job (default true)"},
                              {"json-output", false, "print the plan as JSON"},
+                             what_if_flag,
+                             max_outage_flag,
                              template_flag,
                              {"policy-override", false, ""},
                              verbose_flag}),

@@ -9,6 +9,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/rows.hpp"
+#include "agent/cli/simulator.hpp"
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
 #include "engine/base/duration.hpp"
@@ -134,11 +135,11 @@ struct DrainOrder {
 
 // What the flags ask for; an error names those that do not go together.
 Result<DrainOrder> read_order(const Flags& flags) {
-    DrainOrder order{flags.on("enable")};
+    DrainOrder order{flags.on("enable") || flags.on("what-if")};
     const auto* deadline = flags.value("deadline");
     const int deadlines = (deadline != nullptr ? 1 : 0) + (flags.on("force") ? 1 : 0) +
                           (flags.on("no-deadline") ? 1 : 0);
-    if (flags.on("enable") == flags.on("disable")) {
+    if (order.enable == flags.on("disable")) {
         return fail(Errc::invalid_argument, "Either the '-enable' or '-disable' flag must be set");
     }
     if (deadlines > 1) {
@@ -187,8 +188,29 @@ JsonValue drain_body(const Flags& flags, const std::string& id, const DrainOrder
                              {"Meta", std::move(meta)}};
 }
 
+int predict_drain(const Invocation& invocation) {
+    const Flags& flags = invocation.flags;
+    if (flags.on("disable") || flags.on("monitor"))
+        return report_error("-what-if predicts a new drain; leave out -disable and -monitor",
+                            simulation_error);
+    const auto order = read_order(flags);
+    if (!order) return report_error(order.error().message, simulation_error);
+    const auto node = find_node(invocation);
+    if (!node) return simulation_error;
+    const std::int64_t ns = order->deadline_ns;
+    const std::string deadline = ns < 0 ? "force" : ns == 0 ? "none" : std::to_string(ns) + "ns";
+    std::vector<std::string> options{"--drain=" + text(*node, "ID"),
+                                     "--drain-deadline=" + deadline};
+    if (flags.on("ignore-system")) options.emplace_back("--ignore-system");
+    if (flags.on("json")) options.emplace_back("--json");
+    return run_what_if(invocation, std::move(options));
+}
+
 int node_drain(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
+    if (flags.on("what-if")) return predict_drain(invocation);
+    if (flags.on("json") || flags.value("max-outage") != nullptr)
+        return report_error("-json and -max-outage need -what-if");
     const bool only_watches = flags.on("monitor") && !flags.on("enable") && !flags.on("disable");
     const auto order = only_watches ? Result<DrainOrder>{DrainOrder{}} : read_order(flags);
     if (!order) return report_error(order.error().message);
@@ -294,6 +316,9 @@ std::vector<Command> node_change_commands() {
                    {"meta", true, "metadata to record with the drain, as key=value; repeatable"},
                    {"monitor", false, "only report the progress of a drain"},
                    {"detach", false, "return as soon as the drain has begun"},
+                   what_if_flag,
+                   max_outage_flag,
+                   {"json", false, "with -what-if: print the prediction as JSON"},
                    this_node_flag,
                    yes_flag},
          .arguments = {0, 1},

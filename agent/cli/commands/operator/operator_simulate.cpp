@@ -1,20 +1,12 @@
-// `operator what-if` and `operator upgrade plan` hand a snapshot to the `sim` program beside this
-// one. Snapshots and jobs hold secrets, so they are passed in memory.
-
-#include <filesystem>
-#include <fstream>
+// `operator what-if` and `operator upgrade plan`.
 #include <iostream>
 
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/files/job_file.hpp"
-#include "agent/cli/other_program.hpp"
-#include "engine/schema/json.hpp"
-#include "io/os/process.hpp"
+#include "agent/cli/simulator.hpp"
 
 namespace drover::agent::cli {
 namespace {
-
-constexpr int simulation_error = 2;  // as in `sim`
 
 constexpr FlagSpec snapshot_flag{"snapshot", true, "read this file instead of the running cluster"};
 constexpr FlagSpec stale_snapshot_flag{"stale", false, "take the snapshot even without a leader"};
@@ -27,68 +19,22 @@ constexpr FlagSpec change_flags[]{
     {"lose-node", true, "lose the node with this name or ID; repeatable"},
     {"lose-server", true, "lose the server with this name; repeatable"},
     {"drain", true, "drain the node with this name or ID; repeatable"},
-    {"drain-deadline", true, "the deadline of each drain (default: 1h)"},
+    {"drain-deadline", true, "the deadline of each drain, `none` or `force` (default: 1h)"},
     {"scale", true, "JOB=COUNT or JOB/GROUP=COUNT; repeatable"},
     {"add-nodes", true, "NODE=COUNT adds empty nodes like this one; repeatable"},
-    {"survive", true, "lose each `datacenter` or `node` in turn, and report the worst case"},
+    {"survive", true, "lose each `datacenter`, `node` or `server` in turn, and report the worst"},
     {"horizon", true, "the longest time to simulate (default: 2h)"},
+    max_outage_flag,
+    {"seeds", true, "how many runs to compare (default: by the size of the cluster)"},
     {"timeline", true, "write the worst case to this file as an HTML page"},
 };
 
-// Returns the path of a file that `sim` can read.
-Result<std::string> memory_file(const std::function<Result<void>(std::ostream&)>& fill) {
-    const std::string path = make_secret_file();
-    std::ofstream out{path, std::ios::binary};
-    if (const auto filled = fill(out); !filled) return tl::unexpected{filled.error()};
-    if (out.flush()) return path;
-    return fail(Errc::internal, "a file in memory cannot be written; check free memory and /proc");
-}
-
-Result<std::string> snapshot_path(const Invocation& invocation) {
-    const bool is_stale = invocation.flags.on("stale");
-    if (const std::string* const file = invocation.flags.value("snapshot")) {
-        if (is_stale) return fail(Errc::invalid_argument, "give either -snapshot or -stale");
-        return file->starts_with('-') ? "./" + *file : *file;
-    }
-    return memory_file([&](std::ostream& out) {
-        return invocation.api->stream("/v1/operator/snapshot",
-                                      is_stale ? Parameters{{"stale", "true"}} : Parameters{},
-                                      [&](std::string_view piece) { return !!(out << piece); });
-    });
-}
-
-int run_simulator(const Invocation& invocation, std::vector<std::string> arguments,
-                  std::span<const FlagSpec> passed_flags) {
-    for (const FlagSpec& flag : passed_flags) {
-        const std::string name = "-" + std::string{flag.name};
-        for (const std::string& value : invocation.flags.values(flag.name)) {
-            if (value.empty())
-                return report_error("Error: " + name + " is empty", simulation_error);
-            arguments.push_back("-" + name + "=" + value);
-        }
-    }
-    if (invocation.flags.on("json")) arguments.emplace_back("--json");
-    const auto snapshot = snapshot_path(invocation);
-    if (!snapshot)
-        return report_error("Error taking a snapshot: " + snapshot.error().message,
-                            simulation_error);
-    arguments.push_back(*snapshot);
-    const std::string program =
-        (std::filesystem::path{os::own_program()}.parent_path() / "sim").string() +
-        os::program_suffix;
-    arguments.insert(arguments.begin(), program);
-    const auto code = run_instead(std::move(arguments));
-    if (code) return *code;
-    return report_error("Error running " + program + ": " + code.error().message +
-                            "; install the package's `sim` beside `drover`",
-                        simulation_error);
-}
-
 int operator_what_if(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
-    std::vector<std::string> arguments{"what-if"};
-    if (const std::string& name = invocation.api->namespace_name(); !name.empty() && name != "*")
-        arguments.push_back("--namespace=" + name);
+    std::vector<std::string> options;
+    for (const std::string name : {"json", "ignore-system"}) {
+        if (flags.on(name)) options.push_back("--" + name);
+    }
     // -json selects the output here, so the job's reader gets only the variables.
     std::vector<std::string> variables;
     for (const std::string name : {"var", "var-file"}) {
@@ -97,21 +43,20 @@ int operator_what_if(const Invocation& invocation) {
     if (!variables.empty() && flags.value("run") == nullptr)
         return report_error("Error: -var and -var-file need -run", simulation_error);
     const Flags job_flags = *Flags::parse({{"var", true, {}}, {"var-file", true, {}}}, variables);
+    std::vector<schema::Job> jobs;
     for (const std::string& path : flags.values("run")) {
-        const auto file = memory_file([&](std::ostream& out) {
-            return read_job_file(path, job_flags).map([&](const jobspec::Parsed& parsed) {
-                for (const auto& warning : parsed.warnings) std::cerr << warning << "\n";
-                out << schema::to_json(parsed.job, {.redact = false});
-            });
-        });
-        if (!file) return report_error(file.error().message, simulation_error);
-        arguments.push_back("--run=" + *file);
+        auto parsed = read_job_file(path, job_flags);
+        if (!parsed) return report_error(parsed.error().message, simulation_error);
+        for (const auto& warning : parsed->warnings) std::cerr << warning << "\n";
+        jobs.push_back(std::move(parsed->job));
     }
-    return run_simulator(invocation, std::move(arguments), change_flags);
+    return run_what_if(invocation, std::move(options), jobs, change_flags);
 }
 
 int operator_upgrade_plan(const Invocation& invocation) {
-    return run_simulator(invocation, {"upgrade-plan"}, {&plan_limit_flag, 1});
+    std::vector<std::string> arguments{"upgrade-plan"};
+    if (invocation.flags.on("json")) arguments.emplace_back("--json");
+    return run_simulator(invocation, std::move(arguments), {&plan_limit_flag, 1});
 }
 
 }  // namespace
@@ -123,6 +68,7 @@ std::vector<Command> operator_simulate_commands() {
         {{"run", true, "run this job file; repeatable"},
          {"var", true, "set a variable of the job files as name=value; repeatable"},
          {"var-file", true, "read variables from this file; repeatable"},
+         {"ignore-system", false, "drains leave system jobs running"},
          snapshot_flag,
          stale_snapshot_flag,
          json_flag});
@@ -142,8 +88,8 @@ std::vector<Command> operator_simulate_commands() {
          .summary = "Simulate failures and changes in a copy of the cluster",
          .help = "All changes happen together. The report shows which jobs lose instances and for "
                  "how long, what no longer fits, and whether the servers keep their quorum. The "
-                 "command only reads a snapshot from the cluster.",
-         .exits = "0 the cluster survives, 2 error, 10 instances are missing or the quorum is lost",
+                 "command only reads from the cluster.",
+         .exits = "0 the cluster survives, 2 error, 10 it does not or may not, 14 cannot tell",
          .flags = std::move(what_if_flags),
          .run = operator_what_if,
          .error_code = simulation_error},

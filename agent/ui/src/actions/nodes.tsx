@@ -4,6 +4,7 @@ import { put, route } from "@/api/http";
 import { lacks } from "@/api/session";
 import { useWindow } from "@/api/views";
 import { Grid, Loaded } from "@/components/layout";
+import { CaseDetails, Predicted, Verdict } from "@/components/prediction";
 import { counted, shortId } from "@/lib/format";
 import { type Action, drover } from "./action";
 
@@ -44,6 +45,25 @@ function DrainPreview({ node, keepsSystem }: { node: NodeRow; keepsSystem: boole
   );
 }
 
+function DrainPrediction({ node, minutes, keepsSystem }: { node: NodeRow; minutes: number; keepsSystem: boolean }) {
+  if (lacks("management")) return <p class="muted">A prediction of the result needs a management token.</p>;
+  const deadline = minutes < 0 ? "force" : minutes === 0 ? "none" : `${minutes}m`;
+  return (
+    <Predicted question={{ drain: node.ID, "drain-deadline": deadline, "ignore-system": String(keepsSystem) }}>
+      {([one]) =>
+        one && (
+          <>
+            <p role="status">
+              Prediction: <Verdict of={one} /> {one.result}
+            </p>
+            <CaseDetails of={one} />
+          </>
+        )
+      }
+    </Predicted>
+  );
+}
+
 const drain = (node: NodeRow): Action => ({
   ...about(node, "Drain"),
   isDangerous: true,
@@ -52,7 +72,12 @@ const drain = (node: NodeRow): Action => ({
     { name: "system", label: "Leave system jobs running", type: "checkbox" },
   ],
   reach: () => `drains ${counted(node.Reserved.Allocations, "allocation")}`,
-  preview: (values) => <DrainPreview node={node} keepsSystem={values("system") !== ""} />,
+  preview: (values) => (
+    <>
+      <DrainPrediction node={node} minutes={Number(values("minutes"))} keepsSystem={values("system") !== ""} />
+      <DrainPreview node={node} keepsSystem={values("system") !== ""} />
+    </>
+  ),
   command(values) {
     const minutes = Number(values("minutes"));
     const deadline = { deadline: minutes > 0 && `${minutes}m`, "no-deadline": minutes === 0, force: minutes < 0 };

@@ -11,6 +11,7 @@ import { AllocationPage } from "@/pages/allocation";
 import { AllocationsPage } from "@/pages/allocations";
 import { DeploymentsPage } from "@/pages/deployments";
 import { EvaluationsPage } from "@/pages/evaluations";
+import { FailurePointsPage } from "@/pages/failure_points";
 import { JobPage } from "@/pages/job";
 import { RunJobPage } from "@/pages/job_editor";
 import { JobsPage } from "@/pages/jobs";
@@ -93,6 +94,7 @@ const ROUTES: [string, (...parts: string[]) => ComponentChildren][] = [
   ],
   ["node-pools", () => <NodePoolsPage />],
   ["servers(?:/.*)?", () => <ServersPage />],
+  ["failure-points/?(|nodes|datacenters|servers)", (tab) => <FailurePointsPage tab={tab || "nodes"} />],
   ["namespaces", () => <NamespacesPage />],
   ["administration/namespaces/?(.*)", (open) => <Redirect to={link("namespaces", { open })} />],
   ["administration/?([^/]*)", (tab) => <AccessPage tab={tab || "tokens"} />],

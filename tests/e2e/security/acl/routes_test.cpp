@@ -140,7 +140,7 @@ std::vector<WalkedRoute> all_routes(const AclCluster& cluster) {
         "/v1/client/fs/readat/" + file + "&offset=0",
         "/v1/client/fs/logs/" + alloc + "?task=main&type=stdout&follow=true", "/v1/agent/self",
         "/v1/agent/members", "/v1/agent/keyring/list", "/v1/operator/raft/configuration",
-        "/v1/operator/raft/state", "/v1/operator/upgrade/status", "/v1/operator/snapshot",
+        "/v1/operator/raft/state", "/v1/operator/upgrade/status", "/v1/operator/snapshot", "/v1/operator/what-if?survive=server",
         "/v1/operator/scheduler/configuration", "/v1/operator/keyring/keys",
         "/v1/namespace/default", "/v1/scaling/policies", "/v1/var/some/path", "/v1/acl/tokens",
         token, "/v1/acl/policy/p", "/v1/acl/role/" + unknown_id, "/v1/acl/role/name/r",

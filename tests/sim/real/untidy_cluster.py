@@ -1,0 +1,101 @@
+"""Draws a real cluster with dead servers, failing jobs and little room, and a change to it."""
+import json
+import os
+import random
+import time
+from pathlib import Path
+from typing import Any, Callable, NamedTuple
+
+from cluster import SECRET, Cluster, get, run, wait_for
+
+SECOND, DRAIN_SECONDS = 10**9, 30
+QUICKLY = {"MaxParallel": 1, "MinHealthyTime": SECOND // 2}
+
+
+class Change(NamedTuple):
+    flags: str
+    make: Callable[[], object]
+    job: str = ""
+    lost_nodes: tuple[str, ...] = ()
+    drained_node: str = ""
+
+
+def task_of(script: str = "exec sleep 3600", memory: int = 20, **keys: Any) -> Any:
+    return {"Name": "app", "Driver": "raw_exec", "Config": {"command": "/bin/sh", "args": ["-c", script]}, "Env": {"PASSWORD": SECRET},
+            "Resources": {"MemoryMB": memory}, "LogConfig": {"MaxFiles": 1, "MaxFileSizeMB": 1}, "KillTimeout": 2 * SECOND} | keys
+
+
+def job_of(id: str, count: int, *tasks: Any, group: Any = None, **keys: Any) -> Any:
+    usual = {"Name": "main", "Count": count, "Tasks": list(tasks), "EphemeralDisk": {"SizeMB": 10}}
+    if "Type" not in keys:
+        usual |= {"Update": QUICKLY | {"MaxParallel": 2}, "Migrate": QUICKLY, "RestartPolicy": {"Mode": "delay", "Delay": 20 * SECOND}}
+    return {"ID": id, "TaskGroups": [usual | (group or {})]} | keys
+
+
+def service_of(name: str, **keys: Any) -> Any:
+    return {"Networks": [{"DynamicPorts": [{"Label": "port"}]}], "Services": [{"Name": name, "Provider": "nomad", "PortLabel": "port"} | keys]}
+
+
+def file_of(job: Any) -> str:
+    Path(f"{job['ID']}.json").write_text(json.dumps({"Job": job}))
+    return f"{job['ID']}.json"
+
+
+def command(words: str) -> Callable[[], str]:
+    return lambda: run("drover", words, (0, 2))
+
+
+class UntidyCluster(Cluster):
+    def __init__(self, seed: int) -> None:
+        super().__init__()
+        self.draw = draw = random.Random(seed)
+        self.start_servers(3, settings=f'heartbeat_grace = "{draw.choice([6, 12])}s"\njob_default_priority = {draw.choice([50, 70])}')
+        self.nodes = {f"node{i}": "west" if i % 3 == 0 else "east" for i in range(1, draw.randint(3, 4) + 1)}
+        for name, datacenter in self.nodes.items():
+            self.start_node(name, datacenter, config='client { host_volume "pg" { path = "/run" } }' * (name == "node2"))
+        run("drover", f"operator scheduler set-config -preempt-service-scheduler={draw.choice(['true', 'false'])}")
+        self.jobs = {job["ID"]: job for job in self.draw_jobs()}
+        for job in self.jobs.values():
+            run("drover", f"job run -detach -json {file_of(job)}")
+            time.sleep(1 if job["ID"] == "db" else 0)
+        self.servers = ["server1", "server2", "server3"]
+        if draw.random() < 0.4:
+            self.lose_server(draw.choice([name for name in self.servers if f"10.0.0.{name[-1]}:" not in get("status/leader")]))
+            wait_for(lambda: get("operator/autopilot/health?always_ok=true")["FailureTolerance"], 0)
+
+    def draw_jobs(self) -> list[Any]:
+        draw = self.draw
+        reads_db = [{"EmbeddedTmpl": '{{ range nomadService "db" }}DB={{ .Port }}{{ end }}', "DestPath": "local/env", "Envvars": True, "Splay": 0}]
+        volume = {"Volumes": {"pg": {"Name": "pg", "Type": "host", "Source": "pg"}}}
+        optional = [
+            [job_of("db", 1, task_of(memory=100), group=service_of("db") | volume, Priority=90),
+             job_of("api", 2, task_of('test -n "$DB" && exec sleep 3600', Templates=reads_db), Priority=90)],
+            [job_of("ingress", 1, task_of(), Type="system", Datacenters=draw.choice([["west"], ["*"]]), Priority=90)],
+            [job_of("report", 1, task_of("true", draw.choice([20, 400])), Type="batch", ParameterizedJob={}, Datacenters=draw.choice([["west"], ["*"]]))],
+            [job_of("crashes", 2, task_of("exit 1"), Priority=90)],
+            [job_of("unhealthy", 3, task_of(), group=service_of("unhealthy", Checks=[{"Type": "tcp", "Interval": SECOND, "Timeout": SECOND}]), Priority=90)],
+            [job_of("slow", 1, task_of(), task_of("sleep 3", Name="init", Lifecycle={"Hook": "prestart"}), Priority=90)],
+            [job_of("apart", draw.randint(2, 3), task_of(), Constraints=[{"Operand": "distinct_hosts"}], Priority=90)],
+            [job_of("cache", draw.randint(2, 4), task_of(memory=250), Priority=55)]]
+        return [job for jobs in optional if draw.random() < 0.45 for job in jobs] + [job_of("web", draw.randint(2, 5), task_of(memory=250))]
+
+    def lose_server(self, name: str) -> None:
+        self.lose(name)
+        self.servers.remove(name)
+        os.environ["NOMAD_ADDR"] = f"http://10.0.0.{self.servers[0][-1]}:4646"
+
+    def draw_change(self) -> Change:
+        draw = self.draw
+        node, server, count = draw.choice(list(self.nodes)), draw.choice(self.servers), draw.randint(1, 12)
+        id, datacenter = next(one["ID"] for one in get("nodes") if one["Name"] == node), self.nodes[node]
+        lost = tuple(name for name in self.nodes if self.nodes[name] == datacenter)
+        larger = job_of("web", self.jobs["web"]["TaskGroups"][0]["Count"], task_of(memory=draw.choice([260, 700])), group={"Update": QUICKLY | {"Canary": 1}})
+        new = job_of("new", draw.randint(1, 8), task_of(memory=250))
+        return draw.choice([
+            *[Change(f"-lose-node {node}", lambda: self.lose(node), lost_nodes=(node,))] * 2,
+            Change(f"-lose-datacenter {datacenter}", lambda: self.lose(*lost), lost_nodes=lost),
+            Change(f"-lose-server {server}", lambda: self.lose_server(server)),
+            *[Change(f"-drain {node} -drain-deadline {DRAIN_SECONDS}s",
+                     command(f"node drain -enable -yes -detach -deadline {DRAIN_SECONDS}s {id}"), drained_node=node)] * 2,
+            Change(f"-scale web={count}", command(f"job scale -detach web {count}"), "web"),
+            *[Change(f"-run {file_of(job)}", command(f"job run -detach -json {file_of(job)}"), job["ID"]) for job in (larger, new)]])
