@@ -5,6 +5,7 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/release.hpp"
 #include "engine/jobspec/multiregion.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/request.pb.h"
@@ -315,6 +316,10 @@ WhatIf resolve(const Backup& backup, const Question& question, const LiveFacts& 
         result.voters.push_back(backup.view.server(id.value()));
     std::ranges::sort(result.voters, {}, [](const auto& one) { return one->name(); });
     WhatIfCase base;
+    if (!backup.release.empty() && backup.release != own_release)
+        base.assumptions.push_back("The cluster runs " + backup.release +
+                                   ", but the simulation follows the rules of " +
+                                   std::string{own_release} + ".");
     import_cluster(backup, question, result, base);
     result.seeds = question.seeds != 0 ? question.seeds : usual_seeds(*result.state);
     CaseBuilder add{result, base};

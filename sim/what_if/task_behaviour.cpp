@@ -35,7 +35,7 @@ bool is_crashing(const schema::TaskState& task, WallTime now) {
         life = time_between(started_at, failed_at);
     }
     if (failed_at == 0) return false;
-    return failed_at > started_at ||
+    return task.state() == "pending" ||
            time_between(started_at, now.value()) < std::min<Duration>(2 * life + 2s, 1min);
 }
 

@@ -65,7 +65,12 @@ void check_csi_result(const Commit& commit, const schema::CsiOperation& operatio
     using Request = schema::CsiRequest;
     const Request::Kind kind = operation.request().kind();
     const schema::CsiVolume& asked = operation.request().volume();
-    const schema::CsiResult& result = operation.result();
+    schema::CsiResult result = operation.result();
+    // A listing over several nodes puts a position before the token, and may warn of a node.
+    if (operation.has_tour()) {
+        result.mutable_next_token()->erase(0, result.next_token().find('/') + 1);
+        result.clear_warning();
+    }
     const auto require = [&](bool holds, const char* violation) {
         commit.require("volumes", holds, Request::Kind_Name(kind) + " of volume " + asked.id(),
                        violation);
@@ -82,7 +87,9 @@ void check_csi_result(const Commit& commit, const schema::CsiOperation& operatio
         require(volume->capacity() >= asked.requested_capacity_min(), "lacks its capacity");
     if (kind == Request::CREATE_SNAPSHOT || kind == Request::LIST_SNAPSHOTS ||
         kind == Request::LIST_VOLUMES)
-        require(is_simulated_listing(result), "differs from the plugin's response");
+        require(is_simulated_listing(result) ||
+                    (result.ByteSizeLong() == 0 && !operation.result().warning().empty()),
+                "differs from the plugin's response");
 }
 
 }  // namespace

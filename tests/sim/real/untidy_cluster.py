@@ -2,7 +2,6 @@
 import json
 import os
 import random
-import time
 from pathlib import Path
 from typing import Any, Callable, NamedTuple
 
@@ -36,6 +35,13 @@ def service_of(name: str, **keys: Any) -> Any:
     return {"Networks": [{"DynamicPorts": [{"Label": "port"}]}], "Services": [{"Name": name, "Provider": "nomad", "PortLabel": "port"} | keys]}
 
 
+def job_that_falls_sick(id: str, count: int) -> Any:
+    """Its checks pass until the file `sick` exists."""
+    listen = "import os, socket, time\ns = socket.create_server(('', $NOMAD_PORT_port))\nwhile not os.path.exists('/run/sick'): time.sleep(0.3)"
+    return job_of(id, count, task_of(f'test -e /run/sick || /usr/bin/python3 -S -c "{listen}"; exec sleep 3600'), Priority=90,
+                  group=service_of(id, Checks=[{"Type": "tcp", "Interval": SECOND, "Timeout": SECOND}]))
+
+
 def file_of(job: Any) -> str:
     Path(f"{job['ID']}.json").write_text(json.dumps({"Job": job}))
     return f"{job['ID']}.json"
@@ -56,8 +62,8 @@ class UntidyCluster(Cluster):
         run("drover", f"operator scheduler set-config -preempt-service-scheduler={draw.choice(['true', 'false'])}")
         self.jobs = {job["ID"]: job for job in self.draw_jobs()}
         for job in self.jobs.values():
-            run("drover", f"job run -detach -json {file_of(job)}")
-            time.sleep(1 if job["ID"] == "db" else 0)
+            run("drover", f"job run -detach={str(job['ID'] not in ('db', 'unhealthy')).lower()} -json {file_of(job)}")
+        Path("sick").touch()
         self.servers = ["server1", "server2", "server3"]
         if draw.random() < 0.4:
             self.lose_server(draw.choice([name for name in self.servers if f"10.0.0.{name[-1]}:" not in get("status/leader")]))
@@ -73,7 +79,7 @@ class UntidyCluster(Cluster):
             [job_of("ingress", 1, task_of(), Type="system", Datacenters=draw.choice([["west"], ["*"]]), Priority=90)],
             [job_of("report", 1, task_of("true", draw.choice([20, 400])), Type="batch", ParameterizedJob={}, Datacenters=draw.choice([["west"], ["*"]]))],
             [job_of("crashes", 2, task_of("exit 1"), Priority=90)],
-            [job_of("unhealthy", 3, task_of(), group=service_of("unhealthy", Checks=[{"Type": "tcp", "Interval": SECOND, "Timeout": SECOND}]), Priority=90)],
+            [job_that_falls_sick("unhealthy", draw.randint(2, 6))],
             [job_of("slow", 1, task_of(), task_of("sleep 3", Name="init", Lifecycle={"Hook": "prestart"}), Priority=90)],
             [job_of("apart", draw.randint(2, 3), task_of(), Constraints=[{"Operand": "distinct_hosts"}], Priority=90)],
             [job_of("cache", draw.randint(2, 4), task_of(memory=250), Priority=55)]]
