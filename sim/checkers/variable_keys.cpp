@@ -88,6 +88,10 @@ std::string unfinished_key_work(const World& world, const state::StateView& view
     };
     const bool can_protect = view.feature_level() >= state::sealed_secrets_level &&
                              std::ranges::all_of(world.servers, can_confirm);
+    const bool can_seal = view.feature_level() >= 5 &&
+                          std::ranges::any_of(world.servers, [](const ServerProcess& server) {
+                              return server.runs() && server.leads() && server.keys().has_rotator();
+                          });
     for (const auto& key : view.tables().of<state::RootKeys>().all()) {
         if (!is_simulated_key(*key)) continue;
         const std::string name = "root key " + state::to_uuid(key->id()).text();
@@ -95,7 +99,7 @@ std::string unfinished_key_work(const World& world, const state::StateView& view
         for (const auto& volume : view.tables().of<state::CsiVolumes>().all()) {
             const bool is_plain =
                 !volume->secrets().empty() || !volume->mount_options().mount_flags().empty();
-            if (is_plain && key->state() == "active" && view.feature_level() >= 5)
+            if (is_plain && key->state() == "active" && can_seal)
                 return "CSI volume " + volume->id() + " has secrets in plain text";
         }
         if (can_protect && key->material() == plain_material)

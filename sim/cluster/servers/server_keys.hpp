@@ -34,6 +34,7 @@ public:
     bool add_key_file();
 
     [[nodiscard]] bool has_key_file() const { return has_key_file_; }
+    [[nodiscard]] bool has_rotator() const { return rotator_.has_value(); }
     [[nodiscard]] bool can_unwrap(const schema::RootKey& key) const {
         return has_key_file_ || key.material() != wrapped_material;
     }

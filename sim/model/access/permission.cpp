@@ -340,7 +340,7 @@ bool needs_no_token(const schema::Request& request) {
 bool may_send(const Caller& caller, const schema::Request& request, const Store& store) {
     using enum Caller::Kind;
     if (caller.kind == server || needs_no_token(request)) return true;
-    if (caller.kind == rejected) return false;
+    if (caller.kind == rejected || request.csi().kind() == schema::CsiRequest::RESEAL) return false;
     if (caller.kind == node) return node_may_send(caller.id, request, store);
     if (caller.kind == management) return !has_word(agent_requests, kind_of(request));
     return meets_need(request_needs, kind_of(request), {caller, request, store});

@@ -66,6 +66,21 @@ bool has_restart_slot(const Allocation& allocation, const Task& task) {
            (task.process.has_outdated_files || task.owes_job_restart);
 }
 
+// A restart without a delay shows no sign while it waits for the tasks that stop before it.
+void follow_held_restarts(Allocation& allocation, Instant now) {
+    for (Task& task : allocation.tasks) {
+        if (task.phase != Phase::running || task.process.stop_cause != StopCause::none ||
+            !has_restart_slot(allocation, task) || rolling_delay(allocation, task) != 0s)
+            continue;
+        const auto stops_first = [&](const Task& other) {
+            return stop_rank(*other.block) < stop_rank(*task.block) && other.has_process();
+        };
+        if (!allocation.any_task(stops_first)) continue;
+        task.process.stop_cause = StopCause::ambiguous;
+        task.process.restart.earliest = now;
+    }
+}
+
 bool may_be_unhealthy(const Allocation& allocation, const Task& task, Instant now) {
     const Duration plugin_timeout{task.block->csi_plugin_config().health_timeout()};
     if (is_plugin(task) && !task.process.was_healthy_plugin &&
@@ -170,6 +185,7 @@ void follow_silence(Allocation& allocation, const Moment& moment) {
 }
 
 void follow_ended_tasks(Allocation& allocation, Instant now) {
+    follow_held_restarts(allocation, now);
     const auto ends_others = [](const Task& task) {
         return task.has_ended() && !is_poststop(*task.block) &&
                (task.has_failed || task.block->leader());
