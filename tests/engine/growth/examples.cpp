@@ -148,6 +148,8 @@ std::map<std::string, schema::Request> written_examples() {
         {"a multiregion job", request_of(R"(register_job { job { id: "wide"
              multiregion { regions { name: "global" } }
              task_groups { name: "main" tasks { name: "app" driver: "mock" } } } })")},
+        {"a job for other regions", request_of(R"(register_job { job { id: "far"
+             multiregion { regions { name: "other" } } task_groups { tasks {} } } })")},
         {"a dispatch",
          request_of(R"(dispatch_job { job_id: "form" meta { key: "a" value: "a" } })")},
         {"a scaling", request_of(R"(scale_job { job_id: "web" group: "main" count: 2 })")},

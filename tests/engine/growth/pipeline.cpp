@@ -1,6 +1,7 @@
 // See pipeline.hpp.
 #include "tests/engine/growth/pipeline.hpp"
 
+#include "engine/jobspec/multiregion.hpp"
 #include "engine/regions/gateway.hpp"
 #include "engine/scheduler/plan.hpp"
 #include "engine/schema/wire/decoding.hpp"
@@ -11,9 +12,9 @@ namespace {
 
 constexpr WallTime request_time{1'800'000'000'000'000'000};
 
-// No other region is known, so the gateway ends with an error after it has made its copies.
+// No other region is reachable, so the gateway ends with an error after it has made its copies.
 std::string refusal_of_gateway(const state::StateView& view, const schema::Request& request) {
-    regions::Gateway gateway{{"global", "", "", false}, {}, 1};
+    regions::Gateway gateway{{"global", "other", "", false}, {}, 1};
     const regions::Input input = regions::RequestReceived{
         1, std::make_shared<schema::Request>(request), regions::Origin::user};
     std::vector<regions::Effect> effects;
@@ -55,6 +56,9 @@ Outcome carry_out(state::State& state, const schema::Request& request, Depth dep
         return {valid.error().message};
     if (regions::needs_gateway(request, "global")) {
         if (std::string why = refusal_of_gateway(state.view(), request); !why.empty()) return {why};
+        // The gateway copies a job before any region has validated it.
+        const schema::Job& job = request.register_job().job();
+        if (job.has_multiregion() && jobspec::find_region(job, "global") == nullptr) return {};
     }
     Prng ids{state.applied_index()};
     const auto drafted = server::draft({state.view(), request, {request_time, ids}});
