@@ -23,6 +23,11 @@ const SCENES: Record<string, (tab: Tab) => Promise<void>> = {
     await tab.go("clients?order=-Allocations");
     await tab.page.locator("[data-row]").first().click();
     await tab.click("Drain");
+    await tab.sees(/Prediction:.*Lowest/s, "dialog");
+  },
+  async "failure-points"(tab) {
+    await tab.go("failure-points");
+    await tab.sees(/If node \S+ is lost/);
   },
   async find(tab) {
     await tab.go("jobs");

@@ -54,7 +54,9 @@ function DrainPrediction({ node, minutes, keepsSystem }: { node: NodeRow; minute
         one && (
           <>
             <p role="status">
-              Prediction: <Verdict of={one} /> {one.result}
+              Prediction: <Verdict of={one} />
+              <br />
+              {one.result}
             </p>
             <CaseDetails of={one} />
           </>
