@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "engine/schema/job.pb.h"
 #include "engine/state/view.hpp"
 
 namespace drover::sim {

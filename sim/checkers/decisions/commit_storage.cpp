@@ -67,10 +67,8 @@ void check_csi_result(const Commit& commit, const schema::CsiOperation& operatio
     const schema::CsiVolume& asked = operation.request().volume();
     schema::CsiResult result = operation.result();
     // A listing over several nodes puts a position before the token, and may warn of a node.
-    if (operation.has_tour()) {
-        result.mutable_next_token()->erase(0, result.next_token().find('/') + 1);
-        result.clear_warning();
-    }
+    result.mutable_next_token()->erase(0, result.next_token().find('/') + 1);
+    result.clear_warning();
     const auto require = [&](bool holds, const char* violation) {
         commit.require("volumes", holds, Request::Kind_Name(kind) + " of volume " + asked.id(),
                        violation);
