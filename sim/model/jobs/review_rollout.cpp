@@ -16,7 +16,8 @@ std::int64_t outdated_count(const PlanCase& plan, const schema::TaskGroup& group
         return one.is_live() && !one.must_migrate() && !away_since(one) && host != nullptr &&
                host->node->status() == "ready" && (!plan.stops(one) || plan.replaces(one)) &&
                (!is_per_node(*one.job) ||
-                suits(*host->node, *plan.records.job, group).answer == Fit::yes) &&
+                (host->node->scheduling_eligibility() == "eligible" &&
+                 suits(*host->node, *plan.records.job, group).answer == Fit::yes)) &&
                !has_same_tasks(*one.job, *plan.records.job, group.name());
     });
 }
