@@ -249,7 +249,7 @@ void TaskRunner::on(const TaskProgress& news, const Assignment&, Turn& turn) {
 }
 
 void TaskRunner::on(const TaskFilesChanged& news, Turn& turn) {
-    if (!is<Running>() || !is_latest(news.key)) return;  // the next start finds them as they are
+    if (!follows_files() || !is_latest(news.key)) return;  // the next start finds them as they are
     if (file_news_.empty()) {
         const Duration wait = turn.prng.between(Duration{}, std::max(news.splay, Duration{}));
         file_news_.push_back({after(turn.now, wait), false, {}, {}});
@@ -272,7 +272,7 @@ void TaskRunner::on(const TaskFilesChanged& news, Turn& turn) {
 }
 
 void TaskRunner::follow_files(const Assignment& assignment, Turn& turn) {
-    if (file_news_.empty() || !is<Running>() || turn.now < file_news_.front().at) return;
+    if (file_news_.empty() || !follows_files() || turn.now < file_news_.front().at) return;
     const FileNews news = std::move(file_news_.front());
     file_news_.clear();
     if (news.restart) {
@@ -568,7 +568,7 @@ std::optional<Instant> TaskRunner::own_deadline() const {
     const auto* const delaying = std::get_if<DelayingStop>(&phase_);
     if (delaying != nullptr && (kill_ || !awaits_stage_)) return delaying->until;
     if (const auto* stopping = std::get_if<Stopping>(&phase_)) return stopping->again_at;
-    if (!file_news_.empty() && is<Running>()) return file_news_.front().at;
+    if (!file_news_.empty() && follows_files()) return file_news_.front().at;
     return std::nullopt;
 }
 

@@ -179,6 +179,7 @@ private:
     // The signals and scripts that wait for a splay survive a restart of the agent.
     void store_changes(schema::ClientTaskRecord& record) const;
     void restore_changes(const schema::ClientTaskRecord& record, Instant now);
+    [[nodiscard]] bool follows_files() const { return is<Running>() && !restart_asked_; }
     void follow_files(const Assignment& assignment, Turn& turn);
     // Looks whether it may run now, and ends a process that may not.
     void keep_hours(const Assignment& assignment, Turn& turn);

@@ -57,8 +57,9 @@ void identity_received(Task& task, const std::string& name, WallTime received,
 void judge_action(const Allocation& allocation, Task& task, const std::string& action,
                   Moment& moment) {
     const bool is_owed = task.process.actions.erase(action) != 0;
+    const Window& restart = task.process.restart;
     const bool is_replaced =
-        task.process.restart.earliest < moment.now && !allocation.may_end(moment.now);
+        restart.earliest < moment.now && restart.latest != never && !allocation.may_end(moment.now);
     moment.require(Rule::stop_cause, is_owed && !is_replaced, "task ", task.name(),
                    " gets the signal or script ", action, " without a cause");
     moment.count(Rule::due);
