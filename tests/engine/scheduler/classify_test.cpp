@@ -63,6 +63,7 @@ Bucket expected(const Case& one) {
         {one.node == "disconnected" && one.client == "pending", &Classes::lost},
         {one.node == "disconnected" && !awaited, &Classes::lost},
         {one.node == "disconnected", &Classes::disconnecting},
+        {one.node == "gone" && one.client == "unknown", &Classes::lost},
         {one.migrates, &Classes::migrate},
         {usable && returns, &Classes::reconnecting},
         {usable, &Classes::untainted},
