@@ -16,6 +16,10 @@ add_custom_command(
           -Wl,-z,noseparate-code -o ${join_network} ${CMAKE_CURRENT_SOURCE_DIR}/docker/join_network.c
   DEPENDS docker/join_network.c
   VERBATIM)
+# ccache does not see a change of the embedded program, but it sees this sum.
+file(SHA256 ${CMAKE_CURRENT_SOURCE_DIR}/docker/join_network.c join_network_sum)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS docker/join_network.c)
 set_source_files_properties(docker/network_joiner.cpp PROPERTIES
   OBJECT_DEPENDS ${join_network}
+  COMPILE_OPTIONS -DDROVER_JOIN_NETWORK_SUM=${join_network_sum}
   COMPILE_DEFINITIONS DROVER_JOIN_NETWORK="${join_network}")

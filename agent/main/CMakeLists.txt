@@ -3,6 +3,8 @@ add_executable(drover main.cpp ${hidden_commands})
 target_link_libraries(drover PRIVATE drover_agent drover_cli project_warnings)
 drover_agent_malloc(drover)
 
+# ccache does not see a change of an embedded file.
+set_target_properties(drover PROPERTIES CXX_COMPILER_LAUNCHER "")
 if(DROVER_UI)
   target_sources(drover PRIVATE embedded_ui.cpp)
   set_source_files_properties(embedded_ui.cpp PROPERTIES

@@ -1,5 +1,4 @@
 // Embeds the executor's binary in the agent. See drivers/shared/executor/embedded_binary.hpp.
-// ccache:disable, because the cache does not see a change of the embedded file.
 __asm__(
     ".section .rodata\n"
     ".global drover_carried_program\n"

@@ -1,5 +1,4 @@
 // Embeds the web UI's files in the agent. See agent/api/http/ui_bundle.hpp.
-// ccache:disable, because the cache does not see a change of the embedded file.
 __asm__(DROVER_CONSTANTS_SECTION
         "\n"
         ".global drover_ui_bundle\n"

@@ -11,7 +11,6 @@
 #include "engine/base/percent_encoding.hpp"
 
 // Embeds the compiled join_network.c.
-// ccache:disable, because the cache does not see a change of the embedded file.
 __asm__(
     ".section .rodata\n"
     ".global drover_join_network\n"
