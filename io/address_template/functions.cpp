@@ -291,9 +291,9 @@ private:
     using Filter = std::function<bool(const InterfaceAddress&)>;
     static Filter filter(const std::string& selector, const std::string& value) {
         if (selector == "name" || selector == "address") {
-            const auto pattern = compile_pattern(value).compiled;
-            if (!pattern) throw Failure{selector + " \"" + value + "\": " + pattern->error()};
-            return [pattern, is_name = selector == "name"](const auto& one) {
+            const Pattern read = compile_pattern(value);
+            if (!read.compiled) throw Failure{selector + " \"" + value + "\": " + read.error};
+            return [pattern = read.compiled, is_name = selector == "name"](const auto& one) {
                 return re2::RE2::PartialMatch(is_name ? one.device : one.ip.text(), *pattern) ||
                        (!is_name && re2::RE2::PartialMatch(read(one, "string"), *pattern));
             };

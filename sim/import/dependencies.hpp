@@ -1,4 +1,4 @@
-// The names of what a task's templates read. An import keeps the names of services, and no text.
+// Finds what a task's templates read. An import keeps the names of services, and no text.
 #pragma once
 
 #include <set>

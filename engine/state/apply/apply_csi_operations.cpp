@@ -5,7 +5,7 @@
 #include "engine/base/saturating.hpp"
 #include "engine/state/apply/apply_csi.hpp"
 #include "engine/state/rules/csi_admission.hpp"
-#include "engine/state/rules/csi_tour.hpp"
+#include "engine/state/rules/csi_fan_out.hpp"
 #include "engine/state/rules/names.hpp"
 #include "engine/state/rules/sealed_volumes.hpp"
 #include "engine/state/sealed_secrets.hpp"
@@ -160,7 +160,7 @@ Result<void> start_csi_operation(Context& context, schema::CsiOperation operatio
                                         " requests are waiting for CSI plugins; try again later");
     prune_csi_results(context);
     operation.set_controller_id(*controller);
-    begin_tour(context.tables(), operation);
+    begin_fan_out(context.tables(), operation);
     operation.controller_id().empty() ? finish_csi_operation(context, std::move(operation), {})
                                       : put_csi_operation(context, std::move(operation));
     return {};
@@ -169,9 +169,9 @@ Result<void> start_csi_operation(Context& context, schema::CsiOperation operatio
 void finish_csi_operation(Context& context, schema::CsiOperation operation,
                           const schema::CsiResult& result) {
     wake_csi_node(context, operation.controller_id());
-    auto whole = continue_tour(context.tables(), operation, result);
+    auto whole = continue_fan_out(context.tables(), operation, result);
     if (!whole) return put_csi_operation(context, std::move(operation));
-    operation.clear_tour();
+    operation.clear_fan_out();
     *operation.mutable_result() = std::move(*whole);
     if (operation.result().error().empty()) {
         if (const auto done = commit_csi_operation(context, operation); !done)
@@ -196,7 +196,7 @@ void reassign_csi_operations(Context& context, const Uuid& node) {
         schema::CsiOperation operation = *stored;
         // Another topology's controller would answer for storage that it does not know.
         operation.set_controller_id(
-            operation.has_tour() ? "" : choose_controller(tables, volume).node_id);
+            operation.has_fan_out() ? "" : choose_controller(tables, volume).node_id);
         if (!operation.controller_id().empty()) {
             put_csi_operation(context, std::move(operation));
         } else if (!serves_csi(tables, node)) {
@@ -204,7 +204,7 @@ void reassign_csi_operations(Context& context, const Uuid& node) {
             result.set_error(
                 "the node of the controller plugin is down, and the outcome is unknown; send the "
                 "request again");
-            operation.clear_tour();
+            operation.clear_fan_out();
             finish_csi_operation(context, std::move(operation), result);
         }
     }

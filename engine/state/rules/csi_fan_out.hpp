@@ -9,13 +9,13 @@
 
 namespace drover::state {
 
-// Does nothing unless the admitted operation needs a tour. It may change the controller.
-void begin_tour(const Tables& tables, schema::CsiOperation& operation);
+// Does nothing unless the admitted operation must fan out. It may change the controller.
+void begin_fan_out(const Tables& tables, schema::CsiOperation& operation);
 
 // Takes the result of the present controller. Returns the result of the whole operation, or nothing
 // if the operation has moved on to another controller.
-[[nodiscard]] std::optional<schema::CsiResult> continue_tour(const Tables& tables,
-                                                             schema::CsiOperation& operation,
-                                                             const schema::CsiResult& result);
+[[nodiscard]] std::optional<schema::CsiResult> continue_fan_out(const Tables& tables,
+                                                                schema::CsiOperation& operation,
+                                                                const schema::CsiResult& result);
 
 }  // namespace drover::state
