@@ -291,9 +291,9 @@ private:
     using Filter = std::function<bool(const InterfaceAddress&)>;
     static Filter filter(const std::string& selector, const std::string& value) {
         if (selector == "name" || selector == "address") {
-            const Pattern read = compile_pattern(value);
-            if (!read.compiled) throw Failure{selector + " \"" + value + "\": " + read.error};
-            return [pattern = read.compiled, is_name = selector == "name"](const auto& one) {
+            const Pattern parsed = compile_pattern(value);
+            if (!parsed.compiled) throw Failure{selector + " \"" + value + "\": " + parsed.error};
+            return [pattern = parsed.compiled, is_name = selector == "name"](const auto& one) {
                 return re2::RE2::PartialMatch(is_name ? one.device : one.ip.text(), *pattern) ||
                        (!is_name && re2::RE2::PartialMatch(read(one, "string"), *pattern));
             };

@@ -118,6 +118,7 @@ TEST(InterfaceTemplate, errors_list_the_valid_values) {
     names("{{ GetAllInterfaces | include \"flags\" \"upp\" | attr \"name\" }}", "up, down");
     names("{{ GetAllInterfaces | include \"rfc\" \"1\" | attr \"name\" }}", "1918");
     names("{{ GetAllInterfaces | include \"kind\" \"x\" | attr \"name\" }}", "network");
+    names("{{ GetAllInterfaces | include \"name\" \"(\" | attr \"name\" }}", "missing )");
     names("{{ GetAllInterfaces | sort \"age\" | attr \"name\" }}", "default");
     names("{{ GetAllInterfaces | limit \"few\" | attr \"name\" }}", "whole number");
     names("{{ " + std::string(1'000'000, '(') + " }}", "nested more than");
