@@ -110,6 +110,9 @@ void Server::Core::work_as_leader(Step& step) {
 
 Result<raft::Receipt> Server::Core::propose(Step& step, const control::EntryPtr& drafted,
                                             std::optional<RequestKey> request) {
+    // The leader has decided on a state that is about to be replaced.
+    if (!request && leadership_ && view().applied_index() < leadership_->restore_index)
+        return fail(Errc::overloaded, "a snapshot is being restored");
     control::EntryPtr entry = with_settings(drafted, config_, view());
     if (auto allowed = check_level(view(), *entry); !allowed)
         return tl::unexpected{allowed.error()};
