@@ -77,15 +77,31 @@ void Broker::set_timer(Known& known, std::optional<Instant> at) {
     if (at) timers_.insert({*at, id});
 }
 
+const Broker::ReadyOrder& Broker::next_ready() const {
+    return ready_.contains(starved_) ? starved_ : *ready_.begin();
+}
+
+// Jobs of high priority may bring work faster than it is done, and must not starve the others.
+void Broker::find_starved(Instant now) {
+    constexpr Duration wait_max = std::chrono::seconds{30}, interval = std::chrono::seconds{2};
+    if (now < next_starvation_check_) return;
+    next_starvation_check_ = now + interval;
+    starved_ = {};
+    Instant oldest = now - wait_max;
+    for (const ReadyOrder& order : ready_) {
+        const Instant due = known_.at(std::get<Uuid>(order)).due;
+        if (due < oldest) std::tie(oldest, starved_) = std::tie(due, order);
+    }
+}
+
 const EvaluationPtr& Broker::first() const {
     ENSURE(!ready_.empty());
-    return known_.at(std::get<Uuid>(*ready_.begin())).evaluation;
+    return known_.at(std::get<Uuid>(next_ready())).evaluation;
 }
 
 EvaluationPtr Broker::dequeue(Instant now) {
     if (!has_work()) return nullptr;
-    const Uuid id = std::get<Uuid>(*ready_.begin());
-    ready_.erase(ready_.begin());
+    const Uuid id = std::get<Uuid>(ready_.extract(next_ready()).value());
     Known& known = known_.at(id);
     ENSURE(known.place == Place::ready);
     known.place = Place::out;
@@ -173,6 +189,7 @@ void Broker::free_job(const JobKey& job) {
 }
 
 void Broker::pass_time(Instant now) {
+    find_starved(now);
     while (!timers_.empty() && timers_.begin()->first <= now) {
         const Uuid id = timers_.begin()->second;
         Known& known = known_.at(id);

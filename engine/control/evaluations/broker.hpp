@@ -85,6 +85,8 @@ private:
     using ReadyOrder = std::tuple<std::int64_t, std::uint64_t, Uuid>;    // -priority, create index
     using PendingOrder = std::tuple<std::int64_t, std::uint64_t, Uuid>;  // -priority, ~modify index
 
+    [[nodiscard]] const ReadyOrder& next_ready() const;
+    void find_starved(Instant now);
     void admit(Known& known);
     void make_ready(Known& known);
     void set_timer(Known& known, std::optional<Instant> at);
@@ -99,6 +101,8 @@ private:
     std::map<JobKey, Uuid> job_holder_;  // the one evaluation of a job that may run
     std::map<JobKey, std::set<PendingOrder>> pending_;
     std::set<ReadyOrder> ready_;
+    ReadyOrder starved_{};  // it goes first if it is ready
+    Instant next_starvation_check_{};
     std::set<std::pair<Instant, Uuid>> timers_;
     std::vector<EvaluationPtr> cancelable_;
     std::vector<EvaluationPtr> failed_;
