@@ -47,7 +47,9 @@ std::string why_outlived(const World& world, const state::StateView& view,
     // A restore has undone what earlier reports said, until the node reports the allocation again.
     const std::uint64_t restored = view.table_index(state::Table::restoration_pieces);
     const bool is_reported = row->body.modify_index() > row->body.alloc_modify_index();
-    if (instance.create_index() <= restored && (known.index <= restored || !is_reported)) return {};
+    if (instance.create_index() <= restored &&
+        (known.index < row->body.modify_index() || !is_reported))
+        return {};
     const bool of_group = !group_named(*row->job, row->body.task_group())->services().empty();
     if ((of_group ? known.not_ended : known.with_process).contains(id)) return {};
     return "its agent knew of the task's end when it sent the report of index " +

@@ -134,7 +134,12 @@ bool JobRest::is_new_launch(const World& world, const state::StateView& view,
     if (!job || job->parent_id().empty() || job->dispatched() ||
         world.wall() < began_ + launch_window)
         return false;
-    const Instant since = launches_.try_emplace(key, world.now()).first->second;
+    // With unlimited rescheduling, each new allocation is the next attempt of the launch.
+    std::uint64_t newest = 0;
+    for (const auto& row : view.allocations_of(key)) {
+        if (is_meant_to_fail(*job)) newest = std::max(newest, row->body.create_index());
+    }
+    const Instant since = launches_.try_emplace({key, newest}, world.now()).first->second;
     // Launches that fail for ever pile up, so the old ones never rest together either.
     if ((job->create_index() <= first_index_ && !is_meant_to_fail(*job)) ||
         world.now() - since > excuse_named("new-launch").bound)

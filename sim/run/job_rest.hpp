@@ -34,7 +34,8 @@ private:
 
     WallTime began_;
     std::uint64_t first_index_{};
-    std::map<state::JobKey, Instant> launches_;  // when each of this phase was first seen
+    // When each attempt of each launch was first seen in this phase.
+    std::map<std::pair<state::JobKey, std::uint64_t>, Instant> launches_;
     std::uint64_t judged_jobs_{};
     std::map<state::JobKey, Instant> excused_launches_;
     // The answer depends on little but the state, so a negative one is kept for a while.

@@ -52,8 +52,10 @@ void LockTimers::server_stepped(World& world, const ServerProcess& server,
             follow_renewal(world, *response, leader);
     }
     if (server.last_index().value() != server.view().applied_index()) return;
-    for (const auto& [id, timer] : leader.timers) {
-        if (leader.now > timer.written_at + timer.life + timer.delay + lock_release_time_max)
+    for (auto& [id, timer] : leader.timers) {
+        const Instant expiry = timer.written_at + timer.life + timer.delay;
+        if (timer.noticed_at <= expiry) timer.noticed_at = leader.now;
+        if (leader.now > timer.noticed_at + lock_release_time_max)
             world.fail("lock", "the leader does not free the expired lock on " + timer.path);
     }
 }

@@ -29,6 +29,7 @@ private:
         // The holder's later writes may have acquired the lock again.
         Instant written_at;
         std::uint64_t modify_index{};
+        Instant noticed_at{};  // the first step after its expiry, which a pause can delay
     };
     struct Leader {
         Instant now;  // of its current step

@@ -19,13 +19,15 @@ Duration shortest_ttl(const World& world) {
         .heartbeat_ttl.value_or(std::chrono::seconds{10});
 }
 
-const schema::Request* request_in(const server::Input& input) {
+// A server that wakes from a pause forwards old requests in an old term. No leader accepts those.
+const schema::Request* request_in(const server::Input& input, raft::Term term) {
     if (const auto* const direct = std::get_if<server::RequestReceived>(&input))
         return direct->request.get();
     const auto* const message = std::get_if<server::PeerMessageReceived>(&input);
     const auto* const forwarded =
         message != nullptr ? std::get_if<server::ForwardedRequest>(&message->message) : nullptr;
-    return forwarded != nullptr ? forwarded->request.get() : nullptr;
+    return forwarded != nullptr && forwarded->term.value_or(term) == term ? forwarded->request.get()
+                                                                          : nullptr;
 }
 
 }  // namespace
@@ -39,7 +41,7 @@ void HeartbeatLog::step_begins(World& world, const ServerProcess& server,
     if (term.number != server.term() || term.restore_index != restored)
         term = {server.term(), restored, now};
     for (const server::Input& input : inputs) {
-        const schema::Request* const request = request_in(input);
+        const schema::Request* const request = request_in(input, server.term());
         if (request == nullptr) continue;
         const schema::UpdateNodeStatusRequest& heartbeat = request->update_node_status();
         const auto id =

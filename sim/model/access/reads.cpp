@@ -108,6 +108,9 @@ std::vector<Row> selected_rows(const AnsweredQuery& read, const ReadForm& form) 
         return is_owned && row.id.starts_with(query.prefix()) && passes_options(read, row) &&
                passes_filter(query.filter(), *row.body) && is_listed_for(read, form, row);
     };
+    const auto is_subject = [&](const Row& row) { return row.space == space && row.id == subject; };
+    if (query.has_job_services() && std::ranges::none_of(read.store.rows("jobs"), is_subject))
+        return {};
     std::vector<Row> rows;
     std::ranges::copy_if(read.store.rows(form.table), std::back_inserter(rows), is_selected);
     return rows;
