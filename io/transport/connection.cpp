@@ -125,6 +125,8 @@ void Connection::read() {
                                                        std::size_t size) {
         if (self->closed) return;
         if (error) {
+            self->is_probe_ = !self->has_received_ &&
+                              (error == asio::error::eof || error == asio::error::connection_reset);
             self->close(error == asio::error::eof ? "closed by the other side"
                                                   : self->socket_.reason(error));
             return;
@@ -135,6 +137,7 @@ void Connection::read() {
 }
 
 void Connection::received(std::size_t size) {
+    has_received_ = true;
     last_received_ = std::chrono::steady_clock::now();
     const Result<void> fed =
         decoder_.feed({buffer_.data(), size}, [this](Frame frame) { on_frame(std::move(frame)); });
@@ -377,7 +380,7 @@ void Connection::close(std::string reason) {
     core_.connection_closed(self);
     if (established) {
         core_.report(PeerDisconnected{peer, dialled_, remote, reason, dialled_address_});
-    } else if (!dialled_) {
+    } else if (!dialled_ && !is_probe_) {
         core_.report(ConnectionRejected{remote, reason});
     }
     if (const auto link = std::exchange(link_, nullptr)) link->lost(reason, established);

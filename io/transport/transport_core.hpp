@@ -141,6 +141,8 @@ private:
     bool write_under_way_ = false;
     std::optional<std::string> close_after_write_;
     std::chrono::steady_clock::time_point last_received_;
+    bool has_received_ = false;
+    bool is_probe_ = false;  // the peer has hung up without a byte, as a TCP health check does
     bool asked_ = false;  // for a sign of life, since then in vain
     Duration round_trip_{};
 };
