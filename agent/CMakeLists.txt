@@ -16,7 +16,7 @@ drover_room(drover_agent drover_go_template drover_getter drover_job_functions d
 target_link_libraries(drover_agent PRIVATE agent_generated CURL::libcurl LibArchive::LibArchive io_archive_names ZLIB::ZLIB)
 if(LINUX)
   pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
-  target_link_libraries(drover_agent PUBLIC drivers_external PRIVATE PkgConfig::LDNS)
+  target_link_libraries(drover_agent PUBLIC drivers_adopted drivers_external PRIVATE PkgConfig::LDNS)
 else()
   target_link_libraries(drover_agent PUBLIC io_grpc)
 endif()

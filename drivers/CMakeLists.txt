@@ -1,6 +1,7 @@
 add_subdirectory(shared)
 if(LINUX)
   add_subdirectory(external)
+  add_subdirectory(adopted)
 endif()
 drover_room(drivers drivers_process drivers_container)
 if(NOT LINUX)

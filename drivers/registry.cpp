@@ -32,6 +32,7 @@ void DriverRegistry::add_plugin(const std::string& name, std::unique_ptr<Driver>
 }
 
 Driver* DriverRegistry::owner_of(const TaskHandle& handle) const {
+    if (handle.opaque.starts_with(adopted_handle_prefix)) return adopted_.get();
     const auto replaced = replaced_.find(handle.driver);
     const bool has_plugin = replaced != replaced_.end();
     if (has_plugin == handle.opaque.starts_with(plugin_handle_prefix)) return find(handle.driver);

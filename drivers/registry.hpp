@@ -21,6 +21,7 @@ public:
     // A built-in driver of that name gets no new tasks, and keeps those that it has.
     void add_plugin(const std::string& name, std::unique_ptr<Driver> driver);
     void add_alias(std::string alias, std::string name);
+    void add_adopted(std::unique_ptr<Driver> driver) { adopted_ = std::move(driver); }
     // The node no longer offers the driver, which still finds and stops the tasks that it has.
     void withhold(std::string name) { withheld_.insert(std::move(name)); }
 
@@ -39,6 +40,7 @@ private:
     std::map<std::string, std::string, std::less<>> aliases_;
     std::map<std::string, std::unique_ptr<Driver>> replaced_;  // by each plugin; may be null
     std::set<std::string> withheld_;
+    std::unique_ptr<Driver> adopted_;
 };
 
 }  // namespace drover::drivers

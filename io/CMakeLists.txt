@@ -10,6 +10,7 @@ add_subdirectory(runtime)
 add_subdirectory(system_ca)
 add_subdirectory(curl)
 add_subdirectory(grpc)
+add_subdirectory(nomad_snapshot)
 add_subdirectory(recording)
 drover_room(io io_runtime io_system_ca engine_base engine_storage)
 target_link_libraries(io PUBLIC Threads::Threads PRIVATE Boost::headers RocksDB::rocksdb-shared PkgConfig::RE2

@@ -4,7 +4,7 @@ add_subdirectory(import)
 add_subdirectory(releases)
 add_subdirectory(scenario)
 drover_room(drover_sim drover_scenario drover_releases engine_server engine_client engine_scheduler engine_storage
-            engine_membership engine_regions engine_templates engine_consul_vault yaml-cpp PkgConfig::RE2 Threads::Threads)
+            engine_membership engine_regions engine_templates engine_consul_vault engine_migration yaml-cpp PkgConfig::RE2 Threads::Threads)
 add_subdirectory(real)
 add_subdirectory(replay)
 add_subdirectory(cli)

@@ -23,6 +23,25 @@ constexpr std::array block_flags{
     FlagSpec{"consul-ca-file", true, "CA certificate file for verifying Consul"},
     FlagSpec{"consul-cert-file", true, "client certificate file for Consul"},
     FlagSpec{"consul-key-file", true, "private key file for the client certificate"},
+    FlagSpec{"consul-auto-advertise", false, "register this agent in Consul (default true)"},
+    FlagSpec{"consul-checks-use-advertise", false,
+             "check the advertised addresses, not the bound ones"},
+    FlagSpec{"consul-client-auto-join", false, "as a client, find servers through Consul"},
+    FlagSpec{"consul-client-service-name", true, "name of the clients' service"},
+    FlagSpec{"consul-client-http-check-name", true, "name of a client's HTTP check"},
+    FlagSpec{"consul-client-failures-before-critical", true,
+             "failures until a client's check is critical"},
+    FlagSpec{"consul-client-failures-before-warning", true,
+             "failures until a client's check warns"},
+    FlagSpec{"consul-server-auto-join", false, "as a server, find servers through Consul"},
+    FlagSpec{"consul-server-service-name", true, "name of the servers' service"},
+    FlagSpec{"consul-server-http-check-name", true, "name of a server's HTTP check"},
+    FlagSpec{"consul-server-failures-before-critical", true,
+             "failures until a server's check is critical"},
+    FlagSpec{"consul-server-failures-before-warning", true,
+             "failures until a server's check warns"},
+    FlagSpec{"consul-server-rpc-check-name", true, "name of a server's RPC check"},
+    FlagSpec{"consul-server-serf-check-name", true, "name of a server's Serf check"},
     FlagSpec{"vault-enabled", false,
              "enable the Vault integration, which gives tasks Vault tokens and secrets"},
     FlagSpec{"vault-address", true, "address of Vault"},
@@ -44,26 +63,8 @@ constexpr std::array refused_flags{
     FlagSpec{"dev-vault", false,
              "is not supported: use -dev with -vault-enabled and -vault-address"}};
 
-constexpr std::array idle_switches{"rejoin",
-                                   "eventlog",
-                                   "consul-auto-advertise",
-                                   "consul-checks-use-advertise",
-                                   "consul-client-auto-join",
-                                   "consul-server-auto-join",
-                                   "vault-allow-unauthenticated"};
-constexpr std::array idle_options{"alloc-mounts-dir",
-                                  "eventlog-level",
-                                  "consul-client-service-name",
-                                  "consul-client-http-check-name",
-                                  "consul-client-failures-before-critical",
-                                  "consul-client-failures-before-warning",
-                                  "consul-server-service-name",
-                                  "consul-server-http-check-name",
-                                  "consul-server-serf-check-name",
-                                  "consul-server-rpc-check-name",
-                                  "consul-server-failures-before-critical",
-                                  "consul-server-failures-before-warning",
-                                  "vault-token"};
+constexpr std::array idle_switches{"rejoin", "eventlog", "vault-allow-unauthenticated"};
+constexpr std::array idle_options{"alloc-mounts-dir", "eventlog-level", "vault-token"};
 
 JsonValue::Object keys_of_block(const Flags& flags, const std::string& block) {
     JsonValue::Object keys;
@@ -83,6 +84,7 @@ JsonValue::Object keys_of_block(const Flags& flags, const std::string& block) {
 std::vector<FlagSpec> key_flags() {
     std::vector<FlagSpec> flags{
         network_speed_flag,
+        {"take-over", false, "share data_dir with a stopped Nomad agent, and adopt its tasks"},
         {"host-volumes-dir", true, "directory for dynamic host volumes"},
         {"plugin-dir", true, "directory of driver and device plugins"},
         {"host-volume-plugin-dir", true, "directory of host volume plugins"}};

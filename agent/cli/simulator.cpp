@@ -6,7 +6,10 @@
 
 #include "agent/cli/other_program.hpp"
 #include "agent/cli/text/text.hpp"
+#include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/spawn.hpp"
 #include "engine/schema/json.hpp"
+#include "io/os/file.hpp"
 #include "io/os/process.hpp"
 #include "io/runtime/clock.hpp"
 
@@ -35,6 +38,11 @@ Result<std::string> snapshot_path(const Invocation& invocation) {
     });
 }
 
+std::string simulator_program() {
+    return (std::filesystem::path{os::own_program()}.parent_path() / "sim").string() +
+           os::program_suffix;
+}
+
 // Leaves out what the cluster does not tell, and `sim` reports that as unknown.
 schema::JsonValue live_facts(ApiClient& api) {
     const auto health = api.get_despite(429, "/v1/operator/autopilot/health");
@@ -46,7 +54,14 @@ schema::JsonValue live_facts(ApiClient& api) {
         if (truth(at(config, "Server"), "Enabled") &&
             (api.region().empty() || api.region() == text(config, "Region")))
             facts.set("Settings", at(config, "Server"));
+        // Nomad shows a default as 0.
+        if (auto* const settings = facts.find("Settings");
+            settings != nullptr && settings->object() != nullptr)
+            std::erase_if(*settings->object(),
+                          [](const auto& one) { return one.second == schema::JsonValue{0}; });
     }
+    if (const auto members = api.get("/v1/agent/members"))
+        facts.set("Members", at(members->json, "Members"));
     if (const auto regions = api.get("/v1/regions", {{"all", "true"}}))
         facts.set("Regions", std::int64_t{std::ssize(elements(regions->json))});
     facts.set("Time", io::wall_now().value());
@@ -70,9 +85,7 @@ int run_simulator(const Invocation& invocation, std::vector<std::string> argumen
         return report_error("Error taking a snapshot: " + snapshot.error().message,
                             simulation_error);
     arguments.push_back(*snapshot);
-    const std::string program =
-        (std::filesystem::path{os::own_program()}.parent_path() / "sim").string() +
-        os::program_suffix;
+    const std::string program = simulator_program();
     arguments.insert(arguments.begin(), program);
     const auto code = run_instead(std::move(arguments));
     if (code) return *code;
@@ -101,6 +114,30 @@ int run_what_if(const Invocation& invocation, std::vector<std::string> options,
         options.push_back(option + *path);
     }
     return run_simulator(invocation, std::move(options), passed_flags);
+}
+
+Result<schema::JsonValue> simulate(const std::string& snapshot,
+                                   std::vector<std::string> arguments) {
+    const auto input = memory_file([&](std::ostream& out) {
+        out << snapshot;
+        return Result<void>{};
+    });
+    if (!input) return tl::unexpected{input.error()};
+    const std::string report = make_secret_file();
+    const drivers::UniqueFd output{os::open_file(report, O_WRONLY)};
+    arguments.insert(arguments.begin(), simulator_program());
+    arguments.push_back(*input);
+    const auto child = drivers::spawn_program(
+        {std::move(arguments),
+         {drivers::Spawn::null_device, output.get(), drivers::Spawn::inherited},
+         std::nullopt});
+    if (!child)
+        return fail(child.error().code,
+                    child.error().message + "; install the package's `sim` beside `drover`");
+    drivers::wait_for_child(*child);
+    auto json =
+        schema::parse_json(drivers::read_file(report, schema::JsonLimits{}.bytes).value_or(""));
+    return json ? json : fail(Errc::internal, "the simulation has failed");
 }
 
 }  // namespace drover::agent::cli

@@ -25,4 +25,8 @@ inline constexpr FlagSpec what_if_flag{
                               const std::vector<schema::Job>& jobs = {},
                               std::span<const FlagSpec> passed_flags = {&max_outage_flag, 1});
 
+// Runs `sim` on the snapshot, and returns the JSON that it prints.
+[[nodiscard]] Result<schema::JsonValue> simulate(const std::string& snapshot,
+                                                 std::vector<std::string> arguments);
+
 }  // namespace drover::agent::cli

@@ -3,15 +3,16 @@
 #include <utility>
 
 #include "agent/client/abandoned_tasks.hpp"
+#include "agent/client/adopted_tasks.hpp"
 #include "agent/client/checks/prober.hpp"
 #include "agent/client/consul_vault/consul_vault.hpp"
 #include "agent/client/disk_reserve.hpp"
 #include "agent/client/fingerprint/parallel_probes.hpp"
 #include "agent/client/identity/introduction.hpp"
 #include "agent/client/prestart.hpp"
+#include "agent/client/secret_plugins.hpp"
 #include "agent/client/task_dir/crash_log.hpp"
 #include "agent/client/task_manager.hpp"
-#include "agent/client/secret_plugins.hpp"
 #include "agent/client/unclaimed_folders.hpp"
 #include "agent/client/volumes/volume_plugins.hpp"
 #include "agent/log/log.hpp"
@@ -37,6 +38,7 @@ ClientHost::ClientHost(Config config, AskServer ask, Migrations::Open open_data)
       directories_{config_, std::move(open_data), meter_, engine_, work_},
       running_{drivers_} {
     drivers_ = drivers::DriverRegistry::with_builtin(config_.client.drivers);
+    add_adopted_driver(drivers_);
     for (const auto& name : drivers_.names()) {
         if (!config_.client.offers_driver(name)) drivers_.withhold(name);
         for (const std::string& warning : drivers_.find(name)->warnings())
@@ -110,6 +112,8 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     rules.fetch_dir = config_.data_dir + "/artifacts";
     rules.templates = config_.client.templates;
     rules.artifacts = config_.client.artifacts;
+    rules.artifacts.uses_instance_role =
+        config_.cloud == "aws" && std::getenv("AWS_ACCESS_KEY_ID") == nullptr;
     rules.host_volumes = config_.client.host_volumes;
     for (const auto& name : drivers_.names())
         rules.isolations[name] = drivers_.find(name)->capabilities().isolation;

@@ -7,6 +7,7 @@
 #include "agent/client/fingerprint/meta.hpp"
 #include "agent/client/fingerprint/node.hpp"
 #include "agent/client/fingerprint/parallel_probes.hpp"
+#include "agent/client/fingerprint/platform.hpp"
 #include "agent/client/secret_plugins.hpp"
 #include "agent/client/volumes/csi_host.hpp"
 #include "agent/client/volumes/volume_plugins.hpp"
@@ -27,6 +28,7 @@ Result<void> LocalNode::fingerprint(const std::string& http_address, ParallelPro
     node_ = std::move(*node);
     schema::set_attributes(*node_, volumes::fingerprint(volumes::Directories{config_}));
     schema::set_attributes(*node_, fingerprint_secret_providers(config_));
+    schema::set_attributes(*node_, fingerprint_platform(config_));
     if (volumes::runs_csi_plugins) schema::set_attributes(*node_, {{schema::csi_attribute, "1"}});
     unanswered_plugins_ = probes.unanswered_plugins();
     auto meta = load_node_meta(config_);

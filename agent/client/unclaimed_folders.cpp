@@ -14,10 +14,11 @@ constexpr const char* mark_name = ".unclaimed";
 
 }  // namespace
 
-void mark_unclaimed_folders(const fs::path& alloc_dir) {
+void mark_unclaimed_folders(const fs::path& alloc_dir, const std::set<std::string>& known) {
     std::error_code error;
     for (const auto& entry : fs::directory_iterator{alloc_dir, error}) {
-        if (!Uuid::from_text(entry.path().filename().string())) continue;
+        const std::string name = entry.path().filename().string();
+        if (!Uuid::from_text(name) || known.contains(name)) continue;
         const auto marked = io::write_file_durably(entry.path() / mark_name, "");
         log(LogLevel::warn, "client.alloc_dir",
             marked ? "the agent has no record of " + entry.path().string() +

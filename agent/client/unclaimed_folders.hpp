@@ -4,10 +4,13 @@
 #pragma once
 
 #include <filesystem>
+#include <set>
+#include <string>
 
 namespace drover::agent {
 
-void mark_unclaimed_folders(const std::filesystem::path& alloc_dir);
+void mark_unclaimed_folders(const std::filesystem::path& alloc_dir,
+                            const std::set<std::string>& known = {});
 [[nodiscard]] bool is_unclaimed_folder(const std::filesystem::path& folder);
 // Removes the marker. Call this when the servers assign the allocation to this node again.
 void claim_folder(const std::filesystem::path& folder);

@@ -44,6 +44,7 @@ public:
                 found.servers.push_back(std::move(server));
         }
         found.warnings = std::move(warnings_);
+        found.sources = std::move(sources_);
         return found;
     }
 
@@ -138,14 +139,15 @@ private:
 
     std::vector<std::string> joined(const std::string& key,
                                     const std::vector<std::string>& configured,
-                                    std::uint16_t port) const {
+                                    std::uint16_t port) {
         std::vector<std::string> found;
         for (const auto& value : configured) {
-            if (value.starts_with("provider=") || value.starts_with("exec=")) {
-                refuse(
-                    key, value,
-                    "this release cannot discover servers through a cloud provider or a program; "
-                    "write their addresses, or a name that resolves to them");
+            if (is_join_source(value)) {
+                auto source = parse_join_source(value);
+                if (!source)
+                    throw fail(Errc::invalid_argument, key + ": " + source.error().message);
+                sources_.push_back(std::move(*source));
+                continue;
             }
             for (const auto& word : words(key, value)) {
                 auto complete = io::complete_address(word, port);
@@ -169,6 +171,7 @@ private:
     const io::Interfaces& interfaces_;
     bool has_ipv6_;
     std::vector<std::string> warnings_;
+    std::vector<JoinSource> sources_;
 };
 
 }  // namespace

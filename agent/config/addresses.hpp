@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "agent/config/config.hpp"
+#include "agent/config/join_source.hpp"
 #include "engine/base/result.hpp"
 #include "io/net/interfaces.hpp"
 
@@ -22,6 +23,7 @@ struct Addressing {
         retry_join;                    // serf addresses, for a server
     std::vector<std::string> servers;  // RPC addresses, for a client agent
     std::vector<std::string> warnings;
+    std::vector<JoinSource> sources{};  // of further addresses
 };
 
 // Errors name the key, its value and the remedy. Errc::not_found means that a template matches no

@@ -176,8 +176,9 @@ Result<void> check(const Config& config) {
     if (auto fine = check_log(config.log_level, config.log_outputs); !fine) return fine;
     const ServerBlock& server = config.server;
     if (auto fine = check_server(server); !fine) return fine;
-    if (config.client.enabled && !server.enabled && config.client.servers.empty() &&
-        config.client.join.all().empty()) {
+    if (config.takes_over && config.dev_mode)
+        return refuse("take_over: a dev agent keeps nothing; leave out -dev");
+    if (!server.enabled && config.needs_consul() && !external::joins_through_consul(config)) {
         return refuse(
             "client.servers is empty: name at least one server, such as \"10.0.0.1:4647\"");
     }
@@ -192,7 +193,7 @@ Result<void> check(const Config& config) {
         if (auto fine = drivers::find_driver_kind(name)->check(options); !fine) return fine;
     }
     if (auto fine = network::check_networks(config.client.network); !fine) return fine;
-    if (config.client.enabled) {
+    if (config.client.enabled || config.needs_consul()) {
         if (auto fine = external::usable_clusters(config); !fine)
             return tl::unexpected{fine.error()};
     }

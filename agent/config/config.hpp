@@ -162,6 +162,8 @@ struct ClientBlock {
     [[nodiscard]] std::vector<std::string> environment_denylist() const;
     // The options "driver.allowlist" and "driver.denylist" decide this.
     [[nodiscard]] bool offers_driver(const std::string& name) const;
+    // The options "fingerprint.allowlist" and "fingerprint.denylist" decide this.
+    [[nodiscard]] bool fingerprints(const std::string& name) const;
     // The options "user.denylist" and "user.checked_drivers" decide this.
     [[nodiscard]] bool denies_user(const std::string& driver, const std::string& user) const;
 };
@@ -212,6 +214,9 @@ struct Config {
     bool leave_on_interrupt{}, leave_on_terminate{};
     std::map<std::string, std::string> http_api_response_headers;
     bool dev_mode{};
+    std::string cloud;             // aws, gce or azure; empty: no metadata service is asked
+    bool takes_over{};             // data_dir was given as that of a Nomad agent
+    std::string nomad_client_dir;  // see place_beside_nomad()
     SecuritySettings security;
     LogOutputs log_outputs;
     std::shared_ptr<const Telemetry> telemetry;  // null: there is no such block
@@ -232,6 +237,14 @@ struct Config {
     }
     [[nodiscard]] std::string alloc_dir() const {
         return client.alloc_dir.empty() ? data_dir + "/alloc" : client.alloc_dir;
+    }
+    [[nodiscard]] bool has_join_addresses() const {
+        return server.enabled ? !server.join.all().empty()
+                              : !client.servers.empty() || !client.join.all().empty();
+    }
+    // Whether only Consul can tell this agent where the servers are.
+    [[nodiscard]] bool needs_consul() const {
+        return !has_join_addresses() && (!server.enabled || server.bootstrap_expect != 1);
     }
 };
 

@@ -71,6 +71,7 @@ public:
     void accept(const std::vector<std::string_view>& keys, std::vector<std::string>& set);
 
     [[nodiscard]] const hcl::Object& values() const { return values_; }
+    [[nodiscard]] bool only_lists_keys() const { return source_->known != nullptr; }
     // Every key that nobody asked for is an error.
     void finish() const;
     [[noreturn]] void refuse(std::string_view key, const std::string& message) const;

@@ -39,6 +39,22 @@ void read_endpoint(ConfigBlock& block, Endpoint& endpoint) {
     block.read("key_file", endpoint.key_file);
 }
 
+ConsulCluster default_consul(const Config& config) {
+    return config.external && config.external->consul.contains("default")
+               ? config.external->consul.at("default")
+               : ConsulCluster{};
+}
+
+void read_agent_service(ConfigBlock& block, const std::string& role, AgentService& service) {
+    block.read(role + "_service_name", service.name);
+    block.read(role + "_http_check_name", service.http_check_name);
+    block.read(role + "_auto_join", service.auto_join);
+    block.read_number(role + "_failures_before_critical", service.failures_before_critical, 0,
+                      INT32_MAX);
+    block.read_number(role + "_failures_before_warning", service.failures_before_warning, 0,
+                      INT32_MAX);
+}
+
 void read_cluster(ConfigBlock& block, ConsulCluster& cluster, IgnoredKeys& ignored) {
     read_endpoint(block, cluster.endpoint);
     block.read("token", cluster.token);
@@ -54,14 +70,14 @@ void read_cluster(ConfigBlock& block, ConsulCluster& cluster, IgnoredKeys& ignor
     block.read("task_auth_method", cluster.task_auth_method);
     read_default_identity(block, "service_identity", cluster.service_identity, ignored);
     read_default_identity(block, "task_identity", cluster.task_identity, ignored);
-    block.accept(
-        {"allow_unauthenticated", "auto_advertise", "checks_use_advertise", "client_auto_join",
-         "client_failures_before_critical", "client_failures_before_warning",
-         "client_http_check_name", "client_service_name", "grpc_address", "grpc_ca_file",
-         "server_auto_join", "server_failures_before_critical", "server_failures_before_warning",
-         "server_http_check_name", "server_rpc_check_name", "server_serf_check_name",
-         "server_service_name", "share_ssl", "tags"},
-        ignored);
+    block.read("auto_advertise", cluster.auto_advertise);
+    block.read("checks_use_advertise", cluster.checks_use_advertise);
+    read_agent_service(block, "server", cluster.server);
+    read_agent_service(block, "client", cluster.client);
+    block.read("server_rpc_check_name", cluster.rpc_check_name);
+    block.read("server_serf_check_name", cluster.serf_check_name);
+    block.read("tags", cluster.tags);
+    block.accept({"allow_unauthenticated", "grpc_address", "grpc_ca_file", "share_ssl"}, ignored);
 }
 
 void read_cluster(ConfigBlock& block, VaultCluster& cluster, IgnoredKeys& ignored) {
@@ -215,7 +231,8 @@ std::string own_variable(const char* name) {
 
 Result<ExternalClusters> usable_clusters(const Config& config, const ReadVariable& variable) {
     ExternalClusters all = config.external ? *config.external : ExternalClusters{};
-    if (!variable("CONSUL_HTTP_ADDR").empty()) all.consul.try_emplace("default");
+    const bool is_implied = config.takes_over || (config.client.enabled && config.needs_consul());
+    if (is_implied || !variable("CONSUL_HTTP_ADDR").empty()) all.consul.try_emplace("default");
     std::erase_if(all.vault, [](const auto& one) { return !one.second.enabled; });
     for (auto& [name, cluster] : all.consul) {
         Result<void> done = name == "default" ? add_environment(cluster, variable) : Result<void>{};
@@ -234,6 +251,31 @@ Result<ExternalClusters> usable_clusters(const Config& config, const ReadVariabl
         if (!done) return tl::unexpected{done.error()};
     }
     return all;
+}
+
+Result<ConsulCluster> own_consul(Config config) {
+    auto all = std::make_shared<ExternalClusters>();
+    all->consul["default"] = default_consul(config);
+    config.external = all;
+    return usable_clusters(config).map(
+        [](const ExternalClusters& usable) { return usable.consul.at("default"); });
+}
+
+bool joins_through_consul(const Config& config) {
+    const ConsulCluster consul = default_consul(config);
+    return (config.server.enabled ? consul.server : consul.client)
+        .auto_join.value_or(config.needs_consul());
+}
+
+consul_vault::Settings settings_of(const ExternalClusters& clusters) {
+    consul_vault::Settings settings;
+    for (const auto& [name, one] : clusters.consul) {
+        settings.consul[name] = {one.token, one.space, one.service_auth_method,
+                                 one.task_auth_method};
+    }
+    for (const auto& [name, one] : clusters.vault)
+        settings.vault[name] = {one.space, one.role, one.auth_path};
+    return settings;
 }
 
 }  // namespace drover::agent::external

@@ -30,6 +30,13 @@ struct Endpoint {
     Duration timeout{std::chrono::seconds{5}};
 };
 
+// How servers or nodes register themselves in Consul, and whether they look for servers there.
+struct AgentService {
+    std::string name, http_check_name;
+    std::optional<bool> auto_join{};  // none: only if no address is configured
+    int failures_before_critical{}, failures_before_warning{};
+};
+
 struct ConsulCluster {
     std::string name{"default"};
     Endpoint endpoint{Product::consul};
@@ -37,6 +44,13 @@ struct ConsulCluster {
     std::string token, space;
     std::string service_auth_method{"nomad-workloads"}, task_auth_method{"nomad-workloads"};
     DefaultIdentity service_identity, task_identity;
+    std::optional<bool> auto_advertise;  // none: unless in dev mode
+    bool checks_use_advertise{};
+    AgentService server{"nomad", "Nomad Server HTTP Check"},
+        client{"nomad-client", "Nomad Client HTTP Check"};
+    std::string rpc_check_name{"Nomad Server RPC Check"},
+        serf_check_name{"Nomad Server Serf Check"};
+    std::vector<std::string> tags;
 };
 
 struct VaultCluster {
@@ -72,6 +86,10 @@ using ReadVariable = std::function<std::string(const char* name)>;
 // variables supply the settings that the files omit.
 [[nodiscard]] Result<ExternalClusters> usable_clusters(const Config& config,
                                                        const ReadVariable& variable = own_variable);
+// Returns the cluster "default", in which agents find each other, even if no block names it.
+[[nodiscard]] Result<ConsulCluster> own_consul(Config config);
+[[nodiscard]] bool joins_through_consul(const Config& config);
+[[nodiscard]] consul_vault::Settings settings_of(const ExternalClusters& clusters);
 
 }  // namespace external
 }  // namespace drover::agent

@@ -24,7 +24,10 @@ constexpr ListOption denied_users{"user.denylist", "user.blacklist"};
 constexpr ListOption checked_drivers{"user.checked_drivers", "user.checked_drivers"};
 constexpr ListOption allowed_drivers{"driver.allowlist", "driver.whitelist"};
 constexpr ListOption denied_drivers{"driver.denylist", "driver.blacklist"};
-constexpr std::array list_options{denied_variables, denied_users, checked_drivers, allowed_drivers,
+constexpr ListOption allowed_fingerprints{"fingerprint.allowlist", "fingerprint.whitelist"};
+constexpr ListOption denied_fingerprints{"fingerprint.denylist", "fingerprint.blacklist"};
+constexpr std::array list_options{allowed_fingerprints, denied_fingerprints, denied_variables,
+                                  denied_users,         checked_drivers,     allowed_drivers,
                                   denied_drivers};
 
 std::vector<std::string> comma_separated(std::string_view rest) {
@@ -189,6 +192,12 @@ void read_client_options(ConfigBlock& block, ClientBlock& client,
 
 std::vector<std::string> ClientBlock::environment_denylist() const {
     return list_option(options, denied_variables, drivers::default_environment_denylist());
+}
+
+bool ClientBlock::fingerprints(const std::string& name) const {
+    const auto allowed = list_option(options, allowed_fingerprints);
+    return (allowed.empty() || is_listed(allowed, name)) &&
+           !is_listed(list_option(options, denied_fingerprints), name);
 }
 
 bool ClientBlock::offers_driver(const std::string& name) const {

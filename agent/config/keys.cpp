@@ -349,6 +349,11 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     read_plugins(root, config.client, ignored);
     external::read_clusters(root, config, ignored);
     root.read("plugin_dir", config.client.plugin_dir);
+    root.read("take_over", config.takes_over);
+    root.read("cloud", config.cloud);
+    if (!config.cloud.empty() && config.cloud != "aws" && config.cloud != "gce" &&
+        config.cloud != "azure")
+        root.refuse("cloud", "is \"" + config.cloud + "\"; write aws, gce or azure");
     root.accept({"eventlog", "rpc", "reporting", "sentinel", "server_join"}, ignored);
     root.finish();
 }
@@ -374,6 +379,7 @@ std::vector<KnownKey> known_keys() {
     hcl::Object plugins;
     for (const drivers::DriverKind& kind : drivers::driver_kinds())
         plugins.emplace(kind.name, hcl::Value::object({}));
+    const hcl::Value empty = hcl::Value::object({});
     const auto inside = [](const char* name, hcl::Object object) {
         return hcl::Object{{name, hcl::Value::object(std::move(object))}};
     };
@@ -381,7 +387,7 @@ std::vector<KnownKey> known_keys() {
         source,
         {},
         {{"plugin", hcl::Value::object(std::move(plugins))},
-         {"keyring", hcl::Value::object(inside("aead", {}))},
+         {"keyring", hcl::Value::object({{"aead", empty}, {"transit", empty}, {"awskms", empty}})},
          {"audit", hcl::Value::object({{"sink", hcl::Value::object(inside("NAME", {}))},
                                        {"filter", hcl::Value::object(inside("NAME", {}))}})},
          {"client", hcl::Value::object(inside("host_network", inside("NAME", {})))}}};

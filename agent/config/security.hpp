@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/config/key_protection.hpp"
 #include "engine/acl/config.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
@@ -38,9 +39,7 @@ struct KeyringBlock {
     Duration gc_interval{std::chrono::minutes{10}};
     Duration gc_threshold{std::chrono::hours{1}};
     Duration rotation_threshold{std::chrono::hours{720}};
-    // The file with the key that wraps root keys. If empty, each root key is stored together with
-    // its own wrapping key.
-    std::string key_file;
+    KeyProtection protection;
 };
 
 struct IdentityBlock {

@@ -59,19 +59,6 @@ void read_limits(ConfigBlock& block, LimitsBlock& limits) {
     block.finish();
 }
 
-void read_keyrings(ConfigBlock& root, KeyringBlock& keyring, std::vector<std::string>& ignored) {
-    for (auto& [provider, block] : root.labelled("keyring")) {
-        if (provider != "aead") {
-            root.refuse("keyring", "names the provider \"" + provider +
-                                       "\", which this release does not have, so it would protect "
-                                       "nothing; write keyring \"aead\" with a key_file");
-        }
-        block.read("key_file", keyring.key_file);
-        block.accept({"name", "active"}, ignored);
-        block.finish();
-    }
-}
-
 void read_sink(ConfigBlock& block, AuditBlock& audit) {
     std::string type = "file";
     std::string format = "json";
@@ -111,7 +98,7 @@ void read_security(ConfigBlock& root, SecuritySettings& security,
     if (auto block = root.block("tls")) read_tls(*block, security.tls);
     if (auto block = root.block("limits")) read_limits(*block, security.limits);
     if (auto block = root.block("audit")) read_audit(*block, security.audit);
-    read_keyrings(root, security.keyring, ignored);
+    read_keyrings(root, security.keyring.protection, ignored);
 }
 
 void read_server_security(ConfigBlock& server, SecuritySettings& security) {

@@ -30,6 +30,7 @@ struct ArtifactRules {
     std::int64_t download_bytes_max{100'000'000'000};
     std::int64_t unpacked_bytes_max{100'000'000'000};
     std::int64_t unpacked_files_max{4096};
+    bool uses_instance_role{};             // for S3; follows from `cloud`
     std::vector<std::string> environment;  // the agent's variables that the downloader inherits
 };
 

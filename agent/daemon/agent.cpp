@@ -14,6 +14,7 @@
 #include "agent/daemon/server_dir.hpp"
 #include "agent/daemon/shutdown_drain.hpp"
 #include "agent/log/log.hpp"
+#include "agent/migration/takeover.hpp"
 #include "drivers/shared/os/posix.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/server.pb.h"
@@ -89,6 +90,7 @@ void Agent::reload() { (void)impl_->reload(); }
 Agent::Impl::~Impl() {
     watch.reset();
     join_limit.reset();
+    discovery.reset();
     dns_server.reset();
     if (logs) logs->close();  // streams of other agents use the inspector, the pools and the node
     if (own_inspector) own_inspector->stop();
@@ -125,7 +127,8 @@ Result<void> Agent::Impl::start() {
     for (const Part part :
          {&Impl::prepare_directories, &Impl::choose_addresses, &Impl::load_secrets,
           &Impl::describe_server, &Impl::start_transport, &Impl::start_server, &Impl::start_client,
-          &Impl::start_inspector, &Impl::start_http, &Impl::start_dns, &Impl::limit_joining}) {
+          &Impl::start_inspector, &Impl::start_http, &Impl::start_dns, &Impl::limit_joining,
+          &Impl::start_discovery}) {
         if (auto done = (this->*part)(); !done) return done;
     }
     watch_interfaces();
@@ -153,6 +156,9 @@ Result<void> Agent::Impl::prepare_directories() {
         return fail(Errc::internal, "data_dir " + config_.data_dir +
                                         ": cannot be created: " + made.error().message);
     if (config_.client.enabled) {
+        auto lock = take_over_from_nomad(config_);
+        if (!lock) return tl::unexpected{lock.error()};
+        nomad_lock = std::move(*lock);
         const auto id = load_node_identity(config_);
         if (!id) return tl::unexpected{id.error()};
         node_id = *id;

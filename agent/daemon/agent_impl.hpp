@@ -16,6 +16,7 @@
 #include "agent/client/usage_history.hpp"
 #include "agent/config/addresses.hpp"
 #include "agent/daemon/agent.hpp"
+#include "agent/discovery/discovery_host.hpp"
 #include "agent/dns/dns_server.hpp"
 #include "agent/log/rate_limited.hpp"
 #include "agent/rpc/certificate.hpp"
@@ -31,6 +32,7 @@
 #include "agent/streams/file_streams.hpp"
 #include "agent/streams/inspector.hpp"
 #include "agent/streams/node_service.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "engine/schema/json_value.hpp"
 #include "io/http/http_server.hpp"
 #include "io/net/interface_watch.hpp"
@@ -65,6 +67,7 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     [[nodiscard]] Result<void> start_http();
     [[nodiscard]] Result<void> start_dns();
     [[nodiscard]] Result<void> limit_joining();
+    [[nodiscard]] Result<void> start_discovery();
     void watch_interfaces();
 
     [[nodiscard]] std::string non_member_warning(const io::DialResults& meetings) const;
@@ -133,6 +136,7 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     OnHalt on_halt;
     std::string dev_directory;  // a private temporary directory, removed at shutdown
     Uuid node_id;
+    drivers::UniqueFd nomad_lock;      // keeps Nomad's client from starting beside this one
     io::Interfaces interfaces;         // owned by the interface watch's strand once it runs
     mutable std::mutex address_mutex;  // guards what this agent says about itself
     Addressing addressing_;
@@ -164,6 +168,7 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     std::vector<std::unique_ptr<io::HttpServer>> http;
     std::unique_ptr<dns::DnsServer> dns_server;
     std::unique_ptr<io::Dialer> join_limit;
+    std::unique_ptr<DiscoveryHost> discovery;
     std::unique_ptr<io::InterfaceWatch> watch;
     UsageHistory usage_history;  // only the thread of `measuring` uses it
     std::unique_ptr<Poller::Handle> usage_sampling;

@@ -266,7 +266,9 @@ Result<void> Agent::Impl::limit_joining() {
     const JoinBlock& block = server ? config_.server.join : config_.client.join;
     const Addressing where = addressing();
     const auto& addresses = server ? where.retry_join : where.servers;
-    if (block.retry_max == 0 || addresses.empty() || (server && server->has_state())) return {};
+    if (block.retry_max == 0 || addresses.empty() || !where.sources.empty() ||
+        (server && server->has_state()))
+        return {};
     auto dialer = io::Dialer::start(
         dial_options(server ? AgentPort::serf : AgentPort::rpc),
         {addresses, io::DialPlan::Until::one_answers, block.retry_interval, block.retry_max},
@@ -278,6 +280,20 @@ Result<void> Agent::Impl::limit_joining() {
         });
     if (!dialer) return tl::unexpected{dialer.error()};
     join_limit = std::move(*dialer);
+    return {};
+}
+
+Result<void> Agent::Impl::start_discovery() {
+    const auto use_servers = [this](const std::vector<std::string>& addresses) {
+        if (join) join->greet(addresses);
+        if (link && !link->has_server()) link->turn_to(addresses);
+    };
+    discovery = std::make_unique<DiscoveryHost>(
+        config_,
+        DiscoveryHost::Agent{[this] { return addressing(); },
+                             [this] { return server ? server->leader() != 0 : link->has_server(); },
+                             use_servers, [this](const std::string& reason) { halt(reason); }},
+        poller);
     return {};
 }
 

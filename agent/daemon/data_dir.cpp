@@ -49,7 +49,7 @@ std::string warn_of_nomad_state(const std::string& server_dir) {
     if (!fs::exists(raft / "raft.db", error) || fs::exists(raft / "store", error)) return {};
     return (raft / "raft.db").string() +
            " is the state of a Nomad server, which Drover does not read: this server begins "
-           "without its jobs. Run the job files again, and give Drover a data_dir of its own";
+           "without its jobs. Start the agent with -take-over, and restore a snapshot of Nomad";
 }
 
 Result<void> prepare_data_dir(const Config& config) {
@@ -66,7 +66,8 @@ Result<void> prepare_data_dir(const Config& config) {
         config.server.enabled && !warning.empty()) {
         log(LogLevel::warn, "agent", warning);
     }
-    const bool passage = drivers::close_allocations(config.alloc_dir());
+    // Adopted tasks may reach their folders as any user.
+    const bool passage = config.takes_over || drivers::close_allocations(config.alloc_dir());
     restrict_directory(config.alloc_dir(), passage);
     if (holds_only_agent_files(data_dir)) restrict_directory(data_dir, passage);
     std::error_code error;

@@ -1,1 +1,1 @@
-drover_room(drover_offline io engine_server engine_client engine_membership engine_storage)
+drover_room(drover_offline io io_nomad_snapshot engine_server engine_client engine_membership engine_storage)

@@ -3,6 +3,7 @@
 
 #include <google/protobuf/message.h>
 
+#include <iostream>
 #include <map>
 #include <memory>
 #include <set>
@@ -19,6 +20,7 @@
 #include "engine/state/snapshot/snapshot_records.hpp"
 #include "engine/storage/snapshot_file.hpp"
 #include "io/disk/durable_file.hpp"
+#include "io/nomad_snapshot/nomad_snapshot.hpp"
 
 namespace drover::agent::offline {
 namespace {
@@ -80,6 +82,11 @@ Result<Opened> open(const fs::path& file) {
     }
     auto bytes = io::read_file(file, 0, static_cast<std::size_t>(size));
     if (!bytes) return tl::unexpected{bytes.error()};
+    if (io::is_nomad_snapshot(*bytes)) {
+        bytes = io::read_nomad_snapshot(*bytes, nullptr, std::cerr)
+                    .map(&migration::ImportedCluster::file);
+        if (!bytes) return fail(bytes.error().code, file.string() + ": " + bytes.error().message);
+    }
     auto kept = std::make_unique<const std::string>(std::move(*bytes));
     auto reader = storage::SnapshotReader::parse(*kept);
     if (!reader) return fail(reader.error().code, file.string() + ": " + reader.error().message);

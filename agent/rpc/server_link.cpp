@@ -40,6 +40,11 @@ std::string ServerLink::current() const {
     return failover_.current();
 }
 
+bool ServerLink::has_server() const {
+    const std::lock_guard lock{mutex_};
+    return failover_.has_server();
+}
+
 std::set<std::string> ServerLink::servers() const {
     const std::lock_guard lock{mutex_};
     return failover_.connected();

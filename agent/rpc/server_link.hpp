@@ -40,6 +40,7 @@ public:
     // From the transport: which servers cannot be reached.
     void peer_event(const io::PeerEvent& event);
     [[nodiscard]] std::string current() const;
+    [[nodiscard]] bool has_server() const;
     // Those to which a connection is kept.
     [[nodiscard]] std::set<std::string> servers() const;
     // An operator says where the servers are. It counts until the cluster names them again.

@@ -93,7 +93,7 @@ Result<void> guard_raft_version(const Config& config) {
 
 Result<std::unique_ptr<ServerHost>> ServerHost::open(const Config& config,
                                                      server::ServerInfoPtr self, OnHalt on_halt) {
-    if (const std::string& file = config.security.keyring.key_file; !file.empty()) {
+    if (const std::string& file = config.security.keyring.protection.key_file; !file.empty()) {
         if (const auto key = secrets::read_key_file(file); !key) return tl::unexpected{key.error()};
     }
     const std::string raft_dir = config.server_dir() + "/raft";

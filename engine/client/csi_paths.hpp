@@ -2,6 +2,7 @@
 // directories, so that removing one of those can never delete a volume's data.
 #pragma once
 
+#include <map>
 #include <string>
 
 #include "engine/base/percent_encoding.hpp"
@@ -34,5 +35,23 @@ inline constexpr const char* csi_socket_name = "/csi.sock";
 [[nodiscard]] inline std::string csi_target_path(const Uuid& volume, const Uuid& allocation) {
     return csi_target_parent(volume, allocation) + "/volume";
 }
+
+// The same for one volume, which keeps the paths that Nomad chose if it was taken over.
+struct CsiPaths {
+    std::string adopted_staging{};
+    std::map<std::string, std::string> adopted_targets{};  // by allocation ID
+
+    [[nodiscard]] std::string staging(const Uuid& volume) const {
+        return adopted_staging.empty() ? csi_staging_path(volume) : adopted_staging;
+    }
+    [[nodiscard]] std::string target(const Uuid& volume, const Uuid& allocation) const {
+        const auto found = adopted_targets.find(allocation.text());
+        return found == adopted_targets.end() ? csi_target_path(volume, allocation) : found->second;
+    }
+    [[nodiscard]] std::string target_parent(const Uuid& volume, const Uuid& allocation) const {
+        const std::string path = target(volume, allocation);
+        return path.substr(0, path.rfind('/'));
+    }
+};
 
 }  // namespace drover::client

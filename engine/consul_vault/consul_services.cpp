@@ -28,6 +28,14 @@ std::map<std::string, Json> by_id(const Json& listing) {
     return {members_of(listing).begin(), members_of(listing).end()};
 }
 
+// Nomad gives the same check another ID, and an adopted service must not turn critical for that.
+void inherit_status(Json& check, const std::map<std::string, Json>& listed) {
+    for (const auto& [id, old] : listed) {
+        if (text_in(old, "Name") == text_in(check, "Name"))
+            check.set("Status", text_in(old, "Status"));
+    }
+}
+
 std::string listing_error(const Answer& answer) {
     if (!answer.ok() || answer.json.is_null() || answer.json.object()) return answer.error;
     return "Consul's list is no JSON object";
@@ -193,9 +201,9 @@ void ConsulServices::begin_pass(Turn& turn) {
 
 void ConsulServices::compare(Turn& turn, const Json& services, const Json& checks) {
     Listing listed = by_id(services);
-    std::map<std::string, std::set<std::string>> checks_of;
+    std::map<std::string, Listing> checks_of;
     for (const auto& [id, check] : members_of(checks)) {
-        if (id.starts_with("_nomad-check-")) checks_of[text_in(check, "ServiceID")].insert(id);
+        if (id.starts_with("_nomad-check-")) checks_of[text_in(check, "ServiceID")][id] = check;
     }
     const Instant now = turn.now;
     std::erase_if(entries_, [](const auto& one) {
@@ -245,18 +253,22 @@ void ConsulServices::note_registered(Turn& turn, Entry& entry) const {
 }
 
 void ConsulServices::put(Turn& turn, const std::string& id, Entry& entry, const Json& listed,
-                         std::set<std::string> listed_checks) {
+                         Listing listed_checks) {
     std::vector<Json> missing;
-    for (const Json& check : items_of(member(entry.registration, "Checks"))) {
-        if (listed_checks.erase(text_in(check, "CheckID")) == 0) missing.push_back(check);
+    Json registration = entry.registration;
+    for (Json& check : *registration.find("Checks")->array()) {
+        if (listed_checks.erase(text_in(check, "CheckID")) != 0) continue;
+        if (!entry.has_changed) inherit_status(check, listed_checks);
+        missing.push_back(check);
     }
-    for (const std::string& check : listed_checks) {
+    for (const auto& [check, status] : listed_checks) {
         const std::string target = "/v1/agent/check/deregister/" + percent_encoded(check);
         write(turn, id, call_for(turn, entry, target), false);
     }
     if (std::exchange(entry.has_changed, false) || !is_registered_as(listed, entry.registration)) {
         entry.is_synced = false;
-        const Call call = call_for(turn, entry, "/v1/agent/service/register", entry.registration);
+        const Call call =
+            call_for(turn, entry, "/v1/agent/service/register", std::move(registration));
         return write(turn, id, call, true);
     }
     for (Json& check : missing) {

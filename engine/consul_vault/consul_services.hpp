@@ -71,7 +71,7 @@ private:
     void log_in(Turn& turn, const std::string& id, Entry& entry) const;
     void keep_token(Turn& turn, const std::string& id, const Result<Token>& token);
     void put(Turn& turn, const std::string& id, Entry& entry, const Json& listed,
-             std::set<std::string> listed_checks);
+             Listing listed_checks);
     void remove(Turn& turn, const std::string& id, const Entry& entry, bool is_listed);
     void write(Turn& turn, const std::string& id, Call call, bool is_registration);
     void note_registered(Turn& turn, Entry& entry) const;

@@ -15,8 +15,8 @@ bool is_operand(std::string_view operand) {
 void warn_of_platform(const std::string& target, Findings& findings) {
     if (!target.starts_with("${attr.platform.") && !target.starts_with("${attr.unique.platform."))
         return;
-    findings.warning(quoted(target) + " is not supported: nodes read no cloud metadata; " +
-                     "set the value in client.meta, and use ${meta.NAME}");
+    findings.warning(quoted(target) +
+                     " exists only on nodes whose configuration sets cloud to aws, gce or azure");
 }
 
 void validate_operand(const std::string& operand, const std::string& left, const std::string& right,

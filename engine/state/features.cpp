@@ -92,7 +92,8 @@ bool has_parts_of_fourth_level(const schema::Entry& entry) {
 
 bool has_parts_of_fifth_level(const schema::Entry& entry) {
     const schema::CsiChange& csi = entry.change_csi();
-    return csi.has_reseal() || schema::is_sealed(csi.start().request().volume());
+    return entry.change_scheduler_configuration().configuration().has_held() || csi.has_reseal() ||
+           schema::is_sealed(csi.start().request().volume());
 }
 
 static_assert(levels.back().level == rehearsal_level && rehearsal_level == newest_level + 1);

@@ -178,7 +178,10 @@ private:
         if (is_queued) {
             const auto& settings = view_.scheduler_configuration();
             result_.causes.add(
-                settings && settings->pause_eval_broker()
+                settings && settings->held()
+                    ? make_cause(Cause::WAITING, Cause::SCHEDULER,
+                                 "waits for `drover operator migrate release`")
+                : settings && settings->pause_eval_broker()
                     ? make_cause(Cause::WAITING, Cause::SCHEDULER,
                                  "waits for the scheduler, which an operator has paused")
                     : make_cause(Cause::UPDATING, Cause::SCHEDULER, "waits for the scheduler"));

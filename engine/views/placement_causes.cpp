@@ -6,10 +6,12 @@
 #include <map>
 
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/scheduler/feasible/group_shape.hpp"
 #include "engine/scheduler/feasible/volume_binding.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/disk_problem.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 #include "engine/views/words.hpp"
 
 namespace drover::views {
@@ -108,6 +110,9 @@ std::string values_text(const state::StateView& view, const schema::Job& job,
         const auto value = scheduler::resolve_target(target, node);
         return value && scheduler::in_reach(job, node) ? drover::quoted(*value) : "";
     });
+    if (const auto at = target.find(".platform."); values.empty() && at != std::string::npos)
+        return "; no node has this attribute: " +
+               schema::platform_remedy(split<std::string>(target.substr(at), '.').at(2));
     return values.empty() ? "; no node has this attribute" : "; the nodes have " + values;
 }
 

@@ -96,6 +96,8 @@ struct CurlClient::Transfer {
             ::curl_slist_append(headers.get(), line.c_str());
         if (request.body) ::curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request.body->c_str());
         ::curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, text_or_null(request.method));
+        if (!request.aws_scope.empty())
+            ::curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, ("aws:amz:" + request.aws_scope).c_str());
         if (!request.user_password.empty())
             ::curl_easy_setopt(curl, CURLOPT_USERPWD, request.user_password.c_str());
         ::curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, whole_milliseconds(request.timeout));

@@ -50,6 +50,7 @@ struct CurlRequest {
     // Requests of one lane share a concurrency limit. The timeout starts when a request's turn
     // comes. Requests without a lane start at once.
     std::string lane{};
+    std::string aws_scope{};  // "REGION:SERVICE" signs the request with user_password
 };
 
 struct CurlResponse {

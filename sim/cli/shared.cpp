@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "engine/base/text.hpp"
+#include "io/nomad_snapshot/nomad_snapshot.hpp"
 #include "sim/releases/releases.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/vocabulary.hpp"
@@ -159,7 +160,11 @@ bool write_output(const Arguments& arguments, std::string_view text) {
 }
 
 std::optional<Backup> read_backup_argument(const Arguments& arguments) {
-    auto backup = read_backup(arguments.files.front());
+    auto bytes = read_snapshot_bytes(arguments.files.front());
+    if (bytes && io::is_nomad_snapshot(*bytes))
+        bytes = io::read_nomad_snapshot(*bytes, nullptr, std::cerr)
+                    .map(&migration::ImportedCluster::file);
+    auto backup = bytes.and_then(parse_backup);
     if (backup) return std::move(*backup);
     usage_error("snapshot " + arguments.files.front() + ": " + backup.error().message);
     return std::nullopt;

@@ -76,6 +76,7 @@ constexpr InterventionForm cluster_forms[]{
     {"collect-garbage"},
     {"heal"},
     {"save-snapshot", 20s, "restore-snapshot"},
+    {"hold-cluster", 30s, "release-cluster"},
     {"pause-evaluations, target: leader", 30s, "resume-evaluations, target: servers"},
     {"crash, target: leader, restart: 3s"},
     {"crash-after-append, target: leader, restart: 3s"},

@@ -207,6 +207,8 @@ void Faults::perform(World& world, std::size_t number) {
         case Verb::delete_evaluations:
         case Verb::reject_jobs:
         case Verb::accept_jobs:
+        case Verb::hold_cluster:
+        case Verb::release_cluster:
         case Verb::create_pool:
         case Verb::delete_pool:
         case Verb::create_namespace:

@@ -93,8 +93,11 @@ ImportedStatePtr import_state(const Backup& backup, Scrubber scrubber) {
     state::Changes changes;
     state::TableWriter to{*tables, from.applied_index, changes};
     if (from.feature_level != 0) to.set_feature_level(from.feature_level);
-    if (from.scheduler_configuration)
-        to.set_scheduler_configuration(allowed_copy(*from.scheduler_configuration));
+    if (from.scheduler_configuration) {
+        auto settings = allowed_copy(*from.scheduler_configuration);
+        settings->clear_held();  // a prediction is about the time after the release
+        to.set_scheduler_configuration(std::move(settings));
+    }
     for (const auto& job : backup.view.jobs()) to.put<state::Jobs>(scrubber.job(job));
     for (const auto& job : from.of<state::JobVersions>().all())
         to.put<state::JobVersions>(scrubber.job(job));

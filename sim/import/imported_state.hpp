@@ -41,6 +41,7 @@ using ImportedStatePtr = std::shared_ptr<const ImportedState>;
 
 // Both accept a snapshot or a state file. An error gives the reason, but not the file's name.
 [[nodiscard]] Result<Backup> parse_backup(std::string_view bytes);
+[[nodiscard]] Result<std::string> read_snapshot_bytes(const std::string& file);
 [[nodiscard]] Result<Backup> read_backup(const std::string& file);
 
 [[nodiscard]] WallTime latest_change(const state::StateView& view);

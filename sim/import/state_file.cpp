@@ -19,17 +19,6 @@ constexpr std::string_view state_magic = "DRVSIMS\n", snapshot_magic = "DRVSNAP\
 constexpr std::uintmax_t snapshot_bytes_max = std::uintmax_t{2} << 30;
 constexpr std::size_t voters_max = 9;
 
-Result<std::string> read_snapshot_bytes(const std::string& file) {
-    std::error_code error;
-    const std::uintmax_t size = std::filesystem::file_size(file, error);
-    if (error) return fail(Errc::not_found, "the file cannot be read: " + error.message());
-    if (size > snapshot_bytes_max)
-        return fail(Errc::invalid_argument, "the file exceeds 2 GiB, the limit for a snapshot");
-    std::string bytes(size, '\0');
-    if (std::ifstream{file, std::ios::binary}.read(bytes.data(), std::ssize(bytes))) return bytes;
-    return fail(Errc::not_found, "the file cannot be read; check its permissions");
-}
-
 Result<void> check_consistency(const Backup& backup) {
     const auto& voters = backup.meta.conf.voters;
     if (voters.empty() || voters.size() > voters_max) {
@@ -54,13 +43,21 @@ Result<void> check_consistency(const Backup& backup) {
 
 }  // namespace
 
+Result<std::string> read_snapshot_bytes(const std::string& file) {
+    std::error_code error;
+    const std::uintmax_t size = std::filesystem::file_size(file, error);
+    if (error) return fail(Errc::not_found, "the file cannot be read: " + error.message());
+    if (size > snapshot_bytes_max)
+        return fail(Errc::invalid_argument, "the file exceeds 2 GiB, the limit for a snapshot");
+    std::string bytes(size, '\0');
+    if (std::ifstream{file, std::ios::binary}.read(bytes.data(), std::ssize(bytes))) return bytes;
+    return fail(Errc::not_found, "the file cannot be read; check its permissions");
+}
+
 Result<Backup> parse_backup(std::string_view bytes) {
     if (bytes.starts_with(state_magic)) bytes.remove_prefix(state_magic.size());
     if (!bytes.starts_with(snapshot_magic)) {
-        const std::string what = bytes.empty() ? "is empty"
-                                 : bytes.starts_with("\x1f\x8b")
-                                     ? "is a gzip archive, such as a Nomad snapshot"
-                                     : "is not a Drover snapshot";
+        const std::string what = bytes.empty() ? "is empty" : "is not a Drover snapshot";
         return fail(Errc::invalid_argument,
                     "the file " + what + "; save a snapshot with `drover operator snapshot save`");
     }

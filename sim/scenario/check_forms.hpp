@@ -75,6 +75,7 @@ inline constexpr std::array check_forms{
     CheckForm{"explanation", Class::safety},
     CheckForm{"collection", Class::safety},
     CheckForm{"heartbeat", Class::safety},
+    CheckForm{"held", Class::safety},
     CheckForm{"pacing", Class::safety},
     CheckForm{"due", Class::liveness},
     CheckForm{"preference", Class::safety},

@@ -39,6 +39,8 @@ inline constexpr std::array mark_forms{
     MarkForm{"node.paused"},
     MarkForm{"server.replaced"},
     MarkForm{"cluster.formed"},
+    MarkForm{"cluster.held", true},
+    MarkForm{"cluster.released", true},
     MarkForm{"cluster.replaced"},
     MarkForm{"cluster.restored"},
     MarkForm{"cluster.saved"},

@@ -84,6 +84,8 @@ enum class Verb : std::uint8_t {
     delete_evaluations,
     reject_jobs,
     accept_jobs,
+    hold_cluster,
+    release_cluster,
     create_pool,
     delete_pool,
     create_namespace,

@@ -249,6 +249,7 @@ public:
         std::set<std::string> names;
         for (const auto& node : state_.nodes) names.insert(node->datacenter());
         for (const auto& server : voters_) names.insert(server->datacenter());
+        names.erase("");
         return names;
     }
 
@@ -295,6 +296,19 @@ std::vector<WhatIfCase> each_loss(const WhatIf& what_if, WhatIfCase base, const 
     return cases;
 }
 
+void evaluate_all(const state::StateView& view, WhatIfCase& changes) {
+    changes.texts.emplace_back("every job is evaluated");
+    for (const state::JobPtr& job : view.jobs()) {
+        const bool is_parent =
+            job->has_periodic() || (job->has_parameterized_job() && !job->dispatched());
+        if (job->status() == "dead" || is_parent) continue;
+        auto request = std::make_shared<schema::Request>();
+        request->set_namespace_(job->namespace_());
+        request->mutable_evaluate_job()->set_job_id(job->id());
+        changes.requests.push_back(std::move(request));
+    }
+}
+
 unsigned usual_seeds(const ImportedState& state) {
     const std::size_t size =
         std::max(state.nodes.size(), state.view.tables().of<state::Allocations>().size() / 20);
@@ -313,7 +327,7 @@ WhatIf resolve(const Backup& backup, const Question& question, const LiveFacts& 
     result.max_outage = time_option("max-outage", question.max_outage, {});
     result.ignores_system_jobs = question.ignores_system_jobs;
     for (const raft::RaftId id : backup.meta.conf.voters)
-        result.voters.push_back(backup.view.server(id.value()));
+        result.voters.push_back(live.located(backup.view.server(id.value())));
     std::ranges::sort(result.voters, {}, [](const auto& one) { return one->name(); });
     WhatIfCase base;
     if (!backup.release.empty() && backup.release != own_release)
@@ -322,6 +336,7 @@ WhatIf resolve(const Backup& backup, const Question& question, const LiveFacts& 
                                    std::string{own_release} + ".");
     import_cluster(backup, question, result, base);
     result.seeds = question.seeds != 0 ? question.seeds : usual_seeds(*result.state);
+    if (question.evaluates_all) evaluate_all(result.state->view, base);
     CaseBuilder add{result, base};
     for (const auto& text : question.scalings) add.scale(text, question.namespace_);
     for (const auto& text : question.new_nodes) add.add_nodes(text);

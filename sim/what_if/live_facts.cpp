@@ -1,7 +1,9 @@
 // See live_facts.hpp.
 #include "sim/what_if/live_facts.hpp"
 
+#include "engine/consul_vault/json.hpp"
 #include "engine/schema/json/json_members.hpp"
+#include "engine/schema/server.pb.h"
 
 namespace drover::sim {
 
@@ -23,10 +25,25 @@ void LiveFacts::configure(server::Config& config) const {
     config.control.zones = zones;
 }
 
+state::ServerPtr LiveFacts::located(const state::ServerPtr& server) const {
+    for (const schema::JsonValue& one : consul_vault::items_of(members)) {
+        const schema::JsonValue& tags = consul_vault::member(one, "Tags");
+        if (!server->datacenter().empty() ||
+            text_member(tags, "id") != state::to_uuid(server->id()).text())
+            continue;
+        auto copy = std::make_shared<schema::ServerInfo>(*server);
+        copy->set_name(text_member(one, "Name"));
+        copy->set_datacenter(text_member(tags, "dc"));
+        return copy;
+    }
+    return server;
+}
+
 Result<LiveFacts> parse_live_facts(std::string_view json) {
     const auto all = schema::parse_json(json);
     if (!all) return tl::unexpected{all.error()};
     LiveFacts facts;
+    facts.members = consul_vault::member(*all, "Members");
     if (const auto* const servers = all->find("Servers");
         servers != nullptr && servers->array() != nullptr) {
         facts.leader = schema::text_member(*all, "Leader");

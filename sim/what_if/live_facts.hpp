@@ -17,8 +17,11 @@ struct LiveFacts {
     std::optional<bool> is_federated{};
     std::optional<WallTime> time{};
     std::shared_ptr<const TimeZones> zones{};
+    schema::JsonValue members{};
 
     void configure(server::Config& config) const;
+    // Adds the name and the datacenter, which a snapshot of Nomad lacks.
+    [[nodiscard]] state::ServerPtr located(const state::ServerPtr& server) const;
 };
 
 // Reads the response of /v1/operator/autopilot/health, to which `Regions` and `Time` may be added.

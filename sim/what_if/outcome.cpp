@@ -105,6 +105,9 @@ std::optional<JobOutcome> outcome_of_job(const state::JobPtr& job, const CaseRec
         const auto old = before.allocation(row->id);
         if (row->desired_status == state::DesiredStatus::evict && !(old && old->terminal()))
             ++one.preempted;
+        if (old && !old->terminal() && row->server_terminal() &&
+            row->client_status != state::ClientStatus::failed)
+            ++one.stopped;
     }
     add_history(one, history, record.began, record.ended);
     add_outage(one, *job, record);

@@ -28,6 +28,7 @@ struct JobOutcome {
     std::pair<std::int64_t, std::int64_t> running_range{};
     std::pair<Duration, Duration> outage_range{};
     std::vector<std::string> lost_dependencies{};
+    std::int64_t stopped{};  // allocations that ran, and that the scheduler has stopped
 
     [[nodiscard]] std::int64_t newly_missing() const {
         return std::max<std::int64_t>(missing - missing_before, 0);

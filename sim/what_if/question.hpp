@@ -17,6 +17,7 @@ struct Question {
     std::string max_outage{"1m"};
     bool ignores_system_jobs{};  // in a drain
     unsigned seeds{};            // 0: by the size of the cluster
+    bool evaluates_all{};
 };
 
 }  // namespace drover::sim

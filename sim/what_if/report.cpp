@@ -98,6 +98,7 @@ JsonValue job_json(const JobOutcome& job) {
         {"missing_before", job.missing_before},
         {"blocked", job.blocked},
         {"preempted", job.preempted},
+        {"stopped", job.stopped},
         {"degraded_seconds", in_seconds(job.degraded_for)},
         {"recovers", job.recovers},
         {"running_range", JsonValue::Array{job.running_range.first, job.running_range.second}},

@@ -54,6 +54,12 @@ private:
             assume(
                 "The servers' settings are unknown, so the default heartbeat times and priorities "
                 "apply.");
+        if (!changes_.lost_nodes.empty() &&
+            std::ranges::any_of(what_if_.voters,
+                                [](const auto& one) { return one->datacenter().empty(); }))
+            doubt(
+                "A snapshot of Nomad does not show where its servers are; ask the running "
+                "cluster.");
         if (changes_.lost_servers.empty()) return;
         for (const auto& server : what_if_.voters) {
             if (is_dead(what_if_, *server))

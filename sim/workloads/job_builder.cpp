@@ -414,6 +414,12 @@ server::RequestPtr reject_request(bool rejects) {
     return request;
 }
 
+server::RequestPtr hold_request(bool holds) {
+    auto request = std::make_shared<schema::Request>(*reject_request(false));
+    request->mutable_set_scheduler_configuration()->mutable_configuration()->set_held(holds);
+    return request;
+}
+
 // All else by default.
 server::RequestPtr pause_request(bool paused) {
     auto request = std::make_shared<schema::Request>();

@@ -46,6 +46,7 @@ server::RequestPtr note_scaling_request(const schema::Job& job);
 [[nodiscard]] server::RequestPtr force_launch_request(const std::string& job);
 [[nodiscard]] server::RequestPtr collect_garbage_request();
 server::RequestPtr reject_request(bool rejects);
+server::RequestPtr hold_request(bool holds);
 server::RequestPtr finalize_request();
 server::RequestPtr pause_request(bool paused);  // of evaluations
 server::RequestPtr rehearse_request(const Scenario& scenario);

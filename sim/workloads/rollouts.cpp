@@ -52,6 +52,10 @@ MarkName mark_of(Verb verb) {
             return "evaluations.deleted";
         case Verb::reject_jobs:
             return "jobs.rejected";
+        case Verb::hold_cluster:
+            return "cluster.held";
+        case Verb::release_cluster:
+            return "cluster.released";
         case Verb::create_pool:
             return "pool.created";
         case Verb::delete_pool:
@@ -95,6 +99,8 @@ server::RequestPtr request_for(const World& world, const Step& step) {
     if (step.verb == Verb::reject_jobs || step.verb == Verb::accept_jobs) {
         return reject_request(step.verb == Verb::reject_jobs);
     }
+    if (step.verb == Verb::hold_cluster || step.verb == Verb::release_cluster)
+        return hold_request(step.verb == Verb::hold_cluster);
     if (step.verb == Verb::collect_garbage) return collect_garbage_request();
     if (step.verb == Verb::dispatch) {
         const auto load = std::ranges::find(world.scenario.jobs, step.job, &JobLoad::id);

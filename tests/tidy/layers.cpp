@@ -13,7 +13,8 @@ namespace {
 const std::map<std::string, std::string>& layers_by_parent() {
     static const std::map<std::string, std::string> layers{
         {"agent/",
-         "main > cli > daemon > api server client debug > streams > rpc dns metrics offline "
+         "main > cli > daemon > migration discovery > api server client debug > streams > cloud "
+         "rpc dns metrics offline "
          "flight_recorder > "
          "config go_template > log crypto job_functions ui/tools package/portable"},
         {"agent/api/", ". > routes > http > json"},
@@ -26,12 +27,12 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"agent/client/artifacts/", ". > getter"},
         {"agent/server/", ". > login membership > keyring"},
         {"drivers/",
-         ". > docker podman exec raw_exec java qemu mock_driver nvidia external > shared"},
+         ". > docker podman exec raw_exec java qemu mock_driver nvidia external adopted > shared"},
         {"drivers/shared/",
          "process container > alloc_dir > executor alloc_exec fingerprint > "
          "isolation cgroup logs > os plugin"},
         {"engine/",
-         "host > server regions templates consul_vault identity > "
+         "host migration > server regions templates consul_vault identity > "
          "control acl client jobspec membership storage views > "
          "scheduler state/query > state acl/policy > cron jobspec/hcl raft > schema > base"},
         {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
@@ -44,7 +45,8 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"engine/state/", "query > apply > snapshot > rules > ."},
         {"engine/state/query/", "reads > ."},
         {"io/",
-         "http transport store address_template recording > tls > net disk curl grpc > runtime "
+         "http transport store address_template recording nomad_snapshot > tls > net disk curl "
+         "grpc > runtime "
          "time_zones system_ca archive_names > os"},
         {"sim/",
          "cli > what_if upgrade_plan replay real explore > upgrade_proof shrink timeline "

@@ -7,6 +7,7 @@
 
 #include "engine/server/snapshots/restoration.hpp"
 #include "engine/storage/snapshot_file.hpp"
+#include "io/nomad_snapshot/nomad_snapshot.hpp"
 
 namespace drover::agent {
 namespace {
@@ -63,6 +64,10 @@ private:
 void restore_snapshot(const ExchangePtr& exchange) {
     std::string file = exchange->take_body();
     if (file.empty()) return exchange->fail(400, "the body is empty; send a snapshot file");
+    if (io::is_nomad_snapshot(file))
+        return exchange->fail(400,
+                              "this looks like a snapshot of Nomad; restore it with `drover "
+                              "operator snapshot restore`, which converts it");
     if (file.size() <= whole_bytes_max) {
         auto request = exchange->envelope();
         request->mutable_restore_snapshot()->set_file(std::move(file));

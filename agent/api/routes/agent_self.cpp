@@ -6,6 +6,7 @@
 #include "agent/api/json/ui.hpp"
 #include "agent/api/routes/inspection_routes.hpp"
 #include "agent/config/consul_vault.hpp"
+#include "agent/config/join_source.hpp"
 #include "agent/config/release.hpp"
 #include "agent/config/telemetry.hpp"
 #include "engine/base/duration.hpp"
@@ -58,7 +59,9 @@ JsonValue tls_json(const TlsBlock& tls) {
                              {"TLSPreferServerCipherSuites", tls.prefer_server_cipher_suites}};
 }
 
-JsonValue join_json(const JoinBlock& join) {
+JsonValue join_json(JoinBlock join) {
+    for (auto* const list : {&join.start, &join.retry})
+        std::ranges::replace_if(*list, join_may_hold_secret, "<redacted>");
     return JsonValue::Object{{"StartJoin", words_or_null(join.start)},
                              {"RetryJoin", words_or_null(join.retry)},
                              {"RetryInterval", join.retry_interval.count()},

@@ -12,6 +12,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/first_steps.hpp"
 #include "agent/cli/text/text.hpp"
+#include "agent/config/beside_nomad.hpp"
 #include "agent/config/config.hpp"
 #include "agent/config/release.hpp"
 #include "agent/daemon/agent.hpp"
@@ -112,6 +113,7 @@ Result<void> apply_flags(Config& config, const Flags& flags) {
     take_text(flags, "encrypt", config.security.gossip_key);
     take_text(flags, "client-intro-token", config.security.identity.introduction_token);
     config.security.acl.enabled = flags.on("acl-enabled", config.security.acl.enabled);
+    config.takes_over = flags.on("take-over", config.takes_over);
     config.log_json = flags.on("log-json", config.log_json);
     config.log_outputs.include_location =
         flags.on("log-include-location", config.log_outputs.include_location);
@@ -142,6 +144,7 @@ Result<Config> load(const Flags& flags) {
                                     &config.client.alloc_dir, &config.client.state_dir})
         *path = os::with_slashes(*path);
     if (auto checked = check(config); !checked) return tl::unexpected{checked.error()};
+    place_beside_nomad(config);
     return config;
 }
 

@@ -34,6 +34,7 @@ std::vector<Command> in_table_order() {
                                 operator_raft_log_commands,
                                 operator_scheduler_commands,
                                 operator_snapshot_commands,
+                                operator_migrate_commands,
                                 operator_upgrade_commands,
                                 operator_region_commands,
                                 operator_simulate_commands,

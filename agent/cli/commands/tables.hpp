@@ -32,6 +32,7 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> operator_raft_log_commands();
 [[nodiscard]] std::vector<Command> operator_scheduler_commands();
 [[nodiscard]] std::vector<Command> operator_snapshot_commands();
+[[nodiscard]] std::vector<Command> operator_migrate_commands();
 [[nodiscard]] std::vector<Command> operator_upgrade_commands();
 [[nodiscard]] std::vector<Command> operator_region_commands();
 [[nodiscard]] std::vector<Command> operator_simulate_commands();

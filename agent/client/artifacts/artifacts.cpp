@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/client/task_dir/put_tree.hpp"
+#include "agent/cloud/aws.hpp"
 #include "engine/jobspec/hcl/functions/digest.hpp"
 #include "io/os/file_status.hpp"
 
@@ -57,6 +58,29 @@ Result<drivers::UniqueFd> open_local(const fetch::Source& source,
     return open_file(*target);
 }
 
+// An instance without a role downloads anonymously.
+Result<void> add_instance_role(fetch::FetchRequest& request, const fetch::Source& source,
+                               const ArtifactRules& rules) {
+    if (!rules.uses_instance_role || !source.s3 || !source.s3->key_id.empty()) return {};
+    const auto role = cloud::instance_role();
+    if (!role && role.error().code == Errc::not_found) return {};
+    return role.map([&](const cloud::AwsCredentials& keys) {
+        request.options.insert({{"aws_access_key_id", keys.key_id},
+                                {"aws_access_key_secret", keys.secret},
+                                {"aws_access_token", keys.token}});
+    });
+}
+
+// Nomad records only that it has all of a task's artifacts. Those in a tmpfs may be gone.
+constexpr std::string_view all_downloaded = "all\n";
+
+bool is_downloaded(const std::string& notes, const std::string& mark,
+                   const schema::TaskArtifact& artifact) {
+    return notes.find(mark) != std::string::npos ||
+           (notes.starts_with(all_downloaded) &&
+            artifact.relative_dest().find("secrets") == std::string::npos);
+}
+
 // A URL without a path gives the file no name, so the destination does, unless it is a folder.
 bool names_the_file(const schema::TaskArtifact& artifact, const fetch::Source& source,
                     const SafePath& target) {
@@ -104,7 +128,7 @@ tl::expected<std::optional<DownloadRequest>, SetupFailure> advance_artifacts(
         const Fetched fetched = std::exchange(progress.arrived, nullptr);
         fetch::FetchRequest order = request_of(artifact, rules);
         const std::string mark = mark_of(order, artifact.relative_dest());
-        if (done.find(mark) != std::string::npos) continue;
+        if (is_downloaded(done, mark, artifact)) continue;
         const auto source = fetch::parse_source(order.source, order.options);
         const std::string name =
             "artifact " + (source ? source->shown() : fetch::without_secrets(order.source)) + ": ";
@@ -117,6 +141,8 @@ tl::expected<std::optional<DownloadRequest>, SetupFailure> advance_artifacts(
         if (!target) return refuse("destination " + target.error().message, false);
         if (!fetched) {
             order.seconds = seconds_for(*source, rules);
+            if (auto added = add_instance_role(order, *source, rules); !added)
+                return refuse(added.error().message, true);
             drivers::UniqueFd file;
             if (source->kind == fetch::Source::Kind::local) {
                 auto opened = open_local(*source, directory, task.name(), is_root);
@@ -161,6 +187,10 @@ Result<void> forget_artifacts_in_secrets(const schema::Task& task,
         if (const auto at = done.find(mark); at != std::string::npos) done.erase(at, mark.size());
     }
     return done.size() == before ? Result<void>{} : write_safe_path(notes, done, {});
+}
+
+Result<void> note_all_artifacts(const drivers::AllocDir& directory, const std::string& task) {
+    return write_safe_path(notes_of(directory, task), all_downloaded, {});
 }
 
 }  // namespace drover::agent

@@ -32,4 +32,8 @@ struct ArtifactProgress {
                                                        const drivers::AllocDir& directory,
                                                        bool is_root, const ArtifactRules& rules);
 
+// Keeps a restart of an adopted task from downloading its artifacts again.
+[[nodiscard]] Result<void> note_all_artifacts(const drivers::AllocDir& directory,
+                                              const std::string& task);
+
 }  // namespace drover::agent

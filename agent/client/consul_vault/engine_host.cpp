@@ -18,17 +18,6 @@ constexpr Duration signing_timeout = std::chrono::seconds{15};
 // The directory of each RecordKind, in the order of the enumeration.
 constexpr std::array record_folders{"attributes", "retired", "tasks", "leases", "services"};
 
-consul_vault::Settings settings_of(const ExternalClusters& clusters) {
-    consul_vault::Settings settings;
-    for (const auto& [name, one] : clusters.consul) {
-        settings.consul[name] = {one.token, one.space, one.service_auth_method,
-                                 one.task_auth_method};
-    }
-    for (const auto& [name, one] : clusters.vault)
-        settings.vault[name] = {one.space, one.role, one.auth_path};
-    return settings;
-}
-
 schema::Request signing_envelope_of(const schema::Node& node, const std::string& region) {
     schema::Request envelope;
     envelope.set_region(region);

@@ -164,6 +164,13 @@ private:
     std::map<Ticket, Exchange> exchanges_;
 };
 
+Answer send_and_wait(const Endpoint& endpoint, const Call& call) {
+    HttpLoop loop;
+    return loop
+        .await<Answer>([&](const HttpLoop::OnAnswer& then) { loop.send(endpoint, call, then); })
+        .value_or(Answer{.error = "the request has timed out"});
+}
+
 HttpLoop::HttpLoop() : parts_{std::make_unique<Parts>()} {}
 HttpLoop::~HttpLoop() { stop(); }
 void HttpLoop::stop() { parts_->stop(); }

@@ -24,6 +24,9 @@ using consul_vault::number_in;
 using consul_vault::text_in;
 using consul_vault::truth_in;
 
+// Sends one request outside any loop, and blocks.
+[[nodiscard]] Answer send_and_wait(const Endpoint& endpoint, const Call& call);
+
 class HttpLoop {
 public:
     using Work = std::function<void()>;

@@ -9,6 +9,7 @@
 #include "agent/rpc/identity_calls.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/client/task/task_identities.hpp"
+#include "engine/schema/json/json_members.hpp"
 #include "io/os/file_status.hpp"
 #include "io/os/process.hpp"
 #include "io/runtime/clock.hpp"
@@ -127,6 +128,22 @@ IdentityFiles::Environment IdentityFiles::variables(const client::TaskKey& key,
             environment[identity_variable(*identity)] = held->token;
     }
     return environment;
+}
+
+Result<void> IdentityFiles::adopt(const client::TaskKey& key,
+                                  const schema::WorkloadIdentity& identity,
+                                  std::string token) const {
+    const auto jwt = StoredJwt::of(std::move(token), {});
+    if (!jwt) return tl::unexpected{jwt.error()};
+    const std::int64_t now = io::wall_now().value() / 1'000'000'000;
+    const std::chrono::seconds age{
+        now -
+        std::clamp<std::int64_t>(schema::integer_member(jwt->claims, "iat").value_or(now), 0, now)};
+    return jwt->save(copy_of(key, &identity)).map([&] {
+        std::error_code ignored;
+        std::filesystem::last_write_time(
+            copy_of(key, &identity), std::filesystem::file_time_type::clock::now() - age, ignored);
+    });
 }
 
 void IdentityFiles::remove_allocation(const std::string& allocation) const {

@@ -36,6 +36,10 @@ public:
         const client::StartTask& start, const std::vector<std::string>& names, bool is_root) const;
     // Returns the environment variables of all stored identities of the task.
     [[nodiscard]] Environment variables(const client::TaskKey& key, const schema::Task& task) const;
+    // Stores a token that Nomad has signed, as if it had been received then.
+    [[nodiscard]] Result<void> adopt(const client::TaskKey& key,
+                                     const schema::WorkloadIdentity& identity,
+                                     std::string token) const;
     void remove_allocation(const std::string& allocation) const;
 
 private:

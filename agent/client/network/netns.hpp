@@ -16,4 +16,8 @@ namespace drover::network {
 // Returns false if no namespace is mounted on the file, as after a reboot.
 [[nodiscard]] bool netns_exists(const std::string& path);
 
+// Gives an existing namespace this name too, which keeps it alive.
+[[nodiscard]] Result<void> bind_netns(const std::string& source, const std::string& folder,
+                                      const std::string& name);
+
 }  // namespace drover::network

@@ -54,6 +54,10 @@ public:
     // Creates the network, idempotently: an intact network is kept, a damaged one is repaired, and
     // after a reboot it is created again. A failed setup is rolled back.
     [[nodiscard]] Result<NetworkStatus> make(const NetworkSpec& spec) const;
+    // Records a network that Nomad has made, from the cache of the CNI library. Only Linux has
+    // this.
+    [[nodiscard]] Result<void> adopt(const NetworkSpec& spec,
+                                     const std::string& namespace_path) const;
     // Removes the network. The call succeeds if the network does not exist.
     [[nodiscard]] Result<void> end(const std::string& allocation) const;
     // Restores the bridge's iptables rules after a firewall reload, and returns the number of

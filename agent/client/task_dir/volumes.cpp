@@ -17,8 +17,10 @@ std::string bound_path(const schema::VolumeBinding& binding, const schema::Alloc
                        const std::string& csi_dir) {
     if (!binding.has_csi()) return binding.host_path();
     return client::csi_plugin_directory(csi_dir, binding.csi().plugin_id()) +
-           client::csi_target_path(state::to_uuid(binding.volume_id()),
-                                   state::to_uuid(allocation.id()));
+           (binding.host_path().empty()
+                ? client::csi_target_path(state::to_uuid(binding.volume_id()),
+                                          state::to_uuid(allocation.id()))
+                : binding.host_path());
 }
 
 }  // namespace

@@ -72,7 +72,7 @@ struct FrontEnd::Impl {
     const Config& config;
     Engine engine;
     secrets::BlockingRequests requests{engine};
-    secrets::Keyring keyring{requests, config.security.keyring.key_file};
+    secrets::Keyring keyring{requests, config.security.keyring.protection};
     secrets::Admission admission{config, requests, keyring};
     secrets::IdentityEndpoint identities{config, requests, keyring};
 
@@ -230,7 +230,7 @@ FrontEnd::FrontEnd(const Config& config, Engine engine)
     }
     on_call(secrets::key_file_call, [this](const server::RequestPtr&,
                                            const std::function<void(Result<std::string>)>& reply) {
-        const std::string& file = impl_->config.security.keyring.key_file;
+        const KeyProtection& file = impl_->config.security.keyring.protection;
         if (file.empty()) return reply(std::string{});
         const auto work = [file, reply] {
             // The detailed error names a file, and this call needs no token, so it is not returned.

@@ -39,7 +39,7 @@ Result<KeyFileReport> KeyFileSurvey::run() {
 }
 
 Result<KeyFileReport> KeyFileSurvey::ask_servers() {
-    const auto own = key_file_fingerprint(key_file_);
+    const auto own = key_file_fingerprint(protection_);
     if (!own) return tl::unexpected{own.error()};
     schema::Request request;
     request.mutable_query()->mutable_list_servers();

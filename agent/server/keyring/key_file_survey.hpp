@@ -5,6 +5,7 @@
 #include <mutex>
 #include <string>
 
+#include "agent/config/key_protection.hpp"
 #include "agent/server/keyring/blocking_requests.hpp"
 
 namespace drover::agent::secrets {
@@ -18,8 +19,8 @@ struct KeyFileReport {
 // Thread-safe.
 class KeyFileSurvey {
 public:
-    KeyFileSurvey(BlockingRequests& requests, const std::string& key_file)
-        : requests_{requests}, key_file_{key_file} {}
+    KeyFileSurvey(BlockingRequests& requests, const KeyProtection& protection)
+        : requests_{requests}, protection_{protection} {}
 
     // Blocks until all servers have responded. A slow survey that found problems is cached for a
     // few seconds, so that a server which is down does not delay every write.
@@ -29,7 +30,7 @@ private:
     [[nodiscard]] Result<KeyFileReport> ask_servers();
 
     BlockingRequests& requests_;
-    const std::string& key_file_;
+    const KeyProtection& protection_;
     std::mutex mutex_;  // guards the members below
     KeyFileReport last_;
     Instant reuse_until_{};

@@ -54,7 +54,7 @@ control::KeyRules key_rules_of(const SecuritySettings& security) {
     // A retired key must outlive the introduction tokens that it has signed.
     if (security.acl.enabled)
         rules.gc_threshold = std::max(rules.gc_threshold, security.identity.introduction_ttl_max);
-    if (!block.key_file.empty()) rules.is_unprotected = is_unprotected;
+    if (!block.protection.empty()) rules.is_unprotected = is_unprotected;
     return rules;
 }
 

@@ -45,12 +45,12 @@ Result<KeySetPtr> Keyring::load(schema::Request request) {
     keys->index = (*answer)->index();
     for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
         auto key = before->find(stored.id());
-        if (!key) key = unwrap_root_key(stored, key_file_);
+        if (!key) key = unwrap_root_key(stored, protection_);
         if (!key && !before->unwrapped.contains(stored.id()))
             log(LogLevel::error, "server.keyring", key.error().message);
         keys->unwrapped.emplace(stored.id(), std::move(key));
         keys->listed.emplace_back(stored).clear_material();
-        if (!key_file_.empty() && is_unprotected(stored)) keys->unprotected.insert(stored.id());
+        if (!protection_.empty() && is_unprotected(stored)) keys->unprotected.insert(stored.id());
         if (stored.state() != "active") continue;
         keys->active_id = stored.id();
         keys->active_algorithm = stored.algorithm();
@@ -69,6 +69,9 @@ Result<void> Keyring::check_feature_level() {
         if (!answer) return tl::unexpected{answer.error()};
         level = *answer;
     }
+    if (protection_.has_active_service() && level < state::release_0_5_level)
+        return fail(Errc::unsupported,
+                    "a key service needs feature level 5; run `drover operator upgrade finalize`");
     if (level >= state::access_level) return {};
     return fail(Errc::unsupported,
                 "variables and identities need feature level 3, and the cluster is at level " +
@@ -85,7 +88,7 @@ Result<KeySetPtr> Keyring::with_active_key() {
     const std::lock_guard lock{add_mutex_};
     if (KeySetPtr meanwhile = cached(); !meanwhile->active_id.empty()) return meanwhile;
     if (!first_) {
-        auto generated = generate_root_key(with_rsa, key_file_);
+        auto generated = generate_root_key(with_rsa, protection_);
         if (!generated) return tl::unexpected{generated.error()};
         first_ = std::move(*generated);
     }
@@ -117,6 +120,11 @@ void Keyring::warn_of_unprotected_keys(const std::string& why) {
 }
 
 Result<bool> Keyring::all_have_key_file() {
+    if (const auto may = protection_.has_active_service() ? check_feature_level() : Result<void>{};
+        !may) {
+        warn_of_unprotected_keys(may.error().message);
+        return false;
+    }
     const auto report = survey_.run();
     if (!report) return tl::unexpected{report.error()};
     if (report->problems.empty()) return true;
@@ -136,7 +144,7 @@ Result<KeySetPtr> Keyring::protect() {
     auto keys = refresh();
     if (!keys || !(*keys)->unprotected.contains((*keys)->active_id)) return keys;
     warn_of_unprotected_keys("the active key is older than the setting, and is replaced now");
-    auto generated = generate_root_key((*keys)->active_algorithm, key_file_);
+    auto generated = generate_root_key((*keys)->active_algorithm, protection_);
     if (!generated) return tl::unexpected{generated.error()};
     // Generating a key takes up to a second, and another server may have rotated in that time.
     keys = refresh();
@@ -160,7 +168,7 @@ Result<std::optional<schema::RootKey>> Keyring::rewrapped(const std::string& raw
     if (!answer) return tl::unexpected{answer.error()};
     for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
         if (stored.id() != raw_id) continue;
-        auto key = rewrap_root_key(stored, key_file_);
+        auto key = rewrap_root_key(stored, protection_);
         if (!key) return tl::unexpected{key.error()};
         return std::optional{std::move(*key)};
     }
@@ -175,7 +183,7 @@ Result<void> Keyring::check_key_file() {
     if (!answer) return tl::unexpected{answer.error()};
     for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
         if (stored.state() != "active") continue;
-        if (const auto key = unwrap_root_key(stored, key_file_); !key)
+        if (const auto key = unwrap_root_key(stored, protection_); !key)
             return tl::unexpected{key.error()};
     }
     return {};
@@ -184,6 +192,7 @@ Result<void> Keyring::check_key_file() {
 Result<schema::RootKey> Keyring::generate(const std::string& algorithm, bool is_forced) {
     const auto keys = with_active_key();
     if (!keys) return tl::unexpected{keys.error()};
+    if (const auto may = check_feature_level(); !may) return tl::unexpected{may.error()};
     if (const auto fits = is_forced ? Result<void>{} : check_key_file(); !fits)
         return tl::unexpected{fits.error()};
     // A server that is down or runs an older release does not block the rotation, because the
@@ -198,7 +207,8 @@ Result<schema::RootKey> Keyring::generate(const std::string& algorithm, bool is_
                             report->problems + "; give every server the same file first");
         }
     }
-    return generate_root_key(algorithm.empty() ? (*keys)->active_algorithm : algorithm, key_file_);
+    return generate_root_key(algorithm.empty() ? (*keys)->active_algorithm : algorithm,
+                             protection_);
 }
 
 }  // namespace drover::agent::secrets

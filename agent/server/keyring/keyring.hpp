@@ -39,8 +39,8 @@ using KeySetPtr = std::shared_ptr<const KeySet>;
 // Thread-safe. All functions except cached() block on the engine.
 class Keyring {
 public:
-    Keyring(BlockingRequests& requests, std::string key_file)
-        : requests_{requests}, key_file_{std::move(key_file)} {}
+    Keyring(BlockingRequests& requests, KeyProtection protection)
+        : requests_{requests}, protection_{std::move(protection)} {}
 
     // Returns the cached keys, which may briefly lag behind the cluster.
     [[nodiscard]] KeySetPtr cached() const;
@@ -74,8 +74,8 @@ private:
     [[nodiscard]] Result<void> check_key_file();
 
     BlockingRequests& requests_;
-    const std::string key_file_;
-    KeyFileSurvey survey_{requests_, key_file_};
+    const KeyProtection protection_;
+    KeyFileSurvey survey_{requests_, protection_};
     mutable std::mutex mutex_;  // guards the next two members
     KeySetPtr cached_ = std::make_shared<const KeySet>();
     std::string last_warning_;

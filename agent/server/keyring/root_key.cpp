@@ -2,7 +2,8 @@
 // every later release must be able to read:
 //   Wrapped   the encryption key and the DER signing key, encrypted with the id as context
 //   Key       the wrapping key itself, or
-//   KeyFile   the path of the wrapping key's file on the server that generated the root key
+//   KeyFile   the path of the wrapping key's file on the server that generated the root key, or
+//   Services  the wrapping key as each key service has encrypted it (level 5)
 #include "agent/server/keyring/root_key.hpp"
 
 #include <openssl/evp.h>
@@ -11,9 +12,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/cloud/key_services.hpp"
 #include "agent/crypto/digests.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/consul_vault/json.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/jobspec/hcl/functions/text.hpp"
 #include "engine/schema/json/json_members.hpp"
@@ -47,17 +50,40 @@ Result<SecretBytes> fresh_keys(std::string_view algorithm) {
     return both;
 }
 
-Result<SecretBytes> unwrap_material(const schema::RootKey& stored, const std::string& key_file) {
+Result<SecretBytes> key_from_services(const schema::JsonValue& copies,
+                                      const KeyProtection& protection) {
+    std::string problems;
+    for (const schema::JsonValue& copy : consul_vault::items_of(copies)) {
+        const std::string provider = text_member(copy, "Provider");
+        Result<std::string> key = fail(Errc::not_found, "this server has no such block");
+        for (const KeyService& service : protection.services) {
+            if (service.provider == provider)
+                key = cloud::decrypt_with(service,
+                                          base64_decoded(text_member(copy, "Key")).value_or(""));
+            if (key && key->size() == cipher_key_size) return SecretBytes::take(*key);
+        }
+        problems += "; keyring " + drover::quoted(provider) + ": " +
+                    (key ? "its key is damaged" : key.error().message);
+    }
+    return fail(Errc::internal, "no key service unwraps it" + problems);
+}
+
+Result<SecretBytes> unwrap_material(const schema::RootKey& stored,
+                                    const KeyProtection& protection) {
     const auto material = schema::parse_json(stored.material());
     if (!material) return fail(Errc::corrupt, "its stored form is damaged");
+    const std::string& key_file = protection.key_file;
     const std::string original_key_file = text_member(*material, "KeyFile");
     if (!original_key_file.empty() && key_file.empty()) {
         return fail(Errc::internal, "it is wrapped by the key file " + original_key_file +
                                         "; copy that file to this server and name it as key_file "
                                         "in a block keyring \"aead\"");
     }
-    const auto wrapping = original_key_file.empty() ? cipher_key_from(text_member(*material, "Key"))
-                                                    : read_key_file(key_file);
+    const schema::JsonValue* const copies = material->find("Services");
+    const auto wrapping = copies != nullptr ? key_from_services(*copies, protection)
+                          : original_key_file.empty()
+                              ? cipher_key_from(text_member(*material, "Key"))
+                              : read_key_file(key_file);
     if (!wrapping) return tl::unexpected{wrapping.error()};
     const auto wrapped = base64_decoded(text_member(*material, "Wrapped"));
     auto both = decrypt_bytes(*wrapping, wrapped.value_or(""), stored.id());
@@ -68,20 +94,33 @@ Result<SecretBytes> unwrap_material(const schema::RootKey& stored, const std::st
                                     "original there");
 }
 
-// If `key_file` is empty, the wrapping key is stored next to the keys that it wraps.
-std::string wrapped_material(const SecretBytes& both, const SecretBytes& wrapping,
-                             const std::string& id, const std::string& key_file) {
-    schema::JsonValue material{schema::JsonValue::Object{}};
-    material.set("Wrapped", base64_encoded(encrypt_bytes(wrapping, both.reveal(), id)));
-    if (key_file.empty()) {
-        material.set("Key", base64_encoded(wrapping.reveal()));
-    } else {
-        material.set("KeyFile", key_file);
-    }
-    return schema::print_json(material);
-}
-
 }  // namespace
+
+Result<void> wrap_root_key(const SecretBytes& both, const KeyProtection& protection,
+                           schema::RootKey& key) {
+    using Json = schema::JsonValue;
+    const bool uses_file = !protection.empty() && !protection.has_active_service();
+    const auto wrapping = uses_file ? read_key_file(protection.key_file)
+                                    : Result<SecretBytes>{SecretBytes::random(cipher_key_size)};
+    if (!wrapping) return tl::unexpected{wrapping.error()};
+    Json material = Json::Object{
+        {"Wrapped", base64_encoded(encrypt_bytes(*wrapping, both.reveal(), key.id()))}};
+    if (protection.empty()) material.set("Key", base64_encoded(wrapping->reveal()));
+    if (uses_file) material.set("KeyFile", protection.key_file);
+    Json::Array copies;
+    for (const KeyService& service : protection.services) {
+        if (!service.is_active) continue;
+        const auto copy = cloud::encrypt_with(service, wrapping->reveal());
+        if (!copy)
+            return fail(Errc::internal, "keyring " + drover::quoted(service.provider) + ": " +
+                                            copy.error().message);
+        copies.emplace_back(
+            Json::Object{{"Provider", service.provider}, {"Key", base64_encoded(*copy)}});
+    }
+    if (!copies.empty()) material.set("Services", std::move(copies));
+    key.set_material(schema::print_json(material));
+    return {};
+}
 
 Result<SecretBytes> read_key_file(const std::string& key_file) {
     const auto refuse = [&](const std::string& why) {
@@ -100,31 +139,28 @@ Result<SecretBytes> read_key_file(const std::string& key_file) {
     return key;
 }
 
-Result<schema::RootKey> generate_root_key(std::string_view algorithm, const std::string& key_file) {
+Result<schema::RootKey> generate_root_key(std::string_view algorithm,
+                                          const KeyProtection& protection) {
     if (algorithm != with_rsa && algorithm != with_eddsa) {
         return fail(Errc::invalid_argument, "the algorithm " + drover::quoted(algorithm) +
                                                 " is not known; write aes256-gcm or "
                                                 "aes256-gcm-eddsa");
     }
-    const auto wrapping = key_file.empty()
-                              ? Result<SecretBytes>{SecretBytes::random(cipher_key_size)}
-                              : read_key_file(key_file);
-    if (!wrapping) return tl::unexpected{wrapping.error()};
     const auto both = fresh_keys(algorithm);
     if (!both) return tl::unexpected{both.error()};
     schema::RootKey key;
     key.set_id(random_id().raw());
     key.set_algorithm(std::string{algorithm});
-    key.set_material(wrapped_material(*both, *wrapping, key.id(), key_file));
-    return key;
+    return wrap_root_key(*both, protection, key).map([&] { return key; });
 }
 
-Result<UsableKeyPtr> unwrap_root_key(const schema::RootKey& stored, const std::string& key_file) {
+Result<UsableKeyPtr> unwrap_root_key(const schema::RootKey& stored,
+                                     const KeyProtection& protection) {
     const Uuid id = Uuid::from_raw(stored.id()).value_or(Uuid{});
     const auto refuse = [&](const std::string& why) {
         return fail(Errc::internal, "this server cannot use root key " + id.text() + ": " + why);
     };
-    const auto both = unwrap_material(stored, key_file);
+    const auto both = unwrap_material(stored, protection);
     if (!both) return refuse(both.error().message);
     const std::string_view bytes = both->reveal();
     if (bytes.size() <= cipher_key_size) return refuse("it has no signing key");
@@ -145,19 +181,23 @@ bool is_unprotected(const schema::RootKey& stored) {
 }
 
 Result<schema::RootKey> rewrap_root_key(const schema::RootKey& stored,
-                                        const std::string& key_file) {
-    const auto wrapping = read_key_file(key_file);
-    if (!wrapping) return tl::unexpected{wrapping.error()};
-    const auto both = unwrap_material(stored, key_file);
+                                        const KeyProtection& protection) {
+    const auto both = unwrap_material(stored, protection);
     if (!both) return tl::unexpected{both.error()};
     schema::RootKey key;
     key.set_id(stored.id());
-    key.set_material(wrapped_material(*both, *wrapping, key.id(), key_file));
-    return key;
+    return wrap_root_key(*both, protection, key).map([&] { return key; });
 }
 
-Result<std::string> key_file_fingerprint(const std::string& key_file) {
-    const auto key = read_key_file(key_file);
+Result<std::string> key_file_fingerprint(const KeyProtection& protection) {
+    std::string names;
+    for (const KeyService& one : protection.services) {
+        if (one.is_active)
+            names += one.provider + " " +
+                     one.settings.at(one.provider == "transit" ? "key_name" : "kms_key_id") + "\n";
+    }
+    if (!names.empty()) return login::sha256_of(names);
+    const auto key = read_key_file(protection.key_file);
     if (!key) return tl::unexpected{key.error()};
     std::string marked = "Drover key file fingerprint\n";
     marked += key->reveal();

@@ -1,12 +1,13 @@
 // A root key consists of one key that encrypts variables and one that signs identities. The
 // replicated state holds both in wrapped form. The wrapping key is either stored next to them or
-// read from a key file.
+// read from a key file, or a key service has encrypted it.
 #pragma once
 
 #include <memory>
 #include <string>
 #include <string_view>
 
+#include "agent/config/key_protection.hpp"
 #include "agent/crypto/cipher.hpp"
 #include "agent/crypto/jwt.hpp"
 #include "engine/schema/variable.pb.h"
@@ -29,19 +30,22 @@ using UsableKeyPtr = std::shared_ptr<const UsableKey>;
 [[nodiscard]] Result<SecretBytes> read_key_file(const std::string& key_file);
 
 // Returns a new key with its id, algorithm and material set. Generating an RSA key takes up to a
-// second. `key_file` may be empty.
+// second.
 [[nodiscard]] Result<schema::RootKey> generate_root_key(std::string_view algorithm,
-                                                        const std::string& key_file);
+                                                        const KeyProtection& protection);
+// Sets the material. `both` is the encryption key, followed by the signing key in DER.
+[[nodiscard]] Result<void> wrap_root_key(const SecretBytes& both, const KeyProtection& protection,
+                                         schema::RootKey& key);
 // If the key file is missing or wrong, the error includes its path.
 [[nodiscard]] Result<UsableKeyPtr> unwrap_root_key(const schema::RootKey& stored,
-                                                   const std::string& key_file);
+                                                   const KeyProtection& protection);
 
 // Whether the material holds its own wrapping key, so that a snapshot is enough to use it.
 [[nodiscard]] bool is_unprotected(const schema::RootKey& stored);
-// Returns the key's id, and its material wrapped with `key_file`.
+// Returns the key's id, and its material wrapped anew.
 [[nodiscard]] Result<schema::RootKey> rewrap_root_key(const schema::RootKey& stored,
-                                                      const std::string& key_file);
+                                                      const KeyProtection& protection);
 // Returns a hash by which servers compare their key files. The hash does not reveal the key.
-[[nodiscard]] Result<std::string> key_file_fingerprint(const std::string& key_file);
+[[nodiscard]] Result<std::string> key_file_fingerprint(const KeyProtection& protection);
 
 }  // namespace drover::agent::secrets

@@ -49,8 +49,8 @@ private:
 
 class Workers {
 public:
-    Workers(FrontEnd& front_end, std::string key_file)
-        : front_end_{front_end}, key_file_{std::move(key_file)} {}
+    Workers(FrontEnd& front_end, KeyProtection protection)
+        : front_end_{front_end}, protection_{std::move(protection)} {}
 
     void take(const server::RequestPtr& call, PendingReply::Send send) {
         const auto answer = std::make_shared<PendingReply>(std::move(send));
@@ -85,7 +85,7 @@ private:
         if (!listed) return tl::unexpected{listed.error()};
         for (const schema::RootKey& stored : (*listed)->root_keys().keys()) {
             if (stored.state() != "active") continue;
-            if (auto key = secrets::unwrap_root_key(stored, key_file_)) return key;
+            if (auto key = secrets::unwrap_root_key(stored, protection_)) return key;
         }
         // The detailed error names a file, so it is hidden from these unauthenticated callers.
         return fail(Errc::internal, "this server cannot use the active root key; its log says why");
@@ -100,7 +100,7 @@ private:
         secrets::KeySet keys;
         for (const schema::RootKey& stored : (*listed)->root_keys().keys()) {
             if (control::has_secret_sealed_by(method, stored.id()))
-                keys.unwrapped.emplace(stored.id(), secrets::unwrap_root_key(stored, key_file_));
+                keys.unwrapped.emplace(stored.id(), secrets::unwrap_root_key(stored, protection_));
         }
         const auto done = secrets::open_secrets(keys, method);
         if (done) return method;
@@ -136,7 +136,7 @@ private:
     }
 
     FrontEnd& front_end_;
-    const std::string key_file_;
+    const KeyProtection protection_;
     std::atomic<bool> stopping_{false};
     std::atomic<bool> has_logged_sealed_secret_{false};
     Providers providers_{stopping_};
@@ -148,7 +148,7 @@ public:
     Service(FrontEnd& front_end, const Config& config)
         : front_end_{front_end},
           workers_{config.security.acl.enabled
-                       ? std::make_shared<Workers>(front_end, config.security.keyring.key_file)
+                       ? std::make_shared<Workers>(front_end, config.security.keyring.protection)
                        : nullptr} {
         // A handler may still be running after it is unregistered, so it shares ownership of the
         // workers.

@@ -177,6 +177,12 @@ Result<ContainerDriver::Task> ContainerDriver::task_of(const TaskHandle& handle)
                 text_in(*read, {"cores"})};
 }
 
+TaskHandle ContainerDriver::foreign_handle(const std::string& driver, const std::string& container,
+                                           const std::string& folder, const std::string& node) {
+    return {driver,
+            Task{container, "", "", folder, "", {.disabled = true}, false, node, ""}.text()};
+}
+
 std::string ContainerDriver::runtime_name_of(const TaskHandle& handle) {
     return text_in(parse_json(handle.opaque).value_or(ConfigValue{}), {"engine"});
 }

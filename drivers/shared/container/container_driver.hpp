@@ -95,6 +95,12 @@ public:
 
     // Returns the ContainerOptions::runtime_name of the driver that created the handle.
     [[nodiscard]] static std::string runtime_name_of(const TaskHandle& handle);
+    // Returns a handle for a container that another program has started, and whose output it
+    // copies.
+    [[nodiscard]] static TaskHandle foreign_handle(const std::string& driver,
+                                                   const std::string& container,
+                                                   const std::string& folder,
+                                                   const std::string& node);
 
 protected:
     // Translates the task's driver config into a container spec. Must not access the host.

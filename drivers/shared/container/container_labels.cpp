@@ -36,8 +36,9 @@ ConfigValue::Object labels_of(const TaskSpec& spec, const std::vector<std::strin
 }
 
 bool belongs_to(const ConfigValue& container, const TaskSpec& spec) {
+    const std::string task = text_in(container, {"Config", "Labels", label_of_task});
     return text_in(container, {"Config", "Labels", label_of_allocation}) == spec.alloc_id &&
-           text_in(container, {"Config", "Labels", label_of_task}) == spec.task;
+           (task == spec.task || task.empty());  // Nomad's containers lack this label
 }
 
 bool is_attempt(const ConfigValue& container, const TaskSpec& spec) {

@@ -109,6 +109,8 @@ struct TaskHandle {
 
 // The `opaque` of a task that a plugin has started begins with this.
 inline constexpr std::string_view plugin_handle_prefix = "plugin:";
+// The same for a task that was taken over from Nomad.
+inline constexpr std::string_view adopted_handle_prefix = "adopted:";
 
 // The address that a driver gave a task, as a container's.
 struct TaskAddress {

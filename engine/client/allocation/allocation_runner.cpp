@@ -45,7 +45,7 @@ AllocationRunner::AllocationRunner(Assignment assignment, const records::StoredA
       orphaned_{stored.record.orphaned()},
       quarantine_reason_{stored.record.quarantine_reason()} {
     const auto& restart = stored.record.rolling_restart();
-    if (restart.job_restart() != 0 || is_quarantined() ||
+    if (restart.wish() != 0 || restart.job_restart() != 0 || is_quarantined() ||
         AllocationServices::are_needed(assignment_))
         services_.emplace_back(restart);
 }
@@ -140,7 +140,10 @@ void AllocationRunner::on(const GroundFailed& news, Turn& turn) {
 void AllocationRunner::on_task(const TaskFilesChanged& news, Turn& turn) {
     TaskRunner* const task = tasks_.find(news.key.task);
     if (task == nullptr) return;
-    if (!news.rolling || !news.restart || services() == nullptr) return task->on(news, turn);
+    // A takeover can change the files of all adopted tasks at once, so they restart in turn.
+    const bool is_rolling = news.restart && (news.rolling || task->is_adopted());
+    if (is_rolling && task->is_adopted() && services() == nullptr) services_.emplace_back();
+    if (!is_rolling || services() == nullptr) return task->on(news, turn);
     if (services()->queue_restart(news, *task, turn)) save(turn);
 }
 
@@ -253,9 +256,9 @@ void AllocationRunner::settle_tasks(Turn& turn) {
         const bool may_start = setup_.is_ready() && !setup_.awaits_volumes() && !may_be_replaced &&
                                !awaits_registration();
         for (auto& [name, task] : tasks_) {
-            // A poststop task whose start is repeated after a reboot needs its volumes again.
-            if (setup_.awaits_volumes() && task.is_about_to_run() && is_poststop(task.facts()))
-                continue;
+            // A start that is repeated after a reboot needs its volumes again, also that of a
+            // sidecar whose turn to stop has not come.
+            if (setup_.awaits_volumes() && task.is_about_to_run()) continue;
             const bool admitted = may_start && tasks_.admits(task) &&
                                   (!shutdown_.has_begun() || is_poststop(task.facts()));
             task.advance(admitted, assignment_, turn);

@@ -38,7 +38,9 @@ HealthRules turn_rules(const schema::TaskGroup& group) {
 bool AllocationServices::are_needed(const Assignment& assignment) {
     const schema::TaskGroup& group = assignment.group();
     const auto has_services = [](const auto& owner) { return !owner.services().empty(); };
-    return assignment.allocation()->job_restart() != 0 || has_services(group) ||
+    // A restore can bring back a request for a restart, which only a report withdraws.
+    return assignment.allocation()->restart_wish() != 0 ||
+           assignment.allocation()->job_restart() != 0 || has_services(group) ||
            schema::has_rolling_templates(group) || std::ranges::any_of(group.tasks(), has_services);
 }
 
@@ -131,8 +133,10 @@ bool AllocationServices::update_report(const Assignment& assignment, bool is_sta
     now.set_restart_wish(restart_.wish());
     now.set_completed_job_restart(restart_.completed_job_restart());
     const schema::TaskGroup& group = assignment.group();
+    // An adopted task asks for a turn without rolling templates.
+    has_wished_ |= restart_.wish() != 0 || assignment.allocation()->restart_wish() != 0;
     // The empty report of a stand-in deregisters the services of the quarantined allocation.
-    if (!is_stand_in && !schema::has_native_services(group) &&
+    if (!is_stand_in && !has_wished_ && !schema::has_native_services(group) &&
         !schema::has_rolling_templates(group) && !restart_.has_had_job_restart()) {
         report_epoch_.reset();  // the servers have dropped the allocation's services
         return false;

@@ -57,6 +57,7 @@ private:
     std::uint64_t assignment_revision_{};
     schema::ServiceReport report_;
     std::optional<std::uint64_t> report_epoch_;  // empty if report_ must not be sent
+    bool has_wished_{};
     bool has_begun_{};  // the tasks have waited for the registration, or need not
     std::optional<Instant> registration_deadline_;
 };

@@ -67,8 +67,16 @@ schema::Allocation report_on(const schema::Allocation& allocation, const char* c
 }  // namespace
 
 void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn) {
+    // Nomad may have placed an allocation after its snapshot, and would want it on the way back.
+    bool keeps_unlisted = false;
     for (auto& [id, runner] : runners_) {
         if (listed_.contains(id)) continue;
+        if (list.is_held() && ownership_.state_replaced() && !runner.tasks().all_dead()) {
+            turn.report(Severity::warning, "the snapshot lacks allocation " + id.text() +
+                                               ", which is stopped after the release");
+            keeps_unlisted = true;
+            continue;
+        }
         const CrashScope scope{*config_, id};
         drop(runner, list, turn);
         touched_.insert(id);
@@ -82,7 +90,7 @@ void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn)
         reports_.count_anew();
         reports_.repeat(turn.now);
     }
-    ownership_.note_complete_list();
+    if (!keeps_unlisted) ownership_.note_complete_list();
 }
 
 void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
@@ -140,11 +148,11 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     }
     gate_.take_list(list, runners_);
     if (!list.changes_only()) confirmation_.take_list(list, csi_.mounts());
-    bound_ended(turn);
     for (const auto& [id, allocation] : received) {
         const CrashScope scope{*config_, id};
         reports_.servers_believe(*allocation, watch_.index(), turn.now);
     }
+    bound_ended(turn);  // only now is it known which ends the servers have forgotten
     reports_.allow();
 }
 

@@ -72,6 +72,7 @@ public:
     void set_servers(const std::vector<std::string>& servers, Effects& effects);
 
     [[nodiscard]] std::string current() const { return choice_.next(); }
+    [[nodiscard]] bool has_server() const { return choice_.has_server(); }
     [[nodiscard]] const std::set<std::string>& connected() const { return kept_; }
 
 private:
@@ -80,7 +81,7 @@ private:
         Duration timeout{};
         std::string server{};  // of the current attempt
         std::set<std::string> tried{};
-        std::string last_error{};
+        std::string last_error{"none has been found yet"};
     };
     using Requests = std::map<RequestId, Pending>;
 

@@ -51,7 +51,7 @@ std::string ServerChoice::next(const std::set<std::string>& tried) const {
 std::set<std::string> ServerChoice::kept() const {
     const auto& servers = named_.empty() ? configured_ : named_;
     std::set<std::string> kept{servers.begin(), servers.end()};
-    kept.insert(next());
+    if (std::string server = next(); !server.empty()) kept.insert(std::move(server));
     return kept;
 }
 

@@ -32,6 +32,11 @@ public:
     // node.
     [[nodiscard]] std::set<std::string> kept() const;
 
+    // Whether the server that answered last has not failed since.
+    [[nodiscard]] bool has_server() const {
+        return !current_.empty() && !failed_.contains(current_);
+    }
+
 private:
     std::vector<std::string> configured_;
     std::vector<std::string> remembered_;

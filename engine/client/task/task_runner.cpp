@@ -96,6 +96,7 @@ TaskRunner::TaskRunner(const Assignment& assignment, std::string name, const Rec
     is_unhealthy_ = stage_ == Record::STARTED && restart == events::PendingRestart::unhealthy;
     setup_failed_ = stage_ == Record::STARTED && events::awaits_failure(state());
     if (setup_failed_) kill_ = ShutdownDelay::skip;
+    if (record.is_adopted()) adopted_attempt_ = attempt_;
     restore_changes(record, now);
     if (stage_ == Record::ENDED) phase_ = Dead{StateWriteId{0}, false};
 }
@@ -577,6 +578,7 @@ StateWriteId TaskRunner::save(Record::Stage stage, Turn& turn) {
     Record record;
     record.set_stage(stage);
     record.set_attempt(attempt_);
+    record.set_is_adopted(is_adopted());
     if (stage == Record::ANNOUNCED) record.set_announced_driver(driver_);
     if (first_start_) record.set_first_start_ns(first_start_->time_since_epoch().count());
     if (handle_) {

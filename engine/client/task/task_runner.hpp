@@ -96,6 +96,7 @@ public:
     // Somebody wants it to begin anew, whatever its policy says. False where it has ended, or waits
     // for its turn.
     bool restart(Turn& turn);
+    [[nodiscard]] bool is_adopted() const { return adopted_attempt_ == attempt_; }
     // Returns `never` unless its process has to end for a restart.
     [[nodiscard]] KillStage restart_stage() const;
     // Stops the process for a requested restart, if no task of an earlier stage still has to end.
@@ -240,6 +241,7 @@ private:
     bool setup_failed_{};   // it ends because of that
     bool restart_asked_{};  // by somebody: the end of the latest attempt is no failure
     bool is_unhealthy_{};   // the latest attempt has failed, however it ends
+    std::optional<std::uint64_t> adopted_attempt_;
     bool is_leaving_{};
     bool awaits_stage_{};   // its restart waits for the end of other tasks
     bool is_destroying_{};  // the attempt that has the handle

@@ -182,7 +182,7 @@ Request node_request(const CsiMountSpec& spec) {
     *request.mutable_capability() = capability_of(spec.volume, usage, usage.mount_options());
     if (spec.plugin.info.node_info().requires_node_stage_volume())
         request.set_staging_path(spec.plugin.seen_directory +
-                                 csi_staging_path(id_or_nil(spec.volume.uid())));
+                                 spec.paths.staging(id_or_nil(spec.volume.uid())));
     if constexpr (requires { request.publish_context(); })
         *request.mutable_publish_context() = spec.attachment.publish_context();
     return request;
@@ -327,18 +327,18 @@ CallCsiPlugin stage_call(const CsiMountSpec& spec) {
     auto request = node_request<csi::NodeStage>(spec);
     *request.mutable_capability() = shared_capability(spec.volume, spec.claim.usage());
     CallCsiPlugin call = call_of("Node/NodeStageVolume", request);
-    call.creates = spec.plugin.directory + csi_staging_path(id_or_nil(spec.volume.uid()));
+    call.creates = spec.plugin.directory + spec.paths.staging(id_or_nil(spec.volume.uid()));
     return call;
 }
 
 CallCsiPlugin publish_call(const CsiMountSpec& spec) {
     const Uuid volume = id_or_nil(spec.volume.uid()), allocation = id_or_nil(spec.claim.alloc_id());
     auto request = node_request<csi::NodePublish>(spec);
-    request.set_target_path(spec.plugin.seen_directory + csi_target_path(volume, allocation));
+    request.set_target_path(spec.plugin.seen_directory + spec.paths.target(volume, allocation));
     request.set_read_only(!spec.claim.usage().writes() ||
                           has_mount_flag(spec.claim.usage().mount_options(), "ro"));
     CallCsiPlugin call = call_of("Node/NodePublishVolume", request);
-    call.creates = spec.plugin.directory + csi_target_parent(volume, allocation);
+    call.creates = spec.plugin.directory + spec.paths.target_parent(volume, allocation);
     return call;
 }
 
@@ -346,15 +346,14 @@ CallCsiPlugin expand_call(const CsiMountSpec& spec) {
     auto request = node_request<csi::NodeExpand>(spec);
     request.set_path(
         spec.plugin.seen_directory +
-        csi_target_path(id_or_nil(spec.volume.uid()), id_or_nil(spec.claim.alloc_id())));
+        spec.paths.target(id_or_nil(spec.volume.uid()), id_or_nil(spec.claim.alloc_id())));
     request.mutable_capacity()->set_required_bytes(spec.volume.node_expansion_bytes());
     return call_of("Node/NodeExpandVolume", request);
 }
 
-CallCsiPlugin unmount_call(const CsiEndpoint& plugin, const Uuid& volume,
+CallCsiPlugin unmount_call(const CsiEndpoint& plugin, const CsiPaths& paths, const Uuid& volume,
                            const std::string& external_id, const std::optional<Uuid>& allocation) {
-    const std::string path =
-        allocation ? csi_target_path(volume, *allocation) : csi_staging_path(volume);
+    const std::string path = allocation ? paths.target(volume, *allocation) : paths.staging(volume);
     csi::NodeUnmount request;
     request.set_volume_id(external_id);
     request.set_path(plugin.seen_directory + path);
@@ -363,7 +362,7 @@ CallCsiPlugin unmount_call(const CsiEndpoint& plugin, const Uuid& volume,
     call.inspects = plugin.directory + path;
     call.removes.push_back(call.inspects);
     if (allocation)
-        call.removes.push_back(plugin.directory + csi_target_parent(volume, *allocation));
+        call.removes.push_back(plugin.directory + paths.target_parent(volume, *allocation));
     return call;
 }
 

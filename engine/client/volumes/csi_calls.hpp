@@ -5,6 +5,7 @@
 #include <string>
 
 #include "engine/client/boundary.hpp"
+#include "engine/client/csi_paths.hpp"
 #include "engine/client/turn.hpp"
 #include "engine/client/volumes/csi_redaction.hpp"
 #include "engine/schema/objects/csi_rules.hpp"
@@ -76,13 +77,14 @@ struct CsiMountSpec {
     const schema::CsiVolume& volume;
     const schema::CsiAttachment& attachment;
     const schema::CsiClaim& claim;
+    const CsiPaths& paths;
 };
 [[nodiscard]] CallCsiPlugin stage_call(const CsiMountSpec& spec);
 [[nodiscard]] CallCsiPlugin publish_call(const CsiMountSpec& spec);
 [[nodiscard]] CallCsiPlugin expand_call(const CsiMountSpec& spec);
 // Unpublishes the volume for the allocation. Without an allocation it unstages the volume.
-[[nodiscard]] CallCsiPlugin unmount_call(const CsiEndpoint& plugin, const Uuid& volume,
-                                         const std::string& external_id,
+[[nodiscard]] CallCsiPlugin unmount_call(const CsiEndpoint& plugin, const CsiPaths& paths,
+                                         const Uuid& volume, const std::string& external_id,
                                          const std::optional<Uuid>& allocation);
 
 [[nodiscard]] inline Uuid id_or_nil(const std::string& raw) {

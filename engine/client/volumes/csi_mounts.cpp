@@ -32,6 +32,9 @@ CsiMounts::CsiMounts(const schema::ClientAgentRecord& stored) {
         Mount& mount =
             mounts_[id_or_nil(record.volume_uid())] = {record.plugin_id(), record.external_id()};
         for (const std::string& id : record.allocations()) mount.allocations.insert(id_or_nil(id));
+        mount.paths.adopted_staging = record.staging_path();
+        for (const auto& one : record.target_paths())
+            mount.paths.adopted_targets[one.key()] = one.value();
     }
 }
 
@@ -42,6 +45,12 @@ void CsiMounts::store(schema::ClientAgentRecord& record) const {
         one.set_plugin_id(mount.plugin);
         one.set_external_id(mount.external_id);
         for (const Uuid& id : mount.allocations) one.add_allocations(id.raw());
+        one.set_staging_path(mount.paths.adopted_staging);
+        for (const auto& [id, path] : mount.paths.adopted_targets) {
+            schema::StringPair& target = *one.add_target_paths();
+            target.set_key(id);
+            target.set_value(path);
+        }
     }
 }
 
@@ -167,7 +176,7 @@ void CsiMounts::inspect(const Uuid& allocation, User& user, CsiStep& step) const
         step.turn.ask(CallCsiPlugin{
             .call = step.last_call,
             .inspects = csi_plugin_directory(step.turn.config.csi_dir, mounts_.at(volume).plugin) +
-                        csi_target_path(volume, allocation)});
+                        mounts_.at(volume).paths.target(volume, allocation)});
     }
 }
 
@@ -266,12 +275,12 @@ CallCsiPlugin CsiMounts::call_for(const Uuid& volume, const Mount& mount,
                                   const CsiEndpoint& plugin) const {
     const auto& [kind, allocation, bytes] = mount.action;
     if (kind == Action::Kind::unstage)
-        return unmount_call(plugin, volume, mount.external_id, std::nullopt);
+        return unmount_call(plugin, mount.paths, volume, mount.external_id, std::nullopt);
     if (kind == Action::Kind::unpublish)
-        return unmount_call(plugin, volume, mount.external_id, allocation);
+        return unmount_call(plugin, mount.paths, volume, mount.external_id, allocation);
     const Listed& listed = listed_.at(volume);
-    const CsiMountSpec spec{plugin, listed.volume, listed.attachment,
-                            *claim_of(volume, allocation)};
+    const CsiMountSpec spec{plugin, listed.volume, listed.attachment, *claim_of(volume, allocation),
+                            mount.paths};
     if (kind == Action::Kind::stage) return stage_call(spec);
     return kind == Action::Kind::publish ? publish_call(spec) : expand_call(spec);
 }

@@ -51,10 +51,11 @@ private:
         std::int64_t bytes{};
     };
     struct Mount {
-        // These three are stored. The volume may be staged, and may be published for the
+        // These four are stored. The volume may be staged, and may be published for the
         // allocations.
         std::string plugin, external_id;
         std::set<Uuid> allocations{};
+        CsiPaths paths{};
 
         bool is_staged{};
         std::set<Uuid> published{};

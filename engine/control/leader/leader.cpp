@@ -12,6 +12,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/state/features.hpp"
+#include "engine/state/rules/scheduler_configuration.hpp"
 
 namespace drover::control {
 namespace {
@@ -27,7 +28,7 @@ std::optional<Instant> earlier(std::optional<Instant> a, std::optional<Instant> 
 
 bool is_paused(const state::StateView& view) {
     const auto& set = view.scheduler_configuration();
-    return set != nullptr && set->pause_eval_broker();
+    return set != nullptr && (set->pause_eval_broker() || set->held());
 }
 
 // What refuses plans again and again takes none until an operator has looked at it.
@@ -68,16 +69,21 @@ void Leader::take_over(const state::StateView& applied, Moment moment) {
     for (const EvaluationPtr& evaluation : applied.evaluations()) {
         observe_evaluation(evaluation, applied, moment);
     }
-    for (const state::NodePtr& node : applied.nodes()) {
-        if (node->status() != "down") heartbeats_.take_over(state::to_uuid(node->id()), moment.now);
-    }
-    fences_.take_over(applied, moment.now, heartbeats_.latest_expiry(moment.now));
+    is_held_ = state::is_held(applied);
+    await_nodes(applied, moment.now);
     deployments_.take_over(applied);
     drainer_.take_over(applied);
     periodic_.take_over(applied, moment);
     // The one before may have woken some that are blocked here again.
     blocked_.anything_changed(applied);
     enqueue(blocked_.take_woken(applied), moment);
+}
+
+void Leader::await_nodes(const state::StateView& applied, Instant now) {
+    for (const state::NodePtr& node : applied.nodes()) {
+        if (node->status() != "down") heartbeats_.take_over(state::to_uuid(node->id()), now);
+    }
+    fences_.take_over(applied, now, heartbeats_.latest_expiry(now));
 }
 
 void Leader::proposed(std::uint64_t index, EntryPtr entry) {
@@ -114,6 +120,7 @@ void Leader::applied(std::uint64_t index, const schema::Entry& entry,
     future_.applied(index);
     if (is_paused(after) && !broker_.is_paused()) lanes_.stop(broker_);
     broker_.pause(is_paused(after));
+    if (std::exchange(is_held_, state::is_held(after)) && !is_held_) await_nodes(after, moment.now);
     lanes_.applied(request);
     expiring_.erase(request);
     if (result.outcome == state::Applied::done) {
@@ -242,6 +249,7 @@ Duration Leader::heard_of(const Uuid& node, Instant now) {
 }
 
 Orders Leader::work(const state::StateView& applied, Moment moment) {
+    if (is_held_) return {};
     lanes_.pass_time(moment.now);
     broker_.pass_time(moment.now);
     // The drainer goes first, so that its entries are applied to exactly the state that it saw.
@@ -347,6 +355,7 @@ void Leader::do_rounds(const state::StateView& applied, Moment moment) {
 }
 
 std::optional<Instant> Leader::next_deadline() const {
+    if (is_held_) return std::nullopt;
     std::optional<Instant> next = next_unblock_failed_;
     if (!postponed_.empty()) next = earlier(next, next_postponed_);
     next = earlier(next, broker_.next_deadline());

@@ -101,6 +101,7 @@ private:
         std::shared_ptr<const schema::SchedulerOutput> output;
     };
     void take_over(const state::StateView& applied, Moment moment);
+    void await_nodes(const state::StateView& applied, Instant now);
     void take_in_plan(const Computed& computed, const state::StateView& applied, Moment moment);
     void observe_evaluation(const EvaluationPtr& evaluation, const state::StateView& view,
                             Moment moment);
@@ -131,6 +132,7 @@ private:
     std::vector<EntryPtr> outbox_;
     Instant next_unblock_failed_;
     bool configuration_begun_ = false;
+    bool is_held_ = false;
     std::map<Uuid, Uuid> expiring_;    // request id of a missed heartbeat on its way -> its node
     std::vector<EntryPtr> postponed_;  // could not be proposed, and nobody else tries again
     Instant next_postponed_;

@@ -23,4 +23,10 @@ void set_attributes(Node& node, const std::map<std::string, std::string>& attrib
     }
 }
 
+std::string platform_remedy(const std::string& cloud) {
+    return cloud == "aws" || cloud == "gce" || cloud == "azure"
+               ? "give the nodes' agents cloud = \"" + cloud + "\""
+               : "only aws, gce and azure have them, so set the value in client.meta";
+}
+
 }  // namespace drover::schema

@@ -14,4 +14,7 @@ class Node;
 // Adds or replaces these attributes and keeps the others. The result is sorted by key.
 void set_attributes(Node& node, const std::map<std::string, std::string>& attributes);
 
+// Says how nodes get the attributes platform.CLOUD.*.
+[[nodiscard]] std::string platform_remedy(const std::string& cloud);
+
 }  // namespace drover::schema

@@ -59,11 +59,39 @@ std::shared_ptr<const Row> capped(const Row& row, std::uint64_t index) {
     return copy;
 }
 
+// Capping makes indexes equal. From level 5, what the snapshot has superseded stays older than its
+// successor; otherwise an outdated allocation would count as current.
+template <class Row>
+std::shared_ptr<const Row> capped(const Row& row, const Tables& from, std::uint64_t index,
+                                  std::uint32_t level) {
+    auto copy = std::make_shared<Row>(row);
+    cap_indexes(*copy, index);
+    if (level < release_0_5_level) return copy;
+    const StateView view = borrowed_view(from);
+    [[maybe_unused]] const auto beside = [index](std::uint64_t own, std::uint64_t newest) {
+        return std::min(own, own < newest ? index - 1 : index);
+    };
+    if constexpr (std::is_same_v<Row, schema::Job>) {
+        if (const JobPtr job = view.job(key_of(row))) {
+            copy->set_create_index(beside(row.create_index(), job->create_index()));
+            copy->set_job_modify_index(beside(row.job_modify_index(), job->job_modify_index()));
+        }
+    } else if constexpr (std::is_same_v<Row, schema::Deployment>) {
+        const JobKey key{row.namespace_(), row.job_id()};
+        copy->set_create_index(
+            beside(row.create_index(), view.latest_deployment(key)->create_index()));
+        if (const JobPtr job = view.job(key))
+            copy->set_job_create_index(beside(row.job_create_index(), job->create_index()));
+    }
+    return copy;
+}
+
 // Since level 2 a restored allocation counts as changed: a client that was told of a later state of
 // it is told of this one.
 AllocationPtr restored(const AllocationRow& row, const JobPtr& job, std::uint64_t index,
                        std::uint32_t level) {
     auto body = *capped(row.body.unpack(), index);
+    body.set_job_create_index(job->create_index());
     if (level >= reindexing_level) {
         body.set_modify_index(index);
         body.set_alloc_modify_index(index);
@@ -82,7 +110,8 @@ void copy_rows(const Tables& from, TableWriter& write, std::uint32_t level) {
     const std::uint64_t index = write.index();
     for_each_plain_kind([&]<class Kind>(Kind) {
         if constexpr (is_restored<Kind>) {
-            for (const auto& row : from.of<Kind>().all()) write.put<Kind>(capped(*row, index));
+            for (const auto& row : from.of<Kind>().all())
+                write.put<Kind>(capped(*row, from, index, level));
         }
     });
     if (const auto& row = from.scheduler_configuration) {
@@ -91,7 +120,7 @@ void copy_rows(const Tables& from, TableWriter& write, std::uint32_t level) {
     std::map<AllocationJobKey, JobPtr> jobs;  // many allocations share one
     for (const auto& row : from.of<Allocations>().all()) {
         JobPtr& job = jobs[job_key_of(*row)];
-        if (!job) job = capped(*row->job, index);
+        if (!job) job = capped(*row->job, from, index, level);
         write.put_allocation(restored(*row, job, index, level));
     }
 }

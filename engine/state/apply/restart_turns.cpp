@@ -17,6 +17,7 @@
 #include "engine/state/rules/catalog.hpp"
 #include "engine/state/rules/disruption_budget.hpp"
 #include "engine/state/rules/group_index.hpp"
+#include "engine/state/rules/scheduler_configuration.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::state {
@@ -156,7 +157,7 @@ bool TurnRecords::contains(const AllocationRow& row) {
 
 void grant_turns(Context& context, const JobKey& key) {
     const JobPtr job = context.job(key);
-    if (!job) return;
+    if (!job || is_held(borrowed_view(context.tables()))) return;
     std::map<std::string, GroupTurns> groups;
     const StateView view = borrowed_view(context.tables());
     for (const AllocationPtr& row : view.allocations_of(key)) {

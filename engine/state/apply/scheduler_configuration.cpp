@@ -29,6 +29,10 @@ schema::SchedulerConfiguration effective_scheduler_configuration(const StateView
     return configuration;
 }
 
+bool is_held(const StateView& view) {
+    return view.scheduler_configuration() && view.scheduler_configuration()->held();
+}
+
 Result<void> apply_body(Context& context, const schema::SchedulerConfigurationChange& body) {
     const auto& stored = context.tables().scheduler_configuration;
     const std::uint64_t stands_at = stored ? stored->modify_index() : 0;
@@ -39,6 +43,10 @@ Result<void> apply_body(Context& context, const schema::SchedulerConfigurationCh
                                         ": read it again and decide anew");
     }
     auto row = std::make_shared<schema::SchedulerConfiguration>(body.configuration());
+    if (stored && stored->held()) {
+        if (!row->has_held()) row->set_held(true);
+        for (const auto& job : context.tables().of<Jobs>().all()) context.touch_turns(key_of(*job));
+    }
     row->set_create_index(stored ? stored->create_index() : context.index());
     row->set_modify_index(context.index());
     context.write.set_scheduler_configuration(std::move(row));

@@ -17,4 +17,7 @@ namespace drover::state {
 [[nodiscard]] schema::SchedulerConfiguration effective_scheduler_configuration(
     const StateView& view, const std::string& node_pool);
 
+// See SchedulerConfiguration.held.
+[[nodiscard]] bool is_held(const StateView& view);
+
 }  // namespace drover::state

@@ -82,5 +82,6 @@ void check_storage_changes(const Commit& commit);
 void check_records(const Commit& commit);
 void check_watches(const Commit& commit);
 void check_collection(const Commit& commit);
+void check_hold(const Commit& commit);
 
 }  // namespace drover::sim

@@ -58,7 +58,7 @@ void CommitChecker::judge(World& world, std::uint64_t index, const Proposal& pro
     for (const auto rules :
          {check_allocation_changes, check_deployment_changes, check_job_changes, check_node_changes,
           check_collection, check_allocation_writes, check_evaluation_changes,
-          check_storage_changes, check_records, check_watches})
+          check_storage_changes, check_records, check_watches, check_hold})
         rules(commit);
 }
 

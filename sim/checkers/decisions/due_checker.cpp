@@ -31,7 +31,7 @@ bool is_idle(const World& world, const ServerProcess& server) {
         server.view().applied_index() < server.last_index().value())
         return false;
     if (const auto& settings = server.view().scheduler_configuration();
-        settings && settings->pause_eval_broker())
+        settings && (settings->pause_eval_broker() || settings->held()))
         return false;
     for (const auto& one : server.view().tables().derived.waiting_by_job.all()) {
         const bool is_delayed =

@@ -2,6 +2,7 @@
 // running tasks that an agent finds after a restart.
 #include "engine/client/records/records.hpp"
 #include "engine/client/records/shared_job.hpp"
+#include "engine/migration/adoption.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/state/rules/group_index.hpp"
 #include "sim/cluster/nodes/node_process.hpp"
@@ -43,54 +44,27 @@ void import_process(World& world, NodeProcess& node, const state::AllocationRow&
     });
 }
 
-void import_task(World& world, NodeProcess& node, const state::AllocationRow& row,
-                 const schema::TaskState& task) {
-    schema::ClientTaskRecord record;
-    if (task.state() == "dead") record.set_stage(schema::ClientTaskRecord::ENDED);
-    if (task.state() == "running") {
-        record.set_stage(schema::ClientTaskRecord::STARTED);
-        record.set_attempt(1);
-        record.set_handle_attempt(1);
-        record.set_driver("imported");
-        import_process(world, node, row, task);
-    }
-    node.disk.preload(client::records::task_key(row.id, task.task()),
-                      client::records::with_state(task, record).bytes);
-}
-
 }  // namespace
 
 void NodeProcess::import_allocations(World& world, ImportedJobs& jobs) {
-    namespace records = client::records;
     const state::StateView& view = world.scenario.cluster.state->view;
     lost_ = is_unreachable(*view.node(id_));
     if (lost_) return;
-    schema::ClientAgentRecord agent;
-    agent.set_format(records::format);
-    agent.set_node_id(id_.raw());
-    agent.set_last_contact_ns(world.wall().value());
-    disk.preload(records::agent_key(),
-                 std::make_shared<const std::string>(agent.SerializeAsString()));
+    migration::Adoption adoption{id_, world.wall(), jobs};
     for (const state::AllocationPtr& row : view.allocations_on(id_)) {
         if (row->client_terminal()) continue;
         schema::Allocation allocation = row->body.unpack();
         if (std::ranges::count(allocation.task_states(), "running", &schema::TaskState::state) == 0)
             continue;  // the agent receives it as a new allocation
-        client::SharedJobPtr& job = jobs[row->job.get()];
-        if (!job) job = std::make_shared<const client::SharedJob>(*row->job);
-        disk.preload(records::job_key(job->name()), job->bytes());
-        disk.preload(records::job_name_key(row->id),
-                     std::make_shared<const std::string>(job->name()));
-        for (const schema::TaskState& task : allocation.task_states())
-            import_task(world, *this, *row, task);
-        allocation.clear_task_states();
-        schema::ClientAllocationRecord record;
-        record.set_directory_built(true);
-        disk.preload(records::allocation_key(row->id),
-                     records::with_allocation(allocation, record).bytes);
+        adoption.add(std::move(allocation), row->job, [&](const schema::TaskState& task) {
+            if (task.state() != "running") return migration::Adoption::Process{};
+            import_process(world, *this, *row, task);
+            return migration::Adoption::Process{{"imported", ""}};
+        });
         directories.preload(row->id);
         directories.note_run(world, row->id);
     }
+    for (const auto& [key, value] : adoption.finish()) disk.preload(key, value);
 }
 
 }  // namespace drover::sim

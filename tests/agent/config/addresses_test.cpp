@@ -124,10 +124,9 @@ TEST(Addressing, errors_name_the_remedy) {
         const auto addresses = find_addresses(config, machine(), true);
         return addresses ? std::string{"found"} : addresses.error().message;
     };
-    EXPECT_EQ(refused([](Config& one) { one.server.join.retry = {"provider=aws tag_key=x"}; }),
-              "server.server_join.retry_join \"provider=aws tag_key=x\": this release cannot "
-              "discover servers through a cloud provider or a program; write their addresses, or a "
-              "name that resolves to them");
+    EXPECT_TRUE(refused([](Config& one) {
+                    one.server.join.retry = {"provider=gce tag_value=x"};
+                }).ends_with("\"exec=discover -q addrs provider=gce ...\""));
     EXPECT_EQ(
         refused([](Config& one) { one.bind_addr = "{{ GetInterfaceIP \"wlan0\" }}"; }),
         "bind_addr \"{{ GetInterfaceIP \"wlan0\" }}\": no address of this machine matches; it has "

@@ -3,6 +3,7 @@
 
 #include "engine/scheduler/reconcile/changes.hpp"
 #include "engine/schema/entry.pb.h"
+#include "sim/crash_points/crash_points.hpp"
 #include "sim/import/allowlist.hpp"
 #include "sim/import/imported_state.hpp"
 #include "tests/long_form.hpp"
@@ -127,6 +128,30 @@ check:
     EXPECT_EQ(report.message, "");
 }
 
+// Imported nodes start from the records that a takeover from Nomad writes.
+TEST(Import, adopted_tasks_survive_a_crash_at_any_point) {
+    const Scenario takeover = scenario_with(R"yaml(
+cluster: {state: x}
+timeline:
+  - {at: 0s, do: hold-cluster}
+  - {at: 20s, do: release-cluster}
+phases: [{name: chaos, for: 25s}, {name: liveness, converge: 5m}]
+check:
+  imported_tasks: keep-running
+  always: ["count(task.started) == 0"]
+  sometimes: [mark(cluster.held), mark(cluster.released)]
+)yaml",
+                                            imported_shop());
+    std::vector<CrashCase> cases;
+    for (const CrashCase& one : survey_crash_points(takeover, 1).cases) {
+        if (one.target.starts_with("node") || one.point % quick_or_long(41U, 1U) == 0)
+            cases.push_back(one);
+    }
+    EXPECT_GT(cases.size(), 50U);
+    for (const auto& [crash, report] : try_crashes(takeover, 1, cases, {.threads = 2}).failures)
+        ADD_FAILURE() << crash.step() << ": " << report.message;
+}
+
 TEST(Import, verbs_act_on_imported_jobs_and_nodes) {
     const std::string steps = R"(
 timeline:
@@ -189,7 +214,6 @@ TEST(Import, refuses_damaged_and_foreign_files) {
         EXPECT_FALSE(parse_backup(changed)) << at;
         EXPECT_FALSE(parse_backup(good.substr(0, at))) << at;
     }
-    EXPECT_NE(parse_backup("\x1f\x8b\x08").error().message.find("Nomad"), std::string::npos);
 }
 
 }  // namespace

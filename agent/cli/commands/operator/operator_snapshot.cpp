@@ -5,11 +5,13 @@
 #include <iostream>
 
 #include "agent/cli/command.hpp"
+#include "agent/cli/commands/operator/nomad_restore.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text/text.hpp"
 #include "agent/offline/inspect.hpp"
 #include "agent/offline/redact.hpp"
 #include "io/disk/durable_file.hpp"
+#include "io/nomad_snapshot/nomad_snapshot.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -118,8 +120,15 @@ int snapshot_save(const Invocation& invocation) {
     return 0;
 }
 
+bool is_of_nomad(const std::string& file) {
+    return io::is_nomad_snapshot(io::read_file(file, 0, 2).value_or(""));
+}
+
 int snapshot_restore(const Invocation& invocation) {
     const std::string& name = invocation.arguments().front();
+    if (is_of_nomad(name)) return restore_nomad_snapshot(invocation);
+    if (invocation.flags.value("config") != nullptr)
+        return report_error("-config is only for a snapshot of Nomad");
     // Refused here where it is damaged, so that a cluster is not asked for nothing.
     const auto seen = offline::inspect_snapshot(name);
     if (!seen) return report_error("Error restoring snapshot: " + seen.error().message);
@@ -156,6 +165,8 @@ int snapshot_redact(const Invocation& invocation) {
     const auto failed = [](const Error& error) {
         return report_error("Error redacting snapshot: " + error.message);
     };
+    if (is_of_nomad(name))
+        return failed({Errc::unsupported, "use `nomad operator snapshot redact` for this file"});
     const auto seen = offline::inspect_snapshot(name);
     if (!seen) return failed(seen.error());
     const auto bytes = io::read_file(name, 0, static_cast<std::size_t>(seen->bytes));
@@ -196,8 +207,11 @@ std::vector<Command> operator_snapshot_commands() {
          .help = "The snapshot replaces the cluster's jobs, nodes, allocations, evaluations and "
                  "deployments. The set of servers does not change. Nodes stop any allocations that "
                  "are not in the snapshot. A restore cannot be undone, so save a snapshot of the "
-                 "current state first.",
-         .flags = {json_flag},
+                 "current state first. A snapshot of Nomad is converted, and holds the cluster "
+                 "until `operator migrate release`.",
+         .flags = {{"config", true,
+                    "configuration of a Nomad server, for its root keys; repeatable"},
+                   json_flag},
          .arguments = {1, 1},
          .run = snapshot_restore},
         {.names = {"operator snapshot inspect"},

@@ -34,9 +34,12 @@ std::size_t keep(char* data, std::size_t size, std::size_t count, void* to) {
 }
 
 std::string remedy_for(const Source& source, long status) {
-    if (source.s3 && status == 404) return "check bucket and key; the key must name one object";
+    if (source.s3 && status == 404)
+        return "check bucket and key; the key must name one object or a folder";
     if (source.s3 && status < 500)
-        return "check aws_access_key_id, aws_access_key_secret and region " + source.s3->region;
+        return "check aws_access_key_id, aws_access_key_secret and region " + source.s3->region +
+               (source.s3->key_id.empty() ? "; an instance role needs cloud = \"aws\" in the agent"
+                                          : "");
     if (status == 401 || status == 403)
         return "give it credentials in `headers`, or a URL that is signed";
     if (status == 404 || status == 410) return "check the URL, and that it was uploaded";
@@ -172,8 +175,9 @@ void download(const FetchRequest& request, const Source& source, const std::stri
         give_up(std::string{::curl_easy_strerror(code)} + "; check that " + source.shown() +
                 " can be reached from this node");
     if (status != 200 && status != 206)
-        give_up("the server answered HTTP " + std::to_string(status) + "; " +
-                remedy_for(source, status));
+        throw Failure{"the server answered HTTP " + std::to_string(status) + "; " +
+                          remedy_for(source, status),
+                      true, status};
     if (with_gzip && is_gzip_encoded(curl.get()) && !(is_wanted && is_wanted()))
         decode_gzip(request, to);
 }

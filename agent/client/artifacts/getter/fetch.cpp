@@ -123,6 +123,24 @@ void store_body(const FetchRequest& request, const Source& source) {
     os::set_mode(file.string(), 0644);
 }
 
+// An object is tried before a listing, which needs another permission.
+void get_file_or_prefix(const FetchRequest& request, const Source& source,
+                        const std::string& known_hosts) {
+    const bool may_be_prefix = source.s3 && request.mode != Mode::file && source.checksum.empty() &&
+                               packing_of(source).empty();
+    const bool is_prefix =
+        may_be_prefix && (request.mode == Mode::folder || source.url.ends_with('/'));
+    if (is_prefix && download_s3_prefix(request, source, whole)) return;
+    try {
+        get_checked_body(request, source, known_hosts);
+    } catch (const Failure& failure) {
+        if (may_be_prefix && failure.status == 404 && download_s3_prefix(request, source, whole))
+            return;
+        throw;
+    }
+    store_body(request, source);
+}
+
 // Moves the only file below `folder`, at any depth, to the output directory.
 void take_only_file(const std::string& folder) {
     std::vector<fs::path> files;
@@ -157,8 +175,7 @@ void fetch(const FetchRequest& request, const std::string& known_hosts) {
             give_up("a repository has no checksum; remove it, and set ref to a commit", false);
         clone(request, *source, known_hosts, whole);
     } else {
-        get_checked_body(request, *source, known_hosts);
-        store_body(request, *source);
+        get_file_or_prefix(request, *source, known_hosts);
     }
     const std::string folder = find_folder(whole, source->folder);
     if (request.mode == Mode::file)

@@ -12,6 +12,7 @@ namespace drover::agent::fetch {
 struct Failure {
     std::string message;
     bool recoverable{true};
+    long status{};  // of HTTP
 };
 [[noreturn]] inline void give_up(std::string message, bool recoverable = true) {
     throw Failure{std::move(message), recoverable};
@@ -36,6 +37,9 @@ void check_file_names(const std::string& path);
 // accepts the file as it was received.
 void download(const FetchRequest& request, const Source& source, const std::string& to,
               const std::function<bool()>& is_wanted = {});
+
+// Downloads the objects below the source's key. Returns false if there are none.
+bool download_s3_prefix(FetchRequest request, const Source& source, const std::string& into);
 
 // `digits` is lower-case hexadecimal, or empty if the source has no checksum.
 struct Checksum {

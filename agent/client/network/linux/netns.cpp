@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <filesystem>
 #include <thread>
 
 #include "drivers/shared/os/kernel_file.hpp"
@@ -81,6 +82,16 @@ Result<void> create_netns(const std::string& folder, const std::string& name) {
     if (error == 0) return {};
     ::unlink(path.c_str());
     return fail_errno("cannot make the network namespace", path, error);
+}
+
+Result<void> bind_netns(const std::string& source, const std::string& folder,
+                        const std::string& name) {
+    const std::string path = folder + "/" + name;
+    if (std::error_code ignored; std::filesystem::equivalent(source, path, ignored)) return {};
+    if (auto shared = share(folder); !shared) return shared;
+    const UniqueFd file{::open(path.c_str(), O_RDONLY | O_CREAT | O_CLOEXEC, 0444)};
+    if (::mount(source.c_str(), path.c_str(), "none", MS_BIND, nullptr) == 0) return {};
+    return fail_errno("cannot bind the network namespace", path, errno);
 }
 
 Result<void> remove_netns(const std::string& path) {

@@ -1,4 +1,5 @@
 #include "agent/client/network/networks.hpp"
+#include "agent/client/network/leases.hpp"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -11,7 +12,9 @@
 #include "agent/client/network/firewall.hpp"
 #include "agent/client/network/netns.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/base/strings.hpp"
+#include "engine/consul_vault/json.hpp"
 
 namespace drover::network {
 namespace {
@@ -125,6 +128,7 @@ struct Networks::Record {
     std::string arguments;
     Chain chain;
     bool finished = false;
+    bool is_adopted = false;
 };
 
 Folders folders_in(const std::string& path) {
@@ -161,6 +165,7 @@ Result<std::optional<Networks::Record>> Networks::read(const std::string& alloca
     if (const auto* result = value->find("result")) record.chain.result = *result;
     record.chain.begun = static_cast<std::size_t>(*value->find("begun")->integer());
     record.finished = value->find("finished") != nullptr;
+    record.is_adopted = value->find("adopted") != nullptr;
     return record;
 }
 
@@ -172,6 +177,7 @@ Result<void> Networks::write(const std::string& allocation, const Record& record
                             {"begun", std::uint64_t{record.chain.begun}},
                             {"result", record.chain.result}};
     if (record.finished) value.emplace_back("finished", true);
+    if (record.is_adopted) value.emplace_back("adopted", true);
     const std::string folder = folder_of(allocation);
     if (auto made = drivers::make_directories(folder); !made) return made;
     // The first version of the record is synced to disk, because the state that plugins write
@@ -208,8 +214,10 @@ Result<void> Networks::begin(const NetworkSpec& spec, Record& record) const {
     if (spec.mode == "bridge") {
         if (auto accepted = accept_traffic_to(options_.bridge); !accepted) return accepted;
     }
+    share_leases_with_nomad(options_.bridge.name);
     auto added = add(record.chain, plugins_, call_of(spec.allocation, record),
                      [&] { return write(spec.allocation, record); });
+    share_leases_with_nomad(options_.bridge.name);
     if (!added) return added;
     if (auto named = write_names(spec, status_from_result(record.chain.result)); !named)
         return named;
@@ -264,7 +272,9 @@ Result<NetworkStatus> Networks::make(const NetworkSpec& spec) const {
         Record& record = **known;
         const Call call = call_of(spec.allocation, record);
         if (record.finished && !call.namespace_path.empty()) {
-            const auto stands = check(record.chain, plugins_, call);
+            // The result of an adopted network may name another path of its namespace.
+            const auto stands =
+                record.is_adopted ? Result<void>{} : check(record.chain, plugins_, call);
             // An error here must not stop running tasks. restore_firewall() retries and reports it.
             if (stands && spec.mode == "bridge") (void)accept_traffic_to(options_.bridge);
             if (stands) return status_from_result(record.chain.result);
@@ -289,6 +299,36 @@ Result<NetworkStatus> Networks::make(const NetworkSpec& spec) const {
     return made;
 }
 
+Result<void> Networks::adopt(const NetworkSpec& spec, const std::string& namespace_path) const {
+    if (!netns_exists(namespace_path)) return {};  // make() creates a new one
+    Record record{name_of(spec), arguments_of(spec), {}, true, true};
+    record.chain.list = *list_of("none");
+    if (spec.mode != "none") {
+        const std::string name =
+            spec.mode == "bridge" ? "nomad" : spec.mode.substr(spec.mode.find('/') + 1);
+        const std::string file =
+            "/var/lib/cni/results/" + name + "-" + spec.allocation + "-" + Call{}.interface;
+        const auto cache =
+            drivers::read_file(file, record_max).and_then([](const std::string& text) {
+                return schema::parse_json(text);
+            });
+        auto list = cache.and_then([](const JsonValue& json) {
+            return read_plugin_list(base64_decoded(text_in(json, "config")).value_or(""));
+        });
+        if (!list)
+            return fail(Errc::corrupt,
+                        "its network's record " + file + " is not usable: " + list.error().message);
+        JsonValue::Array& plugins = *list->find("plugins")->array();
+        std::erase_if(plugins,
+                      [](const JsonValue& one) { return text_in(one, "type") == "loopback"; });
+        record.chain = {*list, consul_vault::member(*cache, "capabilityArgs"), plugins.size(),
+                        consul_vault::member(*cache, "result")};
+    }
+    return write(spec.allocation, record)
+        .and_then([&] { return write_names(spec, status_from_result(record.chain.result)); })
+        .and_then([&] { return bind_netns(namespace_path, spaces_, spec.allocation); });
+}
+
 Result<void> Networks::end(const std::string& allocation) const {
     const std::string folder = folder_of(allocation);
     std::error_code error;
@@ -298,6 +338,7 @@ Result<void> Networks::end(const std::string& allocation) const {
     if (!record) return tl::unexpected{record.error()};
     Result<void> removed;
     if (*record) removed = tear_down(allocation, **record);
+    share_leases_with_nomad(options_.bridge.name);
     // Removing the namespace removes its interfaces, even if a plugin failed. In that case the
     // record is kept, and the cleanup on the host is retried when the agent next starts.
     if (auto ended = remove_netns(netns_path_of(allocation)); !ended) return ended;

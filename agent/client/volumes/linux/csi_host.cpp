@@ -91,8 +91,14 @@ Result<std::vector<drivers::TaskMount>> prepare_csi_plugin(const client::StartTa
                                                            const std::string& csi_dir,
                                                            std::string_view isolation) {
     const schema::TaskCSIPluginConfig& plugin = start.task->csi_plugin_config();
-    const std::string sockets = client::csi_socket_directory(alloc_dir, start.key.allocation,
-                                                             start.key.task, isolation != "none");
+    // After a takeover, both directories are links to Nomad's.
+    const auto resolved = [](const std::string& path) {
+        std::error_code error;
+        const auto target = std::filesystem::canonical(path, error);
+        return error ? path : target.string();
+    };
+    const std::string sockets = resolved(client::csi_socket_directory(
+        alloc_dir, start.key.allocation, start.key.task, isolation != "none"));
     ::unlink((sockets + client::csi_socket_name).c_str());  // a killed plugin leaves it behind
     std::vector<drivers::TaskMount> mounts;
     if (isolation == "none") return mounts;
@@ -100,7 +106,7 @@ Result<std::vector<drivers::TaskMount>> prepare_csi_plugin(const client::StartTa
     Result<void> made = drivers::make_directories(sockets, ACCESSPERMS);
     mounts.push_back({sockets, plugin.mount_dir()});
     if (made && plugin.type() != "controller") {
-        const std::string directory = client::csi_plugin_directory(csi_dir, plugin.id());
+        const std::string directory = resolved(client::csi_plugin_directory(csi_dir, plugin.id()));
         made = drivers::make_directories(directory).and_then(
             [&] { return share_mounts_below(csi_dir); });
         mounts.push_back({directory, plugin.stage_publish_base_dir(), false, "bidirectional"});

@@ -13,6 +13,7 @@
 #include "engine/state/query/read.hpp"
 #include "engine/state/query/shown_csi.hpp"
 #include "engine/state/rules/host_volumes.hpp"
+#include "engine/state/rules/scheduler_configuration.hpp"
 #include "engine/state/rules/start_waits.hpp"
 
 namespace drover::state {
@@ -138,6 +139,7 @@ void list_work(const ReadContext& context) {
     const Uuid id = to_uuid(context.query.node_work().node_id());
     if (!context.view.node(id)) return refuse(context.response, Errc::not_found, "node not found");
     fill_origin(context.view, *context.response.mutable_allocations()->mutable_origin());
+    context.response.mutable_allocations()->set_is_held(is_held(context.view));
     for (const auto& volume : volumes_on(context.view.tables(), id)) {
         if (!schema::has_failed(*volume))
             *context.response.mutable_allocations()->add_host_volumes() = *volume;

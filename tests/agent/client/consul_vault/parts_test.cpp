@@ -33,7 +33,7 @@ TEST(Clusters, BlocksAreMergedByNameAndIgnoredKeysGetAWarning) {
     ASSERT_TRUE(merge_text(config, "a.hcl", R"(
         consul {
           token          = "t"
-          auto_advertise = false
+          allow_unauthenticated = false
         }
         consul {
           name    = "b"
@@ -50,7 +50,7 @@ TEST(Clusters, BlocksAreMergedByNameAndIgnoredKeysGetAWarning) {
     ASSERT_EQ(all->vault.size(), 1U);
     EXPECT_EQ(all->vault.at("default").endpoint.address, "http://v");
     ASSERT_EQ(config.warnings.size(), 1U);
-    EXPECT_NE(config.warnings[0].find("consul.auto_advertise"), std::string::npos);
+    EXPECT_NE(config.warnings[0].find("consul.allow_unauthenticated"), std::string::npos);
 }
 
 TEST(Clusters, AnAddressMayBeATemplateThatGivesOneHost) {

@@ -17,7 +17,7 @@ namespace {
 KeySet with_only(const schema::RootKey& stored) {
     KeySet keys;
     keys.active_id = stored.id();
-    keys.unwrapped.emplace(stored.id(), unwrap_root_key(stored, ""));
+    keys.unwrapped.emplace(stored.id(), unwrap_root_key(stored, {}));
     return keys;
 }
 
@@ -31,7 +31,7 @@ schema::AclAuthMethod method_with_secrets() {
 }
 
 TEST(MethodSecrets, DecryptOnlyInTheirOwnMethodAndField) {
-    const KeySet keys = with_only(generate_root_key(with_eddsa, "").value());
+    const KeySet keys = with_only(generate_root_key(with_eddsa, {}).value());
     schema::AclAuthMethod method = method_with_secrets();
     ASSERT_TRUE(seal_secrets(keys, method));
     EXPECT_EQ(method.SerializeAsString().find("marked"), std::string::npos);
@@ -51,7 +51,7 @@ TEST(MethodSecrets, NeedFeatureLevelFourOnlyWhenEncrypted) {
     schema::AclAuthMethod& method = *entry.mutable_change_acl()->mutable_put_auth_method();
     method = method_with_secrets();
     EXPECT_EQ(state::level_of_contents(entry), 3U);
-    ASSERT_TRUE(seal_secrets(with_only(generate_root_key(with_eddsa, "").value()), method));
+    ASSERT_TRUE(seal_secrets(with_only(generate_root_key(with_eddsa, {}).value()), method));
     EXPECT_EQ(state::level_of_contents(entry), 4U);
     entry.mutable_change_root_key()->mutable_rewrap();
     EXPECT_EQ(state::level_of_contents(entry), 4U);
@@ -62,7 +62,7 @@ class LaggingServer : public testing::Test {
 protected:
     void rotate() {
         const std::lock_guard lock{mutex};
-        active = generate_root_key(with_eddsa, "").value();
+        active = generate_root_key(with_eddsa, {}).value();
         active.set_state("active");
         ++index;
     }

@@ -17,10 +17,10 @@ using std::chrono::hours;
 const WallTime some_day{1'800'000'000'000'000'000};
 
 KeySet keys_of(std::string_view algorithm) {
-    const auto stored = generate_root_key(algorithm, "").value();
+    const auto stored = generate_root_key(algorithm, {}).value();
     KeySet keys;
     keys.active_id = stored.id();
-    keys.unwrapped.emplace(stored.id(), unwrap_root_key(stored, ""));
+    keys.unwrapped.emplace(stored.id(), unwrap_root_key(stored, {}));
     return keys;
 }
 
@@ -127,7 +127,7 @@ protected:
     }
 
     const Config config = closed();
-    const schema::RootKey own = generate_root_key(with_eddsa, "").value();
+    const schema::RootKey own = generate_root_key(with_eddsa, {}).value();
     const KeySet foreign = keys_of(with_eddsa);
     std::promise<void> may_list;
     const std::shared_future<void> listing = may_list.get_future();
@@ -174,7 +174,7 @@ TEST_F(HeldRequests, AreAbandonedInTheEngineIfTheCallerLeft) {
 TEST_F(HeldRequests, LoseTheUncheckedSecretBesideANodesIdentity) {
     KeySet keys;
     keys.active_id = own.id();
-    keys.unwrapped.emplace(own.id(), unwrap_root_key(own, ""));
+    keys.unwrapped.emplace(own.id(), unwrap_root_key(own, {}));
     const auto request = signed_by(keys);
     request->mutable_query()->set_node(std::string(16, 'b'));
     request->mutable_authentication()->set_node_id(std::string(16, 'b'));

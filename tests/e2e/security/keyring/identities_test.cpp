@@ -294,7 +294,7 @@ TEST(WorkloadIdentity, IsRefusedToAWrongSecretAndToAnotherNode) {
         {}};
     const Config config{};
     secrets::BlockingRequests requests{engine};
-    secrets::Keyring keyring{requests, ""};
+    secrets::Keyring keyring{requests, {}};
     secrets::IdentityEndpoint calls{config, requests, keyring};
     const auto refusal = [&](char node, const char* secret) {
         schema::Request call;

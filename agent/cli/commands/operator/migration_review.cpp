@@ -1,0 +1,150 @@
+// See migration_review.hpp.
+#include "agent/cli/commands/operator/migration_review.hpp"
+
+#include <iostream>
+
+#include "agent/cli/commands/operator/nomad_restore.hpp"
+#include "agent/cli/simulator.hpp"
+#include "agent/config/addresses.hpp"
+#include "agent/migration/nomad_keys.hpp"
+#include "engine/base/strings.hpp"
+#include "engine/schema/host_volume.pb.h"
+#include "engine/schema/node.pb.h"
+#include "engine/schema/objects/node_attributes.hpp"
+#include "engine/server/snapshots/snapshot.hpp"
+#include "engine/views/words.hpp"
+#include "io/disk/whole_file.hpp"
+#include "io/nomad_snapshot/nomad_snapshot.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using migration::Findings;
+using FindingKind = migration::Finding::Kind;
+
+Result<std::string> download_snapshot(ApiClient& api) {
+    std::string bytes;
+    return api
+        .stream("/v1/operator/snapshot", {},
+                [&](std::string_view part) {
+                    bytes += part;
+                    return true;
+                })
+        .map([&] { return std::move(bytes); });
+}
+
+Result<Config> review_config(const std::string& paths, Findings& all) {
+    const std::string subject = "configuration " + paths;
+    auto config = merged_config(split<std::string>(paths, ','));
+    if (!config) return config;
+    const auto block = [&](bool applies, const std::string& text) {
+        if (applies) all.insert({FindingKind::blocks, subject, text});
+    };
+    if (const auto valid = check(*config); !valid) block(true, valid.error().message);
+    // The file may be that of another machine, on which an address template matches.
+    if (const auto found = find_addresses(*config, {}, true); !found)
+        block(found.error().code != Errc::not_found, found.error().message);
+    const bool leaves = config->leave_on_interrupt || config->leave_on_terminate;
+    block(
+        leaves && config->client.enabled && config->client.drain_on_shutdown,
+        "drain_on_shutdown stops the tasks with the agent; remove it, and end Nomad with SIGKILL");
+    if (leaves && config->server.enabled)
+        config->warnings.emplace_back(
+            "a server that leaves closes the way back; end Nomad with SIGKILL, because of "
+            "leave_on_interrupt or leave_on_terminate");
+    for (const std::string& warning : config->warnings)
+        all.insert({FindingKind::differs, subject, warning});
+    all.insert({FindingKind::moves, subject, ""});
+    return config;
+}
+
+// A snapshot lacks the claims, so only those with an allocation can be derived.
+void review_claims(ApiClient& api, const state::StateView& view, Findings& all) {
+    std::set<std::pair<std::string, std::string>> kept;
+    for (const auto& claim : view.tables().of<state::VolumeClaims>().all())
+        kept.emplace(claim->job_id(), state::to_uuid(claim->volume_id()).text());
+    const Reply claims = api.list("/v1/volumes/claims", {{"namespace", "*"}})
+                             .value_or(Reply{});  // older versions have none
+    for (const auto& claim : migration::items_of(claims.json)) {
+        const std::string job = migration::text_in(claim, "JobID"),
+                          volume = migration::text_in(claim, "VolumeID");
+        if (!kept.contains({job, volume}))
+            all.insert(
+                {FindingKind::blocks,
+                 migration::job_subject({migration::text_in(claim, "Namespace"), job}),
+                 "its claim on the sticky volume " + volume +
+                     " has no allocation, and would be lost; run the job, or delete the claim"});
+    }
+}
+
+Result<Findings> with_simulated_stops(const std::string& snapshot, Findings all) {
+    const auto report =
+        simulate(snapshot, {"what-if", "--evaluate", "--json", "--seeds=1", "--horizon=10m"});
+    if (!report) return tl::unexpected{report.error()};
+    for (const auto& one : migration::items_of(migration::member(*report, "cases"))) {
+        for (const auto& job : migration::items_of(migration::member(one, "jobs"))) {
+            if (const std::int64_t stopped = migration::number_in(job, "stopped"); stopped > 0)
+                all.insert({FindingKind::blocks,
+                            migration::job_subject({migration::text_in(job, "namespace"),
+                                                    migration::text_in(job, "id")}),
+                            "the simulation stops " + views::counted(stopped, "allocation") +
+                                "; let its deployment or drain finish, and check its constraints"});
+        }
+    }
+    return all;
+}
+
+}  // namespace
+
+Result<Findings> review_before_move(const Invocation& invocation) {
+    Findings all;
+    Config server;
+    std::set<std::string> clouds;
+    for (const std::string& paths : invocation.arguments()) {
+        const auto config = review_config(paths, all);
+        if (!config)
+            all.insert({FindingKind::blocks, "configuration " + paths, config.error().message});
+        if (config && config->server.enabled) server = *config;
+        if (config && config->client.enabled) clouds.insert(config->cloud);
+    }
+    if (invocation.arguments().empty())
+        all.insert({FindingKind::differs, "configuration",
+                    "it was not checked; name its files as arguments"});
+    const std::string* const name = invocation.flags.value("snapshot");
+    const auto file = name != nullptr ? io::read_whole_file(*name, std::size_t{2} << 30)
+                                      : download_snapshot(*invocation.api);
+    if (!file) return tl::unexpected{file.error()};
+    if (!io::is_nomad_snapshot(*file))
+        return fail(Errc::invalid_argument,
+                    "this is not Nomad's state; for Drover, use `operator migrate status`");
+    const migration::KeyConversion keys = key_conversion(server);
+    auto cluster = io::read_nomad_snapshot(*file, &keys, std::cerr);
+    if (!cluster) {
+        all.insert({FindingKind::blocks, "keyring", cluster.error().message});
+        cluster = io::read_nomad_snapshot(*file, nullptr, std::cerr);
+    }
+    if (!cluster) return tl::unexpected{cluster.error()};
+    all.merge(migration::findings_of(*cluster, clouds));
+    if (name == nullptr) review_claims(*invocation.api, cluster->view, all);
+    return with_simulated_stops(cluster->file(), std::move(all));
+}
+
+Result<Findings> review_before_release(ApiClient& api) {
+    const auto file = download_snapshot(api);
+    const auto loaded =
+        file.and_then([](const std::string& bytes) { return server::load_snapshot(bytes, {}); });
+    if (!loaded) return tl::unexpected{loaded.error()};
+    Findings all;
+    for (const state::StateView view = loaded->state.view();
+         const state::NodePtr& node : view.nodes()) {
+        const std::string subject = "node " + node->name();
+        if (node->status() == "down") continue;
+        all.insert({FindingKind::moves, subject, ""});
+        if (schema::attribute_of(*node, "drover.version").empty() || node->status() != "ready")
+            all.insert({FindingKind::blocks, subject,
+                        "it has not been taken over, and its allocations would be replaced"});
+    }
+    return with_simulated_stops(*file, std::move(all));
+}
+
+}  // namespace drover::agent::cli

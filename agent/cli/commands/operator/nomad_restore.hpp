@@ -1,0 +1,14 @@
+// `operator snapshot restore` for a snapshot of Nomad.
+#pragma once
+
+#include "agent/cli/command.hpp"
+#include "agent/config/config.hpp"
+
+namespace drover::agent::cli {
+
+[[nodiscard]] int restore_nomad_snapshot(const Invocation& invocation);
+
+// Merges files and folders as an agent does.
+[[nodiscard]] Result<Config> merged_config(const std::vector<std::string>& paths);
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,143 @@
+// `operator migrate ...`: the steps of a move from Nomad.
+#include <algorithm>
+#include <array>
+#include <iostream>
+
+#include "agent/cli/commands/operator/migration_review.hpp"
+#include "agent/cli/commands/operator/nomad_restore.hpp"
+#include "agent/cli/commands/tables.hpp"
+#include "agent/cli/rows.hpp"
+#include "agent/cli/text/output.hpp"
+#include "agent/config/beside_nomad.hpp"
+#include "agent/migration/takeover.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using migration::Finding;
+using schema::JsonValue;
+
+constexpr int blocked_code = 2;
+constexpr const char* scheduler_path = "/v1/operator/scheduler/configuration";
+
+bool is_blocked(const migration::Findings& all) {
+    return !all.empty() && all.begin()->kind == Finding::Kind::blocks;
+}
+
+int print_findings(const Invocation& invocation, const migration::Findings& all,
+                   const std::string& result) {
+    JsonValue::Object json{{"Blocks", JsonValue::Array{}},
+                           {"Differs", JsonValue::Array{}},
+                           {"Moves", JsonValue::Array{}},
+                           {"Result", result}};
+    std::string text;
+    std::set<std::string> named;
+    for (const Finding& one : all) {
+        if (!named.insert(one.subject).second && one.kind == Finding::Kind::moves) continue;
+        auto& [title, list] = json.at(static_cast<std::size_t>(one.kind));
+        if (list.array()->empty()) text += (text.empty() ? "" : "\n") + title + "\n";
+        list.array()->emplace_back(JsonValue::Object{{"Subject", one.subject}, {"Text", one.text}});
+        text += "  " + on_one_line(one.subject) + (one.text.empty() ? "" : ": ") + one.text + "\n";
+    }
+    if (invocation.flags.on("json")) {
+        print(json);
+    } else {
+        std::cout << text << (text.empty() ? "" : "\n") << result << "\n";
+    }
+    return is_blocked(all) ? blocked_code : 0;
+}
+
+int migrate_check(const Invocation& invocation) {
+    const auto all = review_before_move(invocation);
+    if (!all) return report_error("Error checking the cluster: " + all.error().message);
+    return print_findings(invocation, *all,
+                          is_blocked(*all)
+                              ? "The cluster cannot move yet."
+                              : "The cluster can move. In the simulator, it stops no allocation.");
+}
+
+int review_held_cluster(const Invocation& invocation, bool releases) {
+    const auto failed = [](const Error& error) { return report_error("Error: " + error.message); };
+    const auto stored = invocation.api->get(scheduler_path);
+    if (!stored) return failed(stored.error());
+    JsonValue settings = migration::member(stored->json, "SchedulerConfig");
+    if (!migration::truth_in(settings, "Held"))
+        return print_findings(invocation, {}, "The cluster is not held.");
+    const auto all = releases && invocation.flags.on("force")
+                         ? migration::Findings{}
+                         : review_before_release(*invocation.api);
+    if (!all) return failed(all.error());
+    if (is_blocked(*all))
+        return print_findings(
+            invocation, *all,
+            "The cluster stays held. `operator migrate release -force` releases it anyway.");
+    if (!releases)
+        return print_findings(invocation, *all,
+                              "The cluster is held, and can be released. In the simulator, that "
+                              "stops no allocation.");
+    settings.set("Held", false);
+    const auto written = invocation.api->put(
+        scheduler_path, settings,
+        {{"cas", std::to_string(migration::number_in(settings, "ModifyIndex"))}});
+    if (!written) return failed(written.error());
+    if (!migration::truth_in(written->json, "Updated"))
+        return report_error("Error: the scheduler's configuration has just changed; try again");
+    return print_findings(invocation, {}, "The cluster is released.");
+}
+
+int migrate_undo(const Invocation& invocation) {
+    auto config = merged_config(invocation.flags.values("config"));
+    if (!config) return report_error(config.error().message);
+    if (const std::string* const folder = invocation.flags.value("data-dir"))
+        config->data_dir = *folder;
+    if (config->data_dir.empty())
+        return report_error("Name the agent's data_dir with -config or -data-dir");
+    place_beside_nomad(*config);
+    const auto folder = undo_takeover(*config);
+    if (!folder) return report_error("Error: " + folder.error().message);
+    std::cout << "Nomad can start again. Drover's state is now in " << *folder << ".\n";
+    return 0;
+}
+
+}  // namespace
+
+std::vector<Command> operator_migrate_commands() {
+    constexpr const char* exits = "0 nothing blocks, 1 error, 2 something blocks";
+    return {
+        {.names = {"operator migrate check"},
+         .usage = "[options] [configuration...]",
+         .summary = "Check whether a Nomad cluster can move to Drover",
+         .help = "The command reads a running Nomad with a management token, and writes nothing. "
+                 "It lists what blocks, what differs and what moves as it is, and simulates the "
+                 "imported cluster. Each argument is the file or folder of one agent's "
+                 "configuration; join several with commas.",
+         .exits = exits,
+         .flags = {{"snapshot", true, "read this file instead of the running cluster"}, json_flag},
+         .arguments = {0, SIZE_MAX},
+         .run = migrate_check},
+        {.names = {"operator migrate status"},
+         .usage = "[options]",
+         .summary = "Show whether a cluster that has moved can be released",
+         .exits = exits,
+         .flags = {json_flag},
+         .run = [](const Invocation& one) { return review_held_cluster(one, false); }},
+        {.names = {"operator migrate release"},
+         .usage = "[options]",
+         .summary = "Let a cluster that has moved from Nomad schedule",
+         .help = "The command refuses while a node has not been taken over, or if a simulation of "
+                 "the release stops an allocation. There is no way back to Nomad afterwards.",
+         .exits = exits,
+         .flags = {{"force", false, "release the cluster without these checks"}, json_flag},
+         .run = [](const Invocation& one) { return review_held_cluster(one, true); }},
+        {.names = {"operator migrate undo"},
+         .usage = "[options]",
+         .summary = "Give this machine back to Nomad",
+         .help = "Run it before the release, with the agent stopped. It sets Drover's state aside, "
+                 "and ends the processes that Drover has started. Adopted tasks keep running.",
+         .flags = {{"config", true, "configuration of the agent; repeatable"},
+                   {"data-dir", true, "data directory of the agent"}},
+         .run = migrate_undo,
+         .uses_api = false}};
+}
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,35 @@
+// Registers an agent in Consul under Nomad's service names, and finds the servers there. All calls
+// block.
+#pragma once
+
+#include <set>
+
+#include "agent/client/consul_vault/http_loop.hpp"
+#include "agent/config/addresses.hpp"
+#include "agent/config/consul_vault.hpp"
+
+namespace drover::agent {
+
+class ConsulDirectory {
+public:
+    ConsulDirectory(const Config& config, external::ConsulCluster consul)
+        : config_{config}, consul_{std::move(consul)} {}
+
+    // Registers only what Consul lacks, because a registration resets its check.
+    [[nodiscard]] Result<void> advertise(const Addressing& addresses);
+    void withdraw();
+    // Returns the addresses of this region's Drover servers, from the nearest datacenters.
+    [[nodiscard]] Result<std::vector<std::string>> servers(const std::string& tag) const;
+
+private:
+    [[nodiscard]] external::Answer send(const char* method, std::string target,
+                                        external::Json body = {}) const;
+    [[nodiscard]] external::Json registration(const std::string& role, const std::string& tag,
+                                              const Endpoint& endpoint) const;
+
+    const Config& config_;
+    external::ConsulCluster consul_;
+    std::set<std::string> registered_;
+};
+
+}  // namespace drover::agent

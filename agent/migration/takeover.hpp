@@ -1,0 +1,17 @@
+// Adopts the allocations of a stopped Nomad client, before the node's engine starts.
+#pragma once
+
+#include "agent/config/config.hpp"
+#include "drivers/shared/os/posix.hpp"
+
+namespace drover::agent {
+
+// Returns a lock on Nomad's state. Every step can be repeated, and the last one is atomic, so the
+// agent may be killed at any time. Without take_over, it only warns of a Nomad client that runs
+// beside this one.
+[[nodiscard]] Result<drivers::UniqueFd> take_over_from_nomad(const Config& config);
+
+// Ends the processes that Drover has started, and sets its state aside. Returns where that is now.
+[[nodiscard]] Result<std::string> undo_takeover(const Config& config);
+
+}  // namespace drover::agent

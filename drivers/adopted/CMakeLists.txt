@@ -1,0 +1,2 @@
+drover_protos(drivers_adopted_generated executor.proto)
+drover_room(drivers_adopted drivers_process drivers_container drivers_adopted_generated io_grpc)

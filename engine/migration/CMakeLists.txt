@@ -1,0 +1,1 @@
+drover_room(engine_migration engine_server engine_client engine_consul_vault engine_scheduler)

@@ -1,0 +1,2 @@
+drover_test(engine_migration_test io_nomad_snapshot)
+target_compile_definitions(engine_migration_test PRIVATE DROVER_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
