@@ -7,13 +7,13 @@ import subprocess
 import sys
 import urllib.request
 from pathlib import Path
-from typing import Any
+from typing import Any, Callable
 
 HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parents[1] / "sim/real"))
 from cluster import BIN, isolate, shell, skip, wait_for
 
-__all__ = ["BIN", "HERE", "IMAGE", "OPERATOR", "ROOT", "Host", "background", "begin", "fetch", "shell", "start_consul", "start_vault", "vault", "wait_for"]
+__all__ = ["BIN", "HERE", "IMAGE", "OPERATOR", "ROOT", "Host", "background", "begin", "case", "fetch", "shell", "start_consul", "start_vault", "vault", "wait_for"]
 
 OPERATOR, IMAGE, ROOT = "10.0.0.254", "localhost/busybox:1", "00000000-0000-4000-8000-000000000001"
 
@@ -32,6 +32,20 @@ def begin(*programs: str) -> None:
     os.chdir("/srv")
     del os.environ["NOMAD_ADDR"]
     os.environ |= {"PATH": f"{BIN}:{os.environ['PATH']}", "HOME": "/srv", "CHECKPOINT_DISABLE": "1", "AWS_EC2_METADATA_DISABLED": "true"}
+
+
+def case(*programs: str) -> Callable[[Callable[[], None]], None]:
+    """Runs the decorated function at once, if the programs are in the PATH."""
+    def run(test: Callable[[], None]) -> None:
+        missing = [name for name in programs if not shutil.which(name)]
+        print("#", test.__name__, *(["skipped: the PATH lacks", *missing] if missing else []), flush=True)
+        try:
+            if not missing:
+                test()
+        except Exception:
+            shell("tail -n 8 /srv/*-drover.log || true")
+            raise
+    return run
 
 
 def fetch(url: str, body: Any = None, headers: dict[str, str] = {}, method: str = "") -> str:
@@ -61,7 +75,7 @@ def start_vault() -> None:
 
 
 class Host:
-    count = 0
+    count = 10  # AWS reserves the first addresses of a subnet
 
     def __init__(self, name: str, scheme: str = "http") -> None:
         Host.count += 1

@@ -9,7 +9,10 @@ NODE = """client {
   network_interface = "eth0"
   cpu_total_compute = 8000
   cni_path = "/usr/lib/cni"
-  chroot_env { "/srv/chroot" = "/bin" }
+  chroot_env {
+    "/srv/chroot" = "/bin"
+    "/etc/passwd" = "/etc/passwd"
+  }
   host_volume "shared" { path = "/srv/shared" }
   options = {
     "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean"

@@ -1,5 +1,6 @@
 """Jobs of all types, and the other objects that a cluster gathers."""
 import json
+import shutil
 from pathlib import Path
 from typing import Any
 
@@ -70,14 +71,14 @@ def write_jobs(count: int) -> list[str]:
         job("yearly", task("raw_exec", "echo yearly >> /srv/shared/finished"), "batch", 'periodic { crons = ["0 0 29 2 *"] }'),
         job("worker", task("exec", more='dispatch_payload { file = "in" }'), "batch", 'parameterized { payload = "required" }'),
         job("templated", task("docker", more=files)),
-        job("leased", f"count = {count}\n" + task("raw_exec", more=leased)),
+        job("leased", f"count = {count}\n" + task("raw_exec", "echo started; " + COUNTER, leased)),
         job("static", 'scaling { max = 3 }\nvolume "data" {\ntype = "host"\nsource = "shared"\n}\n' + task("exec", more=MOUNT)),
         job("stopped", task("raw_exec")),
     ]
 
 
 def add_storage(site: NomadSite) -> list[str]:
-    plugins = HERE.parent / "plugins"
+    plugins = shutil.copytree(HERE.parent / "plugins", "/srv/plugins")
     Path("storage").mkdir()
     paths = [*(f"{path}:{path}:ro" for path in ("/usr", "/lib", "/lib64", plugins)), "/srv/storage:/run/storage"]
     config = f'cap_add = ["sys_admin"]\nsecurity_opt = ["apparmor=unconfined"]\nnetwork_mode = "none"\nvolumes = {json.dumps(paths)}'
