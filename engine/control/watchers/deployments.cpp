@@ -212,7 +212,11 @@ bool was_looked_at(const state::StateView& view, const state::JobKey& job, std::
         const state::EvaluationPtr& one = at.row();
         const std::uint64_t seen =
             one->snapshot_index() != 0 ? one->snapshot_index() : one->create_index();
-        if (one->status() != "canceled" && seen >= index) return true;
+        // A restore on new servers caps all indexes at its own, so their order is lost.
+        const bool is_capped =
+            one->status() != "pending" &&
+            one->modify_index() == view.table_index(state::Table::restoration_pieces);
+        if (one->status() != "canceled" && !is_capped && seen >= index) return true;
     } while (at.key() != first.key());
     return false;
 }

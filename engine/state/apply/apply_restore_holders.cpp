@@ -120,7 +120,8 @@ void keep_volume(Context& context, const Tables& before, const schema::CsiVolume
         const auto key = borrowed_view(before).find<RootKeys>(to_uuid(id));
         if (!key || context.tables().of<RootKeys>().contains(to_uuid(id))) continue;
         schema::RootKey outdated = *key;
-        outdated.set_state("rekeying");
+        // The snapshot may have no key to which the secrets could move.
+        outdated.set_state(context.tables().of<RootKeys>().size() == 0 ? "active" : "rekeying");
         keep(RootKeys{}, std::move(outdated));
     }
     keep(CsiVolumes{}, volume);

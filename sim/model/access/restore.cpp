@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
+#include "engine/schema/entry.pb.h"
 
 namespace drover::sim::model::access {
 namespace {
@@ -30,6 +31,21 @@ void limit_indexes(Message& message, std::uint64_t limit) {
     }
 }
 
+// What the snapshot has superseded stays one index older than its successor.
+bool is_kept_older(const Restore& restore, std::string_view table, const Message& found,
+                   const Message& expected, std::string_view ignored) {
+    const auto limited = [](const Message& row, std::uint64_t limit) {
+        std::unique_ptr<Message> copy{row.New()};
+        copy->CopyFrom(row);
+        limit_indexes(*copy, limit);
+        return copy;
+    };
+    const std::uint64_t index = restore.after.index();
+    return has_word("job_versions deployments allocations", table) &&
+           are_equal(*limited(found, index), found, "") &&
+           are_equal(*limited(found, index - 1), *limited(expected, index - 1), ignored);
+}
+
 // A later CSI volume stays while it is attached, and so does its namespace.
 bool outlives_restore(const Store& before, std::string_view table, const Row& row) {
     return table == "region" ||
@@ -40,6 +56,22 @@ bool outlives_restore(const Store& before, std::string_view table, const Row& ro
            });
 }
 
+// So does the key of its secrets, until they are encrypted anew.
+void keep_key_of_volume(const Restore& restore, Row row, std::vector<Row>& rows) {
+    const auto key = std::make_shared<schema::RootKey>();
+    key->CopyFrom(*row.body);
+    const auto needs_key = [&](const Row& volume) {
+        return volume.body->SerializeAsString().find(key->id()) != std::string::npos;
+    };
+    if (restore.saved.find("root_keys", row.id, row.space) != nullptr ||
+        std::ranges::none_of(restore.after.rows("csi_volumes"), needs_key))
+        return;
+    key->set_state(rows.empty() ? "active" : "rekeying");
+    key->set_modify_index(restore.after.index());
+    row.body = key;
+    rows.push_back(std::move(row));
+}
+
 std::vector<Row> rows_after(const Restore& restore, std::string_view table) {
     if (table == "servers") return restore.before.rows(table);
     if (table == "restoration_pieces") return {};
@@ -48,6 +80,7 @@ std::vector<Row> rows_after(const Restore& restore, std::string_view table) {
         if (outlives_restore(restore.before, table, row) &&
             restore.saved.find(table, row.id, row.space) == nullptr)
             rows.push_back(row);
+        if (table == "root_keys") keep_key_of_volume(restore, row, rows);
     }
     return rows;
 }
@@ -68,7 +101,8 @@ std::string restore_fault(const Restore& restore, std::string_view table) {
         limit_indexes(*expected, restore.after.index());
         const auto [first, end] = unmatched.equal_range(row.key());
         const auto found = std::find_if(first, end, [&](const auto& one) {
-            return are_equal(*one.second, *expected, ignored);
+            return are_equal(*one.second, *expected, ignored) ||
+                   is_kept_older(restore, table, *one.second, *expected, ignored);
         });
         if (found == end)
             return (first == end ? "has lost " : "has changed ") + drover::quoted(row.key());
