@@ -179,6 +179,9 @@ void Server::Core::execute(Step& step, RequestKey key) {
                           pending.caller,
                           config_.acl.token_lifetime,
                           config_.job_bounds});
+    // As in admit_write(), only a server that has caught up denies a permission.
+    if (!drafted && drafted.error().code == Errc::permission_denied && !pending.has_caught_up)
+        return confirm_leadership(step, key);
     if (!drafted) return refuse(step, key, std::move(drafted.error()));
     pending.warnings = std::move(drafted->warnings);
     if (!drafted->entry) {
