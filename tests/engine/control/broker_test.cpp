@@ -47,6 +47,16 @@ TEST(Broker, serves_priority_first_and_then_age) {
     EXPECT_EQ(next_of(broker), 0);
 }
 
+TEST(Broker, lets_one_starved_evaluation_go_ahead) {
+    Broker broker{Config{}};
+    broker.enqueue(evaluation(1, "a", 50, 1), start, wall);
+    broker.enqueue(evaluation(2, "b", 50, 2), start, wall);
+    broker.enqueue(evaluation(3, "c", 90, 3), start + 30s, wall);
+    broker.pass_time(start + 31s);
+    EXPECT_EQ(next_of(broker), 1);
+    EXPECT_EQ(next_of(broker), 3);
+}
+
 TEST(Broker, hands_out_nothing_while_it_is_paused_and_loses_nothing) {
     Broker broker{Config{}};
     broker.enqueue(evaluation(1, "a", 50, 1), start, wall);
