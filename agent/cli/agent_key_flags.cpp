@@ -58,7 +58,8 @@ constexpr FlagSpec network_speed_flag{"network-speed", true,
                                       "speed of the node's network in Mbit/s (default: detected)"};
 
 constexpr std::array refused_flags{
-    FlagSpec{"dev-connect", false, "is not supported: this release has no service mesh"},
+    FlagSpec{"dev-connect", false,
+             "is not supported: use -dev with -consul-address and -network-interface"},
     FlagSpec{"dev-consul", false, "is not supported: use -dev with -consul-address"},
     FlagSpec{"dev-vault", false,
              "is not supported: use -dev with -vault-enabled and -vault-address"}};

@@ -1,12 +1,13 @@
 // See task_sockets.hpp.
 #include "agent/client/task_sockets.hpp"
 
+#include "agent/client/task_dir/task_socket.hpp"
 #include "agent/log/log.hpp"
 
 namespace drover::agent {
 
 void TaskSockets::open(const client::TaskKey& key, const std::string& secrets_directory) {
-    auto socket = listen_in(secrets_directory);
+    auto socket = listen_in(secrets_directory, "api.sock");
     if (!socket && socket.error().code == Errc::unsupported) return;
     if (!socket)
         return log(LogLevel::warn, "client.task",

@@ -26,7 +26,6 @@ private:
         drivers::UniqueFd waiting;
         io::HttpServer::Listener served{};
     };
-    [[nodiscard]] static Result<drivers::UniqueFd> listen_in(const std::string& path);
     void serve(const client::TaskKey& key, Socket& socket);
 
     std::mutex mutex_;

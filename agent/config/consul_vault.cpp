@@ -77,7 +77,10 @@ void read_cluster(ConfigBlock& block, ConsulCluster& cluster, IgnoredKeys& ignor
     block.read("server_rpc_check_name", cluster.rpc_check_name);
     block.read("server_serf_check_name", cluster.serf_check_name);
     block.read("tags", cluster.tags);
-    block.accept({"allow_unauthenticated", "grpc_address", "grpc_ca_file", "share_ssl"}, ignored);
+    block.read("grpc_address", cluster.grpc_address);
+    block.read("grpc_ca_file", cluster.grpc_ca_file);
+    block.read("share_ssl", cluster.shares_ssl);
+    block.accept({"allow_unauthenticated"}, ignored);
 }
 
 void read_cluster(ConfigBlock& block, VaultCluster& cluster, IgnoredKeys& ignored) {
@@ -134,6 +137,8 @@ Result<void> add_environment(ConsulCluster& cluster, const ReadVariable& variabl
                          {&endpoint.key_file, "CONSUL_CLIENT_KEY"},
                          {&endpoint.server_name, "CONSUL_TLS_SERVER_NAME"},
                          {&cluster.token, "CONSUL_HTTP_TOKEN"},
+                         {&cluster.grpc_address, "CONSUL_GRPC_ADDR"},
+                         {&cluster.grpc_ca_file, "CONSUL_GRPC_CACERT"},
                          {&cluster.space, "CONSUL_NAMESPACE"}});
     if (!cluster.ssl) cluster.ssl = truth_of(variable("CONSUL_HTTP_SSL"));
     if (!cluster.verify_ssl) cluster.verify_ssl = truth_of(variable("CONSUL_HTTP_SSL_VERIFY"));
@@ -241,6 +246,13 @@ Result<ExternalClusters> usable_clusters(const Config& config, const ReadVariabl
             done = complete_endpoint(cluster.endpoint, "consul " + drover::quoted(name),
                                      "127.0.0.1:8500", cluster.ssl.value_or(false));
         }
+        if (done && io::is_template(cluster.grpc_address)) {
+            const auto expanded = expanded_address(cluster.grpc_address);
+            if (!expanded)
+                return fail(Errc::invalid_argument,
+                            "consul.grpc_address: " + expanded.error().message);
+            cluster.grpc_address = *expanded;
+        }
         if (!done) return tl::unexpected{done.error()};
     }
     for (auto& [name, cluster] : all.vault) {
@@ -271,7 +283,7 @@ consul_vault::Settings settings_of(const ExternalClusters& clusters) {
     consul_vault::Settings settings;
     for (const auto& [name, one] : clusters.consul) {
         settings.consul[name] = {one.token, one.space, one.service_auth_method,
-                                 one.task_auth_method};
+                                 one.task_auth_method, one.endpoint.address.starts_with("https:")};
     }
     for (const auto& [name, one] : clusters.vault)
         settings.vault[name] = {one.space, one.role, one.auth_path};

@@ -51,6 +51,8 @@ struct ConsulCluster {
     std::string rpc_check_name{"Nomad Server RPC Check"},
         serf_check_name{"Nomad Server Serf Check"};
     std::vector<std::string> tags;
+    std::string grpc_address, grpc_ca_file;
+    bool shares_ssl{true};  // with the tasks that speak Connect themselves
 };
 
 struct VaultCluster {

@@ -19,7 +19,8 @@ KeyService read_key_service(const std::string& provider, ConfigBlock& block) {
         std::string value;
         block.read(key, value);
         if (!value.empty()) service.settings[key] = value;
-        if (value.empty() && !block.only_lists_keys() && (key == "mount_path" || key == "key_name" || key == "kms_key_id"))
+        if (value.empty() && !block.only_lists_keys() &&
+            (key == "mount_path" || key == "key_name" || key == "kms_key_id"))
             block.refuse(key, "is missing; it names the key that wraps the root keys");
     }
     return service;

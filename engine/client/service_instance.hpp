@@ -8,6 +8,7 @@
 #include "engine/base/time.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/client/boundary.hpp"
+#include "engine/schema/allocation.pb.h"
 #include "engine/schema/service.pb.h"
 
 namespace drover::client {
@@ -38,6 +39,10 @@ struct ServiceInstance {
     int port{};
     bool is_in_consul{};  // the provider is Consul, and this node can reach that cluster
     std::vector<CheckTargetPtr> checks{};
+    // These are set if `service.connect` has an effect.
+    std::shared_ptr<const schema::Allocation> mesh_allocation{};
+    std::string mesh_task{};  // it acts as this service in the mesh
+    std::string mesh_port{};  // the label of a sidecar's port, or of a mesh gateway's LAN port
 };
 
 enum class CheckStatus : std::uint8_t {

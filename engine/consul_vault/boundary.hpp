@@ -110,6 +110,10 @@ struct TokenWritten {
     EffectId id{};
     Result<void> outcome;
 };
+struct ProxyBootstrapped {
+    EffectId id{};
+    Result<void> outcome;  // Errc::unsupported means that a retry would fail too
+};
 struct RecordSaved {
     EffectId id{};
     Result<void> outcome;
@@ -119,10 +123,10 @@ struct TaskEnded {
 };
 struct TimePassed {};
 
-using Input =
-    std::variant<AllocationsRestored, Leave, LogIn, CancelLogin, ProcessStarted, ProcessFollowed,
-                 ProcessEnded, FetchSecret, client::AnnounceServices, ReadCheck, ScriptCheckEnded,
-                 Answered, IdentitySigned, TokenWritten, RecordSaved, TaskEnded, TimePassed>;
+using Input = std::variant<AllocationsRestored, Leave, LogIn, CancelLogin, ProcessStarted,
+                           ProcessFollowed, ProcessEnded, FetchSecret, client::AnnounceServices,
+                           ReadCheck, ScriptCheckEnded, Answered, IdentitySigned, TokenWritten,
+                           RecordSaved, TaskEnded, TimePassed, ProxyBootstrapped>;
 
 // ---- effects
 
@@ -144,6 +148,14 @@ struct WriteToken {
     TaskName task;
     Token token;
     bool has_own_root{};
+};
+// Has Consul's program write Envoy's bootstrap file, once. ProxyBootstrapped completes it.
+struct BootstrapProxy {
+    EffectId id{};
+    TaskName task;
+    MeshUse use;
+    std::string proxy_id;
+    Token token;
 };
 // TaskEnded completes it as soon as client::has_task_ended() holds.
 struct WatchTaskEnd {
@@ -189,7 +201,7 @@ struct AttributesChanged {
 
 using Effect = std::variant<Send, SignIdentity, WriteToken, WatchTaskEnd, Cancel, SaveRecord,
                             RemoveRecord, LoginDelayed, LoginEnded, SecretFetched, CheckRead,
-                            AttributesChanged, client::TaskFilesChanged, Report>;
+                            AttributesChanged, client::TaskFilesChanged, Report, BootstrapProxy>;
 using Effects = std::vector<Effect>;
 
 }  // namespace drover::consul_vault

@@ -7,6 +7,7 @@
 #include "engine/base/duration.hpp"
 #include "engine/base/text.hpp"
 #include "engine/client/service_instance.hpp"
+#include "engine/consul_vault/connect/mesh_json.hpp"
 
 namespace drover::consul_vault {
 namespace {
@@ -124,6 +125,7 @@ Json registration_of(const client::ServiceInstance& instance) {
     Json::Array checks;
     for (const auto& target : instance.checks) checks.push_back(check_registration(*target));
     json.set("Checks", std::move(checks));
+    add_mesh_registration(instance, json);
     return json;
 }
 

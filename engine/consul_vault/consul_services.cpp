@@ -7,6 +7,7 @@
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/client/service_instance.hpp"
+#include "engine/consul_vault/connect/mesh_json.hpp"
 #include "engine/consul_vault/consul_registration.hpp"
 #include "engine/consul_vault/parts.hpp"
 
@@ -77,6 +78,7 @@ void ConsulServices::announce(Turn& turn, const Uuid& allocation,
         }
         entry.has_changed = entry.desired != Entry::Desired::undecided;
         entry.allocation = allocation_id;
+        entry.mesh_task = instance->mesh_task;
         entry.desired = Entry::Desired::present;
         entry.registration = std::move(registration);
         entry.workload = Json::Object{{"Allocation", allocation_id},
@@ -104,6 +106,20 @@ void ConsulServices::withdraw_all_but(Turn& turn, const std::set<std::string>& a
 bool ConsulServices::wants(const std::string& instance_id) const {
     const auto found = entries_.find(instance_id);
     return found != entries_.end() && found->second.desired == Entry::Desired::present;
+}
+
+std::optional<ConsulServices::MeshService> ConsulServices::mesh_service_of(
+    const TaskName& task) const {
+    for (const auto& [id, entry] : entries_) {
+        if (entry.desired != Entry::Desired::present || entry.allocation != task.first ||
+            entry.mesh_task != task.second)
+            continue;
+        if (entry.is_synced) return MeshService{id, entry.workload, {}};
+        const Error why =
+            entry.last_error.value_or(Error{Errc::timed_out, "Consul has not answered"});
+        return MeshService{id, {}, fail(why.code, "its service is not registered: " + why.message)};
+    }
+    return std::nullopt;
 }
 
 const std::string& ConsulServices::agent_token(const Turn& turn) const {
@@ -142,7 +158,7 @@ void ConsulServices::keep_token(Turn& turn, const std::string& id, const Result<
         return;
     }
     Entry& entry = found->second;
-    if (!token) return note_failure(turn, id, entry, token.error().message);
+    if (!token) return note_failure(turn, id, entry, token.error());
     entry.token = *token;
     entry.is_recorded = true;
     turn.save(RecordKind::service, record_key(id),
@@ -151,10 +167,11 @@ void ConsulServices::keep_token(Turn& turn, const std::string& id, const Result<
 }
 
 void ConsulServices::note_failure(Turn& turn, const std::string& id, Entry& entry,
-                                  const std::string& error) {
+                                  const Error& error) {
+    entry.last_error = error;
     const bool is_wanted = entry.desired == Entry::Desired::present;
     turn.warn("service " + id + " is not " + (is_wanted ? "registered" : "removed") +
-              " yet: " + error);
+              " yet: " + error.message);
     const Duration pause = pause_after(++entry.failures, audit_pause);
     entry.not_before = turn.now + pause;
     entry.is_synced = false;
@@ -181,6 +198,8 @@ void ConsulServices::list(Turn& turn, const char* target, OnListing then) const 
              const std::string error = listing_error(answer);
              if (error.empty()) return then(later, self, answer.json);
              later.warn("services are not up to date: " + error);
+             for (auto& [id, entry] : self.entries_)
+                 entry.last_error = Error{Errc::timed_out, error};
              self.pass_within(later, pause_after(++self.failed_passes_, audit_pause / 2));
              self.end_step(later);
          });
@@ -215,11 +234,14 @@ void ConsulServices::compare(Turn& turn, const Json& services, const Json& check
             SOMETIMES("consul_vault.service_backs_off");
             pass_within(turn, entry.not_before - now);
         } else if (entry.desired == Entry::Desired::absent) {
-            remove(turn, id, entry, listed.contains(id));
+            remove(turn, id, entry, listed);
         } else if (!entry.token) {
             SOMETIMES("consul_vault.service_awaits_token");
             log_in(turn, id, entry);
         } else {
+            if (member(entry.registration, "Connect").find("SidecarService") != nullptr &&
+                !listed.contains(id + sidecar_suffix))
+                entry.is_proxy_written = false;
             put(turn, id, entry, listed[id], std::move(checks_of[id]));
         }
     }
@@ -231,6 +253,7 @@ void ConsulServices::write(Turn& turn, const std::string& id, Call call, bool is
         Entry& entry = self.entries_.at(id);
         if (answer.ok()) {
             entry.failures = 0;
+            entry.last_error.reset();
             if (is_registration) self.note_registered(later, entry);
         } else {
             // "Not found" means that Consul has lost the token, or that the token has not reached
@@ -241,7 +264,7 @@ void ConsulServices::write(Turn& turn, const std::string& id, Call call, bool is
                 later.parts.revocations.revoke(later, *std::exchange(entry.token, {}));
             entry.has_changed = true;
             if (!answer.is_refusal()) entry.may_register_until = later.now + late_write_time;
-            self.note_failure(later, id, entry, answer.error);
+            self.note_failure(later, id, entry, answer.failure().value());
         }
         self.end_step(later);
     });
@@ -265,7 +288,10 @@ void ConsulServices::put(Turn& turn, const std::string& id, Entry& entry, const 
         const std::string target = "/v1/agent/check/deregister/" + percent_encoded(check);
         write(turn, id, call_for(turn, entry, target), false);
     }
-    if (std::exchange(entry.has_changed, false) || !is_registered_as(listed, entry.registration)) {
+    const bool lacks_proxy =
+        !entry.mesh_task.empty() && !std::exchange(entry.is_proxy_written, true);
+    if (std::exchange(entry.has_changed, false) || lacks_proxy ||
+        !is_registered_as(listed, entry.registration)) {
         entry.is_synced = false;
         const Call call =
             call_for(turn, entry, "/v1/agent/service/register", std::move(registration));
@@ -283,8 +309,15 @@ void ConsulServices::put(Turn& turn, const std::string& id, Entry& entry, const 
 // The service is deregistered even if it is not listed, because the agent's token may lack
 // permission to see it. While a late registration is possible, the record and the token stay, and
 // the service is deregistered once more afterwards.
-void ConsulServices::remove(Turn& turn, const std::string& id, const Entry& entry, bool is_listed) {
-    Call call = call_for(turn, entry, "/v1/agent/service/deregister/" + percent_encoded(id));
+void ConsulServices::remove(Turn& turn, const std::string& id, const Entry& entry,
+                            const Listing& listed) {
+    // A Consul agent that has restarted no longer removes a sidecar with its service.
+    const bool is_sidecar =
+        listed.contains(id + sidecar_suffix) && !entries_.contains(id + sidecar_suffix);
+    const bool is_listed = is_sidecar || listed.contains(id);
+    Call call = call_for(
+        turn, entry,
+        "/v1/agent/service/deregister/" + percent_encoded(is_sidecar ? id + sidecar_suffix : id));
     // Every second attempt uses the agent's token, because the service's token may have expired.
     if (entry.failures % 2 == 1) call.token = agent_token(turn);
     const bool is_final = turn.now >= entry.may_register_until;
@@ -295,7 +328,9 @@ void ConsulServices::remove(Turn& turn, const std::string& id, const Entry& entr
                                 answer.status == no_such_entry || answer.is_refusal();
         if (!answer.ok() && (is_listed || !is_unknown)) {
             SOMETIMES("consul_vault.deregistration_fails");
-            self.note_failure(later, id, same, answer.error);
+            self.note_failure(later, id, same, answer.failure().value());
+        } else if (is_sidecar) {
+            self.pass_within(later, {});
         } else if (same.desired == Entry::Desired::absent && !is_final) {
             SOMETIMES("consul_vault.deregistration_repeated");
             same.not_before = same.may_register_until;

@@ -27,6 +27,12 @@ public:
     [[nodiscard]] bool wants(const std::string& instance_id) const;
     [[nodiscard]] bool is_empty() const { return entries_.empty(); }
 
+    struct MeshService {
+        std::string id;
+        Json workload;
+        Result<void> registered;
+    };
+    [[nodiscard]] std::optional<MeshService> mesh_service_of(const TaskName& task) const;
     // The check's service must be wanted here.
     void take(Turn& turn, const ReadCheck& input);
     void take(Turn& turn, const ScriptCheckEnded& input);
@@ -46,6 +52,10 @@ private:
         Instant not_before{};
         Instant may_register_until{};  // a registration whose outcome is unknown may be under way
         std::map<std::string, Json> unsent_results{};  // script results, by check id
+        std::string mesh_task{};
+        std::optional<Error> last_error{};
+        bool is_proxy_written{};  // Consul's list shows a proxy in another form, so each agent
+                                  // writes it once
     };
     struct StatusRequest {
         std::string instance_id, check_id;
@@ -72,10 +82,10 @@ private:
     void keep_token(Turn& turn, const std::string& id, const Result<Token>& token);
     void put(Turn& turn, const std::string& id, Entry& entry, const Json& listed,
              Listing listed_checks);
-    void remove(Turn& turn, const std::string& id, const Entry& entry, bool is_listed);
+    void remove(Turn& turn, const std::string& id, const Entry& entry, const Listing& listed);
     void write(Turn& turn, const std::string& id, Call call, bool is_registration);
     void note_registered(Turn& turn, Entry& entry) const;
-    void note_failure(Turn& turn, const std::string& id, Entry& entry, const std::string& error);
+    void note_failure(Turn& turn, const std::string& id, Entry& entry, const Error& error);
     void send_results(Turn& turn, Entry& entry) const;
     void read_statuses(Turn& turn);
 

@@ -18,8 +18,33 @@ constexpr const char* vault_health =
     "/v1/sys/health?drsecondarycode=299&performancestandbycode=299&sealedcode=299&standbycode=299&"
     "uninitcode=299";
 
+void add_mesh_attributes(const Json& self, const std::string& prefix, bool uses_tls, Json& found) {
+    const Json& details = member(self, "DebugConfig");
+    // Since Consul 1.14, gRPC with TLS has a port of its own.
+    const std::int64_t plain = number_in(details, "GRPCPort"),
+                       secure = number_in(details, "GRPCTLSPort");
+    if (details.find("GRPCPort") != nullptr)
+        found.set(prefix + "grpc",
+                  std::to_string(secure > 0 && (uses_tls || plain <= 0) ? secure : plain));
+    if (const auto& versions =
+            items_of(member(member(member(self, "xDS"), "SupportedProxies"), "envoy"));
+        !versions.empty())
+        found.set(prefix + "envoy_version", versions.front());
+    if (details.find("DNSPort") != nullptr)
+        found.set(prefix + "dns.port", std::to_string(number_in(details, "DNSPort")));
+    constexpr std::string_view scheme = "udp://";
+    for (const Json& url : items_of(member(details, "DNSAddrs"))) {
+        if (url.text() == nullptr || !url.text()->starts_with(scheme)) continue;
+        std::string host =
+            url.text()->substr(scheme.size(), url.text()->rfind(':') - scheme.size());
+        std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
+        if (!host.starts_with("127.") && host != "::1")
+            found.set("unique." + prefix + "dns.addr", host);
+    }
+}
+
 // Returns null if the response did not come from Consul.
-Json consul_attributes(const Json& self, const std::string& prefix) {
+Json consul_attributes(const Json& self, const std::string& prefix, bool uses_tls) {
     const Json& config = member(self, "Config");
     const Json& details = member(self, "DebugConfig");
     const std::string version = text_in(config, "Version");
@@ -34,8 +59,7 @@ Json consul_attributes(const Json& self, const std::string& prefix) {
                               {prefix + "datacenter", text_in(config, "Datacenter")},
                               {prefix + "revision", text_in(config, "Revision")},
                               {"unique." + prefix + "name", text_in(config, "NodeName")}};
-    if (details.find("GRPCPort") != nullptr)
-        found.set(prefix + "grpc", std::to_string(number_in(details, "GRPCPort")));
+    add_mesh_attributes(self, prefix, uses_tls, found);
     if (const Json& segment = member(member(member(self, "Member"), "Tags"), "segment");
         segment.text() != nullptr)
         found.set(prefix + "segment", segment);
@@ -102,8 +126,9 @@ void Fingerprinter::take(Turn& turn, const Cluster& cluster, const Answer& answe
                          unsigned failures) {
     const bool is_vault = cluster.product == Product::vault;
     const std::string prefix = prefix_of(cluster);
-    const Json found =
-        is_vault ? vault_attributes(answer.json, prefix) : consul_attributes(answer.json, prefix);
+    const Json found = is_vault ? vault_attributes(answer.json, prefix)
+                                : consul_attributes(answer.json, prefix,
+                                                    turn.settings.consul.at(cluster.name).uses_tls);
     if (merge_attributes(found, attributes_)) {
         turn.save(RecordKind::attributes, prefix, found);
         turn.effects.emplace_back(AttributesChanged{attributes_});

@@ -38,7 +38,10 @@ void Integrations::step(Instant now, WallTime wall, const Input& input, Effects&
             withdraw_all_but(turn, {});
         },
         [&](const LogIn& one) { parts_.starts.take(turn, one); },
-        [&](const CancelLogin& one) { parts_.starts.take(turn, one); },
+        [&](const CancelLogin& one) {
+            parts_.starts.take(turn, one);
+            parts_.mesh.take(turn, one);
+        },
         [&](const ProcessStarted& one) { parts_.tokens.take(turn, one); },
         [&](const ProcessFollowed& one) { parts_.tokens.take(turn, one); },
         [&](const ProcessEnded& one) { parts_.tokens.take(turn, one); },
@@ -52,6 +55,9 @@ void Integrations::step(Instant now, WallTime wall, const Input& input, Effects&
         [&](const IdentitySigned& one) { agenda_.complete<OnSigned>(turn, one.id, one.jwt); },
         [&](const TokenWritten& one) { agenda_.complete<OnWritten>(turn, one.id, one.outcome); },
         [&](const RecordSaved& one) { agenda_.complete<OnWritten>(turn, one.id, one.outcome); },
+        [&](const ProxyBootstrapped& one) {
+            agenda_.complete<OnWritten>(turn, one.id, one.outcome);
+        },
         [&](const TaskEnded& one) { agenda_.complete<Then>(turn, one.id); },
         [](const TimePassed&) {}};
     std::visit(take, input);

@@ -24,6 +24,9 @@ public:
     [[nodiscard]] std::optional<Token> token_of(const TaskName& task, Product product) const {
         return parts_.tokens.token_of(task, product);
     }
+    [[nodiscard]] std::optional<Token> mesh_token_of(const TaskName& task) const {
+        return parts_.tokens.mesh_token_of(task);
+    }
     // Returns true if no service is registered and no revocation is open.
     [[nodiscard]] bool has_left() const;
 

@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "engine/consul_vault/connect/mesh_starts.hpp"
 #include "engine/consul_vault/consul_services.hpp"
 #include "engine/consul_vault/fingerprint.hpp"
 #include "engine/consul_vault/record_writer.hpp"
@@ -18,6 +19,7 @@ struct Parts {
     Fingerprinter fingerprinter;
     Revocations revocations;
     TaskStarts starts;
+    MeshStarts mesh;
     TaskTokens tokens;
     VaultSecrets secrets;
     std::map<ConsulServices::Place, ConsulServices> services;  // entries are never erased

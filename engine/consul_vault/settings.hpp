@@ -18,6 +18,7 @@ struct ConsulSettings {
     std::string token{};  // the agent's own token
     std::string space{};  // the default namespace
     std::string service_auth_method{}, task_auth_method{};
+    bool uses_tls{};
 };
 
 struct VaultSettings {

@@ -39,7 +39,9 @@ void TaskStarts::attempt(Turn& turn, RequestId id) {
     if (start.open.consul)
         return tokens.obtain_for_consul(turn, start.task, *start.open.consul, then);
     if (start.open.vault) return tokens.obtain_for_vault(turn, start.task, *start.open.vault, then);
-    finish(turn, {id});
+    if (!start.open.mesh) return finish(turn, {id});
+    starts_.erase(id);
+    turn.parts.mesh.begin(turn, id, start.task, *start.open.mesh);
 }
 
 void TaskStarts::on_token(Turn& turn, RequestId id, const Result<Token>& token) {

@@ -17,6 +17,7 @@ void TaskTokens::restore(const Json& record) {
     Holder& holder = add({text_in(record, "Allocation"), text_in(record, "Task")});
     holder.vault = Token::of(member(record, "Vault"));
     holder.consul = Token::of(member(record, "Consul"));
+    holder.mesh = Token::of(member(record, "Mesh"));
     holder.is_undelivered = truth_in(record, "Untold");
     for (const Json& one : items_of(member(record, "Replaced"))) {
         if (const auto token = Token::of(one)) holder.replaced.push_back(*token);
@@ -31,6 +32,7 @@ void TaskTokens::save(Turn& turn, const Holder& holder) {
                            {"Task", holder.name.second},
                            {"Vault", holder.vault ? holder.vault->json() : Json{}},
                            {"Consul", holder.consul ? holder.consul->json() : Json{}},
+                           {"Mesh", holder.mesh ? holder.mesh->json() : Json{}},
                            {"Untold", holder.is_undelivered},
                            {"Replaced", std::move(replaced)}});
 }
@@ -82,6 +84,7 @@ void TaskTokens::release(Turn& turn, const TaskName& name) {
     for (const Token& token : holder.replaced) revocations.revoke(turn, token);
     if (holder.vault) revocations.revoke(turn, *holder.vault);
     if (holder.consul) revocations.revoke(turn, *holder.consul);
+    if (holder.mesh) revocations.revoke(turn, *holder.mesh);
     turn.parts.secrets.forget(turn, holder.name);
     turn.remove(RecordKind::task, key_of_task(holder.name));
 }
@@ -92,9 +95,10 @@ void TaskTokens::release_all(Turn& turn) {
 
 void TaskTokens::replace_consul_token(Turn& turn, Holder& holder, const ConsulUse& use,
                                       const OnToken& then) {
-    Json workload = workload_of_task(holder.name, "consul_" + use.cluster);
+    Json workload = use.service.is_null() ? workload_of_task(holder.name, "consul_" + use.cluster)
+                                          : use.service;
     workload.set("Declared", use.is_declared);
-    const auto keep = [name = holder.name, id = holder.consul_login, then](
+    const auto keep = [name = holder.name, id = holder.consul_login, use, then](
                           Turn& later, const Result<Token>& token) {
         Holder* const same = find_in(later, name);
         if (same == nullptr || same->consul_login != id) {
@@ -102,7 +106,7 @@ void TaskTokens::replace_consul_token(Turn& turn, Holder& holder, const ConsulUs
             return;
         }
         if (token) {
-            same->consul = *token;
+            same->slot_for(use) = *token;
             save(later, *same);
         }
         then(later, token);
@@ -115,9 +119,10 @@ void TaskTokens::obtain_for_consul(Turn& turn, const TaskName& name, const Consu
     Holder& holder = add(name);
     await_end(turn, holder);
     const EffectId id = holder.consul_login = turn.agenda.new_id();
-    if (!holder.consul || (holder.consul->secret.empty() && use.is_declared))
+    const std::optional<Token>& held = holder.slot_for(use);
+    if (!held || (held->secret.empty() && use.is_declared))
         return replace_consul_token(turn, holder, use, then);
-    const Token kept = *holder.consul;
+    const Token kept = *held;
     if (kept.secret.empty()) return then(turn, kept);
     turn.send({Product::consul, use.cluster},
               {"GET", "/v1/acl/token/self", kept.secret, kept.space},

@@ -29,6 +29,9 @@ public:
     void release_all(Turn& turn);
 
     [[nodiscard]] std::optional<Token> token_of(const TaskName& name, Product product) const;
+    [[nodiscard]] std::optional<Token> mesh_token_of(const TaskName& name) const {
+        return holders_.contains(name) ? holders_.at(name).mesh : std::nullopt;
+    }
 
     [[nodiscard]] BrokenInvariant broken_invariant(const Agenda& agenda) const;
 
@@ -37,6 +40,9 @@ private:
         TaskName name;
         schema::Vault block{};
         std::optional<Token> vault{}, consul{};
+        // The token of a registration ends with it, which a proxy may outlive. So the task has its
+        // own.
+        std::optional<Token> mesh{};
         // Earlier Vault tokens that may still be valid. The task may use their leases until it has
         // read new secrets, so they are revoked only when it ends.
         std::vector<Token> replaced{};
@@ -52,6 +58,10 @@ private:
         // logins whose tokens are still wanted.
         EffectId vault_login{}, consul_login{};
         unsigned failures{};
+
+        std::optional<Token>& slot_for(const ConsulUse& use) {
+            return use.service.is_null() ? consul : mesh;
+        }
     };
     struct Renewal {
         bool is_lost{};  // Vault no longer accepts the token

@@ -7,6 +7,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/client/records/shared_job.hpp"
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/objects/mesh.hpp"
 #include "engine/schema/objects/services.hpp"
 
 namespace drover::consul_vault {
@@ -42,6 +43,21 @@ std::optional<ConsulUse> consul_use_of(const client::StartTask& start, const Set
     return ConsulUse{found->first, std::move(space), is_declared};
 }
 
+// The proxies of a group share its network, and those on the host let the kernel choose a port.
+std::optional<MeshUse> mesh_use_of(const client::StartTask& start, const Settings& settings) {
+    if (start.task->kind().empty() || settings.consul.empty()) return std::nullopt;
+    const auto group =
+        start.job->group(start.allocation->task_group()).value_or(schema::TaskGroup{});
+    const schema::Service* const service = schema::mesh_service_of(group, *start.task);
+    if (service == nullptr) return std::nullopt;
+    const bool is_on_host = schema::is_on_host_network(group);
+    const auto index = std::ranges::find(group.tasks(), start.key.task, &schema::Task::name) -
+                       group.tasks().begin();
+    const auto port = [&](int first) { return std::to_string(is_on_host ? 0 : first + index); };
+    return MeshUse{schema::mesh_role(service->connect()), service->name(), is_on_host,
+                   "127.0.0.2:" + port(19000), "127.0.0.1:" + port(19100)};
+}
+
 }  // namespace
 
 schema::Vault vault_block_of(const schema::Task& task) {
@@ -60,7 +76,8 @@ std::optional<std::string> missing_cluster(const TokenNeeds& needs, const Settin
 }
 
 TokenNeeds token_needs_of(const client::StartTask& start, const Settings& settings) {
-    TokenNeeds needs{consul_use_of(start, settings)};
+    TokenNeeds needs{.consul = consul_use_of(start, settings),
+                     .mesh = mesh_use_of(start, settings)};
     if (!start.task->has_vault()) return needs;
     schema::Vault& block = needs.vault.emplace(vault_block_of(*start.task));
     if (block.namespace_().empty()) block.set_namespace_(start.job->head().vault_namespace());

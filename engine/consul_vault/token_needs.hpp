@@ -5,6 +5,7 @@
 #include <string>
 
 #include "engine/client/boundary.hpp"
+#include "engine/consul_vault/json.hpp"
 #include "engine/consul_vault/settings.hpp"
 #include "engine/schema/task.pb.h"
 
@@ -13,13 +14,23 @@ namespace drover::consul_vault {
 struct ConsulUse {
     std::string cluster, space;
     bool is_declared{};  // the task has an `identity` block for this cluster
+    Json service{};      // if set, the login is with the identity of this workload, for the mesh
+};
+
+// The task is a proxy, or speaks Connect itself.
+struct MeshUse {
+    std::string role;  // see schema::mesh_role()
+    std::string service;
+    bool is_on_host{};
+    std::string admin_address{}, ready_address{};  // of Envoy
 };
 
 struct TokenNeeds {
     std::optional<ConsulUse> consul{};
     std::optional<schema::Vault> vault{};
+    std::optional<MeshUse> mesh{};
 
-    [[nodiscard]] bool is_empty() const { return !consul && !vault; }
+    [[nodiscard]] bool is_empty() const { return !consul && !vault && !mesh; }
 };
 
 [[nodiscard]] TokenNeeds token_needs_of(const client::StartTask& start, const Settings& settings);

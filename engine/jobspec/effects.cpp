@@ -47,20 +47,19 @@ constexpr std::array table{
         "name driver user lifecycle config constraints affinities env resources restart_policy "
         "meta kill_timeout log_config artifacts templates dispatch_payload volume_mounts leader "
         "shutdown_delay kill_signal scaling_policies secrets identity identities schedule actions "
-        "services vault consul csi_plugin_config",
-        "kind"},
-    // Validation warns about each block inside `connect` separately.
+        "services vault consul csi_plugin_config kind",
+        ""},
     Parts{"Service",
           "name tags canary_tags enable_tag_override port_label address_mode address checks "
           "check_restart meta canary_meta tagged_addresses task_name on_update identity "
-          "weights provider cluster kind namespace",
-          "connect"},
+          "weights provider cluster kind namespace connect",
+          ""},
     Parts{"ServiceCheck",
           "name type command args path protocol port_label address_mode interval timeout "
           "initial_status notes tls_server_name tls_skip_verify header method check_restart "
           "grpc_service grpc_use_tls task_name success_before_passing failures_before_critical "
-          "failures_before_warning body on_update",
-          "expose advertise"},
+          "failures_before_warning body on_update expose",
+          "advertise"},
     Parts{"Template",
           "source_path dest_path embedded_tmpl change_mode change_script change_signal once splay "
           "perms uid gid left_delim right_delim envvars err_missing_key wait rolling",
@@ -94,6 +93,27 @@ constexpr std::array working_messages{
     "ServiceWeights",
     "StringListPair",
     "Consul",
+    "ConsulConnect",
+    "ConsulSidecarService",
+    "SidecarTask",
+    "ConsulProxy",
+    "ConsulMeshGateway",
+    "ConsulUpstream",
+    "ConsulTransparentProxy",
+    "ConsulExposeConfig",
+    "ConsulExposePath",
+    "ConsulGateway",
+    "ConsulMeshConfigEntry",
+    "ConsulGatewayBindAddress",
+    "ConsulGatewayProxy",
+    "ConsulGatewayTLSSDSConfig",
+    "ConsulGatewayTLSConfig",
+    "ConsulHTTPHeaderModifiers",
+    "ConsulIngressService",
+    "ConsulIngressListener",
+    "ConsulIngressConfigEntry",
+    "ConsulLinkedService",
+    "ConsulTerminatingConfigEntry",
     "TaskSchedule",
     "TaskScheduleCron",
     "WaitConfig",

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/mesh.hpp"
 
 namespace drover::jobspec {
 namespace {
@@ -59,6 +60,11 @@ void require_signals(schema::TaskGroup& group) {
 
 // What makes a bridge network on the node.
 void require_network_plugins(schema::TaskGroup& group) {
+    for (const schema::Service& service : group.services()) {
+        if (service.connect().sidecar_service().proxy().has_transparent_proxy() &&
+            schema::mesh_task_of(group, service) != nullptr)
+            require(group, "${attr.plugins.cni.version.consul-cni}", "semver", ">= 1.4.2");
+    }
     const bool asked = std::ranges::any_of(
         group.networks(), [](const auto& network) { return network.mode() == "bridge"; });
     if (!asked) return;

@@ -221,11 +221,7 @@ void validate_tasks(const schema::Job& job, const schema::TaskGroup& group, Find
     findings.require(leaders <= 1, "only one task can be the leader");
     const bool is_gateway = std::ranges::any_of(
         group.services(), [](const auto& service) { return service.connect().has_gateway(); });
-    findings.require(!group.tasks().empty(),
-                     is_gateway
-                         ? "the group has no task: the one of a Connect gateway does not come "
-                           "by itself in this release"
-                         : "the group has no task");
+    findings.require(is_gateway || !group.tasks().empty(), "the group has no task");
     if (!main_task && !group.tasks().empty()) {
         findings.warning(
             "every task has a lifecycle block, so there is no main task: sidecars are stopped as "

@@ -48,22 +48,6 @@ void validate_check_details(const schema::ServiceCheck& check, Findings findings
         "protocol " + quoted(check.protocol()) + " is not known: it must be http or https");
 }
 
-// Each block that waits for Connect is named.
-void warn_of_connect(const schema::ConsulConnect& connect, Findings findings) {
-    const auto name = [&findings](bool is_there, std::string_view block) {
-        if (is_there) findings.warning(std::string{block}.append(" has no effect in this release"));
-    };
-    const schema::ConsulProxy& proxy = connect.sidecar_service().proxy();
-    name(true, "connect");
-    name(connect.native(), "connect.native");
-    name(connect.has_sidecar_service(), "connect.sidecar_service");
-    name(!proxy.upstreams().empty(), "connect.sidecar_service.proxy.upstreams");
-    name(proxy.has_expose(), "connect.sidecar_service.proxy.expose");
-    name(proxy.has_transparent_proxy(), "connect.sidecar_service.proxy.transparent_proxy");
-    name(connect.has_sidecar_task(), "connect.sidecar_task");
-    name(connect.has_gateway(), "connect.gateway");
-}
-
 // The catalogue of provider nomad has no place for these.
 void warn_of_consul_parts(const schema::Service& service, Findings findings) {
     const auto name = [&findings](bool is_there, std::string_view part) {
@@ -122,7 +106,6 @@ void validate_service(const schema::Service& service, bool of_group, Findings fi
         "address_mode " + quoted(service.address_mode()) + " is not known");
     findings.require(service.provider() != "nomad" || !service.has_connect(),
                      "provider nomad does not support connect");
-    if (service.has_connect()) warn_of_connect(service.connect(), findings);
     if (service.provider() == "nomad") warn_of_consul_parts(service, findings);
     findings.require(service.address().empty() || service.address_mode() == "auto",
                      "address needs address_mode auto, not " + quoted(service.address_mode()));
@@ -167,6 +150,7 @@ bool is_number(std::string_view text) {
 
 void validate_services(const schema::TaskGroup& group, const schema::Task* task,
                        Findings findings) {
+    if (task == nullptr) validate_connect(group, findings);
     std::set<std::pair<std::string, std::string>> seen;
     for (const schema::Service& service : task == nullptr ? group.services() : task->services()) {
         Findings of_one = findings.at("service " + quoted(service.name()));

@@ -64,6 +64,7 @@ void validate_spreads(const google::protobuf::RepeatedPtrField<schema::Spread>& 
 void validate_update(const schema::UpdateStrategy& update, Findings findings);
 
 void validate_group(const schema::Job& job, const schema::TaskGroup& group, Findings findings);
+void validate_connect(const schema::TaskGroup& group, const Findings& findings);
 void validate_networks(const schema::TaskGroup& group, Findings findings);
 void validate_task(const schema::Job& job, const schema::TaskGroup& group, const schema::Task& task,
                    Findings findings);

@@ -67,6 +67,7 @@ inline constexpr std::uint32_t holders_level = 5;     // claims and restores fol
 inline constexpr std::uint32_t elapsed_run_limit_level = 5;  // max_run_duration counts elapsed time
 inline constexpr std::uint32_t sealed_volumes_level = 5;  // CSI secrets are encrypted
 inline constexpr std::uint32_t hold_level = 5;            // a cluster can be held
+inline constexpr std::uint32_t connect_level = 5;         // connect blocks get their proxies
 inline constexpr std::uint32_t rehearsal_level = 6;  // always newest_level + 1
 
 // The level that each release introduced.

@@ -18,7 +18,8 @@ constexpr std::size_t fragment_bytes = 8;
 constexpr std::size_t redacted_message_max = 16UL << 10U;
 
 bool is_public_name(std::string_view name) {
-    if (name.starts_with("attr.") || name.starts_with("node.")) return true;
+    if (name.starts_with("attr.") || name.starts_with("node.") || name.starts_with("meta.connect."))
+        return true;
     return name.starts_with("NOMAD_") && !name.starts_with("NOMAD_META_") &&
            !name.starts_with("NOMAD_TOKEN");
 }

@@ -101,7 +101,7 @@ std::vector<schema::Secret> interpolated_secrets(
 bool is_given_secrets(const schema::Task& task) {
     const auto as_file = [](const auto& one) { return one.file(); };
     return task.resources().secrets_mb() > 0 || task.has_vault() || task.has_consul() ||
-           !task.secrets().empty() || as_file(task.identity()) ||
+           !task.kind().empty() || !task.secrets().empty() || as_file(task.identity()) ||
            std::ranges::any_of(task.identities(), as_file) ||
            std::ranges::any_of(task.templates(),
                                [](const auto& one) { return names_secrets(one.dest_path()); }) ||

@@ -119,6 +119,9 @@ std::optional<Cause> of_pending_task(const state::AllocationRow& row,
     const schema::TaskEvent& last = *task.events().rbegin();
     if (last.type() == "Paused")
         return make_cause(Cause::UPDATING, Cause::TASK_BLOCKED, "is paused");
+    if (last.display_message().starts_with("Waiting for Consul Connect"))
+        return make_cause(Cause::WAITING, Cause::TASK_BLOCKED,
+                          "is w" + last.display_message().substr(1));
     if (last.display_message().starts_with("Missing: "))
         return make_cause(Cause::WAITING, Cause::TASK_BLOCKED,
                           "a template waits for" +

@@ -113,6 +113,8 @@ std::string values_text(const state::StateView& view, const schema::Job& job,
     if (const auto at = target.find(".platform."); values.empty() && at != std::string::npos)
         return "; no node has this attribute: " +
                schema::platform_remedy(split<std::string>(target.substr(at), '.').at(2));
+    if (target.starts_with("${attr.consul.") && target.ends_with(".grpc}"))
+        return "; a Connect proxy needs a Consul agent with ports.grpc";
     return values.empty() ? "; no node has this attribute" : "; the nodes have " + values;
 }
 

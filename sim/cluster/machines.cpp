@@ -110,6 +110,8 @@ struct Equipment {
     void add(const schema::TaskGroup& group) {
         for (const auto& network : group.networks()) add(network);
         if (!schema::uses_csi_volume(group)) volumes.merge(volume_names_of(group));
+        if (std::ranges::any_of(group.services(), &schema::Service::has_connect))
+            attributes["plugins.cni.version.consul-cni"] = "1.4.2";
         if (schema::runs_csi_plugin(group)) attributes[schema::csi_attribute] = "1";
         for (const schema::Task& task : group.tasks()) {
             drivers.insert(task.driver());

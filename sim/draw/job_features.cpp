@@ -95,10 +95,14 @@ constexpr JobFeature feature_table[]{
     {"scaling", 6, "service", Scope::group, "scaling {;min = 0;max = 20;}"},
     {"group delay", 20, "", Scope::group, "shutdown_delay = '<1..8>s'"},
     {"run limit", 25, "finite", Scope::group, "max_run_duration = '<3..40>s'"},
-    {"port", 15, "", Scope::group,
+    {"consul", 6, "current,!finite,!rolling,!crowded", Scope::group,
+     "network {;mode = 'bridge';};service {;name = 'meshed';port = '80';"
+     "connect {;<sidecar_service {;}|sidecar_service {;}|gateway {;terminating {;"
+     "service {;name = 'db';};};}>;};}"},
+    {"port", 15, "!consul", Scope::group,
      "network {;mode = 'bridge';<20%hostname = 'app';dns {;servers = ['10.0.0.53'];}>;"
      "port 'http' {;to = 80;<30%static = 8080>;};}"},
-    {"port", 65, "", Scope::group,
+    {"port", 65, "!consul", Scope::group,
      "network {;port 'http' {;<30%static = <8080|8081>>;};"
      "<30%port 'admin' {;<|to = -1|host_network = 'inner'<50%;static = 8080>|static = 9090;"
      "<70%ignore_collision = true>>;}>;}"},
@@ -160,7 +164,8 @@ constexpr JobFeature feature_table[]{
      "<25%constraint {;attribute = '${device.model}';value = '<one|two>';}>;"
      "<50%constraint {;attribute = '${device.attr.memory}';operator = '<<@order>|=|!=>';"
      "value = '<16 GiB|17 GB|16.5 GiB|8000 MiB>';}>;}"},
-    {"task port", 20, "!port", Scope::resources, "network {;port 'old' {;<30%static = 8080>;};}"},
+    {"task port", 20, "!port,!consul", Scope::resources,
+     "network {;port 'old' {;<30%static = 8080>;};}"},
     {"run time", 100, "finite", Scope::load, "run_for: <1..40>s"},
     {"failing", 10, "finite", Scope::load, "exit_code: 1"},
 };

@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include "engine/base/strings.hpp"
+#include "engine/schema/objects/mesh.hpp"
 #include "engine/schema/value.pb.h"
 
 namespace drover::sim {
@@ -29,7 +30,7 @@ std::set<std::string> matches_in_actions(const schema::Task& task, const RE2& pa
 
 }  // namespace
 
-std::set<std::string> services_read_by(const schema::Task& task) {
+std::set<std::string> services_read_by(const schema::Task& task, const schema::TaskGroup& group) {
     // The name may follow a count and a key, and stand between a tag and a datacenter.
     static const RE2 call{
         R"re((?:^|[\s(|=])(?:nomadService|service|connect)\b(?:\s+\d+\s+(?:\(.*?\)|\S+))?)re"
@@ -38,6 +39,13 @@ std::set<std::string> services_read_by(const schema::Task& task) {
     std::set<std::string> names = matches_in_actions(task, call);
     const auto is_file = [](const schema::Template& one) { return !one.source_path().empty(); };
     if (names.erase("") != 0 || std::ranges::any_of(task.templates(), is_file)) names.insert("*");
+    if (const schema::Service* const service = schema::mesh_service_of(group, task)) {
+        const schema::ConsulProxy& proxy = service->connect().sidecar_service().proxy();
+        for (const auto& one : proxy.upstreams())
+            names.insert(RE2::FullMatch(one.destination_name(), kept_name) ? one.destination_name()
+                                                                           : "*");
+        if (proxy.has_transparent_proxy()) names.insert("*");
+    }
     for (const schema::StringPair& pair : task.meta()) {
         if (pair.key() != dependencies_meta_key) continue;
         for (const auto& name : split(pair.value(), ' ')) {

@@ -49,9 +49,10 @@ void simplify(google::protobuf::RepeatedPtrField<schema::Service>& services) {
     }
 }
 
-void keep_dependencies(const schema::Task& original, schema::Task& copy) {
+void keep_dependencies(const schema::TaskGroup& group, const schema::Task& original,
+                       schema::Task& copy) {
     std::string names;
-    for (const std::string& name : services_read_by(original))
+    for (const std::string& name : services_read_by(original, group))
         names += (names.empty() ? "" : " ") + name;
     if (names.empty()) return;
     schema::StringPair& pair = *copy.add_meta();
@@ -98,7 +99,7 @@ state::JobPtr Scrubber::job(const state::JobPtr& original) {
     for (auto written = original->task_groups().begin();
          schema::TaskGroup & group : *job->mutable_task_groups()) {
         for (int i = 0; i < group.tasks_size(); ++i)
-            keep_dependencies(written->tasks(i), *group.mutable_tasks(i));
+            keep_dependencies(*written, written->tasks(i), *group.mutable_tasks(i));
         ++written;
         simplify(*group.mutable_services());
         const std::int64_t variant = variant_of(original, group.name());

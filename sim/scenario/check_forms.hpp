@@ -76,6 +76,7 @@ inline constexpr std::array check_forms{
     CheckForm{"collection", Class::safety},
     CheckForm{"heartbeat", Class::safety},
     CheckForm{"held", Class::safety},
+    CheckForm{"mesh", Class::safety},
     CheckForm{"pacing", Class::safety},
     CheckForm{"due", Class::liveness},
     CheckForm{"preference", Class::safety},

@@ -78,6 +78,7 @@ inline constexpr std::array mark_forms{
     MarkForm{"key.wrapped"},
     MarkForm{"consul.deregistered"},
     MarkForm{"consul.failed"},
+    MarkForm{"consul.proxy_started"},
     MarkForm{"consul.registered"},
     MarkForm{"events.read"},
     MarkForm{"events.refused"},

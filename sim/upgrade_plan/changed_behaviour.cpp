@@ -8,6 +8,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/objects/csi_fencing.hpp"
 #include "engine/schema/objects/disconnect.hpp"
+#include "engine/schema/objects/mesh.hpp"
 
 namespace drover::sim {
 namespace {
@@ -131,6 +132,12 @@ std::vector<ChangedBehaviour> changed_behaviour(const state::StateView& view) {
     std::vector<ChangedBehaviour> all;
     for (const TaskRule& rule : task_rules)
         all.push_back({"job", jobs_where(view, rule.applies), rule.change});
+    all.push_back(
+        {"job",
+         jobs_where(view, [](const TaskInJob& in) { return schema::has_idle_connect(in.group); }),
+         std::string{"It keeps running as it is. Its connect blocks take effect when it is "
+                     "submitted after finalizing. "} +
+             schema::connect_needs});
     all.push_back({"volume", unfenced_volumes(view),
                    "Its plugin is not known to fence, so after finalizing, the writer of a lost "
                    "node is replaced only after `drover node fence`. Set csi_plugin.detach_fences "

@@ -18,7 +18,7 @@ JobFacts facts_of_job(const state::StateView& view, const state::JobPtr& origina
         add_services(group);
         for (const schema::Task& task : group.tasks()) {
             add_services(task);
-            facts.reads.merge(services_read_by(task));
+            facts.reads.merge(services_read_by(task, group));
             for (const std::string& path : variables_needed_by(task))
                 facts.lacks_variable |=
                     !view.tables().of<state::Variables>().contains({original->namespace_(), path});

@@ -176,7 +176,7 @@ private:
             JobOutcome& job = row_of(key);
             const std::string text =
                 "reads the service " + service + ", which loses its last instance";
-            if (job.missing == 0) job.reason = "may fail: a template " + text;
+            if (job.missing == 0) job.reason = "may fail: it " + text;
             job.lost_dependencies.push_back(service);
             job.lowest = 0;
             if (gone.at(service)) job.running = job.running_range.first = 0;

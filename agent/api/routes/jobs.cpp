@@ -11,6 +11,7 @@
 #include "agent/api/routes/routes.hpp"
 #include "agent/job_functions/host_inputs.hpp"
 #include "engine/jobspec/bounds.hpp"
+#include "engine/jobspec/connect/expansion.hpp"
 #include "engine/jobspec/implied_constraints.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/schema/diff/diff.hpp"
@@ -176,6 +177,7 @@ void parse_job(const ExchangePtr& exchange) {
 void validate(const Exchange& exchange, schema::Job job) {
     const auto within = jobspec::check_bounds(job).and_then([&job] {
         jobspec::canonicalise(job);
+        jobspec::expand_connect(job);
         return jobspec::check_workload(job);
     });
     if (!within) return exchange.fail(400, within.error().message);
@@ -356,6 +358,7 @@ JsonValue planned_json(const schema::Response& response, bool diff, const schema
     if (diff) {
         schema::Job canonical = plan.has_regional_job() ? plan.regional_job() : planned;
         jobspec::canonicalise(canonical);
+        jobspec::expand_connect(canonical);
         jobspec::add_implied_constraints(canonical);
         schema::JobDiff difference =
             schema::diff_jobs(plan.has_previous() ? &plan.previous() : nullptr, &canonical);

@@ -61,6 +61,63 @@ job "example" {
 }
 )hcl";
 
+inline constexpr std::string_view connect_example_job = R"hcl(job "example" {
+  group "api" {
+    network {
+      mode = "bridge"
+    }
+
+    service {
+      name = "api"
+      port = "9001"
+
+      connect {
+        sidecar_service {}
+      }
+    }
+
+    task "server" {
+      driver = "docker"
+
+      config {
+        image = "busybox:1"
+        args  = ["httpd", "-f", "-p", "127.0.0.1:9001", "-h", "/etc"]
+      }
+    }
+  }
+
+  group "client" {
+    network {
+      mode = "bridge"
+    }
+
+    service {
+      name = "client"
+
+      connect {
+        sidecar_service {
+          proxy {
+            upstreams {
+              destination_name = "api"
+              local_bind_port  = 7000
+            }
+          }
+        }
+      }
+    }
+
+    task "poll" {
+      driver = "docker"
+
+      config {
+        image = "busybox:1"
+        args  = ["watch", "-t", "wget -qO- http://${NOMAD_UPSTREAM_ADDR_api}/hostname"]
+      }
+    }
+  }
+}
+)hcl";
+
 inline constexpr std::string_view short_example_job = R"hcl(job "example" {
   type = "service"
 

@@ -1,8 +1,8 @@
 // Implements the template functions that read Consul's catalog and KV store with blocking queries.
 #pragma once
 
-#include "agent/client/consul_vault/http_loop.hpp"
 #include "agent/client/templates/lookup.hpp"
+#include "agent/cloud/http_loop.hpp"
 
 namespace drover::agent::external {
 

@@ -66,6 +66,13 @@ std::optional<consul_vault::Token> EngineHost::token_of(const consul_vault::Task
     return engine_.token_of(task, product);
 }
 
+std::optional<consul_vault::Token> EngineHost::mesh_token_of(
+    const consul_vault::TaskName& task) const {
+    const std::lock_guard lock{mutex_};
+    const auto token = engine_.mesh_token_of(task);
+    return token && clusters_.consul.contains(token->cluster) ? token : std::nullopt;
+}
+
 consul_vault::Attributes EngineHost::attributes() const {
     const std::lock_guard lock{mutex_};
     return engine_.fingerprint().attributes();
@@ -144,6 +151,12 @@ void EngineHost::carry_out(consul_vault::Effect& effect) {
         [&](consul_vault::WriteToken& one) {
             post(consul_vault::TokenWritten{
                 one.id, write_token_file(alloc_dir_, one.task, one.token, one.has_own_root)});
+        },
+        [&](consul_vault::BootstrapProxy& one) {
+            bootstraps_.deliver([this, one] {
+                post(consul_vault::ProxyBootstrapped{
+                    one.id, mesh_access(one.task, one.token.cluster).bootstrap(one)});
+            });
         },
         [&](consul_vault::WatchTaskEnd& one) { watch_end(one); },
         [&](consul_vault::Cancel& one) {

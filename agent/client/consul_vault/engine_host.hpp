@@ -9,14 +9,16 @@
 #include <string>
 #include <vector>
 
-#include "agent/client/consul_vault/http_loop.hpp"
+#include "agent/client/consul_vault/mesh_sockets.hpp"
 #include "agent/client/consul_vault/records.hpp"
 #include "agent/client/task_dir/hook.hpp"
+#include "agent/cloud/http_loop.hpp"
 #include "agent/log/rate_limited.hpp"
 #include "agent/rpc/ask_server.hpp"
 #include "agent/streams/file_stream.hpp"
 #include "engine/consul_vault/integrations.hpp"
 #include "engine/schema/request.pb.h"
+#include "io/runtime/worker_pool.hpp"
 
 namespace drover::agent::external {
 
@@ -56,6 +58,14 @@ public:
     [[nodiscard]] std::optional<consul_vault::Token> token_of(const consul_vault::TaskName& task,
                                                               Product product) const;
     [[nodiscard]] consul_vault::Attributes attributes() const;
+    // Returns nothing unless the task has logged in to the mesh of a configured cluster.
+    [[nodiscard]] std::optional<consul_vault::Token> mesh_token_of(
+        const consul_vault::TaskName& task) const;
+    [[nodiscard]] MeshAccess mesh_access(const consul_vault::TaskName& task,
+                                         const std::string& cluster) const {
+        return {clusters_.consul.at(cluster), attributes(), alloc_dir_, task};
+    }
+    [[nodiscard]] MeshSockets& sockets() { return sockets_; }
     void post(consul_vault::Input input);
     // Blocks until the condition holds or the time is up. Do not call this on the loop's strand.
     using Condition = std::function<bool(const consul_vault::Integrations&)>;
@@ -108,6 +118,9 @@ private:
     std::map<consul_vault::RequestId, OnSecret> secret_fetches_;
     std::map<consul_vault::RequestId, OnCheck> check_reads_;
     std::vector<std::function<bool()>> waiters_;  // each returns true when it has been served
+
+    MeshSockets sockets_;
+    io::WorkerPool bootstraps_{{.threads = 4}};  // last, because its work uses the other members
 };
 
 }  // namespace drover::agent::external

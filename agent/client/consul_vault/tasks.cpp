@@ -8,6 +8,7 @@
 #include "agent/client/consul_vault/engine_host.hpp"
 #include "agent/client/consul_vault/token_file.hpp"
 #include "agent/client/consul_vault/vault_functions.hpp"
+#include "agent/log/log.hpp"
 
 namespace drover::agent {
 namespace {
@@ -36,6 +37,30 @@ ConsulVault::Variables token_variables(const external::EngineHost& host, const c
     if (consul && !consul->secret.empty()) {
         variables["CONSUL_TOKEN"] = variables["CONSUL_HTTP_TOKEN"] = consul->secret;
         add_address("CONSUL_HTTP_ADDR", *consul);
+    }
+    return variables;
+}
+
+Result<void> open_mesh_socket(external::EngineHost& host, const client::TaskKey& key,
+                              const schema::Task& task) {
+    const auto token = host.mesh_token_of(name_of_task(key));
+    if (!token) return {};
+    return host.sockets().open(key, host.mesh_access(name_of_task(key), token->cluster)
+                                        .socket(task.kind().starts_with("connect-native:")));
+}
+
+Result<ConsulVault::Variables> join_mesh(external::EngineHost& host,
+                                         const client::StartTask& start) {
+    const auto token = host.mesh_token_of(name_of_task(start.key));
+    const auto use =
+        token ? consul_vault::token_needs_of(start, host.settings()).mesh : std::nullopt;
+    if (!token || !use) return {};
+    auto variables = open_mesh_socket(host, start.key, *start.task).and_then([&] {
+        return host.mesh_access(name_of_task(start.key), token->cluster)
+            .hand_over(*use, token->secret);
+    });
+    for (const schema::StringPair& own : start.task->env()) {
+        if (variables) variables->erase(own.key());
     }
     return variables;
 }
@@ -75,15 +100,20 @@ Result<ConsulVault::Variables> ConsulVault::give_tokens(const client::StartTask&
         const auto written = external::write_token_file(host_->alloc_dir(), name, *token, is_root);
         if (!written) return tl::unexpected{written.error()};
     }
-    return token_variables(*host_, start.key, task, [&](const char* variable) {
+    auto variables = join_mesh(*host_, start);
+    if (!variables) return variables;
+    variables->merge(token_variables(*host_, start.key, task, [&](const char* variable) {
         return std::ranges::any_of(start.environment,
                                    [&](const auto& one) { return one.first == variable; });
-    });
+    }));
+    return variables;
 }
 
 ConsulVault::Variables ConsulVault::runs(const client::TaskKey& key, const schema::Task& task,
                                          bool is_root) {
     if (!host_->has_clusters()) return {};
+    if (const auto opened = open_mesh_socket(*host_, key, task); !opened)
+        log(LogLevel::warn, "client.connect", key.task + ": " + opened.error().message);
     host_->post(consul_vault::ProcessStarted{key, consul_vault::vault_block_of(task), is_root});
     return token_variables(*host_, key, task, [&](const char* variable) {
         return std::ranges::count(task.env(), variable, &schema::StringPair::key) != 0;
@@ -95,6 +125,7 @@ void ConsulVault::follow(const client::TaskKey& key) {
 }
 
 void ConsulVault::ended(const client::TaskKey& key) {
+    host_->sockets().close(key);
     host_->post(consul_vault::ProcessEnded{key});
 }
 

@@ -31,6 +31,7 @@ struct NetworkSpec {
     Dns dns;
     std::vector<Port> ports;
     std::vector<std::pair<std::string, std::string>> arguments;  // passed to plugins as CNI_ARGS
+    bool is_redirected = false;  // consul-cni sends its traffic through a transparent proxy
 };
 
 struct NetworkStatus {

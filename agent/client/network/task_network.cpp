@@ -5,6 +5,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/network.pb.h"
+#include "engine/schema/objects/mesh.hpp"
 
 namespace drover::agent {
 namespace {
@@ -68,6 +69,8 @@ network::NetworkSpec network_spec(const client::PrepareGround& effect) {
                       {"NOMAD_GROUP_NAME", placed.task_group()}};
     for (const auto& pair : requested.cni().args())
         spec.arguments.emplace_back(pair.key(), pair.value());
+    spec.is_redirected = std::ranges::count(requested.cni().args(), schema::redirection_argument,
+                                            &schema::StringPair::key) != 0;
     each_port(placed, [&](const schema::PortMapping& port, int inner) {
         spec.ports.push_back({port.host_ip(), port.value(), inner});
     });

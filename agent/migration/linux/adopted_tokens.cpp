@@ -5,8 +5,11 @@
 #include "agent/client/task_dir/safe_path.hpp"
 #include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
+#include "engine/client/records/shared_job.hpp"
 #include "engine/consul_vault/task_tokens.hpp"
 #include "engine/consul_vault/token_needs.hpp"
+#include "engine/schema/objects/mesh.hpp"
+#include "engine/schema/objects/services.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -59,6 +62,15 @@ Result<void> AdoptedTokens::add_task(const client::StartTask& start) {
         record.set("Consul", Token{Product::consul, needs.consul->cluster, needs.consul->space,
                                    token_in(start.key, "secrets/consul_token")}
                                  .json());
+    if (needs.mesh) {
+        const auto group =
+            start.job->group(start.allocation->task_group()).value_or(schema::TaskGroup{});
+        const std::string cluster =
+            schema::consul_cluster_of(*schema::mesh_service_of(group, *start.task), group, nullptr);
+        record.set("Mesh", Token{Product::consul, cluster, group.consul().namespace_(),
+                                 token_in(start.key, "secrets/si_token")}
+                               .json());
+    }
     return external::Records{config_.client_dir() + "/external/tasks"}.save(
         consul_vault::key_of_task(consul_vault::name_of_task(start.key)), record);
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/log/log.hpp"
+#include "agent/server/keyring/gateway_entries.hpp"
 #include "agent/server/keyring/identity_tokens.hpp"
 #include "agent/server/keyring/method_secrets.hpp"
 #include "agent/server/keyring/variable_encryption.hpp"
@@ -63,7 +64,7 @@ bool Admission::concerns(const schema::Request& request) const {
            request.query().has_variable() || request.query().has_list_root_keys() ||
            request.query().has_replication() || request.has_restore_snapshot() ||
            request.has_register_node() || request.has_csi() || request.query().has_node_work() ||
-           verifies_jwt(request);
+           verifies_jwt(request) || may_have_gateway_entries(config_, request);
 }
 
 bool Admission::holds_secrets(const schema::Request& request) {
@@ -80,7 +81,8 @@ Result<Admission::Admitted> Admission::admit(schema::Request& request, Blocking 
     const KeySetPtr keys = keyring_.cached();
     const bool needs_keyring = request.change_root_key().has_add() ||
                                (request.query().has_list_root_keys() && keys->active_id.empty());
-    const bool waits = needs_keyring || has_csi_secrets(request) ||
+    const bool has_gateways = may_have_gateway_entries(config_, request);
+    const bool waits = needs_keyring || has_gateways || has_csi_secrets(request) ||
                        (writes_items(request) && !keys->is_ready_to_seal()) ||
                        control::has_plain_secrets(request.change_acl().put_auth_method());
     if (blocking == Blocking::none && waits) return Admitted{.must_wait = true};
@@ -90,6 +92,7 @@ Result<Admission::Admitted> Admission::admit(schema::Request& request, Blocking 
     if (request.has_change_variable()) prepared = prepare_variable(request, keys);
     if (request.change_acl().has_put_auth_method()) prepared = prepare_auth_method(request);
     if (has_csi_secrets(request)) prepared = prepare_volume(request);
+    if (has_gateways) prepared = write_gateway_entries(config_, requests_, request);
     if (needs_keyring) prepared = prepare_keyring(request);
     if (!prepared) return tl::unexpected{prepared.error()};
     return admitted;

@@ -56,7 +56,13 @@ void AllocationServices::reconcile(const AllocationSetup& setup, const Shutdown&
             serving.tasks.push_back({name, kind, task.attempt(), task.network(), task.variables()});
         if (!task.is_dead() && kind != TaskKind::poststop) serving.is_group_open = true;
     }
-    if (tasks.any(&TaskRunner::is_leaving) || shutdown.is_killing() || !setup.is_built()) {
+    // A task of the mesh starts again only when its service is registered.
+    const bool is_meshed = std::ranges::any_of(assignment.group().tasks(),
+                                               [](const auto& one) { return !one.kind().empty(); });
+    for (const auto& [name, task] : tasks) {
+        if (task.is_leaving() && (!is_meshed || task.is_running())) serving.is_group_open = false;
+    }
+    if (shutdown.is_killing() || !setup.is_built()) {
         serving.is_group_open = false;
     }
     for (const std::string& problem : set_.reconcile(serving, assignment, turn)) {

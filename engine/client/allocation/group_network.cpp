@@ -1,5 +1,6 @@
 #include "engine/client/allocation/group_network.hpp"
 
+#include "engine/client/allocation/redirection.hpp"
 #include "engine/client/records/assignment.hpp"
 #include "engine/client/task/environment.hpp"
 
@@ -35,6 +36,7 @@ std::shared_ptr<const schema::NetworkResource> group_network(const Config& confi
     apply(group_interpolation(config, assignment), *network);
     if (!has_dns) network->clear_dns();
     if (!has_cni) network->clear_cni();
+    add_redirection(*config.node, assignment.group(), *assignment.allocation(), *network);
     return network;
 }
 

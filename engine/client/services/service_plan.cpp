@@ -9,6 +9,7 @@
 #include "engine/client/task/environment.hpp"
 #include "engine/schema/canonical.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/mesh.hpp"
 #include "engine/schema/objects/services.hpp"
 
 namespace drover::client {
@@ -21,10 +22,28 @@ void fill_in_texts(const Interpolation& known, std::initializer_list<std::string
     for (std::string* const text : texts) *text = known.text(*text);
 }
 
+void fill_in_sidecar(const Interpolation& known, schema::ConsulSidecarService& sidecar) {
+    for (std::string& tag : *sidecar.mutable_tags()) tag = known.text(tag);
+    schema::ConsulProxy& proxy = *sidecar.mutable_proxy();
+    fill_in_texts(known, {proxy.mutable_local_service_address()});
+    for (auto& pair : *proxy.mutable_config()) known.apply(*pair.mutable_value());
+    for (auto& path : *proxy.mutable_expose()->mutable_paths())
+        fill_in_texts(known,
+                      {path.mutable_path(), path.mutable_protocol(), path.mutable_listener_port()});
+    for (auto& one : *proxy.mutable_upstreams()) {
+        fill_in_texts(known,
+                      {one.mutable_destination_name(), one.mutable_datacenter(),
+                       one.mutable_local_bind_address(), one.mutable_local_bind_socket_path()});
+        for (auto& pair : *one.mutable_config()) known.apply(*pair.mutable_value());
+    }
+}
+
 void fill_in_service(const Interpolation& known, schema::Service& service) {
     fill_in_texts(known, {service.mutable_name(), service.mutable_port_label(),
                           service.mutable_address(), service.mutable_task_name()});
     for (std::string& tag : *service.mutable_tags()) tag = known.text(tag);
+    if (service.connect().has_sidecar_service())
+        fill_in_sidecar(known, *service.mutable_connect()->mutable_sidecar_service());
     for (auto* const pairs : {service.mutable_meta(), service.mutable_tagged_addresses()}) {
         for (auto& pair : *pairs) fill_in_texts(known, {pair.mutable_key(), pair.mutable_value()});
     }
@@ -94,9 +113,10 @@ public:
         made.address = is_named ? service.address() : endpoint->address;
         made.port = endpoint->port;
         if (service.provider() != "nomad") choose_consul(made);
+        if (!task_) join_mesh(written, made);
         for (const schema::ServiceCheck& check : written.checks()) {
-            // Exposed checks are skipped, because only a sidecar proxy could reach them.
-            if (!config_.runs_checks || check.expose()) continue;
+            // Only a sidecar proxy can reach an exposed check.
+            if (!config_.runs_checks || (check.expose() && !made.mesh_allocation)) continue;
             auto target = target_of(made, check);
             if (!target) return tl::unexpected{target.error()};
             made.checks.push_back(std::make_shared<const CheckTarget>(std::move(*target)));
@@ -105,6 +125,20 @@ public:
     }
 
 private:
+    void join_mesh(const schema::Service& written, ServiceInstance& made) const {
+        const schema::Task* const task = schema::mesh_task_of(assignment_.group(), written);
+        if (task == nullptr) return;
+        made.mesh_allocation = assignment_.allocation();
+        if (schema::mesh_service_of(assignment_.group(), *task) == &written)
+            made.mesh_task = task->name();
+        made.mesh_port = written.connect().has_gateway() ? schema::mesh_name(written) + "-lan"
+                                                         : schema::sidecar_port_label(written);
+        // A number is a port inside the network, which the node's address does not have.
+        if (schema::port_number(made.service.port_label()) != 0 &&
+            !written.address_mode().starts_with("alloc"))
+            made.address = made.service.address();
+    }
+
     void choose_consul(ServiceInstance& made) const {
         const schema::TaskGroup& group = assignment_.group();
         made.service.set_cluster(schema::consul_cluster_of(made.service, group, task_.get()));
@@ -171,9 +205,11 @@ ServicePlan plan_services(const Config& config, const Assignment& assignment,
         if (auto made = planner.instance_of(service)) {
             plan.instances.push_back(std::make_shared<const ServiceInstance>(std::move(*made)));
         } else {
-            plan.problems.push_back({"Service " + quoted(service.name()) +
-                                         " is not registered: " + made.error().message,
-                                     !service.has_connect()});
+            plan.problems.push_back(
+                {"Service " + quoted(service.name()) +
+                     " is not registered: " + made.error().message,
+                 !service.has_connect() ||
+                     schema::mesh_task_of(assignment.group(), service) != nullptr});
         }
     }
     return plan;

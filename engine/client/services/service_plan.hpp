@@ -13,7 +13,7 @@ namespace drover::client {
 // The reason why a service could not be instantiated.
 struct ServiceProblem {
     std::string text;
-    bool blocks_health{};  // false for a Connect service, whose port may be its sidecar's
+    bool blocks_health{};  // false for a Connect service that has no proxy
 
     friend bool operator==(const ServiceProblem&, const ServiceProblem&) = default;
 };

@@ -10,6 +10,7 @@
 #include "engine/client/csi_paths.hpp"
 #include "engine/client/records/assignment.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/mesh.hpp"
 
 namespace drover::client {
 namespace {
@@ -164,6 +165,20 @@ void add_group_ports(Variables& variables, const schema::Allocation& allocation)
     }
 }
 
+Variables upstream_variables(const schema::TaskGroup& group, const Interpolation& known) {
+    Variables variables;
+    for (const schema::Service& service : group.services()) {
+        if (schema::mesh_task_of(group, service) == nullptr) continue;
+        for (const auto& one : service.connect().sidecar_service().proxy().upstreams()) {
+            const std::string name = known.text(one.destination_name());
+            variables["NOMAD_UPSTREAM_IP_" + name] = "127.0.0.1";
+            variables["NOMAD_UPSTREAM_PORT_" + name] = std::to_string(one.local_bind_port());
+            variables["NOMAD_UPSTREAM_ADDR_" + name] = address("127.0.0.1", one.local_bind_port());
+        }
+    }
+    return variables;
+}
+
 void add_task_ports(Variables& variables, const schema::Allocation& allocation,
                     const std::string& task) {
     for (const auto& other : allocation.allocated_resources().tasks()) {
@@ -214,6 +229,11 @@ TaskEnvironment task_environment(const Config& config, const Assignment& assignm
     interpolation.add_environment(variables);
     // Meta comes before the host's variables: the caller of a dispatch must not read those.
     variables.merge(add_meta(interpolation, assignment, job, task.get()));
+    Variables upstreams = upstream_variables(assignment.group(), interpolation);
+    for (const auto& [key, value] : upstreams) {
+        variables[key] = value;
+        interpolation.add_environment({{variable_name(key), value}});
+    }
     if (config.host_environment_drivers.contains(task->driver())) {
         Variables inherited{config.host_environment.begin(), config.host_environment.end()};
         std::erase_if(inherited, [&](const auto& one) { return variables.contains(one.first); });
@@ -227,6 +247,10 @@ TaskEnvironment task_environment(const Config& config, const Assignment& assignm
 
     Variables cleaned;
     for (auto& [key, value] : variables) cleaned[variable_name(key)] = std::move(value);
+    std::erase_if(upstreams, [](const auto& one) {
+        return one.first.find_first_of(std::string_view{"=\0", 2}) != std::string::npos;
+    });
+    cleaned.merge(upstreams);  // these also keep their dashes
     interpolation.add_environment(cleaned);
     return {std::move(cleaned), std::move(interpolation)};
 }

@@ -30,6 +30,24 @@ std::optional<std::string> value_of(const Pairs& pairs, std::string_view key) {
     return std::nullopt;
 }
 
+// Consul names the newest Envoy that it supports, except for its first releases of 1.8.
+std::string envoy_version(const schema::Node& node) {
+    std::string version = "1.11.2";
+    for (const auto& pair : node.attributes()) {
+        if (pair.key().starts_with("consul.") && pair.key().ends_with(".envoy_version"))
+            version = pair.value();
+    }
+    return value_of(node.attributes(), "consul.envoy_version").value_or(version);
+}
+
+std::optional<std::string> meta_value(const schema::Node& node, std::string_view key) {
+    constexpr std::string_view placeholder = "${NOMAD_envoy_version}";
+    auto value = value_of(node.meta(), key);
+    if (value && value->find(placeholder) != std::string::npos)
+        value->replace(value->find(placeholder), placeholder.size(), envoy_version(node));
+    return value;
+}
+
 }  // namespace
 
 std::string variable_name(std::string_view name) {
@@ -52,7 +70,8 @@ std::optional<std::string> Interpolation::find(std::string_view name) const {
         if (variable != environment_.end()) return variable->second;
     }
     if (name.starts_with("attr.")) return value_of(node_->attributes(), name.substr(5));
-    if (name.starts_with("meta.")) return value_of(node_->meta(), name.substr(5));
+    if (name.starts_with("meta.")) return meta_value(*node_, name.substr(5));
+    if (name == "NOMAD_envoy_version") return envoy_version(*node_);
     if (name == "node.unique.id") {
         const auto id = Uuid::from_raw(node_->id());
         return id ? std::optional{id->text()} : std::nullopt;

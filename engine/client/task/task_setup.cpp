@@ -12,7 +12,7 @@ namespace {
 // Only the host knows whether a Consul cluster is configured, so this may be true in vain.
 bool may_need_tokens(const schema::Task& task, const schema::TaskGroup& group) {
     return task.has_vault() || task.has_consul() || group.has_consul() ||
-           !task.identities().empty() || !task.templates().empty();
+           !task.identities().empty() || !task.templates().empty() || !task.kind().empty();
 }
 
 // Identities come after the downloads, which may outlast a TTL, and before the tokens and

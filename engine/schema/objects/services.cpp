@@ -33,10 +33,11 @@ std::string consul_cluster_of(const Service& service, const TaskGroup& group, co
     return "default";
 }
 
-std::string cluster_attribute(std::string_view product, std::string_view cluster) {
+std::string cluster_attribute(std::string_view product, std::string_view cluster,
+                              std::string_view key) {
     std::string attribute{product};
     if (cluster != "default") attribute.append(".").append(cluster);
-    return attribute + ".version";
+    return attribute.append(".").append(key);
 }
 
 std::string instance_id_prefix(const Uuid& allocation) {

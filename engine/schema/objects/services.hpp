@@ -25,7 +25,8 @@ class TaskGroup;
                                             const Task* task);
 // Returns the attribute that a node has if it can reach the cluster, such as "consul.version" or
 // "vault.NAME.version".
-[[nodiscard]] std::string cluster_attribute(std::string_view product, std::string_view cluster);
+[[nodiscard]] std::string cluster_attribute(std::string_view product, std::string_view cluster,
+                                            std::string_view key = "version");
 
 // Returns the ID prefix shared by all service instances of this allocation.
 [[nodiscard]] std::string instance_id_prefix(const Uuid& allocation);

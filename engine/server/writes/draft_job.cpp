@@ -9,6 +9,7 @@
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/jobspec/multiregion.hpp"
 #include "engine/schema/job.pb.h"
+#include "engine/server/writes/admit_connect.hpp"
 #include "engine/server/writes/draft.hpp"
 #include "engine/server/writes/writes.hpp"
 #include "engine/state/features.hpp"
@@ -221,6 +222,9 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
     if (!request.region().empty()) defaults.region = request.region();
     if (job.priority() == 0) admitted.job.set_priority(bounds.default_priority);
     jobspec::canonicalise(admitted.job, defaults);
+    std::vector<std::string> of_connect;
+    if (auto allowed = admit_connect(view, admitted.job, of_connect); !allowed)
+        return tl::unexpected{allowed.error()};
     jobspec::add_implied_constraints(admitted.job);
     jobspec::Validation validation = jobspec::review(
         admitted.job, {.priority_max = bounds.priority_max, .total_count_max = max_count});
@@ -236,6 +240,7 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
     if (auto allowed = check_main_tasks(view, admitted.job); !allowed) {
         return tl::unexpected{allowed.error()};
     }
+    validation.warnings.insert(validation.warnings.end(), of_connect.begin(), of_connect.end());
     warn_of_idle_memory_max(view, admitted.job, validation.warnings);
     warn_of_idle_multiregion(view, admitted.job, validation.warnings);
     require_external_servers(view, admitted.job, validation.warnings);

@@ -149,6 +149,7 @@ void NodeIntegrations::carry_out(World& world, const consul_vault::Effect& effec
     const Match handle{[&](const consul_vault::Send& one) { send(world, one); },
                        [&](const consul_vault::SignIdentity& one) { sign(world, one); },
                        [&](const consul_vault::WriteToken& one) { write_token(world, one); },
+                       [&](const consul_vault::BootstrapProxy& one) { bootstrap(world, one); },
                        [&](const consul_vault::WatchTaskEnd& one) {
                            agent_.end_watches.emplace(one.id, one.task);
                            look_for_ends(world);

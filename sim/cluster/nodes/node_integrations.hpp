@@ -32,6 +32,7 @@ public:
 
     // Returns false if the task needs no token. Otherwise NodeSetup::end_waiting_step() follows.
     bool log_in(World& world, const client::StartTask& start);
+    void check_proxy_start(World& world, const client::StartTask& start);
     void cancel_login(World& world, const client::TaskKey& key);
     void follow(World& world, const client::TaskKey& key, const schema::Task& task);
     void forget(World& world, const client::TaskKey& key);
@@ -62,6 +63,11 @@ private:
     void write_token(World& world, const consul_vault::WriteToken& effect);
     void end_login(World& world, const consul_vault::LoginEnded& effect);
 
+    // ---- node_proxies.cpp
+    void bootstrap(World& world, const consul_vault::BootstrapProxy& effect) const;
+    void audit_proxies(World& world);
+    [[nodiscard]] std::string unregistered_proxy(const World& world) const;
+
     // ---- node_leases.cpp
     void audit(World& world);
     void note_delays(const World& world);
@@ -76,6 +82,11 @@ private:
     std::uint32_t node_;
     std::map<RecordKey, consul_vault::Json> records_;
     std::map<consul_vault::TaskName, std::string> token_files_;
+    struct BootstrapFile {
+        std::string proxy_id, token;
+        bool is_fresh{};  // no start has read it
+    };
+    std::map<consul_vault::TaskName, BootstrapFile> bootstrap_files_;
     // An agent died while the disk was too full for a record, so older grants may be unknown.
     std::optional<Instant> lost_records_at_;
     struct Agent {

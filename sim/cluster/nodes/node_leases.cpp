@@ -46,6 +46,7 @@ void NodeIntegrations::audit(World& world) {
     note_delays(world);
     audit_grants(world);
     audit_secrets(world);
+    audit_proxies(world);
     world.nodes[node_].after(world, audit_interval, [](World& later, NodeProcess& node) {
         node.integrations.audit(later);
     });
@@ -175,7 +176,7 @@ std::string NodeIntegrations::overdue_work(const World& world) const {
         if (!world.nodes[node_].tasks.runs_any_of(allocation))
             return held.name + " remains, although its task does not run";
     }
-    return {};
+    return unregistered_proxy(world);
 }
 
 }  // namespace drover::sim

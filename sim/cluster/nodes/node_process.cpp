@@ -283,6 +283,7 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
             [&](client::StartTask& one) {
                 setup.finish(world, one);
                 volumes.check_start(world, *this, one);
+                integrations.check_proxy_start(world, one);
                 world.notify(&Observer::start_requested, *this, one);
                 if (!crashes_on(world, one)) driver.start(world, one);
             },

@@ -31,8 +31,14 @@ bool is_probe_of(const Check& check, const ProbeRequest& probe) {
 }
 
 bool is_offered(const Allocation& allocation, const std::string& owner) {
+    // A proxy needs the registration for its next start.
+    const auto withholds = [&](const Task& task) {
+        return task.is_leaving &&
+               (task.phase == Phase::running ||
+                !allocation.any_task([](const Task& one) { return !one.block->kind().empty(); }));
+    };
     if (owner.empty())
-        return allocation.any_task(&Task::has_work) && !allocation.any_task(&Task::is_leaving);
+        return allocation.any_task(&Task::has_work) && !allocation.any_task(withholds);
     return allocation.any_task(
         [&](const Task& task) { return task.name() == owner && task.serves(); });
 }
@@ -111,7 +117,8 @@ std::vector<Check> checks_of(const schema::TaskGroup& group) {
         for (const schema::ServiceCheck& block : service.checks()) {
             const auto& subject =
                 block.task_name().empty() ? service.task_name() : block.task_name();
-            if (!block.expose()) checks.push_back({owner, subject, &service, CheckHistory{block}});
+            if (!block.expose() || service.connect().sidecar_service().proxy().has_expose())
+                checks.push_back({owner, subject, &service, CheckHistory{block}});
         }
     });
     return checks;

@@ -2,6 +2,7 @@
 #include "sim/scenario/reader/job_file.hpp"
 
 #include "engine/base/quoted.hpp"
+#include "engine/jobspec/connect/expansion.hpp"
 #include "engine/schema/objects/disconnect.hpp"
 #include "engine/schema/objects/services.hpp"
 #include "sim/scenario/reader/job_source.hpp"
@@ -155,6 +156,7 @@ JobLoad read_job_file(Section& section, Scenario& scenario) {
         parse_job_source(section, std::filesystem::path{scenario.file}.parent_path());
     jobspec::canonicalise(job);
     localize(job, warnings);
+    jobspec::expand_connect(job);
     const jobspec::Validation review = jobspec::review(job);
     if (!review.errors.empty())
         section.refuse(section.has("file") ? "file" : "hcl", jobspec::error_text(review.errors));

@@ -67,7 +67,9 @@ TEST(JoiningConfig, reads_the_autopilot_block) {
 }
 
 TEST(JoiningConfig, needs_a_server_for_a_node_agent) {
-    Config config = read("data_dir = \"/tmp/d\"\nclient {\n  enabled = true\n}\nconsul { client_auto_join = false }");
+    Config config = read(
+        "data_dir = \"/tmp/d\"\nclient {\n  enabled = true\n}\nconsul { client_auto_join = false "
+        "}");
     ASSERT_FALSE(check(config));
     config.client.join.retry = {"10.0.0.1"};
     EXPECT_TRUE(check(config));

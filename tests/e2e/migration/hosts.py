@@ -43,7 +43,7 @@ def case(*programs: str) -> Callable[[Callable[[], None]], None]:
             if not missing:
                 test()
         except Exception:
-            shell("tail -n 8 /srv/*-drover.log || true")
+            shell("tail -n 8 /srv/*-drover.log /srv/*-env.log 2>/dev/null || true")
             raise
     return run
 

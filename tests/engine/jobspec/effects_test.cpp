@@ -65,16 +65,6 @@ TEST(Effects, each_ignored_field_is_named_with_its_path) {
         a = "b"
       }
     }
-    service {
-      name = "mesh"
-      connect {
-        sidecar_service {
-          proxy {
-            transparent_proxy {}
-          }
-        }
-      }
-    }
     network {
       device = "eth0"
     }
@@ -93,9 +83,7 @@ TEST(Effects, each_ignored_field_is_named_with_its_path) {
         env = true
       })");
     for (const char* line :
-         {"group \"g\", service \"mesh\": connect has no effect in this release\n",
-          "connect.sidecar_service has no effect", "proxy.transparent_proxy has no effect",
-          "network: device has no effect",
+         {"network: device has no effect",
           "group \"g\", task \"t\", template: vault_grace has no effect in this release\n",
           "service \"web\": meta has no effect with provider nomad"}) {
         EXPECT_NE(text.find(line), std::string::npos) << line << "is not in\n" << text;

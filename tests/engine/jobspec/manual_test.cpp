@@ -32,6 +32,11 @@ Parts read_page() {
         if (row.heading == "What has no effect") {
             for (const auto& part : manual::quoted_words(row.cells.at(1)))
                 page.idle.insert(names.at(0) + "." + part);
+        } else if (row.heading == "Connect") {
+            for (const auto& parent : names) {
+                for (const auto& part : manual::quoted_words(row.cells.at(1)))
+                    page.working.insert(parent + "." + part);
+            }
         } else if (!block.empty()) {
             for (const auto& name : names) page.working.insert(block + "." + name);
         }

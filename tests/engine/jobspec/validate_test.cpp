@@ -62,7 +62,7 @@ TEST(Validate, files_may_lie_in_the_folder_that_tasks_share) {
     EXPECT_EQ(error_text(validate(job).errors), "");
 }
 
-TEST(Validate, what_connect_would_bring_is_named) {
+TEST(Validate, a_gateway_needs_a_kind_but_no_task) {
     schema::Job job = right(samples::raw_exec_service);
     schema::TaskGroup& group = *job.mutable_task_groups(0);
     group.clear_tasks();
@@ -72,8 +72,8 @@ TEST(Validate, what_connect_would_bring_is_named) {
     service.set_address_mode("auto");
     service.mutable_connect()->mutable_gateway();
     const Validation validation = validate(job);
-    EXPECT_NE(warning_text(validation.warnings).find("connect has no effect"), std::string::npos);
-    EXPECT_NE(error_text(validation.errors).find("Connect gateway"), std::string::npos);
+    EXPECT_EQ(error_text(validation.errors).find("has no task"), std::string::npos);
+    EXPECT_NE(error_text(validation.errors).find("one of ingress"), std::string::npos);
 }
 
 schema::TaskGroup& group(schema::Job& job) { return *job.mutable_task_groups(0); }

@@ -20,5 +20,18 @@ TEST(Dependencies, are_the_literal_names_of_services) {
     }
 }
 
+TEST(Dependencies, include_the_upstreams_of_a_sidecar) {
+    schema::TaskGroup group;
+    schema::Service& service = *group.add_services();
+    service.set_name("web");
+    service.mutable_connect()
+        ->mutable_sidecar_service()
+        ->mutable_proxy()
+        ->add_upstreams()
+        ->set_destination_name("db");
+    group.add_tasks()->set_kind("connect-proxy:web");
+    EXPECT_EQ(services_read_by(group.tasks(0), group), std::set<std::string>{"db"});
+}
+
 }  // namespace
 }  // namespace drover::sim

@@ -21,6 +21,7 @@
 #include "agent/cli/text/text.hpp"
 #include "agent/job_functions/host_inputs.hpp"
 #include "engine/base/strings.hpp"
+#include "engine/jobspec/connect/expansion.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent::cli {
@@ -82,6 +83,7 @@ int job_validate(const Invocation& invocation) {
     } else {
         // If the request fails, validate the job locally with the same rules.
         jobspec::canonicalise(parsed->job);
+        jobspec::expand_connect(parsed->job);
         validation = jobspec::review(parsed->job, host_rules());
         print_warnings(jobspec::warning_text(validation.warnings));
     }
@@ -315,9 +317,7 @@ int list_templates(const Flags& flags) {
 }
 
 Result<std::string> example_of(const Invocation& invocation) {
-    if (invocation.flags.on("connect"))
-        return fail(Errc::unsupported,
-                    "-connect is not offered: Drover has no Consul service mesh");
+    if (invocation.flags.on("connect")) return std::string{connect_example_job};
     const std::string* const name = invocation.flags.value("template");
     if (name == nullptr)
         return std::string{invocation.flags.on("short") ? short_example_job : example_job};
@@ -355,7 +355,7 @@ std::vector<FlagSpec> init_flags() {
         {"template", true,
          "write the job template stored in the variable nomad/job-templates/<value>"},
         {"list-templates", false, "list the job templates stored under nomad/job-templates/"},
-        {"connect", false, "not supported: Drover has no Consul service mesh"}};
+        {"connect", false, "write an example for Consul Connect"}};
     flags.insert(flags.end(), client_flags().begin(), client_flags().end());
     return flags;
 }

@@ -264,6 +264,8 @@ Result<NetworkStatus> Networks::make(const NetworkSpec& spec) const {
     }
     auto list = list_of(spec.mode);
     if (!list) return tl::unexpected{list.error()};
+    if (spec.is_redirected && spec.mode == "bridge")
+        list->find("plugins")->array()->emplace_back(JsonValue::Object{{"type", "consul-cni"}});
     const Lock lock;
     auto known = read(spec.allocation);
     if (!known) return tl::unexpected{known.error()};
@@ -272,9 +274,11 @@ Result<NetworkStatus> Networks::make(const NetworkSpec& spec) const {
         Record& record = **known;
         const Call call = call_of(spec.allocation, record);
         if (record.finished && !call.namespace_path.empty()) {
-            // The result of an adopted network may name another path of its namespace.
-            const auto stands =
-                record.is_adopted ? Result<void>{} : check(record.chain, plugins_, call);
+            // The result of an adopted network may name another path of its namespace, and
+            // consul-cni may not implement CHECK.
+            const auto stands = record.is_adopted || spec.is_redirected
+                                    ? Result<void>{}
+                                    : check(record.chain, plugins_, call);
             // An error here must not stop running tasks. restore_firewall() retries and reports it.
             if (stands && spec.mode == "bridge") (void)accept_traffic_to(options_.bridge);
             if (stands) return status_from_result(record.chain.result);

@@ -91,6 +91,24 @@ function Groups({ view: { Row: job, Job, Groups: groups } }: Props) {
   );
 }
 
+function Upstreams({ view: { Job } }: Props) {
+  const rows = (Job.TaskGroups ?? []).flatMap((group) =>
+    (group.Services ?? []).flatMap((service) =>
+      (service.Connect?.SidecarService?.Proxy?.Upstreams ?? []).map((upstream) => [
+        service.Name,
+        [upstream.DestinationName, upstream.DestinationPeer || upstream.Datacenter].filter(Boolean).join(" in "),
+        upstream.LocalBindSocketPath || `${upstream.LocalBindAddress || "127.0.0.1"}:${upstream.LocalBindPort}`,
+      ]),
+    ),
+  );
+  if (rows.length === 0) return null;
+  return (
+    <Panel title="Upstreams">
+      <Grid head={["Service", "Upstream", "Local address"]} rows={rows} />
+    </Panel>
+  );
+}
+
 function Rollout({ view: { Deployment: deployment, Row: job } }: Props) {
   if (!deployment || !isActive(deployment)) return null;
   const healthy = sum(Object.values(deployment.TaskGroups).map((group) => group.HealthyAllocs));
@@ -255,6 +273,7 @@ export function JobStatus({ view }: Props) {
         <div class="columns">
           <div class="stack">
             <Groups view={view} />
+            <Upstreams view={view} />
             <Rollout view={view} />
             <About view={view} />
             <Tasks view={view} />

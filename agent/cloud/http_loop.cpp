@@ -1,5 +1,5 @@
 // See http_loop.hpp.
-#include "agent/client/consul_vault/http_loop.hpp"
+#include "agent/cloud/http_loop.hpp"
 
 #include <algorithm>
 #include <cctype>

@@ -1,0 +1,75 @@
+// See mesh.hpp.
+#include "engine/schema/objects/mesh.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+namespace drover::schema {
+
+std::string mesh_role(const ConsulConnect& block) {
+    if (block.has_sidecar_service()) return "proxy";
+    if (block.native()) return "native";
+    if (block.gateway().has_ingress()) return "ingress";
+    if (block.gateway().has_terminating()) return "terminating";
+    return block.gateway().has_mesh() ? "mesh" : "";
+}
+
+std::string mesh_kind(const Service& service) {
+    return "connect-" + mesh_role(service.connect()) + ":" + service.name();
+}
+
+std::string mesh_name(const Service& service) {
+    return "connect-" + mesh_role(service.connect()) + "-" + service.name();
+}
+
+std::string sidecar_port_label(const Service& service) {
+    const std::string& own = service.connect().sidecar_service().port();
+    return own.empty() ? mesh_name(service) : own;
+}
+
+const Task* mesh_task_of(const TaskGroup& group, const Service& service) {
+    if (!service.has_connect()) return nullptr;
+    // A native task has the kind of only one of its services.
+    const auto found =
+        std::ranges::find_if(group.tasks(), [&, kind = mesh_kind(service)](const Task& task) {
+            return task.kind() == kind ||
+                   (service.connect().native() && task.name() == service.task_name() &&
+                    task.kind().starts_with("connect-native:"));
+        });
+    return found == group.tasks().end() ? nullptr : &*found;
+}
+
+const Service* mesh_service_of(const TaskGroup& group, const Task& task) {
+    if (task.kind().empty()) return nullptr;
+    const auto found = std::ranges::find(group.services(), task.kind(), mesh_kind);
+    return found == group.services().end() || !found->has_connect() ? nullptr : &*found;
+}
+
+bool has_idle_connect(const TaskGroup& group) {
+    return std::ranges::any_of(group.services(), [&](const Service& one) {
+        return one.has_connect() && mesh_task_of(group, one) == nullptr;
+    });
+}
+
+bool is_on_host_network(const TaskGroup& group) {
+    return group.networks().empty() || group.networks(0).mode().empty() ||
+           group.networks(0).mode() == "host";
+}
+
+const Port* group_port(const TaskGroup& group, const std::string& label) {
+    for (const NetworkResource& network : group.networks()) {
+        for (const auto* const ports : {&network.reserved_ports(), &network.dynamic_ports()}) {
+            const auto found = std::ranges::find(*ports, label, &Port::label);
+            if (found != ports->end()) return &*found;
+        }
+    }
+    return nullptr;
+}
+
+int port_number(const std::string& text) {
+    std::uint16_t port = 0;
+    const char* const end = text.data() + text.size();
+    return std::from_chars(text.data(), end, port).ptr == end ? port : 0;
+}
+
+}  // namespace drover::schema

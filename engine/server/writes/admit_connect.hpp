@@ -1,0 +1,16 @@
+// Gives the `connect` blocks of a submitted job their proxies, once the cluster can run them.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "engine/base/result.hpp"
+#include "engine/schema/job.pb.h"
+#include "engine/state/view.hpp"
+
+namespace drover::server {
+
+[[nodiscard]] Result<void> admit_connect(const state::StateView& view, schema::Job& job,
+                                         std::vector<std::string>& warnings);
+
+}  // namespace drover::server
