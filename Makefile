@@ -196,6 +196,7 @@ real: build ## run every scenario that real agents can carry out, in network nam
 .PHONY: compare
 compare: build deps-engines ## perform the same operations on the program NOMAD=path and on Drover, and list what differs
 	$(SUDO) tests/e2e/nomad/compare $(BUILD)/bin $(or $(NOMAD),$(error name Nomad's program, as in make compare NOMAD=/usr/bin/nomad))
+	$(SUDO) tests/e2e/connect/compare_mesh $(BUILD)/bin $(NOMAD)
 
 .PHONY: mutants
 mutants: build ## plant known faults one after another, and time how soon a scenario finds each
