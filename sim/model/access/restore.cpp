@@ -41,7 +41,7 @@ bool is_kept_older(const Restore& restore, std::string_view table, const Message
         return copy;
     };
     const std::uint64_t index = restore.after.index();
-    return has_word("job_versions deployments allocations", table) &&
+    return has_word("job_versions deployments allocations allocation_jobs", table) &&
            are_equal(*limited(found, index), found, "") &&
            are_equal(*limited(found, index - 1), *limited(expected, index - 1), ignored);
 }
