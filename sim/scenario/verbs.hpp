@@ -92,7 +92,7 @@ inline constexpr std::array verb_forms{
     VerbForm{"delete-evaluations", Verb::delete_evaluations, Actors::nobody, {"job"}},
     VerbForm{"reject-jobs", Verb::reject_jobs},
     VerbForm{"accept-jobs", Verb::accept_jobs},
-    VerbForm{"hold-cluster", Verb::hold_cluster},
+    VerbForm{"hold-cluster", Verb::hold_cluster, Actors::nobody, {"for"}},
     VerbForm{"release-cluster", Verb::release_cluster},
     VerbForm{"collect-garbage", Verb::collect_garbage},
     VerbForm{"create-pool", Verb::create_pool, Actors::nobody, {"name"}},

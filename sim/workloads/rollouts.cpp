@@ -160,6 +160,7 @@ bool Rollouts::wish(World& world, const Step& step) {
               {},
               step.count.value_or(0)};
     if (step.verb == Verb::scale_job) wish.scaled_job = step.job;
+    if (step.verb == Verb::hold_cluster) wish.release_after = step.lasting;
     begin(world, std::move(wish));
     return true;
 }
@@ -198,6 +199,12 @@ void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer
     const bool granted = answer.response && !answer.response->has_failure();
     if (granted || is_refusal(world, answer)) {
         world.marks.add_decision(wish.mark, !granted);
+        if (granted && wish.release_after) {
+            world.after(*wish.release_after, [](World& later) {
+                later.part<Rollouts>().begin(
+                    later, {hold_request(false), "cluster.released", "default", {}});
+            });
+        }
         if (granted) world.notify(&Observer::write_acknowledged, *answer.response);
         // A try without an answer may have worked, and its rollout then refuses the repetition.
         const bool done =

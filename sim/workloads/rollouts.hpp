@@ -42,6 +42,7 @@ private:
         std::string scaled_job;  // whose count is another once it is acknowledged
         std::uint32_t count{};
         bool repeated{};
+        std::optional<Duration> release_after{};  // of a hold, from its acknowledgement
     };
     void begin(World& world, Wish wish);
     void ask(World& world, std::uint64_t number);

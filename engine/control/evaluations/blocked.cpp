@@ -430,6 +430,12 @@ std::vector<EvaluationPtr> BlockedEvaluations::take_woken(const state::StateView
     return std::exchange(woken_, {});
 }
 
+// The duplicates of a held cluster wait for its release.
+bool BlockedEvaluations::knows(const Uuid& id) const {
+    return blocked_.contains(id) ||
+           std::ranges::any_of(duplicates_, [&](const auto& one) { return id_of(*one) == id; });
+}
+
 std::vector<EvaluationPtr> BlockedEvaluations::take_duplicates() {
     return std::exchange(duplicates_, {});
 }

@@ -54,7 +54,7 @@ public:
     void prune(Instant older_than);
 
     [[nodiscard]] std::size_t count() const { return blocked_.size(); }
-    [[nodiscard]] bool knows(const Uuid& id) const { return blocked_.contains(id); }
+    [[nodiscard]] bool knows(const Uuid& id) const;
 
     [[nodiscard]] BrokenInvariant broken_invariant(const state::StateView& applied) const;
 
