@@ -191,6 +191,18 @@ describe("a cluster with problems", () => {
   );
 
   test(
+    "a job lists its upstreams",
+    inTab(server, async (tab) => {
+      const blocks = "connect {\nsidecar_service {\nproxy {\nupstreams {";
+      const upstream = `${blocks}\ndestination_name = "db"\nlocal_bind_port = 7000\n}\n}\n}\n}`;
+      const group = `network { mode = "bridge" }\nservice {\nname = "web"\n${upstream}\n}`;
+      await server.run(jobFile("meshed", { count: 0, group }));
+      await tab.go("jobs/meshed@default");
+      await tab.sees(/Upstreams.*web\tdb\t127\.0\.0\.1:7000/s);
+    }),
+  );
+
+  test(
     "the failure points name what each loss would do",
     inTab(server, async (tab) => {
       await tab.go("failure-points");

@@ -84,6 +84,10 @@ void expand_gateway(schema::TaskGroup& group, schema::Service& service) {
         !proxy.envoy_gateway_bind_tagged_addresses() &&
         proxy.envoy_gateway_bind_addresses().empty())
         bind_to_all_addresses(gateway);
+    for (int i = 0; i < gateway.ingress().listeners_size(); ++i) {
+        if (gateway.ingress().listeners(i).protocol().empty())
+            gateway.mutable_ingress()->mutable_listeners(i)->set_protocol("tcp");
+    }
     if (gateway.has_mesh()) add_dynamic_port(group, schema::mesh_name(service) + "-lan");
     if (!gateway.has_terminating() || !service.port_label().empty()) return;
     service.set_port_label(schema::mesh_name(service));

@@ -19,7 +19,9 @@ std::string mesh_kind(const Service& service) {
 }
 
 std::string mesh_name(const Service& service) {
-    return "connect-" + mesh_role(service.connect()) + "-" + service.name();
+    std::string name = service.name();  // it may have variables that only a node knows
+    std::erase_if(name, [](char c) { return c == '$' || c == '{' || c == '}'; });
+    return "connect-" + mesh_role(service.connect()) + "-" + name;
 }
 
 std::string sidecar_port_label(const Service& service) {

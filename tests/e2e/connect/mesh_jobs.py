@@ -66,7 +66,7 @@ GROUPS = {
     "transparent-all": proxy('transparent_proxy {; uid = "7"; outbound_port = 15002; exclude_inbound_ports = ["http", "81"]; exclude_outbound_ports = [82];'
                              'exclude_outbound_cidrs = ["10.9.0.0/16"]; exclude_uids = ["8"]; no_dns = true; }',
                              'port = "9001";' + check('name = "h"; type = "http"; path = "/h"')).replace("{ to = 9001 }", "{; static = 9090; to = 9001; }"),
-    "ingress": gateway(f"ingress {{; {LISTENER}; }}"),
+    "ingress": gateway(f"ingress {{; {LISTENER}; }}").replace('protocol = "tcp"', ""),
     "ingress-host": gateway(f"proxy {{}}; ingress {{; {LISTENER}; }}", HOST, 'port = "http"'),
     "ingress-all": gateway(f'ingress {{; {TLS}; listener {{; port = 8080; protocol = "http"; service {{; name = "web"; hosts = ["web.example"]; {TLS};'
                            f"request_headers {HEADERS}; response_headers {HEADERS}; max_connections = 1; max_pending_requests = 2; max_concurrent_requests = 3; }}; }}; }}"),
