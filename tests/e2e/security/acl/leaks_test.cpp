@@ -51,6 +51,10 @@ const std::map<std::string, std::string> marks_of_keys{
     {"acl.replication_token", "replication token"},
     {"client.intro_token", "own introduction"},
     {"consul.token", "other systems token"},
+    {"keyring.awskms.access_key", "other systems token"},
+    {"keyring.awskms.secret_key", "other systems token"},
+    {"keyring.awskms.session_token", "other systems token"},
+    {"keyring.transit.token", "other systems token"},
     {"server.encrypt", "gossip key"},
     {"telemetry.circonus_api_token", "other systems token"},
     {"vault.token", "other systems token"}};
@@ -132,8 +136,9 @@ TEST(Secrets, every_secret_field_and_key_has_a_mark) {
     }
     EXPECT_EQ(written, known.size());
     for (const KnownKey& key : known_keys()) {
-        // this key is a file path, not a secret
+        // these keys are file paths, not secrets
         if (key.path == "plugin.docker.config.tls.key") continue;
+        if (key.path == "keyring.transit.tls_client_key") continue;
         if (key.path == "client.template.use_client_consul_token") continue;  // a switch
         for (const char* ending : {"token", "secret", "password", "encrypt", "key"})
             EXPECT_TRUE(!key.path.ends_with(ending) || marks_of_keys.contains(key.path))
@@ -197,6 +202,18 @@ protected:
             acl { replication_token = "<replication token>" }
             server { encrypt = "<gossip key>" }
             client { intro_token = "<own introduction>" }
+            keyring "transit" {
+              mount_path      = "transit"
+              key_name        = "unused"
+              disable_renewal = "true"
+              token           = "<other systems token>"
+            }
+            keyring "awskms" {
+              kms_key_id    = "unused"
+              access_key    = "<other systems token>"
+              secret_key    = "<other systems token>"
+              session_token = "<other systems token>"
+            }
             consul {
               address = "unix:///nonexistent/consul.sock"
               token   = "<other systems token>"
