@@ -7,8 +7,8 @@
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/client/service_instance.hpp"
-#include "engine/consul_vault/connect/mesh_json.hpp"
 #include "engine/consul_vault/consul_registration.hpp"
+#include "engine/consul_vault/mesh_json.hpp"
 #include "engine/consul_vault/parts.hpp"
 
 namespace drover::consul_vault {

@@ -3,9 +3,9 @@
 
 #include <map>
 
-#include "engine/consul_vault/connect/mesh_starts.hpp"
 #include "engine/consul_vault/consul_services.hpp"
 #include "engine/consul_vault/fingerprint.hpp"
+#include "engine/consul_vault/mesh_starts.hpp"
 #include "engine/consul_vault/record_writer.hpp"
 #include "engine/consul_vault/revocations.hpp"
 #include "engine/consul_vault/task_starts.hpp"

@@ -203,12 +203,14 @@ protected:
             server { encrypt = "<gossip key>" }
             client { intro_token = "<own introduction>" }
             keyring "transit" {
+              active          = false
               mount_path      = "transit"
               key_name        = "unused"
               disable_renewal = "true"
               token           = "<other systems token>"
             }
             keyring "awskms" {
+              active        = false
               kms_key_id    = "unused"
               access_key    = "<other systems token>"
               secret_key    = "<other systems token>"

@@ -1,5 +1,5 @@
 // See mesh_json.hpp.
-#include "engine/consul_vault/connect/mesh_json.hpp"
+#include "engine/consul_vault/mesh_json.hpp"
 
 #include <algorithm>
 

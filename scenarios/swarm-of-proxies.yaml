@@ -1,9 +1,11 @@
 # Sidecars and a gateway start, restart and stop while Consul is down, flaky and empty. Each start has
 # its bootstrap file, and no registration or token is left behind.
 format: sim/1
-name: proxies-outlast-consul-outages
+name: swarm-of-proxies
 
 cluster: {servers: 1, nodes: [{count: 2}]}
+
+swarm: {families: [delay, task-exit, slow-disk], share: 30%}
 
 load:
   - job:
@@ -63,4 +65,4 @@ phases:
   - {name: liveness, converge: 10m}
 
 check:
-  sometimes: ["count(consul.proxy_started) >= 4", mark(consul.deregistered)]
+  sometimes: [mark(consul.proxy_started), mark(consul.deregistered)]

@@ -1,9 +1,9 @@
 // See mesh_starts.hpp.
-#include "engine/consul_vault/connect/mesh_starts.hpp"
+#include "engine/consul_vault/mesh_starts.hpp"
 
 #include <utility>
 
-#include "engine/consul_vault/connect/mesh_json.hpp"
+#include "engine/consul_vault/mesh_json.hpp"
 #include "engine/consul_vault/parts.hpp"
 
 namespace drover::consul_vault {
