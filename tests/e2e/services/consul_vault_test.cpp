@@ -124,7 +124,7 @@ TEST(Consul, AServiceIsRegisteredOnceCheckedByConsulRepairedAndRemoved) {
     external::ConsulStandIn consul;
     const Json foreign = external::parsed(R"({"_nomad-task-of-another-node":{}})");
     consul.http.with([&] { consul.services = foreign; });
-    NodeAgent agent{"consul {\n address = \"" + consul.http.url() +
+    NodeAgent agent{"consul {\n auto_advertise = false\n address = \"" + consul.http.url() +
                     "\"\n service_identity {\n aud = [\"consul.io\"]\n ttl = \"1h\"\n}\n}\n"};
     const auto has_script_passed = [&] {
         return mentions(consul.http.with([&] { return schema::print_json(consul.checks); }),
@@ -179,7 +179,7 @@ TEST(Consul, ATemplateWaitsForItsKeyAndFollowsBlockingQueriesWhoseIndexGoesBack)
     consul.publish("/v1/kv/app",
                    R"([{"Key":"app/"},{"Key":"app/a","Value":"MQ=="},{"Key":"app/b/c"}])", 11);
     consul.publish("/v1/catalog/services", R"({"web":["b","a"],"db":null})", 12);
-    const NodeAgent agent{"consul {\n address = \"" + consul.http.url() +
+    const NodeAgent agent{"consul {\n auto_advertise = false\n address = \"" + consul.http.url() +
                           "\"\n task_identity {\n aud = [\"consul.io\"]\n}\n}\n"};
     const auto task = agent.run(
         "web", template_of(R"({{key "k"}} {{keyOrDefault "no" "d"}} {{keyExists "no"}} )"
@@ -359,8 +359,8 @@ TEST(Vault, ARestartReplacesARevokedTokenThatMayExpireAlsoInTemplates) {
 
 TEST(Consul, AServiceInTheDefaultNamespaceIsRemovedThereThoughTheAgentHasAnother) {
     external::ConsulStandIn consul;
-    NodeAgent agent{"consul {\n namespace = \"team\"\n address = \"" + consul.http.url() +
-                    "\"\n}\n"};
+    NodeAgent agent{"consul {\n auto_advertise = false\n namespace = \"team\"\n address = \"" +
+                    consul.http.url() + "\"\n}\n"};
     leave_service_behind(agent, consul);
     agent.restart();
     const std::string removal = "/v1/agent/service/deregister/left";
