@@ -111,6 +111,8 @@ void PlanChecker::check_turn(World& world, const ServerProcess& server,
     if (!begun_.insert(order.evaluation->id()).second || !own ||
         order.evaluation->create_index() < own->job_modify_index())
         return;
+    // "Every 2 s one evaluation that has waited for 30 s goes ahead."
+    if (order.wall - WallTime{order.evaluation->create_time()} >= std::chrono::seconds{30}) return;
     for (const state::JobPtr& job : server.view().jobs()) {
         if (job->priority() <= own->priority() || job->job_modify_index() > applied_before_step_)
             continue;
