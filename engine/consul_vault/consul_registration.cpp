@@ -7,7 +7,6 @@
 #include "engine/base/duration.hpp"
 #include "engine/base/text.hpp"
 #include "engine/client/service_instance.hpp"
-#include "engine/consul_vault/mesh_json.hpp"
 
 namespace drover::consul_vault {
 namespace {

@@ -3,6 +3,7 @@
 
 #include "engine/client/boundary.hpp"
 #include "engine/consul_vault/json.hpp"
+#include "engine/schema/job.pb.h"
 
 namespace drover::consul_vault {
 
@@ -16,5 +17,18 @@ namespace drover::consul_vault {
 [[nodiscard]] client::ProbeResult result_of_check(const Json& listed);
 // Returns the request body for /v1/agent/check/update.
 [[nodiscard]] Json check_update(const client::ProbeResult& result);
+
+// ---- mesh_json.cpp
+
+// Consul appends this to the ID of a service, for that of its sidecar.
+inline constexpr const char* sidecar_suffix = "-sidecar-proxy";
+
+void add_mesh_registration(const client::ServiceInstance& instance, Json& registration);
+
+struct GatewayEntry {
+    std::string cluster, space;
+    Json body;  // for /v1/config
+};
+[[nodiscard]] std::vector<GatewayEntry> gateway_entries(const schema::Job& job);
 
 }  // namespace drover::consul_vault

@@ -8,7 +8,6 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/client/service_instance.hpp"
 #include "engine/consul_vault/consul_registration.hpp"
-#include "engine/consul_vault/mesh_json.hpp"
 #include "engine/consul_vault/parts.hpp"
 
 namespace drover::consul_vault {

@@ -1,8 +1,8 @@
-// See mesh_json.hpp.
-#include "engine/consul_vault/mesh_json.hpp"
-
+// Converts `connect` blocks to the JSON of Consul's API. Unset keys are left out, because an older
+// Consul refuses those that it does not know.
 #include <algorithm>
 
+#include "engine/consul_vault/consul_registration.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/objects/mesh.hpp"
 #include "engine/schema/objects/services.hpp"

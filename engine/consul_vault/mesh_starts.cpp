@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "engine/consul_vault/mesh_json.hpp"
+#include "engine/consul_vault/consul_registration.hpp"
 #include "engine/consul_vault/parts.hpp"
 
 namespace drover::consul_vault {

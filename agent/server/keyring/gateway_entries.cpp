@@ -3,7 +3,7 @@
 
 #include "agent/cloud/http_loop.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/consul_vault/mesh_json.hpp"
+#include "engine/consul_vault/consul_registration.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/features.hpp"
 
