@@ -20,7 +20,7 @@ public:
         Duration interval{};           // the shortest pause between two calls
         std::uint32_t attempts_max{};  // lookups in a row that may find nothing; 0: no limit
         bool is_renewal{};             // it is repeated for as long as the agent runs
-        bool is_quiet{};               // nobody has configured it, so it may well fail
+        bool is_quiet{};               // it is a default, so a failure is no warning
     };
     // The host completes it with ended(). A source has one call at a time.
     struct Call {
