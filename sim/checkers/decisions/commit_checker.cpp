@@ -43,6 +43,9 @@ void CommitChecker::judge(World& world, std::uint64_t index, const Proposal& pro
     for (auto base = proposal.applied_index; base < index; ++base) {
         if (const state::StateView* const view = states.state_at(base)) bases.push_back(*view);
     }
+    if (WallTime{entry.register_job().periodic_launch_ns()} >
+        world.wall() + std::chrono::minutes{1})
+        early_launches_.insert(state::key_of(entry.register_job().job()));
     // `system gc` goes on in further entries.
     if (entry.reap().everything()) forced_collection_ends_ = world.now() + std::chrono::minutes{5};
     const Commit commit{world,

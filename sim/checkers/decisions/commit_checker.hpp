@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -21,6 +22,12 @@ public:
                         const std::vector<server::Effect>& effects) override;
     void servers_replaced(World& /*world*/) override { *this = {}; }
 
+    // Whether this child of a periodic job came more than a minute before its time, by the true
+    // clock.
+    [[nodiscard]] bool was_launched_early(const state::JobKey& child) const {
+        return early_launches_.contains(child);
+    }
+
 private:
     struct Proposal {
         std::uint32_t leader{};
@@ -32,6 +39,7 @@ private:
     std::map<std::pair<std::uint64_t, raft::Term>, Proposal> proposals_;  // by index and term
     std::map<std::uint32_t, std::pair<std::uint64_t, std::uint64_t>>
         before_step_;  // each server's applied and last index
+    std::set<state::JobKey> early_launches_;
     Instant forced_collection_ends_{};
 };
 

@@ -4,6 +4,7 @@
 #include "engine/cron/schedule.hpp"
 #include "engine/schema/periodic_launch.pb.h"
 #include "sim/checkers/decisions/commit.hpp"
+#include "sim/checkers/decisions/commit_checker.hpp"
 #include "sim/model/jobs/updates.hpp"
 
 namespace drover::sim {
@@ -97,13 +98,20 @@ std::string wrong_launch(const Commit& commit, const state::StateView& view,
     const auto schedule = cron::Schedule::of(parent->periodic(), {});
     const auto last = view.periodic_launch(key);
     if (!schedule || !last) return {};
+    const std::string stem = child.id().substr(0, child.id().rfind('-') + 1);
+    std::chrono::seconds named{std::stoll(child.id().substr(stem.size()))};
+    const auto id_before = [&] {
+        return state::JobKey{child.namespace_(), stem + std::to_string(named.count() - 1)};
+    };
+    // An early launch is repeated at its correct time, with the next free second in its ID.
+    const bool is_repetition = commit.world.part<CommitChecker>().was_launched_early(id_before());
+    while (view.job(id_before())) --named;
     // The schedule ignores a launch that a wrong clock has dated in the future. The time that the
     // new launch has in its ID must still have come.
-    if (WallTime{last->launch()} > commit.time() &&
-        commit.clock_error() > std::chrono::minutes{1}) {
-        const std::chrono::seconds named{std::stoll(child.id().substr(child.id().rfind('-') + 1))};
+    const bool is_ignored =
+        WallTime{last->launch()} > commit.time() && commit.clock_error() > std::chrono::minutes{1};
+    if (is_repetition || is_ignored)
         return WallTime{} + named <= commit.time() ? "" : "is launched before its time";
-    }
     const auto due = schedule->next(WallTime{last->launch()});
     return due && commit.has_reached(due->value()) ? "" : "is launched before its time";
 }
