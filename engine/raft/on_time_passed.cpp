@@ -25,11 +25,11 @@ std::optional<Instant> Raft::next_deadline() const {
 std::optional<Instant> Raft::next_timer() const {
     if (const auto* leader = leadership()) {
         const bool checks = config_.check_quorum || leader->transferee;
-        if (!checks) return leader->heartbeat_due;
+        const Instant sends_at = std::min(leader->heartbeat_due, leader->notices.deadline());
+        if (!checks) return sends_at;
         // Who is alone has nobody to tell that it leads.
         const bool alone = leader->progress.size() == 1;
-        return alone ? leader->quorum_check_due
-                     : std::min(leader->heartbeat_due, leader->quorum_check_due);
+        return alone ? leader->quorum_check_due : std::min(sends_at, leader->quorum_check_due);
     }
     return promotable() ? std::optional{election_due()} : std::nullopt;
 }
@@ -49,6 +49,7 @@ void Raft::leader_time_passed(Instant now) {
         }
         give_up_transfer(now);
     }
+    if (now >= leader.notices.deadline()) leader.appends_due = true;
     if (now >= leader.heartbeat_due) {
         leader.heartbeat_due = now + config_.heartbeat_interval();
         broadcast_heartbeat();

@@ -119,6 +119,9 @@ public:
     // Instead of the drawn wait before the next election; for tests and tools.
     void set_election_wait(Duration wait) { election_wait_ = wait; }
 
+    // A follower waits for this entry, so the notice of its commit does not wait for the next
+    // write.
+    void expedite_commit(Index index);
     // Hints of the transport; both only speed things up.
     void report_unreachable(RaftId peer);
     void report_snapshot(RaftId peer, bool delivered);

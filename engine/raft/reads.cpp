@@ -82,6 +82,7 @@ void Raft::answer_read(const PendingRead& read, Index index) {
     if (read.asker == id()) {
         reads_.push_back({index, read.context});
     } else {
+        expedite_commit(index);
         send(read.asker, MsgReadIndexResp{index, read.context});
     }
 }

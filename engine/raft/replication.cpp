@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
 namespace drover::raft {
@@ -34,11 +35,26 @@ void Raft::send_due_appends() {
     auto* leader = std::get_if<Leader>(&role_);
     if (leader == nullptr || !leader->appends_due) return;
     leader->appends_due = false;
+    // The timer stays set during a stream, because a host must be woken for each earlier deadline.
+    if (now_ >= leader->notices.deadline()) leader->notices.set_waiting(false);
     for (const auto& [member, progress] : leader->progress) {
         if (member == id()) continue;
-        bool more = maybe_send_append(member, progress.can_bump_commit(log_.committed()));
+        const bool may_wait = leader->notices.may_wait(now_, progress.sent_commit);
+        bool more =
+            maybe_send_append(member, !may_wait && progress.can_bump_commit(log_.committed()));
         while (more) more = maybe_send_append(member, false);
+        if (may_wait && progress.can_bump_commit(log_.committed())) {
+            SOMETIMES("raft.commit_notice_waits");
+            leader->notices.set_waiting(true);
+        }
     }
+}
+
+void Raft::expedite_commit(Index index) {
+    auto* const leader = std::get_if<Leader>(&role_);
+    if (leader == nullptr) return;
+    leader->notices.expedite(index);
+    if (leader->notices.deadline() != Instant::max()) leader->appends_due = true;
 }
 
 bool Raft::maybe_send_append(RaftId to, bool send_if_empty) {
@@ -88,6 +104,7 @@ bool Raft::maybe_commit() {
     // older one that a majority holds may still be replaced by a later leader (paper, figure 8).
     if (log_.term_at(agreed) != term_ && !config_.sabotage.commit_old_term) return false;
     log_.commit_to(agreed);
+    leader.notices.committed(now_);
     const Index after = log_.committed();
     for (Index at = std::max(next(before), leader.first_own); at <= after; at = next(at)) {
         leader.uncommitted_bytes -= std::min(leader.uncommitted_bytes, log_.at(at).size_bytes());

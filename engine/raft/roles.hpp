@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/time.hpp"
+#include "engine/raft/commit_notices.hpp"
 #include "engine/raft/progress.hpp"
 #include "engine/raft/quorum.hpp"
 #include "engine/raft/types.hpp"
@@ -67,6 +68,7 @@ struct Leader {
     std::optional<Instant> lease_since;
     bool lease_given_up{false};  // somebody was told to stand for election in spite of it
 
+    CommitNotices notices;
     Instant heartbeat_due;
     Instant quorum_check_due;  // also the end of a transfer's patience
     bool appends_due{false};   // coalesced: everybody is looked at when drained

@@ -43,7 +43,6 @@ void Server::Core::apply_committed(Step& step, const std::vector<raft::Entry>& e
     state_.settle_digest();
     if (halted_) return;
     raft_.applied(step.now, entries.back().index);
-    again_ = again_ || leadership_.has_value();  // it may have been given something to do
 }
 
 // Whoever leads or waits for an answer must see the state as of every entry. Where nobody does, as
@@ -54,8 +53,10 @@ void Server::Core::apply_one(Step& step, const raft::Entry& entry) {
     const std::uint64_t index = entry.index.value();
     snapshots_.applied(entry.payload().size());
     for (const RequestKey key : requests_.disproved_by(entry.term)) hold(step, key);
-    if (entry.kind == raft::EntryKind::conf_change) return apply_conf_change(step, entry);
-    if (!entry.payload().empty()) return apply_command(step, entry);
+    const bool is_conf_change = entry.kind == raft::EntryKind::conf_change;
+    if (!is_conf_change && !entry.payload().empty()) return apply_command(step, entry);
+    again_ = again_ || leadership_.has_value();
+    if (is_conf_change) return apply_conf_change(step, entry);
     state_.apply_empty(index);
     if (leadership_) leadership_->leader.applied_empty(index);
     (void)settle_slots(step, entry);
@@ -87,6 +88,9 @@ void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
     }
     if (leadership_) leadership_->leader.applied(index, *command, result, view(), step.moment());
     if (leadership_) leadership_->expiries.applied(*command, result.changes, view(), step.now);
+    // Any other entry may have given the leader something to do. Expiries have their own deadline.
+    if (leadership_ && (!holds_secrets(*command) || leadership_->leader.broker().has_work()))
+        again_ = true;
     learn_outcome(step, *command, result);
     if (const auto asked = settle_slots(step, entry)) {
         answer_written(step, *asked, *command, result);

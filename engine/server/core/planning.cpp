@@ -43,6 +43,7 @@ void Server::Core::order_plan(Step& step, const control::PlanWanted& wanted) {
         if (known == raft_.progress()->end() || !known->second.heard_of_lately()) {
             return leadership_->leader.give_up_plan(wanted.work, step.now);
         }
+        raft_.expedite_commit(raft::Index{wanted.view.applied_index()});
         return step.emit(SendMessage{
             server,
             PlanRequest{leadership_->term, wanted.work, raft::Index{wanted.view.applied_index()},

@@ -198,6 +198,8 @@ void Server::Core::execute(Step& step, RequestKey key) {
     const auto receipt = propose(step, drafted->entry, key);
     if (receipt) {
         requests_.move(key, Phase::proposed);
+        if (std::holds_alternative<PeerTicket>(pending.origin))
+            raft_.expedite_commit(receipt->index);
     } else if (receipt.error().code == Errc::unsupported && view().feature_level() == 0) {
         hold(step, key, receipt.error());  // a new cluster is about to agree on its level
     } else if (receipt.error().code == Errc::unsupported ||
