@@ -149,6 +149,9 @@ void BlockedEvaluations::block(EvaluationPtr evaluation, const state::StateView&
         duplicates_.push_back(other);
     }
     const Uuid id = id_of(*evaluation);
+    // A rollout may still place allocations of an earlier version.
+    for (const state::JobPtr& job : view.job_versions(job_of(*evaluation)))
+        by_volume_.add(id, *job);
     if (waits_for_a_node(*evaluation)) {
         SOMETIMES("control.system_job_blocked");
         by_node_[state::to_uuid(evaluation->node_id())].insert(id);
@@ -188,6 +191,7 @@ void BlockedEvaluations::forget(Uuid id) {
     const schema::Evaluation& evaluation = *found->second.evaluation;
     order_.erase(order_of(evaluation));
     unexplained_.erase(id);
+    by_volume_.remove(id);
     const auto of_job = by_job_.find(job_of(evaluation));
     if (of_job != by_job_.end() && of_job->second == id) by_job_.erase(of_job);
     const auto of_node = by_node_.find(state::to_uuid(evaluation.node_id()));
@@ -262,10 +266,10 @@ void BlockedEvaluations::level_changed(std::uint64_t index) {
     while (!blocked_.empty()) wake(blocked_.begin()->first);
 }
 
-void BlockedEvaluations::volumes_changed(const state::StateView& view) {
-    for (auto next = blocked_.begin(); next != blocked_.end();) {
-        const auto& [id, blocked] = *next++;
-        if (has_missed_volume_change(*blocked.evaluation, view)) wake(id);
+void BlockedEvaluations::volumes_changed(const state::Changes& changes,
+                                         const state::StateView& view) {
+    for (const Uuid& id : by_volume_.concerned_by(changes, view)) {
+        if (has_missed_volume_change(*blocked_.at(id).evaluation, view)) wake(id);
     }
 }
 
@@ -288,7 +292,10 @@ void BlockedEvaluations::retry_failed() {
 }
 
 void BlockedEvaluations::anything_changed(const state::StateView& view) {
-    volumes_changed(view);
+    for (auto next = blocked_.begin(); next != blocked_.end();) {
+        const auto& [id, blocked] = *next++;
+        if (has_missed_volume_change(*blocked.evaluation, view)) wake(id);
+    }
     // The most that any one node of a class has: too much for none of them, so nothing is missed.
     std::map<std::string, state::Usage> rooms;
     std::map<std::string, const schema::Node*> newest;  // of each class

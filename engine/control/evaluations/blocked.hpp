@@ -20,6 +20,7 @@
 #include "engine/base/time.hpp"
 #include "engine/control/evaluations/broker.hpp"
 #include "engine/control/evaluations/room.hpp"
+#include "engine/control/evaluations/volume_waits.hpp"
 
 namespace drover::control {
 
@@ -41,8 +42,8 @@ public:
     void configuration_changed(const state::StateView& view, std::uint64_t index);
     // The entry at this index raised the feature level: no earlier result holds.
     void level_changed(std::uint64_t index);
-    // A dynamic host volume or a claim has changed.
-    void volumes_changed(const state::StateView& view);
+    // Wakes those that request a volume whose row, claims or plugins are among the changes.
+    void volumes_changed(const state::Changes& changes, const state::StateView& view);
     // Those that ran out of attempts: no change is awaited, only time.
     void retry_failed();
 
@@ -99,6 +100,7 @@ private:
     std::set<Order> order_;          // generic jobs only, as the next
     std::map<JobKey, Uuid> by_job_;  // a system job has one for each node
     std::map<Uuid, std::set<Uuid>> by_node_;
+    VolumeWaits by_volume_;
     // No blocked evaluation asks for less than this, in any dimension.
     state::Usage least_;
     // Those whose last plan found no node that it could have used, even an empty one.

@@ -28,6 +28,14 @@ bool is_large(const schema::Entry& entry) {
     return allocations >= allocations_of_large_entry;
 }
 
+bool may_affect_plan(const schema::Entry& entry, const state::JobKey& job) {
+    if (entry.has_register_job()) return entry.register_job().job().id() == job.id;
+    if (entry.has_upsert_evaluations())
+        return std::ranges::count(entry.upsert_evaluations().evaluations(), job.id,
+                                  &schema::Evaluation::job_id) != 0;
+    return !entry.has_change_variable() && !entry.has_change_acl();
+}
+
 }  // namespace
 
 void Future::proposed(std::uint64_t index, EntryPtr entry) {
@@ -45,13 +53,25 @@ void Future::applied(std::uint64_t index) {
 }
 
 const state::StateView& Future::view(const state::StateView& applied) {
-    if (pending_.empty()) return applied;
+    return pending_.empty() ? applied : view_through(pending_.back().index, applied);
+}
+
+const state::StateView& Future::view_for(const state::JobKey& job,
+                                         const state::StateView& applied) {
+    const auto last = std::find_if(pending_.rbegin(), pending_.rend(), [&](const Pending& one) {
+        return may_affect_plan(*one.entry, job);
+    });
+    return last == pending_.rend() ? applied : view_through(last->index, applied);
+}
+
+const state::StateView& Future::view_through(std::uint64_t index, const state::StateView& applied) {
     if (!ahead_) {
         ahead_ = state::State::fork(applied, config_);
         rebuilt_at_ = applied.applied_index();
         seamless_ = true;
     }
     for (Pending& pending : pending_) {
+        if (pending.index > index) break;
         if (pending.index > ahead_->applied_index()) look_at(pending);
     }
     return ahead_->current();

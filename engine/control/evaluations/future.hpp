@@ -30,6 +30,10 @@ public:
 
     // The result is valid until the next call of any of these functions, unless it is copied.
     [[nodiscard]] const state::StateView& view(const state::StateView& applied);
+    // The same, but it may end before the last entries, if those cannot affect a plan for this job.
+    // They are then applied only once, at their commit.
+    [[nodiscard]] const state::StateView& view_for(const state::JobKey& job,
+                                                   const state::StateView& applied);
     // Where this entry was looked at on top of everything before it: what comes of it, so that a
     // large plan or report is applied once, and not a second time when it is committed. Before
     // applied().
@@ -44,6 +48,7 @@ private:
         EntryPtr entry;
         std::optional<Foreseen> foreseen{};
     };
+    const state::StateView& view_through(std::uint64_t index, const state::StateView& applied);
     void look_at(Pending& pending);
 
     state::StateConfig config_;

@@ -14,10 +14,6 @@ namespace {
 
 constexpr std::size_t committing_max = 16;
 
-bool worth_planning(const state::EvaluationPtr& evaluation) {
-    return evaluation && (evaluation->status() == "pending" || evaluation->status() == "blocked");
-}
-
 // Not where the job is gone: what is left to do then needs no place, and is soon done.
 bool suits_part(const state::StateView& view, const schema::Evaluation& evaluation) {
     const state::JobPtr job = view.job(job_of(evaluation));
@@ -76,6 +72,10 @@ schema::Evaluation out_of_attempts(const schema::Evaluation& evaluation, const M
 
 }  // namespace
 
+bool worth_planning(const state::EvaluationPtr& evaluation) {
+    return evaluation && (evaluation->status() == "pending" || evaluation->status() == "blocked");
+}
+
 std::uint32_t Lanes::attempts_max(const schema::Evaluation& evaluation) const {
     const bool batch = evaluation.type() == "batch" || evaluation.type() == "sysbatch";
     return batch ? config_.batch_plan_attempts : config_.service_plan_attempts;
@@ -95,6 +95,10 @@ bool Lanes::may_take_up(const Broker& broker, const state::StateView& applied, I
     if (committing_.size() >= committing_max || !broker.has_work()) return false;
     return idle ||
            (workers_.idle(applied.node_count(), now) && suits_part(applied, *broker.first()));
+}
+
+EvaluationPtr Lanes::upcoming(const Broker& broker) const {
+    return leader_is_idle() && !again_.empty() ? again_.front().evaluation : broker.first();
 }
 
 std::optional<PlanWanted> Lanes::take_up(Broker& broker, const state::StateView& future,

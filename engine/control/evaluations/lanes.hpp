@@ -46,6 +46,8 @@ struct PlanWanted {
     std::optional<Worker> worker;  // none: for the leader's own lane
 };
 
+[[nodiscard]] bool worth_planning(const state::EvaluationPtr& evaluation);
+
 class Lanes {
 public:
     explicit Lanes(const Config& config) : config_{config}, workers_{config} {}
@@ -55,6 +57,8 @@ public:
     // Cheap to ask, unlike the view that taking up needs.
     [[nodiscard]] bool may_take_up(const Broker& broker, const state::StateView& applied,
                                    Instant now) const;
+    // Returns the evaluation that take_up() tries first. It requires may_take_up().
+    [[nodiscard]] EvaluationPtr upcoming(const Broker& broker) const;
     // The next evaluation for a lane that has none, or one that must be planned again; none while
     // nothing is ready, or too much is being committed.
     [[nodiscard]] std::optional<PlanWanted> take_up(Broker& broker, const state::StateView& future,

@@ -81,9 +81,11 @@ void Leader::take_over(const state::StateView& applied, Moment moment) {
 
 void Leader::await_nodes(const state::StateView& applied, Instant now) {
     for (const state::NodePtr& node : applied.nodes()) {
-        if (node->status() != "down") heartbeats_.take_over(state::to_uuid(node->id()), now);
+        if (node->status() == "down") continue;
+        // The nodes that are down now have stretched the others' times to live, too.
+        heartbeats_.take_over(state::to_uuid(node->id()), now, applied.node_count());
     }
-    fences_.take_over(applied, now, heartbeats_.latest_expiry(now));
+    fences_.take_over(applied, now, heartbeats_.latest_expiry(now, applied.node_count()));
 }
 
 void Leader::proposed(std::uint64_t index, EntryPtr entry) {
@@ -202,10 +204,7 @@ void Leader::observe_capacity(std::uint64_t index, const schema::Entry& entry,
         }
     }
     if (entry.has_change_scheduler_configuration()) blocked_.configuration_changed(after, index);
-    if (!changes.of<state::HostVolumes>().empty() || entry.has_change_host_volume() ||
-        entry.has_change_csi() || !changes.of<state::CsiAttachments>().empty() ||
-        !changes.of<state::CsiNodes>().empty())
-        blocked_.volumes_changed(after);
+    blocked_.volumes_changed(changes, after);
     if (entry.has_change_feature_level()) blocked_.level_changed(index);
     if (entry.has_register_job()) {
         blocked_.job_changed(state::key_of(entry.register_job().job()), index);
@@ -227,7 +226,11 @@ void Leader::observe_capacity(std::uint64_t index, const schema::Entry& entry,
 void Leader::take_in_plan(const Computed& computed, const state::StateView& applied,
                           Moment moment) {
     const Mint mint{moment.wall, prng_};
-    const state::StateView& future = future_.view(applied);
+    // A plan that preempts also evaluates the victims' jobs.
+    const state::StateView& future =
+        computed.output->plan().preemptions().empty()
+            ? future_.view_for(job_of(computed.output->evaluation()), applied)
+            : future_.view(applied);
     Doings::Plan& done = doings_.plans.emplace_back();
     done.is_empty = changes_nothing(computed.output->plan());
     for (EntryPtr& entry : lanes_.plan_computed(computed.work, *computed.output, future, mint)) {
@@ -282,7 +285,12 @@ Orders Leader::work(const state::StateView& applied, Moment moment) {
     // What was just ordered belongs to the view of the next plan: it is taken up once proposed.
     // Looking ahead applies everything proposed a second time: only where something waits for it.
     if (orders.proposals.empty() && lanes_.may_take_up(broker_, applied, moment.now)) {
-        orders.plan = lanes_.take_up(broker_, future_.view(applied), moment, prng_);
+        const EvaluationPtr next = lanes_.upcoming(broker_);
+        const state::StateView& view = future_.view_for(job_of(*next), applied);
+        // If that evaluation has ended, one of any other job may be taken up.
+        const bool is_open = worth_planning(view.evaluation(id_of(*next)));
+        orders.plan =
+            lanes_.take_up(broker_, is_open ? view : future_.view(applied), moment, prng_);
     }
     return orders;
 }

@@ -20,19 +20,21 @@ void Heartbeats::forget(const Uuid& node) {
     timers_.erase(found);
 }
 
-void Heartbeats::take_over(const Uuid& node, Instant now) {
-    set(node, saturating_add(now, config_.heartbeat_failover_ttl));
+void Heartbeats::take_over(const Uuid& node, Instant now, std::size_t fleet_size) {
+    const Instant configured = saturating_add(now, config_.heartbeat_failover_ttl);
+    const bool is_stretched = least_ttl(fleet_size) > config_.heartbeat_ttl_min;
+    set(node, is_stretched ? std::max(configured, latest_expiry(now, fleet_size)) : configured);
 }
 
-Duration Heartbeats::least_ttl() const {
-    const auto nodes = static_cast<std::int64_t>(timers_.size());
+Duration Heartbeats::least_ttl(std::size_t fleet_size) const {
+    const auto nodes = static_cast<std::int64_t>(std::max(timers_.size(), fleet_size));
     const auto rate =
         static_cast<std::int64_t>(std::max<std::uint64_t>(config_.heartbeat_rate_max, 1));
     return std::max<Duration>(config_.heartbeat_ttl_min, std::chrono::seconds{1} * nodes / rate);
 }
 
-Instant Heartbeats::latest_expiry(Instant now) const {
-    const Duration ttl = saturating_add(least_ttl(), least_ttl());
+Instant Heartbeats::latest_expiry(Instant now, std::size_t fleet_size) const {
+    const Duration ttl = saturating_add(least_ttl(fleet_size), least_ttl(fleet_size));
     return saturating_add(now, saturating_add(ttl, config_.heartbeat_grace));
 }
 

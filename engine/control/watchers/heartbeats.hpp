@@ -22,11 +22,13 @@ public:
     Heartbeats(const Config& config, Prng prng) : config_{config}, prng_{prng} {}
 
     // A new leader knows nothing of the past: every node gets plenty of time.
-    void take_over(const Uuid& node, Instant now);
+    // That covers the longest time to live that an earlier leader can have granted in a fleet of
+    // this size.
+    void take_over(const Uuid& node, Instant now, std::size_t fleet_size = 0);
     // Returns the time to live that the node is told; its timer runs a grace longer.
     Duration heard_of(const Uuid& node, Instant now);
     // The latest time at which the timer of a node that is heard of now could expire.
-    [[nodiscard]] Instant latest_expiry(Instant now) const;
+    [[nodiscard]] Instant latest_expiry(Instant now, std::size_t fleet_size = 0) const;
     void forget(const Uuid& node);
     // Whose time is up; their timers are gone.
     [[nodiscard]] std::vector<Uuid> expired(Instant now);
@@ -41,7 +43,7 @@ public:
 
 private:
     void set(const Uuid& node, Instant at);
-    [[nodiscard]] Duration least_ttl() const;
+    [[nodiscard]] Duration least_ttl(std::size_t fleet_size = 0) const;
 
     Config config_;
     Prng prng_;

@@ -52,6 +52,18 @@ TEST_F(Ahead, what_was_applied_while_nobody_looked_is_not_lost) {
     EXPECT_TRUE(knows("c"));
 }
 
+TEST_F(Ahead, a_plan_does_not_need_later_registrations_of_other_jobs) {
+    propose("a");
+    const std::uint64_t own = propose("b");
+    propose("c");
+    EXPECT_EQ(future.view_for({"default", "d"}, applied.current()).applied_index(), 0U);
+    EXPECT_EQ(future.view_for({"default", "b"}, applied.current()).applied_index(), own);
+    auto node = std::make_shared<schema::Entry>();
+    *node->mutable_register_node()->mutable_node() = make_node(1);
+    future.proposed(++last, node);
+    EXPECT_EQ(future.view_for({"default", "d"}, applied.current()).applied_index(), last);
+}
+
 // ---- what was seen is not worked out again
 
 // A leader whose plans come back and are proposed before the earlier ones are applied.

@@ -61,6 +61,12 @@ TEST(Heartbeats, a_new_leader_grants_every_node_plenty_of_time) {
     EXPECT_EQ(heartbeats.next_deadline(), start + 300s);
 }
 
+TEST(Heartbeats, a_new_leader_waits_out_the_times_to_live_of_a_large_fleet) {
+    Heartbeats heartbeats{Config{}, Prng{1}};
+    heartbeats.take_over(node(1), start, 10'000);
+    EXPECT_EQ(heartbeats.next_deadline(), start + 410s);
+}
+
 TEST(Heartbeats, a_forgotten_node_never_expires) {
     Heartbeats heartbeats{Config{}, Prng{1}};
     (void)heartbeats.heard_of(node(1), start);
