@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "engine/base/ensure.hpp"
+#include "engine/state/shared_keys.hpp"
 
 namespace drover::state {
 
@@ -187,10 +188,17 @@ private:
     // routed to children[i]: at or below every key in there, above every key to its left.
     struct Node {
         std::uint64_t epoch = 0;
-        std::vector<Key> keys;
+        SharedKeys<Key> keys;
         std::vector<Row> rows;
         std::vector<NodePtr> children;
         [[nodiscard]] bool is_leaf() const { return children.empty(); }
+        void edit_keys(const auto& change) { keys.edit(roomy(keys.size()), change); }
+        void insert_key(std::ptrdiff_t slot, const Key& key) {
+            edit_keys([&](auto& all) { all.insert(all.begin() + slot, key); });
+        }
+        void erase_key(std::ptrdiff_t slot) {
+            edit_keys([slot](auto& all) { all.erase(all.begin() + slot); });
+        }
     };
 
     std::uint64_t advance() const {

@@ -98,6 +98,7 @@ auto CowTree<Key, Row>::seek(const Key& key, bool above) const -> Cursor {
 
 template <class Key, class Row>
 std::size_t CowTree<Key, Row>::child_slot(const Node& node, const Key& key) {
+    if (node.keys.back() < key) return node.keys.size() - 1;  // where new IDs go
     auto above = std::upper_bound(node.keys.begin(), node.keys.end(), key);
     auto slot = static_cast<std::size_t>(above - node.keys.begin());
     return slot == 0 ? 0 : slot - 1;

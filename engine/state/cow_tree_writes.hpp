@@ -11,7 +11,7 @@ auto CowTree<Key, Row>::own(NodePtr& node) -> Node& {
     if (node->epoch != epoch_) {
         auto copy = std::make_shared<Node>();
         copy->epoch = epoch_;
-        copy_roomy(node->keys, copy->keys);
+        copy->keys.share(node->keys);
         copy_roomy(node->rows, copy->rows);
         copy_roomy(node->children, copy->children);
         node = std::move(copy);
@@ -27,7 +27,7 @@ std::optional<Row> CowTree<Key, Row>::put(const Key& key, Row row) {
     if (!root_) {
         auto leaf = std::make_shared<Node>();
         leaf->epoch = epoch_;
-        leaf->keys.push_back(key);
+        leaf->insert_key(0, key);
         leaf->rows.push_back(std::move(row));
         root_ = std::move(leaf);
         size_ = 1;
@@ -38,7 +38,8 @@ std::optional<Row> CowTree<Key, Row>::put(const Key& key, Row row) {
     if (overflow) {
         auto top = std::make_shared<Node>();
         top->epoch = epoch_;
-        top->keys = {root_->keys.front(), overflow->keys.front()};
+        top->insert_key(0, root_->keys.front());
+        top->insert_key(1, overflow->keys.front());
         top->children = {root_, overflow};
         root_ = std::move(top);
     }
@@ -52,25 +53,26 @@ std::optional<Row> CowTree<Key, Row>::put_in(NodePtr& at, const Key& key, Row& r
     Node& node = own(at);
     if (!node.is_leaf()) {
         std::size_t slot = child_slot(node, key);
-        if (key < node.keys[slot]) node.keys[slot] = key;  // only ever in the leftmost child
+        if (slot == 0 && key < node.keys[0]) node.edit_keys([&](auto& all) { all[0] = key; });
         NodePtr split;
         std::optional<Row> before = put_in(node.children[slot], key, row, split);
         if (split) {
             auto where = static_cast<std::ptrdiff_t>(slot) + 1;
-            node.keys.insert(node.keys.begin() + where, split->keys.front());
+            node.insert_key(where, split->keys.front());
             node.children.insert(node.children.begin() + where, std::move(split));
             split_if_full(node, slot + 1, overflow);
         }
         return before;
     }
-    auto found = std::lower_bound(node.keys.begin(), node.keys.end(), key);
+    const Key* const found = node.keys.back() < key
+                                 ? node.keys.end()
+                                 : std::lower_bound(node.keys.begin(), node.keys.end(), key);
     auto slot = found - node.keys.begin();
     if (found != node.keys.end() && *found == key) {
         return std::exchange(node.rows[static_cast<std::size_t>(slot)], std::move(row));
     }
-    node.keys.reserve(roomy(node.keys.size()));
     node.rows.reserve(roomy(node.rows.size()));
-    node.keys.insert(node.keys.begin() + slot, key);
+    node.insert_key(slot, key);
     node.rows.insert(node.rows.begin() + slot, std::move(row));
     split_if_full(node, static_cast<std::size_t>(slot), overflow);
     return std::nullopt;
@@ -92,7 +94,7 @@ void CowTree<Key, Row>::split_if_full(Node& node, std::size_t inserted_at, NodeP
                     std::make_move_iterator(from.end()));
         from.erase(from.begin() + cut, from.end());
     };
-    take(node.keys, right->keys);
+    node.edit_keys([&](auto& from) { right->keys.edit(0, [&](auto& into) { take(from, into); }); });
     take(node.rows, right->rows);
     take(node.children, right->children);
     overflow = std::move(right);
@@ -121,7 +123,7 @@ std::optional<Row> CowTree<Key, Row>::erase_in(NodePtr& at, const Key& key) {
     auto found = std::lower_bound(node.keys.begin(), node.keys.end(), key);
     auto slot = found - node.keys.begin();
     Row before = std::move(node.rows[static_cast<std::size_t>(slot)]);
-    node.keys.erase(found);
+    node.erase_key(slot);
     node.rows.erase(node.rows.begin() + slot);
     return before;
 }
@@ -131,7 +133,7 @@ template <class Key, class Row>
 void CowTree<Key, Row>::heal_child(Node& parent, std::size_t slot) {
     auto remove = [&parent](std::size_t gone) {
         auto where = static_cast<std::ptrdiff_t>(gone);
-        parent.keys.erase(parent.keys.begin() + where);
+        parent.erase_key(where);
         parent.children.erase(parent.children.begin() + where);
     };
     if (parent.children[slot]->keys.empty()) {
@@ -139,7 +141,7 @@ void CowTree<Key, Row>::heal_child(Node& parent, std::size_t slot) {
         if (parent.children.size() > 1)
             remove(slot);
         else
-            parent.keys.clear();
+            parent.erase_key(0);
         return;
     }
     if (parent.children[slot]->keys.size() >= merge_below || parent.children.size() == 1) return;
@@ -147,7 +149,9 @@ void CowTree<Key, Row>::heal_child(Node& parent, std::size_t slot) {
     const NodePtr right_node = parent.children[left + 1];
     if (parent.children[left]->keys.size() + right_node->keys.size() > capacity) return;
     Node& into = own(parent.children[left]);
-    into.keys.insert(into.keys.end(), right_node->keys.begin(), right_node->keys.end());
+    into.edit_keys([&](auto& all) {
+        all.insert(all.end(), right_node->keys.begin(), right_node->keys.end());
+    });
     into.rows.insert(into.rows.end(), right_node->rows.begin(), right_node->rows.end());
     into.children.insert(into.children.end(), right_node->children.begin(),
                          right_node->children.end());
