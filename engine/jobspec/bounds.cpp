@@ -1,5 +1,8 @@
-// Enforces the limits of bounds_table.cpp through protobuf reflection. See bounds.hpp.
+// Enforces the limits of bounds_table.cpp on the serialized message, which has only the fields that
+// are set. Asking reflection for every field takes several times as long. See bounds.hpp.
 #include "engine/jobspec/bounds.hpp"
+
+#include <google/protobuf/wire_format.h>
 
 #include <algorithm>
 #include <map>
@@ -13,6 +16,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/options.pb.h"
 #include "engine/schema/request.pb.h"
+#include "engine/schema/wire/wire_fields.hpp"
 
 namespace drover::jobspec {
 namespace {
@@ -20,6 +24,8 @@ namespace {
 using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
+using schema::WireField;
+using schema::WireFields;
 
 // Protobuf decodes at most 100 levels, and log entries and responses add a few levels around a job.
 constexpr int nesting_max = 90;
@@ -28,14 +34,23 @@ constexpr Bound uuid_bound{.bytes = 64};
 
 struct MessageBounds;
 struct FieldBound {
-    const FieldDescriptor* field;
-    Bound bound;
-    const MessageBounds* inside;  // null unless the field holds messages that are checked
+    const FieldDescriptor* field{};  // null if the field needs no check
+    Bound bound{};
+    const MessageBounds* inside{};  // null unless the field holds messages that are checked
+    unsigned wire_type{};
+    bool is_packed{};
+
+    // A known number with another wire type is an unknown field.
+    [[nodiscard]] bool matches(const WireField& wire) const {
+        return field != nullptr && wire.number == field->number() &&
+               (static_cast<unsigned>(wire.whole.front()) & 7U) == wire_type;
+    }
 };
 struct MessageBounds {
+    const Descriptor* type{};
     bool is_job = false;
     std::uint64_t total_bytes = 0;
-    std::vector<FieldBound> fields;  // only fields that need a check
+    std::vector<FieldBound> fields;  // by number
 };
 
 std::string short_name(const Descriptor& type) {
@@ -52,8 +67,9 @@ bool is_stated(const FieldDescriptor& field, const Bound& bound) {
         case FieldDescriptor::CPPTYPE_BOOL:
         case FieldDescriptor::CPPTYPE_ENUM:
             return true;
-        default:
-            return bound.most != 0;
+        default:  // the walk reads only varints
+            return bound.most != 0 &&
+                   google::protobuf::internal::WireFormat::WireTypeForFieldType(field.type()) == 0;
     }
 }
 
@@ -100,6 +116,7 @@ private:
         const auto [at, is_new] = messages_.try_emplace(type.full_name());
         MessageBounds& resolved = at->second;
         if (!is_new) return resolved;
+        resolved.type = &type;
         resolved.is_job = &type == schema::Job::descriptor();
         resolved.total_bytes = take(short_name(type) + ".").value_or(Bound{}).total_bytes;
         for (int i = 0; i < type.field_count(); ++i) {
@@ -109,7 +126,12 @@ private:
             const bool descends = field.message_type() != nullptr && bound.reason.empty();
             if (descends || bound.most + bound.bytes + bound.items + bound.total_bytes > 0) {
                 const MessageBounds* inside = descends ? &resolve(*field.message_type()) : nullptr;
-                resolved.fields.push_back({&field, bound, inside});
+                const auto number = static_cast<std::size_t>(field.number());
+                resolved.fields.resize(std::max(resolved.fields.size(), number + 1));
+                resolved.fields[number] = {
+                    &field, bound, inside,
+                    google::protobuf::internal::WireFormat::WireTypeForField(&field),
+                    field.is_packed()};
             }
         }
         return resolved;
@@ -128,12 +150,13 @@ std::string shown_name(const FieldDescriptor& field) {
 }
 
 // Names an element in an error: `group "web"`, or `constraint 3` if the element has no name.
-std::string shown_part(const FieldDescriptor& field, const Message& part, int position) {
+std::string shown_part(const FieldDescriptor& field, std::string_view part, int position) {
     if (!field.is_repeated()) return shown_name(field);
     for (const char* const label : {"name", "label", "key"}) {
-        const FieldDescriptor* const found = part.GetDescriptor()->FindFieldByName(label);
+        const FieldDescriptor* const found = field.message_type()->FindFieldByName(label);
         if (found == nullptr) continue;
-        const std::string name = part.GetReflection()->GetString(part, found);
+        const std::string name{
+            schema::find_field(part, found->number()).value_or(WireField{}).bytes};
         if (!name.empty()) return shown_name(field) + " " + quoted(name);
     }
     return shown_name(field) + " " + std::to_string(position + 1);
@@ -152,29 +175,17 @@ Violation too_much(const std::string& subject, std::uint64_t amount, const char*
 }
 
 // Unsigned values above INT64_MAX are clamped to INT64_MAX.
-std::int64_t number_in(const Message& message, const FieldDescriptor& field, int position) {
-    const auto& from = *message.GetReflection();
-    const bool many = field.is_repeated();
-    switch (field.cpp_type()) {
-        case FieldDescriptor::CPPTYPE_INT32:
-            return many ? from.GetRepeatedInt32(message, &field, position)
-                        : from.GetInt32(message, &field);
-        case FieldDescriptor::CPPTYPE_UINT32:
-            return many ? from.GetRepeatedUInt32(message, &field, position)
-                        : from.GetUInt32(message, &field);
-        case FieldDescriptor::CPPTYPE_UINT64:
-            return static_cast<std::int64_t>(
-                std::min<std::uint64_t>(many ? from.GetRepeatedUInt64(message, &field, position)
-                                             : from.GetUInt64(message, &field),
-                                        INT64_MAX));
-        default:
-            return many ? from.GetRepeatedInt64(message, &field, position)
-                        : from.GetInt64(message, &field);
-    }
+std::int64_t number_in(std::uint64_t varint, const FieldDescriptor& field) {
+    const FieldDescriptor::Type type = field.type();
+    if (type == FieldDescriptor::TYPE_SINT32 || type == FieldDescriptor::TYPE_SINT64)
+        return google::protobuf::internal::WireFormatLite::ZigZagDecode64(varint);
+    if (type == FieldDescriptor::TYPE_UINT64) varint = std::min<std::uint64_t>(varint, INT64_MAX);
+    return static_cast<std::int64_t>(varint);
 }
 
-MaybeViolation check_number(const Message& message, const FieldBound& one, int position) {
-    const std::int64_t number = number_in(message, *one.field, position);
+MaybeViolation check_number(const FieldBound& one, std::uint64_t varint) {
+    if (one.bound.most == 0 || varint <= one.bound.most) return std::nullopt;
+    const std::int64_t number = number_in(varint, *one.field);
     const auto most = static_cast<std::int64_t>(one.bound.most);
     if (number >= -most && number <= most) return std::nullopt;
     const bool is_duration = one.field->options().GetExtension(schema::duration);
@@ -185,50 +196,16 @@ MaybeViolation check_number(const Message& message, const FieldBound& one, int p
                      shown(number < 0 ? -most : most)};
 }
 
-MaybeViolation check_text(const Message& message, const FieldBound& one, int position) {
-    const auto& from = *message.GetReflection();
-    std::string unused;
-    const std::size_t size =
-        one.field->is_repeated()
-            ? from.GetRepeatedStringReference(message, one.field, position, &unused).size()
-            : from.GetStringReference(message, one.field, &unused).size();
+MaybeViolation check_text(const FieldBound& one, std::size_t size) {
     if (size <= one.bound.bytes) return std::nullopt;
     const std::string element = one.field->is_repeated() ? "an element of " : "";
     return too_much(element + shown_name(*one.field), size, "bytes", one.bound.bytes);
 }
 
-const Message& part_of(const Message& message, const FieldDescriptor& field, int position) {
-    const auto& from = *message.GetReflection();
-    return field.is_repeated() ? from.GetRepeatedMessage(message, &field, position)
-                               : from.GetMessage(message, &field);
-}
-
-// Asks a oneof only once which member is set, because those of a request have a hundred members.
-class FieldCounter {
-public:
-    explicit FieldCounter(const Message& message)
-        : message_{message}, from_{*message.GetReflection()} {}
-
-    int count(const FieldDescriptor& field) {
-        if (field.is_repeated()) return from_.FieldSize(message_, &field);
-        const google::protobuf::OneofDescriptor* const oneof = field.real_containing_oneof();
-        if (oneof == nullptr) return int{from_.HasField(message_, &field)};
-        if (std::exchange(oneof_, oneof) != oneof)
-            member_ = from_.GetOneofFieldDescriptor(message_, oneof);
-        return int{member_ == &field};
-    }
-
-private:
-    const Message& message_;
-    const google::protobuf::Reflection& from_;
-    const google::protobuf::OneofDescriptor* oneof_{};
-    const FieldDescriptor* member_{};
-};
-
 // Walks one message and stops at the first violation.
 class BoundsWalk {
 public:
-    MaybeViolation check(const Message& message, const MessageBounds& bounds, int depth) {
+    MaybeViolation check(std::string_view message, const MessageBounds& bounds, int depth) {
         if (++messages_ > messages_max) {
             return Violation{"there are more blocks and values than the limit of " +
                              std::to_string(messages_max)};
@@ -239,23 +216,45 @@ public:
                              std::to_string(nesting_max) +
                              " levels, of which a list takes two and a map three"};
         }
-        FieldCounter counter{message};
-        for (const FieldBound& one : bounds.fields) {
-            const int count = counter.count(*one.field);
-            if (count == 0) continue;
-            if (auto found = check_sizes(message, one, count)) return found;
-            if (auto found = check_elements(message, one, count, depth)) return found;
+        int last_number = 0, position = 0;
+        for (WireFields fields{message}; const auto wire = fields.next();) {
+            if (std::cmp_greater_equal(wire->number, bounds.fields.size())) continue;
+            const FieldBound& one = bounds.fields[static_cast<std::size_t>(wire->number)];
+            if (!one.matches(*wire)) continue;
+            position = std::exchange(last_number, wire->number) == wire->number ? position + 1 : 0;
+            if (auto found = position == 0 ? check_list(one, *wire, fields) : std::nullopt)
+                return found;
+            if (auto found = check_element(one, *wire, position, depth)) return found;
         }
-        const std::uint64_t size = bounds.total_bytes == 0 ? 0 : message.ByteSizeLong();
-        if (size <= bounds.total_bytes) return std::nullopt;
-        return too_much("the " + message.GetDescriptor()->name(), size, "bytes",
-                        bounds.total_bytes);
+        if (bounds.total_bytes == 0 || message.size() <= bounds.total_bytes) return std::nullopt;
+        return too_much("the " + bounds.type->name(), message.size(), "bytes", bounds.total_bytes);
     }
 
 private:
-    MaybeViolation check_sizes(const Message& message, const FieldBound& one, int count) {
+    // The field's other elements follow the first one, at the start of `rest`.
+    MaybeViolation check_list(const FieldBound& one, const WireField& first, WireFields rest) {
+        if (one.is_packed) return check_packed(one, first.bytes);
+        if (one.bound.items + one.bound.items_in_all + one.bound.total_bytes == 0)
+            return std::nullopt;
+        std::uint64_t items = 1, size = first.bytes.size();
+        for (auto next = rest.next(); next && one.matches(*next); next = rest.next(), ++items)
+            size += next->bytes.size();
+        return check_sizes(one, items, size);
+    }
+
+    MaybeViolation check_packed(const FieldBound& one, std::string_view varints) {
+        google::protobuf::io::CodedInputStream in{
+            reinterpret_cast<const std::uint8_t*>(varints.data()),
+            static_cast<int>(varints.size())};
+        std::uint64_t items = 0;
+        for (std::uint64_t varint = 0; in.ReadVarint64(&varint); ++items) {
+            if (auto found = check_number(one, varint)) return found;
+        }
+        return check_sizes(one, items, varints.size());
+    }
+
+    MaybeViolation check_sizes(const FieldBound& one, std::uint64_t items, std::uint64_t size) {
         const Bound& bound = one.bound;
-        const auto items = static_cast<std::uint64_t>(count);
         if (bound.items != 0 && items > bound.items) {
             return too_much(shown_name(*one.field), items, "entries", bound.items);
         }
@@ -266,28 +265,19 @@ private:
                                 bound.items_in_all);
             }
         }
-        if (bound.total_bytes == 0) return std::nullopt;
-        std::uint64_t size = 0;
-        for (int i = 0; i < count; ++i) size += part_of(message, *one.field, i).ByteSizeLong();
-        if (size <= bound.total_bytes) return std::nullopt;
+        if (bound.total_bytes == 0 || size <= bound.total_bytes) return std::nullopt;
         return too_much(shown_name(*one.field), size, "bytes", bound.total_bytes);
     }
 
-    MaybeViolation check_elements(const Message& message, const FieldBound& one, int count,
-                                  int depth) {
-        for (int i = 0; i < count; ++i) {
-            MaybeViolation found;
-            if (one.bound.most != 0) found = check_number(message, one, i);
-            if (one.bound.bytes != 0) found = check_text(message, one, i);
-            if (one.inside != nullptr) {
-                const Message& part = part_of(message, *one.field, i);
-                found = check(part, *one.inside, depth + 1);
-                const bool is_wrapper = message.GetDescriptor() == schema::Request::descriptor();
-                if (found && !is_wrapper) found->path.push_back(shown_part(*one.field, part, i));
-            }
-            if (found) return found;
-        }
-        return std::nullopt;
+    MaybeViolation check_element(const FieldBound& one, const WireField& wire, int position,
+                                 int depth) {
+        if (one.inside == nullptr)
+            return one.bound.bytes != 0 ? check_text(one, wire.bytes.size())
+                                        : check_number(one, wire.value);
+        MaybeViolation found = check(wire.bytes, *one.inside, depth + 1);
+        if (found && one.field->containing_type() != schema::Request::descriptor())
+            found->path.push_back(shown_part(*one.field, wire.bytes, position));
+        return found;
     }
 
     std::uint64_t messages_ = 0;
@@ -298,7 +288,11 @@ private:
 
 Result<void> check_bounds(const Message& message) {
     static const ResolvedBounds resolved{*schema::Request::descriptor()};
-    auto found = BoundsWalk{}.check(message, resolved.of(*message.GetDescriptor()), 0);
+    std::string bytes;
+    if (!message.SerializeToString(&bytes))
+        return fail(Errc::invalid_argument, "the " + message.GetDescriptor()->name() +
+                                                " is larger than the limit of 2 GiB");
+    auto found = BoundsWalk{}.check(bytes, resolved.of(*message.GetDescriptor()), 0);
     if (!found) return {};
     constexpr std::size_t parts_shown_max = 6;
     std::ranges::reverse(found->path);

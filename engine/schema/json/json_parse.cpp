@@ -209,7 +209,11 @@ private:
 
     bool read_raw_text(std::string& into) {
         ++at_;
+        const auto is_plain = [](unsigned char c) { return c >= 0x20U && c != '"' && c != '\\'; };
         while (true) {
+            const std::size_t begin = at_;
+            while (!ended() && is_plain(static_cast<unsigned char>(text_[at_]))) ++at_;
+            into += text_.substr(begin, at_ - begin);
             if (ended()) return refuse("the string does not end");
             char c = text_[at_];
             if (static_cast<unsigned char>(c) < 0x20U) {
@@ -217,8 +221,7 @@ private:
             }
             ++at_;
             if (c == '"') return true;
-            if (c != '\\') into += c;
-            else if (!read_escape(into)) return false;
+            if (!read_escape(into)) return false;
         }
     }
 

@@ -52,6 +52,7 @@ public:
 
     // Appends a comma, unless a list or an object has just been opened or nothing is printed yet.
     JsonPrinter& separate();
+    [[nodiscard]] std::size_t size() const { return out_.size(); }
     [[nodiscard]] std::string take() { return std::move(out_); }
 
 private:

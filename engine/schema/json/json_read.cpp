@@ -355,14 +355,14 @@ void sort_map(pb::Message& message, const FieldPlan& plan) {
     };
     if (in_order()) return;
     std::sort(order.begin(), order.end());
-    std::unique_ptr<pb::Message> sorted{message.New()};
+    std::vector<std::unique_ptr<pb::Message>> rows(order.size());
+    for (auto row = rows.rbegin(); row != rows.rend(); ++row)
+        row->reset(r->ReleaseLast(&message, plan.field));
     for (std::size_t i = 0; i < order.size(); ++i) {
         if (i + 1 < order.size() && order[i].first == order[i + 1].first) continue;
-        pb::Message* row = sorted->GetReflection()->AddMessage(sorted.get(), plan.field);
-        row->GetReflection()->Swap(
-            row, r->MutableRepeatedMessage(&message, plan.field, order[i].second));
+        r->AddAllocatedMessage(&message, plan.field,
+                               rows[static_cast<std::size_t>(order[i].second)].release());
     }
-    r->SwapFields(&message, sorted.get(), {plan.field});
 }
 
 void Reader::normalise_map(pb::Message& into, const FieldPlan& plan) { sort_map(into, plan); }

@@ -32,13 +32,11 @@ bool is_condition(const Descriptor* type) {
 class CostlyFieldTable {
 public:
     CostlyFieldTable() { add(*Request::descriptor()); }
-    [[nodiscard]] const CostlyFields& of(const Descriptor& type) const {
-        return types_.at(type.full_name());
-    }
+    [[nodiscard]] const CostlyFields& of(const Descriptor& type) const { return types_.at(&type); }
 
 private:
     const CostlyFields& add(const Descriptor& type) {
-        const auto [at, is_new] = types_.try_emplace(type.full_name());
+        const auto [at, is_new] = types_.try_emplace(&type);
         CostlyFields& fields = at->second;
         if (!is_new) return fields;
         const auto shared = split(type.options().GetExtension(shared_fields), ' ');
@@ -55,7 +53,7 @@ private:
         return fields;
     }
 
-    std::map<std::string_view, CostlyFields> types_;
+    std::map<const Descriptor*, CostlyFields> types_;  // for lookups only, never iterated
 };
 
 const CostlyFields& costly_fields(const Message& message) {
