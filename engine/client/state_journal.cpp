@@ -6,12 +6,13 @@ namespace drover::client {
 
 StateJournal::StateJournal(const std::vector<std::pair<std::string, std::string>>& durable) {
     for (const auto& [key, value] : durable)
-        stored_[key] = Stored{schema::hash128(value, 0), StateWriteId{0}};
+        stored_[schema::hash128(key)] = Stored{schema::hash128(value, 0), StateWriteId{0}};
 }
 
 StateWriteId StateJournal::put(const std::string& key, StoredBytes value) {
     const auto hash = schema::hash128(*value, 0);
-    const auto [known, added] = stored_.try_emplace(key, Stored{hash, collecting_});
+    const auto [known, added] =
+        stored_.try_emplace(schema::hash128(key), Stored{hash, collecting_});
     if (!added && known->second.value == hash) return known->second.since;
     known->second = {hash, collecting_};
     collected_[key] = std::move(value);
@@ -19,7 +20,7 @@ StateWriteId StateJournal::put(const std::string& key, StoredBytes value) {
 }
 
 void StateJournal::erase(const std::string& key) {
-    if (stored_.erase(key) == 0) return;
+    if (stored_.erase(schema::hash128(key)) == 0) return;
     collected_[key] = nullptr;
 }
 

@@ -49,7 +49,8 @@ private:
         StateWriteId since;
     };
 
-    std::map<std::string, Stored> stored_;          // as it will be once everything is written
+    // The same goes for the keys, which are long and differ late.
+    std::map<schema::Hash128, Stored> stored_;      // as it will be once everything is written
     std::map<std::string, StoredBytes> collected_;  // none: to be erased
     StateWriteId collecting_{1};
     StateWriteId completed_{0};

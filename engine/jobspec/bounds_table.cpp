@@ -313,7 +313,7 @@ constexpr BoundRow rows[]{
     {"Query", "replication rollouts", compared},
 
     // ---- reads
-    {"Query", "min_index known_index prefix next_token per_page turn_size", compared},
+    {"Query", "min_index known_index known_rows prefix next_token per_page turn_size", compared},
     {"Query", "wait_ns", {.reason = "the server waits five minutes at most"}},
     {"Query", "filter", {.reason = "a query runs on a budget of steps"}},
     {"Query",

@@ -89,13 +89,14 @@ ReconcileInputs Run::reconcile_inputs() {
     inputs.now = inputs_.wall;
     if (job_ != nullptr && !job_->stop()) {
         for (const auto& group : job_->task_groups()) {
+            if (inputs.allocations.empty()) break;  // the shapes serve only to judge those
             shapes_.emplace(group.name(), shape_of(job_, group, inputs_));
         }
         inputs.updates =
             UpdateDecisions{view_, evaluation_, inputs.allocations, shapes_, inputs_.wall}.decide();
         if (!inputs.batch) {
             inputs.survivors_first = [this](const std::string& group, auto rows) {
-                put_survivors_first(view_, shapes_.at(group), rows);
+                if (!rows.empty()) put_survivors_first(view_, shapes_.at(group), rows);
             };
         }
         note_awaited_clients(inputs);
@@ -183,7 +184,9 @@ void Run::write_updates(const Reconciliation& result) {
 void Run::place(Reconciliation& result) {
     auto& evaluation = *output_.mutable_evaluation();
     std::map<std::string, std::int64_t> queued;
-    for (const auto& [name, shape] : shapes_) queued[name] = 0;
+    if (job_ != nullptr && !job_->stop()) {
+        for (const auto& group : job_->task_groups()) queued[group.name()] = 0;
+    }
     if (!result.place.empty() || !result.destructive.empty()) {
         const Placer::Inputs inputs{view_, evaluation_, inputs_, job_};
         Placer placer{inputs, result, writer_, ids_, memory_};
@@ -211,9 +214,9 @@ void Run::block(const Placer& placer) {
     schema::Evaluation& blocked =
         writer_.wait_for_room(output_, view_, *job_, evaluation_.status() == "blocked", ids_);
     // What waits for a feature level has learnt nothing lasting about the classes of nodes.
-    const bool escaped = placer.escaped() || std::ranges::any_of(shapes_, [](const auto& one) {
-                             return one.second.asks_cores() && !one.second.cores_are_given;
-                         });
+    const auto asks_cores = [](const auto& group) { return !core_requests(group).empty(); };
+    const bool escaped = placer.escaped() ||
+                         (!inputs_.cores && std::ranges::any_of(job_->task_groups(), asks_cores));
     blocked.set_escaped_computed_class(escaped);
     if (escaped) return;
     for (const auto& [name, eligible] : placer.class_eligibility()) {
@@ -282,6 +285,7 @@ void take_configuration(PlanInputs& inputs, const state::StateView& view,
         configuration.scheduler_algorithm() == "spread" ? Algorithm::spread : Algorithm::binpack;
     inputs.memory_oversubscription = configuration.memory_oversubscription_enabled();
     inputs.batches = view.feature_level() >= state::batches_level;
+    inputs.compact_ports = view.feature_level() >= state::compact_ports_level;
     // Below that level nothing is taken from anyone, whoever leads.
     if (view.feature_level() < state::scheduler_level) return;
     inputs.system_rollouts = true;

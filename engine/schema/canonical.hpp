@@ -3,6 +3,7 @@
 // on it; a server that is one release behind must get the same bytes as its neighbour.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -18,7 +19,7 @@ namespace drover::schema {
 struct Hash128 {
     std::uint64_t high{};
     std::uint64_t low{};
-    friend bool operator==(const Hash128&, const Hash128&) = default;
+    friend auto operator<=>(const Hash128&, const Hash128&) = default;
 };
 
 // MurmurHash3 (x64, 128 bits; Austin Appleby, public domain). Equal on every machine; not for use

@@ -22,14 +22,16 @@ namespace {
 constexpr std::array<FeatureLevel, 6> levels{
     FeatureLevel{1, "0.1.0", "all that the first release has", {}},
     FeatureLevel{
-        2, "0.2.0",
+        2,
+        "0.2.0",
         "node drains, launches of periodic and dispatches of parameterised jobs, removal of unused "
         "jobs, tags of job versions and how many of these are kept, events of scaling, deployments "
         "of system jobs, node pools and namespaces, the scheduler's configuration with preemption, "
         "cores that tasks have to themselves, jobs that stop without their shutdown delay, plans "
         "in batches, and followers that plan for their leader",
         {}},
-    FeatureLevel{3, "0.3.0",
+    FeatureLevel{3,
+                 "0.3.0",
                  "servers that leave, or are removed because they are dead, and are taken in again "
                  "when they come back, snapshots of any size that are restored into a running "
                  "cluster, access control, variables, the keys of workload identities, the "
@@ -45,14 +47,17 @@ constexpr std::array<FeatureLevel, 6> levels{
                  "nodes provide dynamic host volumes and CSI volumes, and "
                  "regions replicate from their authority and run multiregion jobs",
                  {}},
-    FeatureLevel{5, "0.5.0",
+    FeatureLevel{5,
+                 "0.5.0",
                  "a CSI volume changes its writer only when the old one has ended or is fenced, "
-                 "its secrets and mount flags are encrypted, "
+                 "its secrets and mount flags are encrypted, plans store their ports compactly, "
                  "a restore waits for the nodes to confirm what they hold, and rolling restarts "
                  "share the disruption budget of their group",
                  {}},
-    FeatureLevel{rehearsal_level, "after 0.5.0",
-                 "the rehearsal entry, which tests stand behind this level", {}}};
+    FeatureLevel{rehearsal_level,
+                 "after 0.5.0",
+                 "the rehearsal entry, which tests stand behind this level",
+                 {}}};
 
 bool gives_cores(const schema::Plan& plan) {
     return std::ranges::any_of(plan.placements(), [](const auto& node) {
@@ -93,7 +98,9 @@ bool has_parts_of_fourth_level(const schema::Entry& entry) {
 bool has_parts_of_fifth_level(const schema::Entry& entry) {
     const schema::CsiChange& csi = entry.change_csi();
     return entry.change_scheduler_configuration().configuration().has_held() || csi.has_reseal() ||
-           schema::is_sealed(csi.start().request().volume());
+           schema::is_sealed(csi.start().request().volume()) ||
+           std::ranges::any_of(entry.apply_plan().plan().placement_batches(),
+                               &schema::PlacementBatch::ports_size);
 }
 
 static_assert(levels.back().level == rehearsal_level && rehearsal_level == newest_level + 1);

@@ -68,6 +68,7 @@ inline constexpr std::uint32_t elapsed_run_limit_level = 5;  // max_run_duration
 inline constexpr std::uint32_t sealed_volumes_level = 5;  // CSI secrets are encrypted
 inline constexpr std::uint32_t hold_level = 5;            // a cluster can be held
 inline constexpr std::uint32_t connect_level = 5;         // connect blocks get their proxies
+inline constexpr std::uint32_t compact_ports_level = 5;   // batches hold ports as numbers
 inline constexpr std::uint32_t rehearsal_level = 6;  // always newest_level + 1
 
 // The level that each release introduced.

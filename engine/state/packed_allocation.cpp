@@ -20,7 +20,6 @@ namespace {
 using schema::Allocation;
 using schema::append_bytes_field;
 using schema::append_varint_field;
-using schema::fields_present;
 using schema::find_field;
 using schema::WireFields;
 
@@ -39,7 +38,7 @@ PackedAllocation::PackedAllocation(const Allocation& allocation)
     : PackedAllocation{schema::canonical_bytes(allocation)} {}
 
 PackedAllocation::PackedAllocation(std::string canonical_bytes) : own_{std::move(canonical_bytes)} {
-    present_ = fields_present(own_);
+    present_ = index_own();
 }
 
 PackedAllocation::PackedAllocation(std::shared_ptr<const PlacedTogether> others,
@@ -56,7 +55,28 @@ PackedAllocation::PackedAllocation(std::shared_ptr<const PlacedTogether> others,
     add(Allocation::kNodeIdFieldNumber, own.node_id);
     add(Allocation::kNodeNameFieldNumber, own.node_name);
     add(Allocation::kAllocatedResourcesFieldNumber, own.resources);
-    present_ = others_->fields() | fields_present(own_);
+    present_ = others_->fields() | index_own();
+}
+
+// An offset that is too large for its place leaves an earlier one there.
+std::uint64_t PackedAllocation::index_own() {
+    std::uint64_t present = 0;
+    std::uint16_t start = 0;
+    std::size_t filled = 0;
+    for (WireFields fields{own_}; const auto field = fields.next();) {
+        const auto place = static_cast<std::size_t>(field->number / fields_per_start);
+        for (; filled <= place && filled < starts_.size(); ++filled) starts_[filled] = start;
+        if (field->number < fields_noted) present |= std::uint64_t{1} << field->number;
+        const std::size_t end = own_.size() - fields.rest().size();
+        if (end <= UINT16_MAX) start = static_cast<std::uint16_t>(end);
+    }
+    for (; filled < starts_.size(); ++filled) starts_[filled] = start;
+    return present;
+}
+
+std::string_view PackedAllocation::own_near(int field) const {
+    const auto place = static_cast<std::size_t>(field / fields_per_start);
+    return std::string_view{own_}.substr(starts_[std::min(place, starts_.size() - 1)]);
 }
 
 std::string PackedAllocation::canonical_bytes() const { return others_ ? bytes_without(0) : own_; }
@@ -90,7 +110,7 @@ void PackedAllocation::unpack_into(Allocation& allocation, std::uint64_t left_ou
 
 // From there on: what is looked for comes first.
 std::string_view PackedAllocation::holder_of(int field) const {
-    if (const auto own = find_field(own_, field)) {
+    if (const auto own = find_field(own_near(field), field)) {
         return std::string_view{own_}.substr(
             static_cast<std::size_t>(own->whole.data() - own_.data()));
     }
@@ -110,7 +130,7 @@ std::string_view PackedAllocation::whole(int field) const {
 
 schema::WireField PackedAllocation::find(int field) const {
     if (!has(field)) return {};
-    if (const auto own = find_field(own_, field)) return *own;
+    if (const auto own = find_field(own_near(field), field)) return *own;
     return WireFields{others_ ? others_->from(field) : ""}.next().value_or(schema::WireField{});
 }
 
@@ -180,6 +200,7 @@ PackedAllocation AllocationChange::applied_to(const PackedAllocation& allocation
 
     PackedAllocation changed;
     changed.own_ = std::move(into);
+    changed.index_own();
     changed.others_ = allocation.others_;
     changed.place_ = allocation.place_;
     changed.present_ = allocation.present_;
@@ -275,6 +296,9 @@ bool PackedAllocation::has_deployment_status() const {
 }
 bool PackedAllocation::has_reschedule_tracker() const {
     return has(Allocation::kRescheduleTrackerFieldNumber);
+}
+std::string_view PackedAllocation::encoded_resources() const {
+    return text(Allocation::kAllocatedResourcesFieldNumber);
 }
 schema::AllocatedResources PackedAllocation::allocated_resources() const {
     return message<schema::AllocatedResources>(Allocation::kAllocatedResourcesFieldNumber);

@@ -6,6 +6,7 @@
 // Text and ids are views into the bytes: they live as long as the allocation does.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -95,6 +96,7 @@ public:
     [[nodiscard]] bool has_deployment_status() const;
     [[nodiscard]] bool has_reschedule_tracker() const;
     [[nodiscard]] schema::AllocatedResources allocated_resources() const;
+    [[nodiscard]] std::string_view encoded_resources() const;
     [[nodiscard]] schema::AllocMetric metrics() const;
     [[nodiscard]] schema::DesiredTransition desired_transition() const;
     [[nodiscard]] schema::AllocDeploymentStatus deployment_status() const;
@@ -118,6 +120,9 @@ private:
         present_ = present ? present_ | bit : present_ & ~bit;
     }
     [[nodiscard]] std::string bytes_without(std::uint64_t left_out) const;
+    // Must follow every change of `own_`. Returns the fields that are in there.
+    std::uint64_t index_own();
+    [[nodiscard]] std::string_view own_near(int field) const;
     // Every occurrence of it, with its tags.
     [[nodiscard]] std::string_view whole(int field) const;
     // The bytes that have the field.
@@ -136,6 +141,9 @@ private:
     std::shared_ptr<const PlacedTogether> others_;  // null: everything is its own
     std::uint64_t present_{};
     std::uint32_t place_{};  // among the others
+    // Where the search for a field begins in `own_`, for each four field numbers.
+    static constexpr int fields_per_start = 4;
+    std::array<std::uint16_t, 10> starts_{};
 };
 
 // An allocation with some of its fields replaced: the bytes of all others are passed on as they

@@ -34,12 +34,17 @@ PlacedTogether::PlacedTogether(schema::Allocation common, const schema::Placemen
     bytes_ = schema::canonical_bytes(common);
     fields_ = fields_present(bytes_);
     WireFields all{bytes_};
+    std::size_t number = 0;
+    const auto note_offsets = [&](int through) {
+        for (; std::cmp_less_equal(number, std::min(through, numbered_fields)); ++number)
+            offsets_[number] = static_cast<std::uint32_t>(end_);
+    };
     while (const auto field = all.next()) {
+        note_offsets(field->number);
         end_ += field->whole.size();
-        pieces_.push_back({field->number, static_cast<std::uint32_t>(end_)});
     }
-    const std::string metrics = schema::canonical_bytes(common.metrics());
-    WireFields fields{metrics};
+    note_offsets(numbered_fields);
+    WireFields fields{WireFields{from(schema::Allocation::kMetricsFieldNumber)}.next()->bytes};
     while (const auto field = fields.next()) {
         const bool before = field->number < schema::AllocMetric::kPlacementScoresFieldNumber;
         (before ? metrics_before_scores_ : metrics_after_scores_) += field->whole;
@@ -64,33 +69,35 @@ PlacedTogether::PlacedTogether(schema::Allocation common, const schema::Placemen
     best_of_each_ = size == 0 ? 0 : best_.size() / size;
 }
 
+std::size_t PlacedTogether::offset_of(int number) const {
+    std::size_t offset = offsets_[static_cast<std::size_t>(std::min(number, numbered_fields))];
+    if (number <= numbered_fields) return offset;
+    WireFields unknown{std::string_view{bytes_}.substr(offset)};
+    for (auto one = unknown.next(); one && one->number < number; one = unknown.next())
+        offset += one->whole.size();
+    return offset;
+}
+
 std::string_view PlacedTogether::from(int number) const {
-    std::size_t begin = 0;
-    for (const Piece& piece : pieces_) {
-        if (piece.number == number) return std::string_view{bytes_}.substr(begin);
-        if (piece.number > number) break;
-        begin = piece.end;
-    }
-    return {};
+    const std::size_t offset = offset_of(number);
+    return offset == offset_of(number + 1) ? "" : std::string_view{bytes_}.substr(offset);
 }
 
 void PlacedTogether::append_between(std::string& to, int low, int high, std::uint64_t present,
                                     std::uint32_t place) const {
-    std::size_t begin = 0;
-    std::size_t end = 0;  // of what is to be copied in one go
-    const auto copy = [&] { to.append(bytes_, begin, end - begin); };
-    for (const auto& [number, piece_end] : pieces_) {
-        if (number >= high) break;
-        const bool here = number > low && (number >= 64 || (present >> number & 1U) != 0);
-        if (here && number != schema::Allocation::kMetricsFieldNumber) {
-            end = piece_end;
-            continue;
-        }
-        copy();
-        if (here) append_metrics(to, place);
-        begin = end = piece_end;
+    const auto copy_up_to = [&](int number) {
+        const std::size_t begin = offset_of(low + 1), end = offset_of(number);
+        if (begin < end) to.append(bytes_.data() + begin, end - begin);
+        low = number;
+    };
+    constexpr std::uint64_t metrics = std::uint64_t{1} << schema::Allocation::kMetricsFieldNumber;
+    for (std::uint64_t gaps = (fields_ & ~present) | metrics; gaps != 0; gaps &= gaps - 1) {
+        const int number = std::countr_zero(gaps);
+        if (number <= low || number >= high) continue;
+        copy_up_to(number);
+        if ((present >> number & 1U) != 0) append_metrics(to, place);
     }
-    copy();
+    copy_up_to(high);
 }
 
 template <class Visit>

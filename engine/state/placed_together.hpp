@@ -2,6 +2,7 @@
 // for each of them: kept once, for as long as one of them is there.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -35,16 +36,17 @@ public:
     void append_metrics(std::string& to, std::uint32_t place) const;
 
 private:
-    struct Piece {
-        int number;
-        std::uint32_t end;  // it begins where the one before it ends
-    };
+    static constexpr int numbered_fields =
+        64;  // higher numbers are unknown to every release so far
+
+    // Returns where the first field with at least this number begins.
+    [[nodiscard]] std::size_t offset_of(int number) const;
     // Calls visit(first of its bytes in numbers_, and how many; first in ids_).
     template <class Visit>
     void for_each_best(std::uint32_t place, const Visit& visit) const;
 
     std::string bytes_;
-    std::vector<Piece> pieces_;
+    std::array<std::uint32_t, numbered_fields + 1> offsets_{};
     std::size_t end_{};
     std::uint64_t fields_{};
     std::string metrics_before_scores_;

@@ -66,6 +66,14 @@ struct JobInUse {
     std::uint64_t restarting{};
 };
 
+// Sums over the dynamic host volumes of one node.
+struct VolumeTotals {
+    std::int64_t stored{};
+    std::int64_t live{};   // without those whose creation has failed
+    std::int64_t bytes{};  // what the live ones take of the node's volumes directory
+    friend bool operator==(const VolumeTotals&, const VolumeTotals&) = default;
+};
+
 // What a scheduler asks of every node, side by side: it walks over these, and opens the message of
 // those nodes only that stand for their class.
 struct NodeFacts {
@@ -96,6 +104,9 @@ using AccessorsBySecret = CowTree<std::string, Uuid>;
 using ServicesByAllocation = CowTree<InstancePlace, Services::Pointer>;
 using VolumesByNode = CowTree<OwnedKey<Uuid>, HostVolumes::Pointer>;
 using VolumesByName = CowTree<OwnedKey<JobKey>, HostVolumes::Pointer>;  // the ID is the node's
+using VolumeNamesByNode = CowTree<OwnedKey<std::pair<Uuid, std::string>>, Present>;
+using VolumeTotalsByNode = CowTree<Uuid, VolumeTotals>;
+using ClaimsByVolume = AllocationsByOwner;
 using ClaimsByJob = CowTree<ClaimKey, VolumeClaims::Pointer>;
 using AttachmentsByNode = CowTree<std::pair<Uuid, CsiAttachments::Key>, CsiAttachments::Pointer>;
 using WorkByNode = CowTree<Uuid, std::shared_ptr<const NodeWork>>;
@@ -120,6 +131,9 @@ struct Derived {
     ServicesByAllocation services_by_allocation;
     VolumesByNode volumes_by_node;
     VolumesByName volumes_by_name;  // without those whose creation has failed
+    VolumeNamesByNode volume_names;  // likewise
+    VolumeTotalsByNode volume_totals;
+    ClaimsByVolume claims_by_volume;
     ClaimsByJob claims_by_job;
     AttachmentsByNode attachments_by_node;
     AttachmentsByNode attachments_by_controller;  // only those that need a controller now

@@ -19,7 +19,8 @@ extern const PerKind<TableWrites> table_writes{};
 extern const IndexWrites<AllocationsByOwner, AllocationsByJob, JobsInUse, EvaluationsByJob,
                          DeploymentsByJob, ActiveDeployments, UsageByNode, FactsByNode,
                          ScalingPolicies, AccessorsBySecret, ServicesByAllocation, VolumesByNode,
-                         VolumesByName, ClaimsByJob, AttachmentsByNode, WorkByNode>
+                         VolumesByName, VolumeNamesByNode, VolumeTotalsByNode, ClaimsByJob,
+                         AttachmentsByNode, WorkByNode>
     index_writes{};
 
 }  // namespace drover::state

@@ -42,7 +42,11 @@ bool ready_for_placement(const schema::Node& node) {
 }
 
 Usage usage_of(const schema::Allocation& allocation) {
-    const schema::ResourceAmounts peak = schema::peak_amounts(allocation.allocated_resources());
+    return usage_of(allocation.allocated_resources());
+}
+
+Usage usage_of(const schema::AllocatedResources& resources) {
+    const schema::ResourceAmounts peak = schema::peak_amounts(resources);
     return {peak.cpu_mhz, peak.memory_mb, peak.memory_max_mb, peak.disk_mb, 1};
 }
 

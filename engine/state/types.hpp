@@ -144,6 +144,7 @@ using AllocationPtr = std::shared_ptr<const AllocationRow>;
 // What an allocation with these resources takes; the rule of tasks that never run together (before,
 // beside and after the main tasks) is in here, so that scheduler and plan applier cannot differ.
 [[nodiscard]] Usage usage_of(const schema::Allocation& allocation);
+[[nodiscard]] Usage usage_of(const schema::AllocatedResources& resources);
 
 // A row as the tables keep it. The allocation must not embed a job.
 [[nodiscard]] AllocationPtr make_allocation_row(const schema::Allocation& body, JobPtr job);

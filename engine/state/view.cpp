@@ -45,6 +45,9 @@ void Tables::freeze() {
     derived.services_by_allocation.freeze();
     derived.volumes_by_node.freeze();
     derived.volumes_by_name.freeze();
+    derived.volume_names.freeze();
+    derived.volume_totals.freeze();
+    derived.claims_by_volume.freeze();
     derived.ending_by_name.freeze();
     derived.stopping_by_node.freeze();
     derived.claims_by_job.freeze();

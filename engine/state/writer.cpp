@@ -8,6 +8,7 @@
 #include "engine/schema/objects/csi_rules.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/state/rows.hpp"
+#include "engine/state/volume_totals.hpp"
 
 namespace drover::state {
 
@@ -97,6 +98,18 @@ void TableWriter::follow(HostVolumes, const HostVolumes::Pointer& before,
     if (now) derived.volumes_by_node.put(on_node, now);
     if (before && !schema::has_failed(*before)) derived.volumes_by_name.erase(named);
     if (now && !schema::has_failed(*now)) derived.volumes_by_name.put(named, now);
+    const OwnedKey<std::pair<Uuid, std::string>> name{{on_node.owner, row->name()}, on_node.id};
+    if (now && !schema::has_failed(*now))
+        derived.volume_names.put(name, {});
+    else
+        derived.volume_names.erase(name);
+    VolumeTotals totals = volume_totals(tables_, on_node.owner);
+    if (before) count_volume(totals, *before, -1);
+    if (now) count_volume(totals, *now, 1);
+    if (totals.stored > 0)
+        derived.volume_totals.put(on_node.owner, totals);
+    else
+        derived.volume_totals.erase(on_node.owner);
     changes_.of<HostVolumes>().push_back(row);
 }
 
@@ -106,6 +119,9 @@ void TableWriter::follow(VolumeClaims, const VolumeClaims::Pointer& before,
     const ClaimKey key{{row->namespace_(), row->job_id()}, row->alloc_name(), row->volume_name()};
     if (before) tables_.derived.claims_by_job.erase(key);
     if (now) tables_.derived.claims_by_job.put(key, now);
+    const Uuid id = to_uuid(row->id());
+    if (before) tables_.derived.claims_by_volume.erase({to_uuid(before->volume_id()), id});
+    if (now) tables_.derived.claims_by_volume.put({to_uuid(now->volume_id()), id}, {});
     changes_.of<VolumeClaims>().push_back(row);
 }
 

@@ -28,6 +28,22 @@ std::uint64_t content_of(const schema::Response& response) {
     return schema::hash128(list.SerializeAsString(), 0).low;
 }
 
+// Puts back the jobs that the server has left out as known.
+server::ResponsePtr with_known_rows(const server::ResponsePtr& response,
+                                    const server::ResponsePtr& last) {
+    if (!response->has_rows()) return response;
+    auto whole = std::make_shared<schema::Response>();
+    *whole->mutable_rows()->mutable_hashes() = response->rows().hashes();
+    for (int next_sent = 0; const std::uint32_t position : response->rows().known_positions()) {
+        const schema::JobList& from = (position == 0 || !last ? response : last)->jobs();
+        const int row = position == 0 ? next_sent++ : static_cast<int>(position) - 1;
+        if (row >= from.jobs_size()) break;
+        *whole->mutable_jobs()->add_jobs() = from.jobs(row);
+        *whole->mutable_jobs()->add_summaries() = from.summaries(row);
+    }
+    return whole;
+}
+
 std::string name_of(schema::Query::KindCase list) {
     return std::string{
         schema::Query::descriptor()->FindFieldByNumber(static_cast<int>(list))->name()};
@@ -80,6 +96,9 @@ void ListReaders::send_query(World& world, std::size_t reader) {
     *request->mutable_query() = query_for(watched_lists[one.list]);
     request->mutable_query()->set_min_index(one.index);
     request->mutable_query()->set_wait_ns(wait.count());
+    // The other requests get whole lists, with which the history compares these.
+    if (one.last_response && request->query().has_list_jobs() && one.prng.chance(3, 4))
+        *request->mutable_query()->mutable_known_rows() = one.last_response->rows();
     const std::uint64_t newest = one.is_consistent ? histories_[one.list].newest() : 0;
     world.requests.ask(world, std::nullopt, one.server, std::move(request), request_timeout,
                        [reader, newest](World& later, const Answer& answer) {
@@ -94,8 +113,9 @@ void ListReaders::on_response(World& world, std::size_t reader, std::uint64_t ne
     schedule_query(world, reader);
     if (!answer.response || answer.response->has_failure()) return;
     const std::uint64_t index = answer.response->index();
+    one.last_response = with_known_rows(answer.response, one.last_response);
     const std::string wrong =
-        histories_[one.list].record(index, content_of(*answer.response), newest_before);
+        histories_[one.list].record(index, content_of(*one.last_response), newest_before);
     world.judge("readers");
     if (!wrong.empty()) {
         world.fail("readers", name_of(watched_lists[one.list]) + " by server " +

@@ -37,6 +37,7 @@ private:
         std::uint64_t incarnation{};  // the server's incarnation when the request was sent
         bool is_blocked{};
         std::optional<Instant> overdue_since{};
+        server::ResponsePtr last_response{};  // with all its rows
     };
     void schedule_query(World& world, std::size_t reader);
     void send_query(World& world, std::size_t reader);

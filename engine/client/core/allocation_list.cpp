@@ -98,7 +98,9 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     if (list.has_origin()) ownership_.learn(list.origin());
     // A delta does not say what a restore has dropped, and that must stop before anything starts.
     if (list.changes_only() && ownership_.state_replaced()) return watch_.forget_index();
-    volumes_.take_list(list);
+    const bool has_outdated_volumes =
+        ownership_.state_replaced() && !list.unchanged_volumes().empty();
+    if (!volumes_.take_list(list) || has_outdated_volumes) watch_.forget_index();
     csi_.take_work(list.csi(), turn);
     if (!list.changes_only()) listed_.clear();
     std::map<Uuid, const schema::Allocation*> received;

@@ -24,6 +24,7 @@ void AllocationWatch::advance(const StartGate& gate, Post& post, Turn& turn) {
     query->set_wait_ns(turn.config.pull_wait.count());
     query->mutable_node_work()->set_node_id(turn.config.node->id());
     query->mutable_node_work()->set_known_index(known_);
+    query->mutable_node_work()->set_keeps_volumes(true);
     gate.add_waits(*query->mutable_node_work());
     const bool has_waits = !query->node_work().waits().empty();
     phase_ = Asking{post.send(std::move(request), turn.config.pull_wait + grace, turn), turn.now,

@@ -191,7 +191,7 @@ void ReportBatch::advance(Post& post, Turn& turn) {
         if (!goes_now(slot, turn)) continue;
         const auto& latest = slot.latest;
         auto& report = *request.mutable_update_allocations()->add_allocations();
-        report = latest->message();
+        ENSURE(schema::parse_repairing(latest->bytes, report));
         report.set_report_sequence(sequence());
         flight.reports.emplace(id, latest);
     }

@@ -246,7 +246,8 @@ TaskEnvironment task_environment(const Config& config, const Assignment& assignm
     for (auto& [key, value] : own) variables[key] = std::move(value);
 
     Variables cleaned;
-    for (auto& [key, value] : variables) cleaned[variable_name(key)] = std::move(value);
+    for (auto& [key, value] : variables)
+        cleaned.insert_or_assign(cleaned.end(), variable_name(key), std::move(value));
     std::erase_if(upstreams, [](const auto& one) {
         return one.first.find_first_of(std::string_view{"=\0", 2}) != std::string::npos;
     });

@@ -59,7 +59,9 @@ std::string variable_name(std::string_view name) {
 }
 
 void Interpolation::add_environment(const Variables& environment) {
-    for (const auto& [name, value] : environment) environment_[name] = value;
+    auto next = environment_.begin();
+    for (const auto& [name, value] : environment)
+        next = std::next(environment_.insert_or_assign(next, name, value));
 }
 
 std::optional<std::string> Interpolation::find(std::string_view name) const {

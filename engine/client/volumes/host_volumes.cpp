@@ -50,21 +50,32 @@ bool HostVolumes::Volume::needs_report() const {
            (!outcome.is_ready() && reported_index == 0);
 }
 
-void HostVolumes::take_list(const schema::AllocationList& list) {
+bool HostVolumes::take_list(const schema::AllocationList& list) {
     has_list_ = wakes_users_ = true;
     std::map<Uuid, Volume> before = std::exchange(volumes_, {});
+    for (std::string_view ids = list.unchanged_volumes(); ids.size() >= sizeof(Uuid);
+         ids.remove_prefix(sizeof(Uuid))) {
+        const auto known =
+            before.find(Uuid::from_raw(ids.substr(0, sizeof(Uuid))).value_or(Uuid{}));
+        if (known != before.end() && known->second.row)
+            volumes_.insert(volumes_.end(), before.extract(known));
+    }
+    const bool knows_all = volumes_.size() * sizeof(Uuid) == list.unchanged_volumes().size();
     for (const schema::HostVolume& row : list.host_volumes()) {
         const Uuid id = Uuid::from_raw(row.id()).value_or(Uuid{});
         volumes_.insert(before.extract(id));
-        Volume& volume = volumes_[id];
-        volume.row = std::make_shared<const schema::HostVolume>(row);
+        volumes_[id].row = std::make_shared<const schema::HostVolume>(row);
+    }
+    for (auto& [id, volume] : volumes_) {
         // The list may come from a restored state that lacks an acknowledged report.
-        if (!report_ && volume.reported_index == row.modify_index()) volume.reported_index = 0;
+        if (!report_ && volume.reported_index == volume.row->modify_index())
+            volume.reported_index = 0;
     }
     for (auto& [id, volume] : before) {
         volume.row = nullptr;
         if (volume.running) volumes_.emplace(id, std::move(volume));
     }
+    return knows_all;
 }
 
 void HostVolumes::on(const VolumePluginEnded& ended, Turn& turn) {

@@ -17,7 +17,8 @@ namespace drover::client {
 
 class HostVolumes {
 public:
-    void take_list(const schema::AllocationList& list);
+    // Returns false if the list takes a volume as known that this node does not know.
+    [[nodiscard]] bool take_list(const schema::AllocationList& list);
     void on(const VolumePluginEnded& ended, Turn& turn);
     // Both return true if the input belongs to a request that this class sent.
     bool on(const ResponseReceived& input, Turn& turn);

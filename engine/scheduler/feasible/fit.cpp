@@ -27,12 +27,24 @@ struct Part {
     Batched batched;
 };
 
+bool has_ports(const schema::PlacementBatch& batch) {
+    return !batch.resources().empty() || !batch.ports().empty();
+}
+
 void add_with_ports(std::map<Uuid, Part>& parts, const schema::PlacementBatch& batch) {
     const state::Usage each = state::usage_of(batch.common());
     schema::for_each_placement(batch, [&](const schema::BatchedPlacement& placement) {
         Batched& batched = parts[state::to_uuid(placement.node_id)].batched;
         batched.usage += each;
-        batched.with_ports.push_back(placement.resources);
+        if (placement.resources != nullptr)
+            return batched.with_ports.push_back(placement.resources);
+        const auto& fixed =
+            batch.common().allocated_resources().shared().networks(0).reserved_ports();
+        for (int i = 0; const std::int32_t port : placement.ports) {
+            batched.ports.push_back(
+                {placement.address, port, i < fixed.size() && fixed[i].ignore_collision()});
+            ++i;
+        }
     });
 }
 
@@ -51,7 +63,7 @@ std::map<Uuid, Part> parts_of(const schema::Plan& plan) {
         for (const auto& allocation : list.allocations()) part.arriving.push_back(&allocation);
     }
     for (const auto& batch : plan.placement_batches()) {
-        if (!batch.resources().empty()) add_with_ports(parts, batch);
+        if (has_ports(batch)) add_with_ports(parts, batch);
     }
     return parts;
 }
@@ -62,7 +74,7 @@ using Arriving = std::vector<std::pair<Uuid, state::Usage>>;
 Arriving arriving_without_ports(const schema::Plan& plan) {
     Arriving batched;
     for (const auto& batch : plan.placement_batches()) {
-        if (!batch.resources().empty()) continue;
+        if (has_ports(batch)) continue;
         const state::Usage each = state::usage_of(batch.common());
         for (const auto& node : batch.nodes()) {
             state::Usage& sum =
@@ -116,13 +128,14 @@ bool ports_fit(const state::StateView& view, const schema::Node& node, const std
     bool fit = true;
     for (const auto& row : view.allocations_on(state::to_uuid(node.id()))) {
         if (row->terminal() || gone.contains(row->id)) continue;
-        fit = ports.add(row->body.allocated_resources()) && fit;
+        fit = ports.add(row->body) && fit;
     }
     for (const auto* allocation : arriving) {
         if (client_terminal(*allocation)) continue;
         fit = ports.add(allocation->allocated_resources()) && fit;
     }
     for (const auto* resources : batched.with_ports) fit = ports.add(*resources) && fit;
+    for (const HeldPort& port : batched.ports) fit = ports.add(port) && fit;
     return fit;
 }
 
@@ -182,7 +195,7 @@ std::string misfit(const state::StateView& view, const schema::Node& node,
         const auto row = view.allocation(id);
         if (row != nullptr && row->node_id == node_id && !row->terminal()) used -= row->usage;
     }
-    bool ports_asked = !batched.with_ports.empty();
+    bool ports_asked = !batched.with_ports.empty() || !batched.ports.empty();
     bool devices_asked = false;
     bool cores_asked = false;
     for (const auto* allocation : arriving) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/uuid.hpp"
+#include "engine/scheduler/feasible/ports.hpp"
 #include "engine/state/types.hpp"
 
 namespace drover::schema {
@@ -36,6 +37,7 @@ using state::ready_for_placement;
 struct Batched {
     state::Usage usage;                                         // of all
     std::vector<const schema::AllocatedResources*> with_ports;  // of those that hold some
+    std::vector<HeldPort> ports{};                              // of those that are compact
 };
 
 // The first dimension in which the node cannot hold its allocations (those that are not terminal),

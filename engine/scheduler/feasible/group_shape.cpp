@@ -135,9 +135,7 @@ void add_resources(GroupShape& shape, const PlanInputs& inputs) {
               shape.resources.mutable_task_lifecycles()->end(),
               [](const auto& a, const auto& b) { return a.key() < b.key(); });
 
-    schema::Allocation allocation;
-    *allocation.mutable_allocated_resources() = shape.resources;
-    shape.ask = state::usage_of(allocation);
+    shape.ask = state::usage_of(shape.resources);
     shape.ask.allocations = 1;
 }
 

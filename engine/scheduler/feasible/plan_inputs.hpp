@@ -30,6 +30,7 @@ struct PlanInputs {
     bool batches = false;          // encode similar new allocations as a batch (feature level 2)
     bool system_rollouts = false;  // system jobs have deployments (feature level 2)
     bool cores = false;            // tasks may reserve whole cores (feature level 2)
+    bool compact_ports = false;    // a batch holds its ports as numbers (feature level 5)
     // Optional, and polled between placements. Returning true stops planning and fails the
     // evaluation.
     std::function<bool()> cancelled{};

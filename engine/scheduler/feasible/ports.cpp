@@ -10,6 +10,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/network.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/wire/wire_fields.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -114,6 +115,7 @@ const std::string& NodePorts::default_ip() const {
 }
 
 void NodePorts::reserve(const std::string& ip, std::string_view list) {
+    if (list.empty()) return;
     for (const std::int32_t port : parse_port_list(list)) taken_[ip].insert({port, {1, 1}});
 }
 
@@ -162,16 +164,54 @@ void NodePorts::each_port(const schema::AllocatedResources& resources, Visit vis
     }
 }
 
+bool NodePorts::add(const HeldPort& port) {
+    if (port.value <= 0) return true;
+    auto of_ip = taken_.find(port.ip);
+    if (of_ip == taken_.end()) of_ip = taken_.emplace(port.ip, Taken{}).first;
+    Holders& holders = of_ip->second[port.value];
+    ++holders.all;
+    if (port.is_shared || ++holders.exclusive == 1) return true;
+    ++collisions_;
+    return false;
+}
+
 bool NodePorts::add(const schema::AllocatedResources& resources) {
     bool free = true;
     each_port(resources, [&](const std::string& ip, std::int32_t port, bool shared) {
-        if (port <= 0) return;
-        Holders& holders = taken_[ip][port];
-        ++holders.all;
-        if (shared || ++holders.exclusive == 1) return;
-        free = false;
-        ++collisions_;
+        free = add(HeldPort{ip, port, shared}) && free;
     });
+    return free;
+}
+
+// A plan reads the ports of all allocations on each of its nodes, so it parses only the rare ones
+// whose ports are not all among the group's mappings.
+bool NodePorts::add(const state::PackedAllocation& allocation) {
+    using Shared = schema::AllocatedSharedResources;
+    using Mapping = schema::PortMapping;
+    std::string_view shared;
+    for (schema::WireFields fields{allocation.encoded_resources()};
+         const auto one = fields.next();) {
+        if (one->number == schema::AllocatedResources::kSharedFieldNumber) shared = one->bytes;
+        if (one->number == schema::AllocatedResources::kTasksFieldNumber &&
+            schema::find_field(one->bytes, schema::AllocatedTaskResources::kNetworksFieldNumber))
+            return add(allocation.allocated_resources());
+    }
+    if (!schema::find_field(shared, Shared::kPortsFieldNumber))
+        return !schema::find_field(shared, Shared::kNetworksFieldNumber) ||
+               add(allocation.allocated_resources());
+    bool free = true;
+    for (schema::WireFields fields{shared}; const auto mapping = fields.next();) {
+        if (mapping->number != Shared::kPortsFieldNumber) continue;
+        HeldPort port;
+        for (schema::WireFields parts{mapping->bytes}; const auto part = parts.next();) {
+            if (part->number == Mapping::kHostIpFieldNumber) port.ip = part->bytes;
+            if (part->number == Mapping::kValueFieldNumber)
+                port.value = static_cast<std::int32_t>(part->value);
+            if (part->number == Mapping::kIgnoreCollisionFieldNumber)
+                port.is_shared = part->value != 0;
+        }
+        free = add(port) && free;
+    }
     return free;
 }
 
@@ -255,6 +295,8 @@ Result<std::vector<schema::PortMapping>> NodePorts::offer(const schema::NetworkR
     if (!fixed) return tl::unexpected<Error>{std::move(fixed.error())};
     std::vector<schema::PortMapping> offer = std::move(*fixed);
     std::vector<std::int32_t> offered;
+    offer.reserve(offer.size() + static_cast<std::size_t>(ask.dynamic_ports_size()));
+    offered.reserve(offer.capacity());
     for (const auto& port : offer) offered.push_back(port.value());
     for (const auto& port : ask.dynamic_ports()) {
         std::int32_t value = 0;

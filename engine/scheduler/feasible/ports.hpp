@@ -10,6 +10,7 @@
 
 #include "engine/base/prng.hpp"
 #include "engine/base/result.hpp"
+#include "engine/state/packed_allocation.hpp"
 
 namespace drover::schema {
 class AllocatedResources;
@@ -23,6 +24,12 @@ namespace drover::scheduler {
 // Whether it has any port or address of its own.
 [[nodiscard]] bool holds_ports(const schema::AllocatedResources& resources);
 
+struct HeldPort {
+    std::string_view ip;
+    std::int32_t value{};
+    bool is_shared{};
+};
+
 // Counted, not only marked: existing allocations may share a port where that was allowed, and one
 // of them leaving must not free what the other holds. In which order they are added makes no
 // difference.
@@ -32,6 +39,8 @@ public:
 
     // False where a port that it does not share is another's as well: the node is oversubscribed.
     bool add(const schema::AllocatedResources& resources);
+    bool add(const state::PackedAllocation& allocation);
+    bool add(const HeldPort& port);
     void remove(const schema::AllocatedResources& resources);
 
     // A mapping for each port that the group's network asks for, static ones first; nothing is
@@ -68,7 +77,7 @@ private:
                                             const std::vector<std::int32_t>& offered) const;
 
     std::vector<Address> addresses_;
-    std::map<std::string, Taken> taken_;
+    std::map<std::string, Taken, std::less<>> taken_;
     std::int32_t dynamic_min_;
     std::int32_t dynamic_max_;
     std::int64_t collisions_ = 0;

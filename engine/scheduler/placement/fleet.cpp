@@ -129,6 +129,7 @@ void Fleet::take_back() {
     with_ports_.clear();
     units_.clear();
     placed_.clear();
+    placed_ports_.clear();
     copies_.clear();
     stopped_.clear();
     counts_stopping_ = true;
@@ -189,7 +190,10 @@ const NodePorts& Fleet::ports(std::uint32_t number) {
     if (ports != nullptr) return *ports;
     with_ports_.push_back(number);
     ports = std::make_unique<NodePorts>(*node(number));
-    count_names(number, *ports);
+    for (const auto& row : view_.allocations_on(ids_[number])) {
+        if (holds_names(*row)) ports->add(row->body);
+    }
+    add_placed_ports(number, *ports);
     return *ports;
 }
 
@@ -201,14 +205,17 @@ const NodeUnits& Fleet::units(std::uint32_t number) {
     return units;
 }
 
+bool Fleet::holds_names(const state::AllocationRow& row) const {
+    const bool holds = !row.terminal() || (counts_stopping_ && state::is_stopping(row));
+    return holds && !stopped_.contains(row.id);
+}
+
 // Ports, devices and cores are given by name, so the rows on the node are looked at, not their
 // sums.
 template <class Known>
 void Fleet::count_names(std::uint32_t number, Known& known) const {
     for (const auto& row : view_.allocations_on(ids_[number])) {
-        const bool holds = !row->terminal() || (counts_stopping_ && state::is_stopping(*row));
-        if (!holds || stopped_.contains(row->id)) continue;
-        known.add(row->body.allocated_resources());
+        if (holds_names(*row)) known.add(row->body.allocated_resources());
     }
     const auto placed = placed_.find(number);
     if (placed == placed_.end()) return;
@@ -324,9 +331,19 @@ void Fleet::place(std::uint32_t number, const std::string& group, const state::U
     placed_[number].push_back(copies_.back().get());
 }
 
-void Fleet::place_kept(std::uint32_t number, const std::string& group, const state::Usage& usage,
-                       const schema::AllocatedResources& resources) {
-    if (count_placed(number, group, usage, resources)) placed_[number].push_back(&resources);
+void Fleet::place(std::uint32_t number, const std::string& group, const state::Usage& usage,
+                  std::span<const HeldPort> ports) {
+    place(number, group, usage, schema::AllocatedResources::default_instance());
+    for (const HeldPort& port : ports) {
+        if (NodePorts* const known = known_ports(number)) known->add(port);
+        placed_ports_.emplace(number, port);
+    }
+}
+
+void Fleet::add_placed_ports(std::uint32_t number, NodePorts& ports) const {
+    for (const auto* resources : placed_with_names(number)) ports.add(*resources);
+    const auto [first, end] = placed_ports_.equal_range(number);
+    for (auto one = first; one != end; ++one) ports.add(one->second);
 }
 
 }  // namespace drover::scheduler

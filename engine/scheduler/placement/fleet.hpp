@@ -110,9 +110,11 @@ public:
     // A new one was placed.
     void place(std::uint32_t number, const std::string& group, const state::Usage& usage,
                const schema::AllocatedResources& resources);
-    // The same without a copy. `resources` must stay where it is until the run ends.
-    void place_kept(std::uint32_t number, const std::string& group, const state::Usage& usage,
-                    const schema::AllocatedResources& resources);
+    // The same for one that holds only these ports. Their addresses must outlive the run.
+    void place(std::uint32_t number, const std::string& group, const state::Usage& usage,
+               std::span<const HeldPort> ports);
+    // Adds all ports that this run has placed on the node.
+    void add_placed_ports(std::uint32_t number, NodePorts& ports) const;
     // What this run has placed on the node, as far as it holds ports, devices or cores.
     [[nodiscard]] std::vector<const schema::AllocatedResources*> placed_with_names(
         std::uint32_t number) const;
@@ -132,6 +134,7 @@ private:
     [[nodiscard]] state::Usage stored_usage(const Uuid& id) const;
     void note_live_allocations();
     void take_back();
+    [[nodiscard]] bool holds_names(const state::AllocationRow& row) const;
     template <class Known>
     void count_names(std::uint32_t number, Known& known) const;
     // Null where they have not been counted.
@@ -175,6 +178,7 @@ private:
     std::map<std::uint32_t, std::vector<const schema::AllocatedResources*>>
         placed_;  // with ports, devices or cores
     std::vector<std::unique_ptr<const schema::AllocatedResources>> copies_;  // for place()
+    std::multimap<std::uint32_t, HeldPort> placed_ports_;
     std::vector<Event> events_;
     std::size_t first_event_ = 0;
     EventIndex event_index_;

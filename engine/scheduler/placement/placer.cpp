@@ -52,6 +52,12 @@ schema::Resources& resources_of(schema::AllocMetric& metrics, const std::string&
     return *pair.mutable_value();
 }
 
+// The ports of a task's own network are stored in the task's resources.
+bool has_compact_ports(const GroupShape& shape, const PlanInputs& inputs) {
+    return inputs.compact_ports && shape.asks_ports() && shape.network_count == 1 &&
+           shape.resources.shared().networks_size() == 1;
+}
+
 }  // namespace
 
 Placer::Placer(const Inputs& inputs, const Reconciliation& wanted, PlanWriter& writer, Prng& ids,
@@ -377,6 +383,10 @@ void Placer::write(const Placement& placement, const Source& source, Ranking& ra
 // Nothing tells it from the group's other new allocations but its node, number, ports and scores.
 bool Placer::is_like_others(const Placement& placement, const Source& source,
                             const GroupShape& shape, const Choice& choice) const {
+    if (has_compact_ports(shape, inputs_.plan) &&
+        std::ranges::adjacent_find(choice.ports, std::not_equal_to{},
+                                   &schema::PortMapping::host_ip) != choice.ports.end())
+        return false;
     return inputs_.plan.batches && source.job == inputs_.job && !placement.canary &&
            placement.previous == nullptr && choice.victims.empty() && !shape.asks_units() &&
            shape.volume_suffix.empty() && shape.dynamic_volumes.empty();
@@ -394,17 +404,28 @@ void Placer::add_to_batch(const Placement& placement, const Source& source, Rank
     const std::array<std::uint32_t, noted_nodes_max> best = name_best(open, ranking.noted());
     const auto& node = *fleet_.node(choice.node);
     const GroupShape& shape = ranking.shape();
-    schema::add_to_batch(*open.batch,
-                         {.id = id,
-                          .node_id = fleet_.raw_id(choice.node),
-                          .node_name = node.name(),
-                          .name_number = static_cast<std::uint32_t>(index_of(placement.name)),
-                          .best = best});
+    const bool is_compact = has_compact_ports(shape, inputs_.plan);
+    schema::add_to_batch(
+        *open.batch, {.id = id,
+                      .node_id = fleet_.raw_id(choice.node),
+                      .node_name = node.name(),
+                      .name_number = static_cast<std::uint32_t>(index_of(placement.name)),
+                      .best = best,
+                      .address = is_compact ? choice.ports.front().host_ip() : std::string_view{}});
     if (!shape.asks_ports())
         return fleet_.place(choice.node, placement.group, shape.ask, shape.resources);
-    schema::AllocatedResources& own = *open.batch->add_resources();
-    own = with_ports(shape, choice.ports);
-    fleet_.place_kept(choice.node, placement.group, shape.ask, own);
+    if (!is_compact) {
+        return fleet_.place(choice.node, placement.group, shape.ask,
+                            *open.batch->add_resources() = with_ports(shape, choice.ports));
+    }
+    std::vector<HeldPort> held;
+    held.reserve(choice.ports.size());
+    for (const schema::PortMapping& port : choice.ports) {
+        open.batch->add_ports(port.value());
+        held.push_back(
+            {open.batch->nodes().rbegin()->address(), port.value(), port.ignore_collision()});
+    }
+    fleet_.place(choice.node, placement.group, shape.ask, held);
 }
 
 // By their numbers in the batch: those that were among the best for the last placement have one.

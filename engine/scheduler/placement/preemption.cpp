@@ -229,11 +229,11 @@ bool Preemption::ports_free(std::uint32_t node, const GroupShape& shape, const O
                             const std::vector<bool>& gone) const {
     if (!shape.asks_ports()) return true;
     NodePorts ports{*fleet_.node(node)};
-    for (const auto& row : there.staying) ports.add(row->body.allocated_resources());
+    for (const auto& row : there.staying) ports.add(row->body);
     for (std::size_t i = 0; i < there.rows.size(); ++i) {
-        if (!gone[i]) ports.add(there.rows[i]->body.allocated_resources());
+        if (!gone[i]) ports.add(there.rows[i]->body);
     }
-    for (const auto* resources : fleet_.placed_with_names(node)) ports.add(*resources);
+    fleet_.add_placed_ports(node, ports);
     // Which ports they would be does not matter here, only whether there are enough.
     Prng any{1};
     return with_ports_on(shape, *fleet_.node(node), [&](const schema::NetworkResource& asked) {

@@ -47,10 +47,12 @@ Result<std::vector<std::string>> nodes_for_volume(const state::StateView& view,
     std::vector<Condition> conditions;
     for (const auto& one : volume.constraints())
         conditions.emplace_back(one.l_target(), one.operand(), one.r_target());
-    std::vector<std::tuple<std::int64_t, std::size_t, std::string>> loads;
+    std::vector<std::tuple<std::int64_t, std::int64_t, std::string>> loads;
     std::map<std::string, std::size_t> reasons;
-    for (const state::NodeFacts& facts : view.node_facts().all()) {
-        if (!volume.node_id().empty() && volume.node_id() != facts.node->id()) continue;
+    const Uuid named = state::to_uuid(volume.node_id());
+    for (const state::NodeFacts& facts : volume.node_id().empty()
+                                             ? view.node_facts().all()
+                                             : view.node_facts().between(named, named)) {
         std::string why = objection_to_volume(facts, volume, conditions);
         if (why.empty()) why = state::lack_of_room(view.tables(), *facts.node, volume);
         if (!why.empty()) {
@@ -58,12 +60,9 @@ Result<std::vector<std::string>> nodes_for_volume(const state::StateView& view,
             continue;
         }
         // Failed volumes count too, so a node with a broken plugin is not chosen every time.
-        const Uuid node = state::to_uuid(facts.node->id());
-        std::size_t count = 0;
-        for ([[maybe_unused]] const auto& one : state::volumes_on(view.tables(), node)) ++count;
+        const auto totals = state::volume_totals(view.tables(), state::to_uuid(facts.node->id()));
         const bool needs_space = schema::is_built_in(volume) && schema::reserved_bytes(volume) > 0;
-        loads.emplace_back(needs_space ? state::committed_bytes(view.tables(), node, {}) : 0, count,
-                           facts.node->id());
+        loads.emplace_back(needs_space ? totals.bytes : 0, totals.stored, facts.node->id());
     }
     std::ranges::sort(loads);
     std::vector<std::string> best;

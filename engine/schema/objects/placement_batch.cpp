@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/objects/batch_resources.hpp"
 #include "engine/schema/objects/placement_scores.hpp"
 
 namespace drover::schema {
@@ -32,6 +33,14 @@ bool names_scored_nodes(const PlacementBatch& batch) {
            static_cast<std::size_t>(batch.best_size()) == size * best_of_each(batch) &&
            std::ranges::all_of(batch.best(), known) &&
            (nodes == 0 || static_cast<std::size_t>(batch.scored().scores_size()) % nodes == 0);
+}
+
+// Returns how many values each placement has in `ports`.
+std::size_t ports_of_each(const PlacementBatch& batch) {
+    const auto& networks = batch.common().allocated_resources().shared().networks();
+    if (batch.ports().empty() || networks.size() != 1) return 0;
+    return static_cast<std::size_t>(networks[0].reserved_ports_size()) +
+           static_cast<std::size_t>(networks[0].dynamic_ports_size());
 }
 
 // So none stands there twice.
@@ -61,15 +70,18 @@ PlacementScores scores_of(const PlacementBatch& batch, std::span<const std::uint
 
 void add_to_batch(PlacementBatch& batch, const BatchedPlacement& placement) {
     PlacedNode* node = batch.nodes().empty() ? nullptr : &*batch.mutable_nodes()->rbegin();
-    if (node == nullptr || node->id() != placement.node_id) {
+    if (node == nullptr || node->id() != placement.node_id ||
+        node->address() != placement.address) {
         node = batch.add_nodes();
         node->set_id(std::string{placement.node_id});
         node->set_name(std::string{placement.node_name});
+        if (!placement.address.empty()) node->set_address(std::string{placement.address});
     }
     node->set_count(node->count() + 1);
     batch.mutable_ids()->append(placement.id);
     batch.add_name_numbers(placement.name_number);
     batch.mutable_best()->Add(placement.best.begin(), placement.best.end());
+    batch.mutable_ports()->Add(placement.ports.begin(), placement.ports.end());
     if (placement.resources != nullptr) *batch.add_resources() = *placement.resources;
 }
 
@@ -101,6 +113,10 @@ Result<void> check_batch(const PlacementBatch& batch) {
                                                 " placements has the resources of " +
                                                 std::to_string(batch.resources_size()));
     }
+    if (static_cast<std::uint64_t>(batch.ports_size()) != size * ports_of_each(batch)) {
+        return fail(Errc::invalid_argument,
+                    "a batch of placements has other ports than its network asks for");
+    }
     if (!ids_rise(batch.ids())) {
         return fail(Errc::invalid_argument,
                     "the ids of a batch of placements do not rise: one may stand there twice");
@@ -115,7 +131,7 @@ Result<void> check_batch(const PlacementBatch& batch) {
 void for_each_placement(const PlacementBatch& batch,
                         const std::function<void(const BatchedPlacement&)>& visit) {
     const std::string_view ids = batch.ids();
-    const std::size_t best = best_of_each(batch);
+    const std::size_t best = best_of_each(batch), ports = ports_of_each(batch);
     std::size_t at = 0;
     for (const PlacedNode& node : batch.nodes()) {
         for (std::uint32_t i = 0; i < node.count(); ++i, ++at) {
@@ -124,9 +140,10 @@ void for_each_placement(const PlacementBatch& batch,
                    .node_name = node.name(),
                    .name_number = batch.name_numbers(static_cast<int>(at)),
                    .best = {batch.best().data() + at * best, best},
-                   .resources = batch.resources().empty()
-                                    ? nullptr
-                                    : &batch.resources(static_cast<int>(at))});
+                   .resources =
+                       batch.resources().empty() ? nullptr : &batch.resources(static_cast<int>(at)),
+                   .ports = {batch.ports().data() + at * ports, ports},
+                   .address = node.address()});
         }
     }
 }
@@ -144,15 +161,15 @@ PlacementBatch without_nodes(const PlacementBatch& batch,
 
 std::vector<Allocation> expand(const PlacementBatch& batch) {
     std::vector<Allocation> allocations;
+    BatchResources resources{batch};
     for_each_placement(batch, [&](const BatchedPlacement& placement) {
         Allocation& one = allocations.emplace_back(batch.common());
         one.set_id(std::string{placement.id});
         one.set_name(numbered_name(batch.common().name(), placement.name_number));
         one.set_node_id(std::string{placement.node_id});
         one.set_node_name(std::string{placement.node_name});
-        if (placement.resources != nullptr) {
-            *one.mutable_allocated_resources() = *placement.resources;
-        }
+        if (const std::string& own = resources.of(placement); !own.empty())
+            one.mutable_allocated_resources()->ParseFromString(own);
         *one.mutable_metrics()->mutable_placement_scores() = scores_of(batch, placement.best);
     });
     return allocations;

@@ -25,6 +25,8 @@ struct BatchedPlacement {
     std::uint32_t name_number{};
     std::span<const std::uint32_t> best;    // as in the batch; equally many for each placement
     const AllocatedResources* resources{};  // where they hold ports; null: those that all have
+    std::span<const std::int32_t> ports{};  // instead of `resources`, with the next
+    std::string_view address{};
 };
 
 void add_to_batch(PlacementBatch& batch, const BatchedPlacement& placement);

@@ -24,9 +24,9 @@ void put_volume(Context& context, schema::HostVolume volume) {
 
 void erase_volume(Context& context, const std::string& id) {
     std::vector<Uuid> claims;
-    for (const auto& claim : context.tables().of<VolumeClaims>().all()) {
-        if (claim->volume_id() == id) claims.push_back(to_uuid(claim->id()));
-    }
+    const auto indexed = owned(context.tables().derived.claims_by_volume, to_uuid(id));
+    for (auto claim = indexed.begin(); claim != indexed.end(); ++claim)
+        claims.push_back(claim.key().id);
     for (const Uuid& claim : claims) context.write.erase<VolumeClaims>(claim);
     context.write.erase<HostVolumes>(to_uuid(id));
 }

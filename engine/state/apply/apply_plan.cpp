@@ -5,6 +5,7 @@
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/batch_resources.hpp"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/apply/apply_csi.hpp"
@@ -140,24 +141,25 @@ void place_batch(Context& context, const schema::Plan& plan, const schema::Place
     const AllocationJobKey key = named_job(batch.common(), plan);
     const JobPtr job = find_job(context, key, plan);
     if (!job) return;
-    const Allocation common = common_row(context, batch, key);
-    const auto together = std::make_shared<const PlacedTogether>(common, batch);
-    AllocationRow like = *make_allocation_row(common, job);
+    const auto together =
+        std::make_shared<const PlacedTogether>(common_row(context, batch, key), batch);
+    AllocationRow like = *make_allocation_row({together, 0, {}}, usage_of(batch.common()), job);
     like.body = {};
+    schema::BatchResources resources{batch};
+
     std::vector<AllocationPtr> rows;
     rows.reserve(static_cast<std::size_t>(batch.name_numbers_size()));
     std::uint32_t place = 0;
     schema::for_each_placement(batch, [&](const schema::BatchedPlacement& placed) {
         const std::uint32_t its_place = place++;
         if (context.allocation(to_uuid(placed.id))) return;  // new ones alone
-        const std::string name = schema::numbered_name(common.name(), placed.name_number);
+        const std::string name = schema::numbered_name(batch.common().name(), placed.name_number);
         auto row = std::make_shared<AllocationRow>(like);
         row->id = to_uuid(placed.id);
         row->node_id = to_uuid(placed.node_id);
-        const std::string resources =
-            placed.resources == nullptr ? "" : schema::canonical_bytes(*placed.resources);
-        row->body = {
-            together, its_place, {placed.id, name, placed.node_id, placed.node_name, resources}};
+        row->body = {together,
+                     its_place,
+                     {placed.id, name, placed.node_id, placed.node_name, resources.of(placed)}};
         rows.push_back(std::move(row));
     });
     store_placed_together(context, std::move(rows));
@@ -267,7 +269,8 @@ Result<void> apply_body(Context& context, const schema::PlanResult& body) {
         // Somebody else may have ended it since the plan was made: then there is nothing to say.
         if (check_deployment_status(context, update)) apply_deployment_status(context, update);
     }
-    bump_evaluation(context, plan.evaluation_id());
+    if (std::ranges::count(body.evaluations(), plan.evaluation_id(), &schema::Evaluation::id) == 0)
+        bump_evaluation(context, plan.evaluation_id());
     for (const schema::NodeAllocations& node : plan.stops()) {
         for (const Allocation& one : node.allocations()) stop(context, one, "stop");
     }

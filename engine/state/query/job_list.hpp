@@ -1,45 +1,32 @@
 // Adds jobs, together with their summaries, to a page of a job list.
 #pragma once
 
-#include "engine/state/query/borrowed_row.hpp"
-#include "engine/state/query/job_stub.hpp"
-#include "engine/state/query/listing.hpp"
+#include "engine/state/query/read.hpp"
 
 namespace drover::state {
 
+// Returns a row's hash for schema::RowHashes.
+template <class Message>
+[[nodiscard]] std::uint64_t short_hash(const HashedRow<Message>& row) {
+    return row.hash ? row.hash->low : 0;
+}
+
 class JobListWriter {
 public:
-    JobListWriter(schema::JobList& list, const StateView& view, const schema::Query& query)
-        : list_{list}, query_{query}, summaries_{view.tables().of<JobSummaries>()} {}
+    explicit JobListWriter(const ReadContext& context);
 
-    void add(const schema::Job& job) {
-        copy_job(job, query_, *list_.add_jobs());
-        JobSummaryPtr summary = summary_of(job);
-        if (google::protobuf::Arena* const arena = list_.GetArena(); arena != nullptr && summary) {
-            list_.mutable_summaries()->UnsafeArenaAddAllocated(
-                borrowed(*arena, std::move(summary)));
-        } else {
-            *list_.add_summaries() = summary ? *summary : schema::JobSummary::default_instance();
-        }
-    }
+    // The job must be a row of the context's view.
+    void add(const JobKey& key, const Jobs::Stored& job);
 
 private:
-    // Both tables have the same order, so the next summary is usually the right one.
-    JobSummaryPtr summary_of(const schema::Job& job) {
-        const auto is_found = [&] {
-            return !at_.at_end() && at_.key().id == job.id() &&
-                   at_.key().namespace_ == job.namespace_();
-        };
-        if (!at_.at_end()) at_.next();
-        if (is_found()) return at_.row();
-        at_ = summaries_.lower_bound(key_of(job));
-        return is_found() ? at_.row().row : nullptr;
-    }
+    [[nodiscard]] const JobSummaries::Stored* summary_of(const JobKey& key);
+    // Adds a row's hash to the response, and returns whether the asker holds the row.
+    [[nodiscard]] bool add_hash(std::uint64_t hash);
 
+    const ReadContext& context_;
     schema::JobList& list_;
-    const schema::Query& query_;
-    const TableOf<JobSummaries>& summaries_;
-    TableOf<JobSummaries>::Cursor at_;
+    TableOf<JobSummaries>::Cursor summary_;
+    int next_known_{};  // a position in Query.known_rows
 };
 
 }  // namespace drover::state

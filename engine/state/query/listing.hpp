@@ -163,15 +163,15 @@ std::string list_of_jobs(const StateView& view, std::string_view namespace_,
     JobKey low{std::string{namespace_}, query.prefix()};
     JobKey high{low.namespace_, low.id + '\xff'};
     walk(jobs, everywhere ? jobs.all() : jobs.between(low, high), token, query.reverse(),
-         [&](const JobKey& key, const typename Kind::Pointer& row) {
+         [&](const JobKey& key, const typename Kind::Stored& row) {
              const bool over = page.turn_is_over();
-             if (!over && (!key.id.starts_with(query.prefix()) || !wanted(row))) return true;
+             if (!over && (!key.id.starts_with(query.prefix()) || !wanted(row.row))) return true;
              if (over || page.full()) {
                  next = key.namespace_ + '.' + key.id;
                  return false;
              }
              page.count();
-             add(row);
+             add(key, row);
              return true;
          });
     return next;

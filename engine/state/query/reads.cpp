@@ -106,6 +106,7 @@ void query(const StateView& view, std::string_view namespace_, const Query& quer
     if (budget->is_over()) {
         response.clear_body();
         response.clear_next_token();
+        response.clear_rows();
         Error error = budget->error();
         return refuse(response, error.code, std::move(error.message));
     }

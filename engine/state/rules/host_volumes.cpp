@@ -40,37 +40,25 @@ std::vector<AllocationPtr> users_of(const StateView& view, const schema::HostVol
     return users;
 }
 
-std::int64_t committed_bytes(const Tables& tables, const Uuid& node, const std::string& except_id) {
-    std::int64_t bytes = 0;
-    for (const HostVolumes::Pointer& one : volumes_on(tables, node)) {
-        if (one->id() == except_id || schema::has_failed(*one) || !schema::is_built_in(*one))
-            continue;
-        bytes += std::max(schema::reserved_bytes(*one),
-                          schema::reserved_bytes(schema::as_requested(*one)));
-    }
-    return bytes;
-}
-
 std::string lack_of_room(const Tables& tables, const schema::Node& node,
                          const schema::HostVolume& volume) {
     const Uuid id = to_uuid(node.id());
     bool is_taken =
         std::ranges::count(node.host_volumes(), volume.name(), &schema::HostVolumeInfo::name) != 0;
-    std::size_t count = 0;
-    for (const HostVolumes::Pointer& other : volumes_on(tables, id)) {
-        if (other->id() == volume.id() || schema::has_failed(*other)) continue;
-        is_taken = is_taken || other->name() == volume.name();
-        ++count;
-    }
+    const auto namesakes = owned(tables.derived.volume_names, std::pair{id, volume.name()});
+    for (auto other = namesakes.begin(); other != namesakes.end(); ++other)
+        is_taken = is_taken || other.key().id != to_uuid(volume.id());
+    VolumeTotals others = volume_totals(tables, id);
+    if (const auto* const stored = tables.derived.volumes_by_node.find({id, to_uuid(volume.id())}))
+        count_volume(others, **stored, -1);
     if (is_taken) return "a volume of that name exists";
-    if (count >= volumes_per_node_max)
+    if (std::cmp_greater_equal(others.live, volumes_per_node_max))
         return "the limit of " + std::to_string(volumes_per_node_max) + " volumes is reached";
     if (!schema::is_built_in(volume) || schema::reserved_bytes(volume) == 0) return {};
     const std::string_view text = schema::attribute_of(node, schema::volume_space_attribute);
     std::int64_t space = 0;
     std::from_chars(text.data(), text.data() + text.size(), space);
-    const bool fits =
-        committed_bytes(tables, id, volume.id()) + schema::reserved_bytes(volume) <= space;
+    const bool fits = others.bytes + schema::reserved_bytes(volume) <= space;
     return fits ? "" : "the volumes directory has too little capacity left";
 }
 

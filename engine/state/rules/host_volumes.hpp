@@ -6,6 +6,7 @@
 
 #include "engine/base/result.hpp"
 #include "engine/state/view.hpp"
+#include "engine/state/volume_totals.hpp"
 
 namespace drover::state {
 
@@ -25,9 +26,6 @@ inline constexpr std::size_t volumes_per_node_max = 1'000;
 [[nodiscard]] std::vector<AllocationPtr> users_of(const StateView& view,
                                                   const schema::HostVolume& volume);
 
-// Returns the bytes that the node's other volumes take of its volumes directory.
-[[nodiscard]] std::int64_t committed_bytes(const Tables& tables, const Uuid& node,
-                                           const std::string& except_id);
 // Returns why the node cannot hold the volume beside its others, or an empty text if it can.
 [[nodiscard]] std::string lack_of_room(const Tables& tables, const schema::Node& node,
                                        const schema::HostVolume& volume);

@@ -8,6 +8,7 @@
 #include "engine/state/node_work.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/state/rules/holding.hpp"
+#include "engine/state/volume_totals.hpp"
 
 namespace drover::state {
 namespace {
@@ -172,16 +173,25 @@ BrokenInvariant audit_tokens_and_services(const Tables& tables) {
 BrokenInvariant audit_host_volumes(const Tables& tables) {
     IndexAudit by_node{"volumes_by_node", tables.derived.volumes_by_node};
     IndexAudit by_name{"volumes_by_name", tables.derived.volumes_by_name};
+    IndexAudit names{"volume_names", tables.derived.volume_names};
+    std::map<Uuid, VolumeTotals> sums;
     for (const auto& row : tables.of<HostVolumes>().all()) {
         const Uuid node = to_uuid(row->node_id());
         by_node.expect({node, ById::key(*row)}, row);
-        if (!schema::has_failed(*row))
-            by_name.expect({{row->namespace_(), row->name()}, node}, row);
+        count_volume(sums[node], *row, 1);
+        if (schema::has_failed(*row)) continue;
+        by_name.expect({{row->namespace_(), row->name()}, node}, row);
+        names.expect({{node, row->name()}, ById::key(*row)});
     }
+    IndexAudit totals{"volume_totals", tables.derived.volume_totals};
+    for (const auto& [node, sum] : sums) totals.expect(node, sum);
     IndexAudit claims{"claims_by_job", tables.derived.claims_by_job};
-    for (const auto& row : tables.of<VolumeClaims>().all())
+    IndexAudit claimed{"claims_by_volume", tables.derived.claims_by_volume};
+    for (const auto& row : tables.of<VolumeClaims>().all()) {
         claims.expect({ByJob::key(*row), row->alloc_name(), row->volume_name()}, row);
-    return first_broken(by_node, by_name, claims);
+        claimed.expect({to_uuid(row->volume_id()), ById::key(*row)});
+    }
+    return first_broken(by_node, by_name, names, totals, claims, claimed);
 }
 
 BrokenInvariant audit_attachments(const Tables& tables) {

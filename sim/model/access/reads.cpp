@@ -72,6 +72,7 @@ std::vector<const Message*> returned_objects(const schema::Response& response,
                                              std::string_view type) {
     const auto is_other = [&](const Message* one) { return one->GetDescriptor()->name() != type; };
     std::vector<const Message*> objects = parts_of(response);
+    std::erase(objects, &response.rows());
     if (!objects.empty() && is_other(objects.front())) objects = parts_of(*objects.front());
     std::erase_if(objects, is_other);
     return objects;
@@ -197,7 +198,13 @@ std::optional<std::string> read_fault(const AnsweredQuery& read) {
     const std::string next =
         form->shape == Shape::pages ? cut_page(rows, read.request.query()) : "";
     std::vector<const Message*> stored;
-    for (const Row& row : rows) stored.push_back(row.body.get());
+    // The list's readers judge whether a row that is left out is the one that they hold.
+    const auto& known = read.response.rows().known_positions();
+    if (!known.empty() && std::cmp_not_equal(known.size(), rows.size()))
+        return "has the wrong number of rows";
+    for (int i = 0; const Row& row : rows) {
+        if (known.empty() || known[i++] == 0) stored.push_back(row.body.get());
+    }
     const auto returned = returned_objects(read.response, form->type);
     const std::string expected = listing(stored, form->shape, next);
     const std::string actual = listing(returned, form->shape, read.response.next_token());

@@ -1,4 +1,4 @@
-drover_test(engine_scheduler_test engine_scheduler)
+drover_test(engine_scheduler_test engine_scheduler engine_query)
 target_sources(engine_scheduler_test PRIVATE sampling.cpp)
 drover_benchmark(bench_scheduler engine_control engine_scheduler GTest::gtest)
 drover_agent_malloc(bench_scheduler)

@@ -4,6 +4,8 @@
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/placement/volume_placement.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
+#include "engine/schema/request.pb.h"
+#include "engine/state/query/query.hpp"
 #include "engine/state/rules/host_volumes.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 
@@ -146,6 +148,21 @@ TEST_F(DynamicHostVolume, holds_a_sticky_allocation_until_it_is_deleted) {
     EXPECT_EQ(view().tables().of<state::VolumeClaims>().size(), 1U);
     deregister("sticky", true);
     EXPECT_EQ(view().tables().of<state::VolumeClaims>().size(), 0U);
+}
+
+TEST_F(DynamicHostVolume, a_node_is_sent_only_the_volumes_that_changed) {
+    const std::string known = create_on(1, volume_of("known"));
+    schema::Query query;
+    query.mutable_node_work()->set_node_id(node_id(1).raw());
+    query.mutable_node_work()->set_known_index(view().applied_index());
+    create_on(1, volume_of("new"));
+    schema::Response for_earlier_release, response;
+    state::query(view(), "*", query, for_earlier_release);
+    EXPECT_EQ(for_earlier_release.allocations().host_volumes_size(), 2);
+    query.mutable_node_work()->set_keeps_volumes(true);
+    state::query(view(), "*", query, response);
+    EXPECT_EQ(response.allocations().host_volumes_size(), 1);
+    EXPECT_EQ(response.allocations().unchanged_volumes(), known);
 }
 
 }  // namespace

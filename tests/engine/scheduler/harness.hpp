@@ -183,7 +183,7 @@ public:
         inputs.annotate = true;
         inputs.algorithm = algorithm;
         inputs.preemption = preemption;
-        inputs.batches = batches;
+        inputs.batches = inputs.compact_ports = batches;
         inputs.system_rollouts = system_rollouts;
         inputs.cores = cores;
         auto output = plan(view(), evaluation, inputs, memory_);

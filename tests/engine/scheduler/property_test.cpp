@@ -393,5 +393,62 @@ TEST(Property, a_batch_comes_to_the_same_as_its_allocations_one_by_one) {
     EXPECT_GT(with_batches, seed_count / 3) << "else little was compared";
 }
 
+schema::Job job_with_drawn_ports(Prng& prng) {
+    schema::Job job = make_job("api", 3);
+    group_of(job).mutable_tasks(0)->mutable_resources()->set_cpu(10);
+    auto& network = *group_of(job).add_networks();
+    if (prng.chance(1, 2)) network.mutable_dns()->add_servers("10.0.0.53");
+    if (prng.chance(1, 2)) network.mutable_cni();
+    for (auto i = static_cast<int>(prng.below(4)); i >= 0; --i) {
+        const bool is_static = prng.chance(1, 4);
+        auto& port = is_static ? *network.add_reserved_ports() : *network.add_dynamic_ports();
+        port.set_label("port" + std::to_string(i));
+        port.set_value(is_static ? 126 + i : 0);
+        port.set_to(std::array{-1, 0, 8080}[prng.below(3)]);
+        port.set_ignore_collision(prng.chance(1, 2));
+        port.set_host_network(prng.chance(1, 5) ? "inner" : "default");
+    }
+    return job;
+}
+
+TEST(Property, compact_ports_come_to_the_same_as_whole_resources) {
+    std::uint64_t compact = 0;
+    for (std::uint64_t seed = 1; seed <= seed_count; ++seed) {
+        SCOPED_TRACE("seed " + std::to_string(seed));
+        Prng prng{seed};
+        Harness harness;
+        for (const std::uint32_t number : {1U, 2U}) {
+            schema::Node node = make_node(number);
+            auto& network = *node.mutable_node_resources()->add_node_networks();
+            for (const char* alias : {"default", "inner", "inner"}) {
+                auto& address = *network.add_addresses();
+                address.set_alias(alias);
+                address.set_address("10.1.0." + std::to_string(network.addresses_size()));
+            }
+            harness.add(std::move(node));
+        }
+        harness.register_job(job_with_drawn_ports(prng));
+        const auto evaluation = harness.make_evaluation("api");
+        const auto view = harness.view();
+        PlanInputs inputs{harness.wall, seed};
+        const auto whole = plan(view, evaluation, inputs);
+        inputs.batches = inputs.compact_ports = true;
+        auto output = plan(view, evaluation, inputs);
+        EXPECT_EQ(committed(view, whole), committed(view, output));
+        EXPECT_TRUE(refusals(view, output.plan()).empty());
+        if (output.plan().placement_batches().empty()) continue;
+        ++compact;
+        schema::PlacementBatch& twin = *output.mutable_plan()->add_placement_batches();
+        twin = output.plan().placement_batches(0);
+        EXPECT_TRUE(twin.resources().empty());
+        if (twin.common().allocated_resources().shared().networks(0).dynamic_ports_size() > 0) {
+            EXPECT_FALSE(refusals(view, output.plan()).empty()) << "the ports collide";
+        }
+        twin.add_ports(1);
+        EXPECT_FALSE(schema::check_batch(twin));
+    }
+    EXPECT_GT(compact, seed_count / 3) << "else little was compared";
+}
+
 }  // namespace
 }  // namespace drover::scheduler::testing

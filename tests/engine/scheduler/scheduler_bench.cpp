@@ -100,7 +100,7 @@ void evaluate(state::State& state, const schema::Evaluation& evaluation, PlanMem
     PlanInputs inputs;
     inputs.wall = wall;
     inputs.seed = seed;
-    inputs.batches = true;
+    inputs.batches = inputs.compact_ports = true;
     auto output = plan(view, evaluation, inputs, memory);
     schema::Entry entry;
     auto& result = *entry.mutable_apply_plan();
@@ -208,12 +208,24 @@ void affinity(benchmark::State& bench) {
     place_one_job(bench, std::move(job));
 }
 
-void ports(benchmark::State& bench) {
-    auto job = small_job("ports", count_of(bench));
+schema::Job job_with_ports(const std::string& id, int count) {
+    auto job = small_job(id, count);
     auto& network = *group_of(job).add_networks();
     network.add_dynamic_ports()->set_label("http");
     network.add_dynamic_ports()->set_label("admin");
-    place_one_job(bench, std::move(job));
+    return job;
+}
+
+void ports(benchmark::State& bench) {
+    place_one_job(bench, job_with_ports("ports", count_of(bench)));
+}
+
+// Later jobs come to nodes whose allocations hold ports already.
+void ports_of_many(benchmark::State& bench) {
+    Jobs jobs;
+    for (int i = 0; i < 20; ++i)
+        jobs.push_back(job_with_ports("ports-" + std::to_string(i), count_of(bench)));
+    place(bench, empty_nodes(static_cast<std::uint32_t>(bench.range(0))), jobs);
 }
 
 void batch(benchmark::State& bench) {
@@ -236,6 +248,7 @@ BENCHMARK(spread)->Apply(sizes);
 BENCHMARK(regexp)->Apply(sizes);
 BENCHMARK(affinity)->Apply(sizes);
 BENCHMARK(ports)->Apply(sizes);
+BENCHMARK(ports_of_many)->Apply(sizes);
 BENCHMARK(batch)->Apply(sizes);
 BENCHMARK(ones)->Args({5'000, 1})->Args({10'000, 1})->Unit(benchmark::kMillisecond);
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "engine/acl/policy/caller.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/request.pb.h"
 #include "engine/state/query/query.hpp"
@@ -138,6 +139,30 @@ TEST(List, returns_job_stubs) {
     EXPECT_EQ(shown.meta_size(), 0);
     list.mutable_job_stubs()->set_meta(true);
     EXPECT_EQ(ask(world, list).jobs().jobs(0).meta_size(), 1);
+}
+
+TEST(List, KnownRowsAreLeftOutOnlyForWhoMayReadThem) {
+    World world;
+    schema::Entry entry;
+    entry.mutable_register_job()->mutable_job()->set_namespace_("default");
+    entry.mutable_register_job()->mutable_job()->set_id("web");
+    world.apply(entry);
+    schema::Query list = all_lists()[0];
+    list.mutable_job_stubs();
+    list.mutable_known_rows();
+    *list.mutable_known_rows() = ask(world, list).rows();
+    EXPECT_EQ(ask(world, list).jobs().jobs_size(), 0);
+
+    const std::vector policies{
+        acl::parse_stored_policy(R"(namespace "*" { capabilities = ["list-jobs"] })").value()};
+    const acl::Caller lister{acl::Caller::Kind::token,
+                             "",
+                             {},
+                             std::make_shared<const acl::Permissions>(policies, std::nullopt)};
+    schema::Response response;
+    query(world.state.view(), "*", list, response, &lister);
+    ASSERT_EQ(response.jobs().jobs_size(), 1);
+    EXPECT_EQ(response.rows().hashes(0), 0U);
 }
 
 }  // namespace

@@ -134,16 +134,29 @@ void fill_origin(const StateView& view, schema::StateOrigin& origin) {
     origin.set_applied_index(view.applied_index());
 }
 
+void add_host_volumes(const ReadContext& context, const Uuid& node) {
+    const schema::NodeWork& query = context.query.node_work();
+    const bool is_same_history =
+        context.view.table_index(Table::restoration_pieces) <= query.known_index() &&
+        query.known_index() <= context.view.applied_index();
+    const std::uint64_t known = query.keeps_volumes() && is_same_history ? query.known_index() : 0;
+    schema::AllocationList& list = *context.response.mutable_allocations();
+    for (const auto& volume : volumes_on(context.view.tables(), node)) {
+        if (schema::has_failed(*volume)) continue;
+        if (known != 0 && volume->modify_index() <= known && volume->operation().is_done())
+            list.mutable_unchanged_volumes()->append(volume->id());
+        else
+            *list.add_host_volumes() = *volume;
+    }
+}
+
 // Lists the allocations assigned to a node, or only the changes if the node has a recent list.
 void list_work(const ReadContext& context) {
     const Uuid id = to_uuid(context.query.node_work().node_id());
     if (!context.view.node(id)) return refuse(context.response, Errc::not_found, "node not found");
     fill_origin(context.view, *context.response.mutable_allocations()->mutable_origin());
     context.response.mutable_allocations()->set_is_held(is_held(context.view));
-    for (const auto& volume : volumes_on(context.view.tables(), id)) {
-        if (!schema::has_failed(*volume))
-            *context.response.mutable_allocations()->add_host_volumes() = *volume;
-    }
+    add_host_volumes(context, id);
     add_csi_work(context.view, id, *context.response.mutable_allocations());
     // Below feature level 2 a restore keeps the snapshot's old indexes, so deltas are unsafe.
     const std::uint64_t known = context.view.feature_level() >= reindexing_level

@@ -33,7 +33,7 @@ void list_csi_volumes(const ReadContext& context) {
     auto& out = *context.response.mutable_csi();
     context.response.set_next_token(
         list_of_jobs<CsiVolumes>(context.view, context.namespace_, context.query, wanted,
-                                 [&](const auto&) { *out.add_volumes() = current; }));
+                                 [&](const auto&, const auto&) { *out.add_volumes() = current; }));
 }
 
 void show_csi_volume(const ReadContext& context) {

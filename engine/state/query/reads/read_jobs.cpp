@@ -3,6 +3,7 @@
 #include <array>
 
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/query/borrowed_row.hpp"
 #include "engine/state/query/job_list.hpp"
 #include "engine/state/query/read.hpp"
 
@@ -12,21 +13,26 @@ namespace {
 constexpr char noun[] = "job";
 
 void list_jobs(const ReadContext& context) {
-    JobListWriter out{*context.response.mutable_jobs(), context.view, context.query};
+    JobListWriter out{context};
     context.response.set_next_token(list_of_jobs(
         context.view, context.namespace_, context.query,
         [&](const JobPtr& row) { return context.passes(row); },
-        [&](const JobPtr& row) { out.add(*row); }));
+        [&](const JobKey& key, const Jobs::Stored& row) { out.add(key, row); }));
 }
 
 constexpr Read job_read =
     read_one<Jobs, &Query::job, &schema::Response::mutable_job, noun>(Query::kJob);
 
 void show_job(const ReadContext& context) {
+    const auto* const job = context.view.tables().of<Jobs>().find(context.job(context.query.job()));
+    if (job != nullptr && job->hash && context.query.has_known_rows()) {
+        if (std::ranges::count(context.query.known_rows().hashes(), short_hash(*job)) != 0)
+            return context.response.set_unchanged(true);
+        context.response.mutable_rows()->add_hashes(short_hash(*job));
+    }
     google::protobuf::Arena* const arena = context.response.GetArena();
-    JobPtr job = arena == nullptr ? nullptr : context.view.job(context.job(context.query.job()));
-    if (!job) return job_read.answer(context);
-    context.response.unsafe_arena_set_allocated_job(borrowed(*arena, std::move(job)));
+    if (job == nullptr || arena == nullptr) return job_read.answer(context);
+    context.response.unsafe_arena_set_allocated_job(borrowed(*arena, job->row));
 }
 
 void list_versions(const ReadContext& context) {

@@ -64,11 +64,11 @@ void list_nodes_of_pool(const ReadContext& context) {
 void list_jobs_of_pool(const ReadContext& context) {
     const std::string& pool = context.query.node_pool_jobs();
     if (!existing_pool(context, pool)) return;
-    JobListWriter out{*context.response.mutable_jobs(), context.view, context.query};
+    JobListWriter out{context};
     context.response.set_next_token(list_of_jobs(
         context.view, context.namespace_, context.query,
         [&](const JobPtr& row) { return row->node_pool() == pool && context.passes(row); },
-        [&](const JobPtr& row) { out.add(*row); }));
+        [&](const JobKey& key, const Jobs::Stored& row) { out.add(key, row); }));
 }
 
 constexpr std::array reads{
