@@ -142,9 +142,11 @@ void dispatch_in_region(const ExchangePtr& exchange) {
 // Other connections wait while a thread of the HTTP server parses a body.
 void dispatch_with_body(const ExchangePtr& exchange) {
     constexpr std::size_t quick_body_bytes_max = std::size_t{1} << 20;
-    if (exchange->body_bytes() <= quick_body_bytes_max)
-        return exchange->backend().serve([&] { dispatch_in_region(exchange); });
-    exchange->run_in_background(Exchange::Effort::by_size, dispatch_in_region);
+    if (exchange->body_bytes() > quick_body_bytes_max)
+        return exchange->run_in_background(Exchange::Effort::by_size, dispatch_in_region);
+    Backend& backend = exchange->backend();
+    if (backend.queue_requests([&] { dispatch_in_region(exchange); }))
+        exchange->responder().defer([&backend] { backend.serve_queued(); });
 }
 
 // A task's socket bypasses TLS and the network's rules, so it needs a valid token on every route,

@@ -31,9 +31,12 @@ GcmContext run_gcm(bool encrypts, const SecretBytes& key, std::string_view nonce
     int size = 0;
     const std::size_t key_size = key.reveal().size();
     ENSURE(gcm != nullptr && (key_size == 16 || key_size == 24 || key_size == cipher_key_size));
+    // OpenSSL would look the cipher up by its name for each message, which takes longer than the
+    // rest.
+    static const EVP_CIPHER* const usual_cipher = EVP_CIPHER_fetch(nullptr, "AES-256-GCM", nullptr);
     const EVP_CIPHER* const aes = key_size == 16   ? EVP_aes_128_gcm()
                                   : key_size == 24 ? EVP_aes_192_gcm()
-                                                   : EVP_aes_256_gcm();
+                                                   : usual_cipher;
     ENSURE(EVP_CipherInit_ex(gcm.get(), aes, nullptr, octets_of(key.reveal()), octets_of(nonce),
                              encrypts ? 1 : 0) == 1);
     ENSURE(EVP_CipherUpdate(gcm.get(), nullptr, &size, octets_of(context),

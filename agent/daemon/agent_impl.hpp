@@ -101,7 +101,8 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
 
     RequestHandle ask(server::RequestPtr request, OnResponse on_response) override;
     void abandon(RequestHandle handle) override;
-    void serve(const std::function<void()>& handle) override;
+    [[nodiscard]] bool queue_requests(const std::function<void()>& handle) override;
+    void serve_queued() override;
     [[nodiscard]] const Config& config() const override { return *current_config; }
     [[nodiscard]] Result<void> reload() override;
     bool spread_force_leave(const std::string& name, bool prunes) override;

@@ -137,9 +137,11 @@ void Agent::Impl::abandon(RequestHandle handle) {
     }
 }
 
-void Agent::Impl::serve(const std::function<void()>& handle) {
-    server ? server->serve(handle) : handle();
+bool Agent::Impl::queue_requests(const std::function<void()>& handle) {
+    return ServerHost::queue_requests(handle);
 }
+
+void Agent::Impl::serve_queued() { server->serve_queued(); }
 
 Uuid Agent::Impl::mint() {
     thread_local Prng prng{secrets::random_seed()};

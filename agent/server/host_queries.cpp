@@ -15,7 +15,8 @@ constexpr unsigned slow_lane = 1;
 constexpr std::uint64_t quick_steps = 200'000;  // a few milliseconds, or 2000 rows
 constexpr std::size_t quick_response_bytes = std::size_t{1} << 20;
 constexpr std::uint64_t own_thread_steps = 30'000;
-constexpr std::size_t own_thread_response_bytes = std::size_t{64} << 10, own_thread_queries_max = 8;
+constexpr std::size_t own_thread_response_bytes = std::size_t{64} << 10,
+                      own_thread_queries_max = 32;
 constexpr Duration stuck_after = std::chrono::seconds{10};
 
 struct RunningQuery {
@@ -25,12 +26,8 @@ struct RunningQuery {
 };
 using RunningQueryPtr = std::shared_ptr<const RunningQuery>;
 
-// Set while this thread is in serve().
-struct Serving {
-    bool has_asked{};
-    std::vector<RunningQueryPtr> queries;
-};
-thread_local Serving* serving = nullptr;
+thread_local bool* has_queued = nullptr;  // set while this thread is in queue_requests()
+thread_local std::vector<RunningQueryPtr>* own_queries = nullptr;  // and in serve_queued()
 
 void reject_as_busy(const RunningQuery& query) {
     query.respond(schema::failed_response(
@@ -98,26 +95,32 @@ void ServerHost::answer(server::AnswerQuery effect) {
         },
         [this, ticket](server::ResponsePtr response) { respond(ticket, std::move(response)); }});
     if (query->effect.file) return run_slowly(queries_, query);
-    if (serving == nullptr || serving->queries.size() == own_thread_queries_max ||
+    if (own_queries == nullptr || own_queries->size() == own_thread_queries_max ||
         !is_short(query->effect.request->query()))
         return run_in_pool(queries_, query);
-    serving->queries.push_back(query);
+    own_queries->push_back(query);
 }
 
-void ServerHost::serve(const std::function<void()>& handle) {
-    if (serving != nullptr) return handle();
-    Serving own;
-    serving = &own;
+bool ServerHost::queue_requests(const std::function<void()>& handle) {
+    bool any = false;
+    bool* const outer = std::exchange(has_queued, &any);
     handle();
-    if (own.has_asked) drained();
-    serving = nullptr;
-    for (const RunningQueryPtr& query : own.queries) try_here(queries_, query);
+    has_queued = outer;
+    return any;
+}
+
+void ServerHost::serve_queued() {
+    std::vector<RunningQueryPtr> queries;
+    auto* const outer = std::exchange(own_queries, &queries);
+    if (running_) engine_->step_or_wake(own_thread_queries_max);
+    own_queries = outer;
+    for (const RunningQueryPtr& query : queries) try_here(queries_, query);
 }
 
 // Writes that arrive together are cheaper in one step of the engine's own thread.
 io::Wake ServerHost::wake_for(const schema::Request& request) const {
-    if (serving == nullptr || (!request.has_query() && open_writes_ > 0)) return io::Wake::now;
-    serving->has_asked = true;
+    if (has_queued == nullptr || (!request.has_query() && open_writes_ > 0)) return io::Wake::now;
+    *has_queued = true;
     return io::Wake::later;
 }
 

@@ -88,8 +88,9 @@ public:
     std::uint64_t ask_from_region(const std::string& bytes, OnResponse on_response);
     void abandon(std::uint64_t asked);
     [[nodiscard]] RegionHost& regions() { return regions_; }
-    // See Backend::serve(). An ask() inside `handle` passes wake_for().
-    void serve(const std::function<void()>& handle);
+    // See Backend::queue_requests(). An ask() inside `handle` passes wake_for().
+    [[nodiscard]] static bool queue_requests(const std::function<void()>& handle);
+    void serve_queued();
     [[nodiscard]] io::Wake wake_for(const schema::Request& request) const;
     // Every ask() passes it. This agent's own work asks it as a server.
     [[nodiscard]] FrontEnd& front_end() { return front_end_; }

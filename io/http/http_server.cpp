@@ -173,8 +173,41 @@ void HttpExchange::post(std::function<void(HttpSession& session)> work) const {
     });
 }
 
+namespace {
+
+// Its responses are sent right after it. Posting them would cost a poll of all sockets first.
+struct DeferredWork {
+    const HttpLoop* loop;
+    std::vector<std::pair<std::shared_ptr<HttpExchange>, HttpResponse>> responses;
+};
+thread_local DeferredWork* deferred_work = nullptr;
+
+}  // namespace
+
+void HttpResponder::defer(std::function<void()> work) const {
+    const HttpExchange& exchange = *state_->exchange;
+    if (const auto alive = exchange.server.lock();
+        alive && exchange.loop->context.get_executor().running_in_this_thread())
+        return asio::post(exchange.loop->context, [loop = exchange.loop, work = std::move(work)] {
+            DeferredWork deferred{loop, {}};
+            deferred_work = &deferred;
+            work();
+            deferred_work = nullptr;
+            for (auto& [answered, response] : deferred.responses) {
+                const std::shared_ptr<HttpSession> open = answered->session.lock();
+                if (open && open->turn() == answered->turn) open->answer(std::move(response));
+            }
+        });
+    work();
+}
+
 void HttpResponder::respond(HttpResponse response) const {
     if (state_->exchange->answered.exchange(true)) return;
+    state_->exchange->has_whole_response = true;
+    if (deferred_work != nullptr && deferred_work->loop == state_->exchange->loop) {
+        deferred_work->responses.emplace_back(state_->exchange, std::move(response));
+        return;
+    }
     state_->exchange->post([response = std::move(response)](HttpSession& session) mutable {
         session.answer(std::move(response));
     });

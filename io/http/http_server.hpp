@@ -55,6 +55,9 @@ public:
     [[nodiscard]] WebSocket upgrade(WebSocketHandlers handlers) const;
     // Called once if the asker goes away before the answer, or while it streams.
     void on_disconnect(std::function<void()> callback) const;
+    // Runs `work` once this thread has handled the other requests that have arrived. On a thread
+    // other than the connection's, it runs at once.
+    void defer(std::function<void()> work) const;
 
     // ---- with HttpServerOptions::defers_bodies
 

@@ -322,7 +322,8 @@ HttpRequest HttpSession::take_header() {
 // A request that its handler has answered at once needs no watch, which costs a system call.
 void HttpSession::watch_later() {
     asio::post(loop_.context, [self = shared_from_this(), turn = turn_] {
-        if (self->exchange_ && self->turn_ == turn) self->watch();
+        if (self->exchange_ && self->turn_ == turn && !self->exchange_->has_whole_response)
+            self->watch();
     });
 }
 

@@ -54,6 +54,7 @@ struct HttpExchange {
     std::weak_ptr<HttpSession> session;
     std::uint64_t turn{};  // a session that has moved on ignores what comes late
     std::atomic<bool> answered = false;
+    std::atomic<bool> has_whole_response = false;
     std::atomic<bool> gone = false;
     bool disconnected = false;                         // loop; gone before its time
     std::vector<std::function<void()>> on_disconnect;  // loop

@@ -78,12 +78,13 @@ public:
     // To wake the own thread costs more than most steps. Where the engine is idle and little waits
     // for it, this makes a few steps here: for who can spare the time of a step, and holds no lock
     // that an effect may want.
-    void step_or_wake() {
+    void step_or_wake(std::size_t inputs_max = few) {
         {
             std::unique_lock lock{mutex_};
             if (!running_ || stepping_) return;  // who steps looks again afterwards
             for (int steps = 0;
-                 steps < few_steps && !stopping_ && visits_.empty() && is_short_step(); ++steps)
+                 steps < few_steps && !stopping_ && visits_.empty() && is_short_step(inputs_max);
+                 ++steps)
                 step(lock);
             if (!own_thread_needed()) return;
         }
@@ -121,8 +122,8 @@ private:
         Wake wake;
     };
 
-    [[nodiscard]] bool is_short_step() const {
-        return !queue_.empty() && queue_.size() <= few && queued_bytes_ <= few_bytes &&
+    [[nodiscard]] bool is_short_step(std::size_t inputs_max) const {
+        return !queue_.empty() && queue_.size() <= inputs_max && queued_bytes_ <= few_bytes &&
                std::ranges::all_of(queue_,
                                    [](const Queued& one) { return one.wake == Wake::later; });
     }

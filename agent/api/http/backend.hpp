@@ -56,9 +56,15 @@ public:
     virtual RequestHandle ask(server::RequestPtr request, OnResponse on_response) = 0;
     // The asker has gone; the callback is still called, and nobody minds.
     virtual void abandon(RequestHandle asked) = 0;
-    // Calls `handle`, which must not wait for a response. If this agent's server is idle, it then
-    // works on what was asked on this thread. The caller holds no lock.
-    virtual void serve(const std::function<void()>& handle) { handle(); }
+    // Calls `handle`, which must not wait for a response. If it returns true, requests are queued
+    // for this agent's server, and the caller must call serve_queued() soon.
+    [[nodiscard]] virtual bool queue_requests(const std::function<void()>& handle) {
+        handle();
+        return false;
+    }
+    // If the server is idle, it works on all queued requests on this thread, in one step and with
+    // one read index. The caller holds no lock.
+    virtual void serve_queued() {}
 
     [[nodiscard]] virtual const Config& config() const = 0;
     [[nodiscard]] virtual AgentFacts facts() const = 0;

@@ -19,6 +19,7 @@ constexpr Duration wait_default = std::chrono::minutes{5};
 constexpr Duration wait_max = std::chrono::minutes{5};
 constexpr std::size_t printed_depth_max = 256;  // Protobuf nests at most 100 messages
 constexpr std::size_t denied_bytes_max = 1024;
+constexpr std::size_t usual_headers_max = 8;
 // Clients and proxies reject a response with too large a header.
 constexpr std::size_t warnings_max = 16;
 constexpr std::size_t warned_name_bytes_max = 64;
@@ -225,7 +226,9 @@ void Exchange::fail(const schema::Response& response) const {
 
 io::HttpFields Exchange::json_headers(const schema::Response* response,
                                       const std::string& next_token) const {
-    io::HttpFields headers{{"Content-Type", "application/json"}};
+    io::HttpFields headers;
+    headers.reserve(usual_headers_max);
+    headers.emplace_back("Content-Type", "application/json");
     if (may_be_compressed(request_.path)) headers.emplace_back("Vary", "Accept-Encoding");
     if (response == nullptr) return headers;
     headers.emplace_back("X-Nomad-Index", index_text(*response));

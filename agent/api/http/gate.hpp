@@ -25,6 +25,7 @@ public:
     [[nodiscard]] io::HttpBody stream(unsigned status, io::HttpFields headers) const;
     [[nodiscard]] io::WebSocket upgrade(io::WebSocketHandlers handlers) const;
     void on_disconnect(std::function<void()> callback) const;
+    void defer(std::function<void()> work) const { responder_.defer(std::move(work)); }
 
     // Upgrades to a web socket whose first message carries the token. The route must call
     // conclude() once it knows the outcome.

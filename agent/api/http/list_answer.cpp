@@ -6,6 +6,7 @@
 #include <mutex>
 #include <optional>
 #include <utility>
+#include <variant>
 
 #include "agent/api/http/list_cache.hpp"
 #include "agent/crypto/digests.hpp"
@@ -20,7 +21,8 @@ constexpr int turn_size = 200;
 
 class LongList : public std::enable_shared_from_this<LongList> {
 public:
-    LongList(ExchangePtr exchange, std::shared_ptr<schema::Request> request, PrintItems print)
+    LongList(ExchangePtr exchange, std::shared_ptr<schema::Request> request,
+             std::variant<PrintItems, RowPrinter> print)
         : exchange_{std::move(exchange)},
           request_{std::move(request)},
           print_{std::move(print)},
@@ -33,6 +35,7 @@ public:
         const std::string page = exchange_->text("per_page");
         if (page.empty() || page == "0") query.set_turn_size(turn_size);
         if (cached_ && state::is_list(query)) query.set_known_index(cached_->index);
+        recall_rows(query);
         exchange_->query(request_,
                          [self = shared_from_this()](Exchange&, const schema::Response& response) {
                              self->begin(response);
@@ -58,9 +61,24 @@ private:
         send_chunk(response);
     }
 
-    [[nodiscard]] std::string list_text(const schema::Response& response) {
+    // Each chunk has its own entry in the cache. The servers validate its rows one by one, so it
+    // also serves a list that ACLs have filtered.
+    void recall_rows(schema::Query& query) {
+        if (!std::holds_alternative<RowPrinter>(print_)) return;
+        rows_name_ = std::to_string(chunks_++) + name_;
+        known_rows_ = exchange_->list_cache().find(rows_name_);
+        name_known_rows(known_rows_, query);
+    }
+
+    // Returns an empty text if the response is malformed.
+    std::string list_text(const schema::Response& response) {
+        if (const auto* const printer = std::get_if<RowPrinter>(&print_)) {
+            const CachedListPtr rows = merge_rows(known_rows_, response, *printer);
+            if (rows && response.has_rows()) exchange_->list_cache().keep(rows_name_, rows);
+            return rows ? exchange_->as_wanted(rows->body) : "";
+        }
         schema::JsonPrinter out{last_bytes_ + last_bytes_ / 64};
-        print_(response, out.raw("["));
+        std::get<PrintItems>(print_)(response, out.raw("["));
         std::string text = exchange_->as_wanted(out.raw("]").take());
         last_bytes_ = text.size();
         return text;
@@ -83,6 +101,7 @@ private:
                                 (by_index ? answer != cached_ : answer->digest == digest);
         if (!is_current) {
             CachedList printed = exchange_->prepared(list_text(response), response);
+            if (printed.body.empty()) return exchange_->fail(500, "a server sent a malformed list");
             printed.digest = digest;
             answer = std::make_shared<const CachedList>(std::move(printed));
             if (is_kept) exchange_->list_cache().keep(name_, answer);
@@ -94,6 +113,7 @@ private:
         // Each chunk's brackets are stripped, and one pair encloses the whole list.
         const std::string_view closing = pretty_ ? "\n]\n" : "]";
         std::string text = list_text(response);
+        if (text.empty()) return end();
         if (text.starts_with("[]")) {
             text.clear();
         } else {
@@ -136,6 +156,7 @@ private:
         query.set_wait_ns(0);
         query.set_known_index(0);
         query.set_next_token(next_token_);
+        recall_rows(query);
         exchange_->ask(std::move(request),
                        [self = shared_from_this()](Exchange&, const schema::Response& response) {
                            self->send_chunk(response);
@@ -144,7 +165,7 @@ private:
 
     const ExchangePtr exchange_;
     const std::shared_ptr<schema::Request> request_;  // not modified after it is sent
-    const PrintItems print_;
+    const std::variant<PrintItems, RowPrinter> print_;
     const std::string name_;
     const CachedListPtr cached_;
     const bool pretty_;
@@ -153,6 +174,9 @@ private:
     std::shared_ptr<LongList> kept_alive_;
     std::string waiting_, next_token_;
     std::size_t last_bytes_ = cached_ ? cached_->body.size() : 0;  // a guess for the next text
+    std::size_t chunks_{};
+    std::string rows_name_;
+    CachedListPtr known_rows_;  // of the chunk that was requested last
     bool any_{false};
 };
 
@@ -171,6 +195,34 @@ void answer_list(const ExchangePtr& exchange, std::shared_ptr<schema::Request> r
 void answer_printed_list(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
                          PrintItems print) {
     std::make_shared<LongList>(exchange, std::move(request), std::move(print))->start();
+}
+
+void answer_list_by_row(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
+                        RowPrinter printer) {
+    std::make_shared<LongList>(exchange, std::move(request), std::move(printer))->start();
+}
+
+void answer_cached_object(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
+                          std::string (*print)(const schema::Response& response)) {
+    (void)exchange->wants_pretty();  // the parameter has its effect through the cache's key
+    std::string name = ListCache::name_of(exchange->request());
+    CachedListPtr known = exchange->list_cache().find(name);
+    name_known_rows(known, *request->mutable_query());
+    exchange->query(std::move(request), [name = std::move(name), known = std::move(known), print](
+                                            Exchange& one, const schema::Response& response) {
+        if (response.unchanged() && known) return one.answer(known, response);
+        const auto& hashes = response.rows().hashes();
+        // One change wakes all watchers of the object, and the first one prints it.
+        CachedListPtr text = one.list_cache().find(name);
+        if (!text || !std::ranges::equal(text->row_hashes, hashes)) {
+            CachedList printed = one.prepared(one.as_wanted(print(response)), response);
+            printed.body.shrink_to_fit();
+            printed.row_hashes.assign(hashes.begin(), hashes.end());
+            text = std::make_shared<const CachedList>(std::move(printed));
+            if (!hashes.empty()) one.list_cache().keep(name, text);
+        }
+        one.answer(text, response);
+    });
 }
 
 }  // namespace drover::agent

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "agent/api/http/exchange.hpp"
+#include "agent/api/http/row_texts.hpp"
 #include "engine/schema/json/json_printer.hpp"
 
 namespace drover::agent {
@@ -20,5 +21,14 @@ void answer_list(const ExchangePtr& exchange, std::shared_ptr<schema::Request> r
 using PrintItems = std::function<void(const schema::Response& response, schema::JsonPrinter& out)>;
 void answer_printed_list(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
                          PrintItems print);
+
+// The same for a list whose query understands known rows.
+void answer_list_by_row(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
+                        RowPrinter printer);
+
+// Responds with one object whose query understands known rows. All that read the same version of it
+// share its text, which is also compressed only once.
+void answer_cached_object(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
+                          std::string (*print)(const schema::Response& response));
 
 }  // namespace drover::agent

@@ -1,7 +1,7 @@
 // An LRU cache of the list responses that this agent has sent. The agent passes a cached list's
 // index to the servers (Query.known_index), and they reply "unchanged" if it is current. Servers
 // always send the allocations of a job, evaluation or deployment, and the agent compares their
-// digest instead.
+// digest instead. Jobs, alone or in lists, are validated by their hashes (Query.known_rows).
 #pragma once
 
 #include <cstddef>
@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 #include "io/http/http.hpp"
 #include "io/runtime/buffer_bytes.hpp"
@@ -23,6 +24,8 @@ struct CachedList {
     std::string body;
     bool is_gzip{};
     std::string digest{};  // a hash of the rows, if the index does not reflect every change
+    std::vector<std::uint64_t> row_hashes{};  // for Query.known_rows
+    std::vector<std::size_t> row_ends{};      // in the body of an entry of row_texts.hpp
 };
 using CachedListPtr = std::shared_ptr<const CachedList>;
 
@@ -42,7 +45,10 @@ private:
     struct Kept {
         std::string name;
         CachedListPtr answer;
-        [[nodiscard]] std::size_t bytes() const { return name.size() + answer->body.size(); }
+        [[nodiscard]] std::size_t bytes() const {
+            constexpr std::size_t bytes_per_row = sizeof(std::uint64_t) + sizeof(std::size_t);
+            return name.size() + answer->body.size() + answer->row_hashes.size() * bytes_per_row;
+        }
     };
     void drop(std::list<Kept>::iterator kept);
 

@@ -114,10 +114,9 @@ void print_summary(const schema::JobSummary& summary, JsonPrinter& out) {
     out.raw(R"(,"ModifyIndex":)").number(summary.modify_index()).raw("}");
 }
 
-void print_job_stubs(const schema::JobList& list, bool meta, JsonPrinter& out) {
-    for (int i = 0; i < list.jobs_size(); ++i)
-        print_job_stub(list.jobs(i), i < list.summaries_size() ? &list.summaries(i) : nullptr, meta,
-                       out.separate());
+void print_listed_job(const schema::JobList& list, int row, bool meta, JsonPrinter& out) {
+    print_job_stub(list.jobs(row), row < list.summaries_size() ? &list.summaries(row) : nullptr,
+                   meta, out);
 }
 
 JobsOfAllocations::JobsOfAllocations(const schema::AllocationList& list) {

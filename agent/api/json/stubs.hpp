@@ -26,7 +26,7 @@ private:
 };
 
 // These two print the items of a list, without its brackets.
-void print_job_stubs(const schema::JobList& list, bool meta, schema::JsonPrinter& out);
+void print_listed_job(const schema::JobList& list, int row, bool meta, schema::JsonPrinter& out);
 void print_allocation_stubs(const schema::AllocationList& list, bool resources, bool task_states,
                             schema::JsonPrinter& out);
 

@@ -203,10 +203,12 @@ void query_jobs(const ExchangePtr& exchange, std::shared_ptr<schema::Request> re
     const auto meta = exchange->truth("meta");
     if (!meta) return;
     request->mutable_query()->mutable_job_stubs()->set_meta(*meta);
-    answer_printed_list(exchange, std::move(request),
-                        [meta = *meta](const schema::Response& response, schema::JsonPrinter& out) {
-                            print_job_stubs(response.jobs(), meta, out);
-                        });
+    answer_list_by_row(
+        exchange, std::move(request),
+        {[](const schema::Response& response) { return response.jobs().jobs_size(); },
+         [meta = *meta](const schema::Response& response, int row, schema::JsonPrinter& out) {
+             print_listed_job(response.jobs(), row, meta, out);
+         }});
 }
 
 void route_jobs(const ExchangePtr& exchange, const Rest& rest) {
@@ -249,8 +251,8 @@ std::string joined(const Rest& rest, std::size_t end) {
 void whole_job(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
     request->mutable_query()->set_job(id);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer_printed(stored_job_text(response.job()), response);
+    answer_cached_object(exchange, std::move(request), [](const schema::Response& response) {
+        return stored_job_text(response.job());
     });
 }
 

@@ -57,7 +57,8 @@ io::WorkerPool& started(std::unique_ptr<io::WorkerPool>& pool) {
 }
 
 bool needs_fresh_secret(const schema::Request& request) {
-    return request.has_change_acl() || request.has_change_variable();
+    return request.has_change_acl() ||
+           request.change_variable().operation() == schema::VariableChange::ACQUIRE;
 }
 
 }  // namespace

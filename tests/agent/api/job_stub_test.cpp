@@ -14,7 +14,8 @@ schema::JsonValue job_stub(const schema::Job& job, const schema::JobSummary* sum
     *list.add_jobs() = job;
     if (summary != nullptr) *list.add_summaries() = *summary;
     schema::JsonPrinter out;
-    print_job_stubs(list, meta, out);
+    for (int row = 0; row < list.jobs_size(); ++row)
+        print_listed_job(list, row, meta, out.separate());
     return schema::parse_json(out.take()).value();
 }
 

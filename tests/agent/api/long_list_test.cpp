@@ -64,5 +64,36 @@ TEST_F(LongList, is_cached_until_it_changes) {
     EXPECT_EQ(ids("/v1/jobs"), (std::set<std::string>{"b"}));
 }
 
+TEST_F(LongList, that_is_put_together_from_kept_rows_equals_a_new_one) {
+    for (int i = 0; i < 450; ++i) register_job("job-" + std::to_string(i));
+    for (int round = 0; round < 12; ++round) {
+        // The last round removes more rows in a row than the servers search.
+        for (int i = 0; i < (round < 11 ? 1 : 80); ++i)
+            (void)agent_.send("DELETE",
+                              "/v1/job/job-" + std::to_string(round * 19 + i) + "?purge=true");
+        register_job("job-" + std::to_string(round * 37) + "-new");
+        (void)agent_.send("DELETE", "/v1/job/job-" + std::to_string(449 - round));
+        for (const std::string path : {"/v1/jobs?meta=true", "/v1/jobs?pretty&prefix=job-4",
+                                       "/v1/jobs?reverse=true&per_page=300"}) {
+            EXPECT_EQ(agent_.send("GET", path).body,
+                      agent_.send("GET", path + "&unseen=" + std::to_string(round)).body)
+                << path;
+        }
+    }
+}
+
+TEST_F(LongList, a_cached_job_follows_every_change) {
+    register_job("a");
+    const auto text = [&] { return agent_.send("GET", "/v1/job/a?pretty").body; };
+    const std::string first = text();
+    EXPECT_EQ(text(), first);
+    EXPECT_EQ(io::find_header(agent_.send("GET", "/v1/job/a?pretty").headers, "Warning"), nullptr);
+    ASSERT_EQ(agent_.send("PUT", "/v1/job/a/stable", R"({"JobID":"a","Stable":true})").status,
+              200U);
+    EXPECT_NE(text().find(R"("Stable": true)"), std::string::npos);
+    ASSERT_EQ(agent_.send("DELETE", "/v1/job/a?purge=true").status, 200U);
+    EXPECT_EQ(text(), "job not found");
+}
+
 }  // namespace
 }  // namespace drover::agent
