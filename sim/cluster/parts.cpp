@@ -5,7 +5,8 @@
 
 namespace drover::sim {
 
-Parts::Parts(const Parts& other) : positions_{other.positions_}, observers_{other.observers_} {
+Parts::Parts(const Parts& other)
+    : positions_{other.positions_}, observers_{other.observers_}, subscribers_{other.subscribers_} {
     entries_.reserve(other.entries_.size());
     for (const Entry& entry : other.entries_)
         entries_.push_back({entry.clone(*entry.part), entry.clone});

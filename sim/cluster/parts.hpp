@@ -32,7 +32,15 @@ public:
         entries_.push_back({std::make_unique<Type>(std::move(part)), &clone<Type>});
         register_type(type_number<Type>(), position);
         (register_type(type_number<Interfaces>(), position), ...);
-        if constexpr (std::is_base_of_v<Observer, Type>) observers_.push_back(position);
+        if constexpr (std::is_base_of_v<Observer, Type>) {
+            observers_.push_back(position);
+            subscribe(&Type::step_begins, &Observer::step_begins, position);
+            subscribe(&Type::server_stepped, &Observer::server_stepped, position);
+            subscribe(&Type::log_written, &Observer::log_written, position);
+            subscribe(&Type::message_sent, &Observer::message_sent, position);
+            subscribe(&Type::agent_step_begins, &Observer::agent_step_begins, position);
+            subscribe(&Type::agent_stepped, &Observer::agent_stepped, position);
+        }
     }
 
     // The type must have been registered by add().
@@ -53,6 +61,14 @@ public:
     template <class Visit>
     void for_each_observer(Visit visit) {
         for (const std::size_t position : observers_)
+            visit(static_cast<Observer&>(*entries_[position].part));
+    }
+    // It may pass over those that do not override the hook of this type.
+    template <class Hook, class Visit>
+    void for_each_observer_of(Visit visit) {
+        const std::size_t hook = type_number<Hook>();
+        const bool is_indexed = hook < subscribers_.size() && !subscribers_[hook].empty();
+        for (const std::size_t position : is_indexed ? subscribers_[hook] : observers_)
             visit(static_cast<Observer&>(*entries_[position].part));
     }
 
@@ -77,6 +93,13 @@ private:
     }
     static std::size_t next_type_number();
 
+    // The hooks of each step have lists of their own. Each of them has a type that no other has.
+    template <class Override, class Hook>
+    void subscribe(Override /*own*/, Hook /*inherited*/, std::size_t position) {
+        if (std::is_same_v<Override, Hook>) return;
+        subscribers_.resize(std::max(subscribers_.size(), type_number<Hook>() + 1));
+        subscribers_[type_number<Hook>()].push_back(position);
+    }
     void register_type(std::size_t type, std::size_t position);
     [[nodiscard]] Part& find(std::size_t type) const {
         ENSURE(type < positions_.size() && positions_[type] != absent);
@@ -86,6 +109,7 @@ private:
     std::vector<Entry> entries_;
     std::vector<std::size_t> positions_;  // maps a type's number to its position in `entries_`
     std::vector<std::size_t> observers_;  // positions in `entries_`
+    std::vector<std::vector<std::size_t>> subscribers_;  // of these, by the number of a hook's type
 };
 
 }  // namespace drover::sim

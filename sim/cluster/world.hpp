@@ -69,7 +69,7 @@ public:
     // Calls one hook of every observer, as in `notify(&Observer::server_started, server)`.
     template <class Hook, class... Values>
     void notify(Hook hook, const Values&... values) {
-        parts_.for_each_observer([&](Observer& one) { (one.*hook)(*this, values...); });
+        parts_.for_each_observer_of<Hook>([&](Observer& one) { (one.*hook)(*this, values...); });
     }
 
     // ---- time

@@ -27,7 +27,7 @@ constexpr Duration usual_signing_time = std::chrono::milliseconds{200};
 bool has_owner_ended(const NodeProcess& node, const consul_vault::TaskName& owner) {
     const Uuid id = Uuid::from_text(owner.first).value_or(Uuid{});
     if (!owner.second.empty()) return node.has_task_ended(id, owner.second);
-    const auto all = node.allocations();
+    const auto all = node.brief_allocations();
     const auto held = std::ranges::find(all, id, &client::AllocationSummary::id);
     return held == all.end() || std::ranges::all_of(held->tasks, [&](const auto& task) {
                return node.has_task_ended(id, task.name);

@@ -17,13 +17,22 @@ void add_built_in(std::vector<Row>& rows, const std::string& name) {
     rows.insert(position, Row{"", name, std::move(object)});
 }
 
+// Most objects are in the next store too, and reflection is slow to find their names.
+const Row& row_of(const std::shared_ptr<const Message>& object) {
+    constexpr std::size_t cached_max = 512;
+    thread_local std::map<const Message*, Row> cache;
+    if (cache.size() > cached_max) cache.clear();
+    Row& row = cache[object.get()];
+    if (!row.body) row = {space_of(*object), id_of(*object), object};
+    return row;
+}
+
 }  // namespace
 
 const std::vector<Row>& Store::rows(std::string_view table) const {
     if (const auto found = loaded_.find(table); found != loaded_.end()) return found->second;
     std::vector<Row>& rows = loaded_[std::string{table}];
-    for (const auto& object : loader_(table))
-        rows.push_back({space_of(*object), id_of(*object), object});
+    for (const auto& object : loader_(table)) rows.push_back(row_of(object));
     if (table == "namespaces") add_built_in<schema::Namespace>(rows, "default");
     if (table == "node_pools") {
         add_built_in<schema::NodePool>(rows, "all");

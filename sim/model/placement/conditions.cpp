@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <compare>
 #include <limits>
-#include <sstream>
 
 #include "engine/base/uuid.hpp"
 #include "engine/schema/value.pb.h"
@@ -19,9 +18,11 @@ Fit::Answer answer_for(bool holds) { return holds ? Fit::yes : Fit::no; }
 
 std::vector<std::string> items_of(const std::string& text, char separator) {
     std::vector<std::string> items;
-    std::istringstream stream{text};
-    for (std::string item; std::getline(stream >> std::ws, item, separator);)
+    for (std::size_t at = 0; (at = text.find_first_not_of(" \t\r\n", at)) != text.npos;) {
+        const std::string item = text.substr(at, text.find(separator, at) - at);
         items.push_back(item.substr(0, item.find_last_not_of(' ') + 1));
+        at += item.size() + 1;
+    }
     return items;
 }
 
