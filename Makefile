@@ -163,10 +163,13 @@ bench: deps ## every benchmark, with the release preset
 	bash tests/bench build/release/bin
 
 NOMAD ?= nomad
+PREVIOUS ?= $(shell basename -a tests/releases/*.*.* | sort -V | tail -n 1)
 .PHONY: versus
-versus: portable ## measure this build and Nomad in turn (NOMAD=path; VERSUS="--help" lists more options)
-	$(call install,wrk)
-	$(SUDO) tests/versus/versus $(VERSUS) nomad="$$(command -v $(NOMAD) || echo $(NOMAD))" drover=build/linux-$(ARCH)/bin/drover
+versus: portable ## measure Nomad, the previous release and this build in turn (NOMAD=path; VERSUS="--help" lists more options)
+	$(call install,wrk valgrind)
+	$(MAKE) engine RELEASE=$(PREVIOUS)
+	$(SUDO) tests/versus/versus $(VERSUS) nomad="$$(command -v $(NOMAD) || echo $(NOMAD))" \
+	  $(PREVIOUS)=$(BUILD)/engines/$(PREVIOUS)/drover drover=build/linux-$(ARCH)/bin/drover
 
 .PHONY: screenshots
 screenshots: build ## take the manual's screenshots of the web UI from a real cluster

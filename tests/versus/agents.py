@@ -3,6 +3,7 @@ import http.client
 import json
 import os
 import shutil
+import ssl
 import subprocess
 import sys
 import time
@@ -42,13 +43,15 @@ def job(name: str, count: int = 1, driver: str = "raw_exec", version: int = 0) -
 
 
 class Agent:
-    def __init__(self, program: Path, folder: Path, address: str, config: str, *flags: str) -> None:
+    def __init__(self, program: list[str], folder: Path, address: str, config: str, *flags: str) -> None:
         self.name, self.address, self.url = folder.name, address, f"http://{address}:4646"
+        self.token = ""
+        self.tls: ssl.SSLContext | None = None
         folder.mkdir(parents=True)
         advertised = "".join(f'  {kind} = "{address}"\n' for kind in ("http", "rpc", "serf"))
         (folder / "agent.hcl").write_text(f'name = "{folder.name}"\nbind_addr = "{address}"\nadvertise {{\n{advertised}}}\n{COMMON}{config}\n'
                                           + ("" if flags else f'data_dir = "{folder}/data"\n'))
-        self.command = [str(program), "agent", *flags, f"-config={folder}/agent.hcl"]
+        self.command = [*program, "agent", *flags, f"-config={folder}/agent.hcl"]
         self.log = folder / "log"
         self.start()
 
@@ -61,9 +64,11 @@ class Agent:
         self.process.wait()
 
     def call(self, path: str, body: Any = None, timeout: float = 300) -> Any:
-        connection = http.client.HTTPConnection(self.address, 4646, timeout=timeout)
+        connection = (http.client.HTTPSConnection(self.address, 4646, timeout=timeout, context=self.tls) if self.tls
+                      else http.client.HTTPConnection(self.address, 4646, timeout=timeout))
         try:
-            connection.request("GET" if body is None else "PUT", f"/v1/{path}", None if body is None else json.dumps(body))
+            connection.request("GET" if body is None else "PUT", f"/v1/{path}", None if body is None else json.dumps(body),
+                               {"X-Nomad-Token": self.token} if self.token else {})
             response = connection.getresponse()
             text = response.read()
         finally:
@@ -71,6 +76,10 @@ class Agent:
         if response.status != 200:
             raise OSError(f"{path}: {response.status} {text!r}")
         return json.loads(text or "null")
+
+    def cpu_seconds(self) -> float:
+        user, system = Path(f"/proc/{self.process.pid}/stat").read_text().rpartition(")")[2].split()[11:13]
+        return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
     def resident_mib(self) -> float:
         status = dict(line.split(":") for line in Path(f"/proc/{self.process.pid}/status").read_text().splitlines())
@@ -80,12 +89,13 @@ class Agent:
 class Cluster:
     def __init__(self, program: Path, folder: Path) -> None:
         self.program, self.folder = program, folder
+        self.wrapper: list[str] = []  # a command that runs the agents that are added from now on
         self.agents: list[Agent] = []
         self.servers: list[Agent] = []
 
     def add(self, config: str, *flags: str) -> Agent:
         number = len(self.agents) + 1
-        self.agents.append(Agent(self.program, self.folder / f"agent{number}", f"127.0.0.{number}", config, *flags))
+        self.agents.append(Agent([*self.wrapper, str(self.program)], self.folder / f"agent{number}", f"127.0.0.{number}", config, *flags))
         return self.agents[-1]
 
     def start_dev_agent(self) -> Agent:
@@ -98,6 +108,27 @@ class Cluster:
         join = f'server_join {{\n retry_join = {peers}\n retry_interval = "1s"\n}}' if count > 1 else ""
         self.servers = [self.add(f"server {{\n enabled = true\n bootstrap_expect = {count}\n {join}\n {options}\n}}") for _ in range(count)]
         return self.wait_for_leader()
+
+    def start_secure_server(self) -> Agent:
+        """It has TLS and ACLs. Its calls carry a client token with one policy."""
+        for arguments in (["ca", "create"], ["cert", "create", "-server"]):
+            subprocess.run([self.program, "tls", *arguments], cwd=self.folder, check=True, capture_output=True)
+        authority = next(self.folder.glob("*-ca.pem"))
+        server = self.add(f"""server {{\n enabled = true\n bootstrap_expect = 1\n}}
+                              acl {{ enabled = true }}
+                              tls {{
+                                http = true
+                                rpc = true
+                                ca_file = "{authority}"
+                                cert_file = "{self.folder}/global-server-nomad.pem"
+                                key_file = "{self.folder}/global-server-nomad-key.pem"
+                              }}""")
+        server.url, server.tls = server.url.replace("http", "https"), ssl.create_default_context(cafile=authority)
+        wait_for(lambda: bool(server.call("status/leader")), True)
+        server.token = server.call("acl/bootstrap", {})["SecretID"]
+        server.call("acl/policy/team", {"Name": "team", "Rules": 'namespace "default" { policy = "write" }'})
+        server.token = server.call("acl/token", {"Type": "client", "Policies": ["team"]})["SecretID"]
+        return server
 
     def wait_for_leader(self) -> Agent:
         first = self.servers[0]

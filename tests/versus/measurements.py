@@ -6,7 +6,6 @@ import subprocess
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Callable
 
 from agents import Agent, Cluster, job, wait_for
 
@@ -22,6 +21,7 @@ Figures = dict[str, float]
 
 def requests_per_second(agent: Agent, connections: int, seconds: int, *requests: str) -> float:
     command = ["wrk", "-t1", f"-c{connections}", f"-d{seconds}s", "--timeout=60s", "-s", str(Path(__file__).with_name("load.lua"))]
+    command += ["-H", f"X-Nomad-Token: {agent.token}"] if agent.token else []
     output = subprocess.check_output([*command, agent.url, "--", *requests], text=True)
     rate, errors = output.split()[-2:]
     assert errors == "0", f"some requests failed:\n{output}"
@@ -39,14 +39,19 @@ def idle(cluster: Cluster, _: Load) -> Figures:
 
 
 def reads(cluster: Cluster, load: Load) -> Figures:
-    server = cluster.start_servers(1)
+    return read_jobs(cluster.start_servers(1), load)
+
+
+def read_jobs(server: Agent, load: Load) -> Figures:
     for number in range(200 * load.scale):
         server.call("jobs", job(f"job-{number}"))
     change = registration("job-0").replace('"VERSION": "0"', '"VERSION": "@"')
     return {"GET /v1/job/ID, 16 connections (/s)":
             requests_per_second(server, 16, load.seconds, *(f"GET /v1/job/job-{number}" for number in range(200))),
             f"GET /v1/jobs of {200 * load.scale:,}, every tenth a registration (/s)":
-            requests_per_second(server, 16, load.seconds, *["GET /v1/jobs"] * 9, change)}
+            requests_per_second(server, 16, load.seconds, *["GET /v1/jobs"] * 9, change),
+            "GET /v1/job/ID, each with another URL, so never cached (/s)":
+            requests_per_second(server, 16, load.seconds, *(f"GET /v1/job/job-{number}?prefix=@" for number in range(200)))}
 
 
 def list_allocations(cluster: Cluster, load: Load) -> Figures:
@@ -127,7 +132,3 @@ def memory(cluster: Cluster, load: Load) -> Figures:
         run_three_versions(first, count * first)
     collect_garbage()
     return figures | growth("after nine versions and collections")
-
-
-MEASUREMENTS: dict[str, Callable[[Cluster, Load], Figures]] = {
-    one.__name__: one for one in (idle, reads, list_allocations, register_jobs, write_variables, failover, memory)}

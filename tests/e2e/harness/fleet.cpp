@@ -6,6 +6,7 @@
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 #include <mutex>
@@ -91,7 +92,7 @@ void fill_report(const schema::Allocation& told, schema::Allocation& report) {
 }
 
 struct Counts {
-    std::atomic<std::size_t> ready{0}, pulled{0}, reported{0}, failures{0};
+    std::atomic<std::size_t> ready{0}, pulled{0}, reported{0}, failures{0}, heartbeats{0};
     std::mutex mutex;
     std::string trouble;  // guarded
 };
@@ -108,8 +109,17 @@ public:
           duty_{duty},
           node_{node_of(number, prng)} {}
 
-    void dial(const Tcp::endpoint& server) {
-        socket_.async_connect(server, [this](const boost::system::error_code& error) {
+    void count_next_heartbeat() { counts_heartbeat_ = true; }
+    void die() {
+        servers_.clear();
+        hang_up();
+    }
+
+    void dial(std::vector<Tcp::endpoint> servers) {
+        servers_ = std::move(servers);
+        socket_.async_connect(servers_.front(), [this](const boost::system::error_code& error) {
+            if (servers_.empty()) return;
+            lost_ = false;
             if (error) return lost(error.message());
             socket_.set_option(Tcp::no_delay{true});
             io::Handshake ours;
@@ -125,9 +135,35 @@ public:
 private:
     using Stream = std::uint64_t;
 
+    void hang_up() {
+        lost_ = true;
+        boost::system::error_code ignored;
+        socket_.close(ignored);
+    }
+
+    void fail_over() {
+        hang_up();
+        pull_timer_.expires_after(std::chrono::seconds{1});
+        pull_timer_.async_wait([this](const boost::system::error_code& error) {
+            if (error || servers_.empty()) return;
+            decoder_ = io::FrameDecoder{};
+            waiting_.clear();
+            std::ranges::rotate(servers_, servers_.begin() + 1);
+            dial(servers_);
+        });
+    }
+
+    // It repeats what was not answered. The next heartbeat keeps its time.
+    void resume() {
+        if (beating_ != 0) beat();
+        if (duty_ == Fleet::Duty::allocations) pull();
+        if (said_.has_update_allocations()) reporting_ = ask(said_, std::chrono::seconds{30});
+    }
+
     void lost(const std::string& reason) {
         if (std::exchange(lost_, true)) return;
         ++counts_.failures;
+        if (servers_.size() > 1) fail_over();
         const std::lock_guard lock{counts_.mutex};
         if (counts_.trouble.empty()) counts_.trouble = node_.name() + ": " + reason;
     }
@@ -148,6 +184,7 @@ private:
     }
 
     void send(io::FrameKind kind, Stream stream, std::string payload) {
+        if (lost_) return;
         waiting_ += io::encode_frames({kind, stream, std::move(payload)});
         if (writing_.empty()) write();
     }
@@ -174,9 +211,10 @@ private:
     }
 
     void on(io::Frame frame) {
+        if (lost_) return;
         switch (frame.kind) {
             case io::FrameKind::handshake:
-                return enlist();
+                return begun_ ? resume() : enlist();
             case io::FrameKind::ping:
                 return send(io::FrameKind::pong, 0, {});
             case io::FrameKind::response:
@@ -216,7 +254,9 @@ private:
 
     void beaten(const schema::Response& response) {
         const Duration ttl{response.node_written().heartbeat_ttl_ns()};
-        beat_timer_.expires_after(ttl / 2);
+        beating_ = 0;
+        if (std::exchange(counts_heartbeat_, false)) ++counts_.heartbeats;
+        beat_timer_.expires_after(ttl - ttl / 32);  // an agent is up to a sixteenth early
         beat_timer_.async_wait([this](const boost::system::error_code& error) {
             if (!error) beat();
         });
@@ -239,7 +279,7 @@ private:
 
     void pulled(const schema::Response& response) {
         if (!response.has_allocations()) return lost("no list of allocations");
-        if (known_ == 0) ++counts_.ready;  // the first answer comes at once
+        if (!std::exchange(has_list_, true)) ++counts_.ready;  // the first answer comes at once
         known_ = response.index();
         for (const auto& allocation : response.allocations().allocations()) {
             if (allocation.desired_status() == "stop" && allocation.client_status() == "running") {
@@ -263,14 +303,14 @@ private:
     }
 
     void report() {
-        said_ = static_cast<std::size_t>(unsaid_.update_allocations().allocations_size());
-        if (said_ == 0) return;
-        reporting_ = ask(unsaid_, std::chrono::seconds{30});
-        unsaid_.Clear();
+        if (!unsaid_.has_update_allocations()) return;
+        said_ = std::exchange(unsaid_, {});
+        reporting_ = ask(said_, std::chrono::seconds{30});
     }
 
     void reported() {
-        counts_.reported += said_;
+        counts_.reported += static_cast<std::size_t>(said_.update_allocations().allocations_size());
+        said_.Clear();
         report_timer_.expires_after(pace().report_interval);
         report_timer_.async_wait([this](const boost::system::error_code& error) {
             if (error) return;
@@ -284,7 +324,8 @@ private:
     Counts& counts_;
     Fleet::Duty duty_;
     schema::Node node_;
-    bool lost_{}, begun_{};
+    std::vector<Tcp::endpoint> servers_;  // the present one first
+    bool lost_{}, begun_{}, has_list_{}, counts_heartbeat_{};
 
     std::array<char, 16'384> buffer_{};
     io::FrameDecoder decoder_;
@@ -296,7 +337,7 @@ private:
     Clock::time_point pulled_at_;
     std::set<std::string> held_;
     schema::Request unsaid_;
-    std::size_t said_{};
+    schema::Request said_;  // and not acknowledged yet
 };
 
 }  // namespace
@@ -317,15 +358,22 @@ void raise_open_files_limit() {
 }
 
 Fleet::Fleet(const std::string& server, std::size_t count, Duty duty)
+    : Fleet{std::vector{server}, count, duty} {}
+
+Fleet::Fleet(const std::vector<std::string>& servers, std::size_t count, Duty duty)
     : impl_{std::make_unique<Impl>()} {
     Prng prng{*io::entropy_seed()};
-    const auto colon = server.rfind(':');
-    const Tcp::endpoint endpoint{asio::ip::make_address(server.substr(0, colon)),
-                                 static_cast<std::uint16_t>(std::stoul(server.substr(colon + 1)))};
+    std::vector<Tcp::endpoint> endpoints;
+    for (const std::string& server : servers) {
+        const auto colon = server.rfind(':');
+        endpoints.emplace_back(asio::ip::make_address(server.substr(0, colon)),
+                               static_cast<std::uint16_t>(std::stoul(server.substr(colon + 1))));
+    }
     impl_->count = count;
     for (std::size_t i = 0; i < count; ++i) {
         impl_->agents.push_back(std::make_unique<Agent>(impl_->loop, impl_->counts, duty, i, prng));
-        impl_->agents.back()->dial(endpoint);
+        impl_->agents.back()->dial(endpoints);
+        std::ranges::rotate(endpoints, endpoints.begin() + 1);
     }
     impl_->thread = std::thread{[this] { impl_->loop.run(); }};
 }
@@ -338,7 +386,21 @@ Fleet::~Fleet() {
 Fleet::Seen Fleet::seen() const {
     const Counts& counts = impl_->counts;
     const std::lock_guard lock{impl_->counts.mutex};
-    return {counts.ready, counts.pulled, counts.reported, counts.failures, counts.trouble};
+    return {counts.ready,    counts.pulled,  counts.reported,
+            counts.failures, counts.trouble, counts.heartbeats};
+}
+
+void Fleet::count_heartbeats() {
+    impl_->counts.heartbeats = 0;
+    asio::post(impl_->loop, [this] {
+        for (const auto& agent : impl_->agents) agent->count_next_heartbeat();
+    });
+}
+
+void Fleet::lose(std::size_t count) {
+    asio::post(impl_->loop, [this, count] {
+        for (std::size_t i = 0; i < count; ++i) impl_->agents.at(i)->die();
+    });
 }
 
 bool Fleet::wait_until_ready() const {

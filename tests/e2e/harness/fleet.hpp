@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace drover::agent::cluster {
 
@@ -24,6 +25,8 @@ public:
     // `server` is where its RPC port listens. Every node has 32,000 MHz, 128,000 MiB and 100 GiB,
     // one of ten classes and one of fifty racks.
     Fleet(const std::string& server, std::size_t count, Duty duty);
+    // The nodes are spread over the servers, and go to the next one after a failure.
+    Fleet(const std::vector<std::string>& servers, std::size_t count, Duty duty);
     ~Fleet();
     Fleet(const Fleet&) = delete;
     Fleet& operator=(const Fleet&) = delete;
@@ -34,10 +37,14 @@ public:
         std::size_t reported{};  // of which the server has taken that they run
         std::size_t failures{};  // agents that lost their connection or were refused something
         std::string trouble;     // why the first of them did
+        std::size_t heartbeats{};  // nodes that had one accepted since count_heartbeats()
     };
     [[nodiscard]] Seen seen() const;
     // False where some node is not after a minute.
     [[nodiscard]] bool wait_until_ready() const;
+    void count_heartbeats();
+    // The first `count` nodes fall silent for good.
+    void lose(std::size_t count);
 
 private:
     struct Impl;
