@@ -88,8 +88,10 @@ TEST_F(LongList, a_cached_job_follows_every_change) {
     const std::string first = text();
     EXPECT_EQ(text(), first);
     EXPECT_EQ(io::find_header(agent_.send("GET", "/v1/job/a?pretty").headers, "Warning"), nullptr);
-    ASSERT_EQ(agent_.send("PUT", "/v1/job/a/stable", R"({"JobID":"a","Stable":true})").status,
-              200U);
+    ASSERT_EQ(
+        agent_.send("PUT", "/v1/job/a/stable", R"({"JobID":"a","JobVersion":0,"Stable":true})")
+            .status,
+        200U);
     EXPECT_NE(text().find(R"("Stable": true)"), std::string::npos);
     ASSERT_EQ(agent_.send("DELETE", "/v1/job/a?purge=true").status, 200U);
     EXPECT_EQ(text(), "job not found");

@@ -5,6 +5,7 @@
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/query/borrowed_row.hpp"
 #include "engine/state/query/job_list.hpp"
+#include "engine/state/query/listing.hpp"
 #include "engine/state/query/read.hpp"
 
 namespace drover::state {
