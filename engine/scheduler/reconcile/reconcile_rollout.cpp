@@ -156,9 +156,20 @@ bool GroupRun::is_complete() const {
         return one.second->body.deployment_id() == job_.result.current->id() &&
                one.second->body.deployment_status().healthy();
     });
+    // A replacement may have joined beyond the desired total, so the count alone is not enough.
+    const bool awaits_verdict = std::ranges::any_of(untainted_, [&](const auto& one) {
+        const state::AllocationRow& row = *one.second;
+        return row.body.deployment_id() == job_.result.current->id() && !row.terminal() &&
+               row.client_status != state::ClientStatus::unknown &&
+               !row.body.deployment_status().has_healthy();
+    });
     const auto wanted =
         std::min<std::size_t>(static_cast<std::size_t>(state_.desired_total()), count_);
     if (static_cast<std::size_t>(healthy) < wanted) return false;
+    if (awaits_verdict) {
+        SOMETIMES("scheduler.deployment_awaits_late_member");
+        return false;
+    }
     return state_.desired_canaries() == 0 || state_.promoted();
 }
 
