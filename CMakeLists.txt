@@ -95,6 +95,16 @@ include(tests/unity/precompiled.cmake)
 include(tests/unity/link_order.cmake)
 include(tests/unity/protos.cmake)
 
+# A program with the property DROVER_STATIC_PROTOBUF links the archive, as the packaged programs do. That makes each call a direct one.
+add_library(drover_protobuf INTERFACE)
+string(REGEX REPLACE "\\.so$" ".a" protobuf_archive "${Protobuf_LIBRARY}")
+if(LINUX AND NOT protobuf_archive STREQUAL Protobuf_LIBRARY AND EXISTS "${protobuf_archive}")
+  target_link_libraries(drover_protobuf INTERFACE
+    $<IF:$<BOOL:$<TARGET_PROPERTY:DROVER_STATIC_PROTOBUF>>,${protobuf_archive},protobuf::libprotobuf>)
+else()
+  target_link_libraries(drover_protobuf INTERFACE protobuf::libprotobuf)
+endif()
+
 # drover_protos(NAME FILE...): a static library of the code that protoc generates, compiled without our warnings.
 # Import paths start at the repository's root, which CMake's protobuf_generate cannot do.
 function(drover_protos name)
@@ -117,7 +127,7 @@ function(drover_protos name)
   endforeach()
   add_library(${name} STATIC ${generated})
   drover_unite_protos(${name} ${out})
-  target_link_libraries(${name} PUBLIC protobuf::libprotobuf)
+  target_link_libraries(${name} PUBLIC drover_protobuf)
   target_include_directories(${name} SYSTEM PUBLIC ${out})
 endfunction()
 

@@ -16,6 +16,10 @@ bool is_modelled(const World& world, const state::StateView& view) {
 }
 
 model::Instance ModelReader::instance(const state::AllocationPtr& row) const {
+    if (unpacked_.size() > sweep_above_) {
+        std::erase_if(unpacked_, [](const auto& one) { return one.first.use_count() == 1; });
+        sweep_above_ = unpacked_.size() + unpacked_.size() / 4;
+    }
     model::Instance& unpacked = unpacked_[row];
     if (!unpacked.row)
         unpacked = {std::make_shared<schema::Allocation>(row->body.unpack()), row->job};
@@ -24,7 +28,7 @@ model::Instance ModelReader::instance(const state::AllocationPtr& row) const {
 
 model::Fleet ModelReader::fleet(const state::StateView& view) const {
     const state::Tables& tables = view.tables();
-    std::erase_if(unpacked_, [](const auto& one) { return one.first.use_count() == 1; });
+
     model::Fleet fleet;
     fleet.feature_level = view.feature_level();
     for (const state::NodePtr& node : view.nodes()) {

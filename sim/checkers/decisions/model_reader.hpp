@@ -22,6 +22,7 @@ public:
 private:
     // Unpacking a row costs more than most checks, so the result is cached while the row lives.
     mutable std::map<state::AllocationPtr, model::Instance> unpacked_;
+    mutable std::size_t sweep_above_ = 0;
 };
 
 }  // namespace drover::sim

@@ -20,9 +20,8 @@ std::vector<std::string_view> policy_tokens(std::string_view text) {
     return tokens;
 }
 
-}  // namespace
-
-void add_rules(std::string_view policy, Rules& rules) {
+Rules rules_of(std::string_view policy) {
+    Rules rules;
     std::vector<RuleName> open_blocks;
     std::string keyword, text;
     for (const std::string_view token : policy_tokens(policy)) {
@@ -42,6 +41,18 @@ void add_rules(std::string_view policy, Rules& rules) {
             text.clear();
         }
     }
+    return rules;
+}
+
+}  // namespace
+
+void add_rules(std::string_view policy, Rules& rules) {
+    constexpr std::size_t cached_max = 64;
+    thread_local std::map<std::string, Rules, std::less<>> cache;
+    if (cache.size() > cached_max) cache.clear();
+    auto parsed = cache.find(policy);
+    if (parsed == cache.end()) parsed = cache.emplace(policy, rules_of(policy)).first;
+    for (const auto& [name, words] : parsed->second) rules[name] += words;
 }
 
 }  // namespace drover::sim::model::access

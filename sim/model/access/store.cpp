@@ -32,7 +32,9 @@ const Row& row_of(const std::shared_ptr<const Message>& object) {
 const std::vector<Row>& Store::rows(std::string_view table) const {
     if (const auto found = loaded_.find(table); found != loaded_.end()) return found->second;
     std::vector<Row>& rows = loaded_[std::string{table}];
-    for (const auto& object : loader_(table)) rows.push_back(row_of(object));
+    const Objects objects = loader_(table);
+    rows.reserve(objects.size());
+    for (const auto& object : objects) rows.push_back(row_of(object));
     if (table == "namespaces") add_built_in<schema::Namespace>(rows, "default");
     if (table == "node_pools") {
         add_built_in<schema::NodePool>(rows, "all");
