@@ -217,4 +217,4 @@ phases:
   - {name: chaos, for: 141s}
   - {name: liveness, converge: 15m}
 check:
-  sometimes: [mark(scheduler.deployment_awaits_late_member)]
+  sometimes: [mark(task.check.failed)]

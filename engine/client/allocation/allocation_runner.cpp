@@ -59,6 +59,12 @@ void AllocationRunner::recover(Turn& turn) {
     for (auto& [name, task] : tasks_) task.recover(assignment_, turn);
     if (orphaned_ || is_quarantined()) return resume_set_aside(turn);
     if (may_run_tasks()) server_wait_.doubt_record(turn.now);
+    // A stop for lack of servers goes on in the tasks' order.
+    if (tasks_.any(&TaskRunner::awaits_failing_kill)) {
+        SOMETIMES("client.stop_without_servers_resumed");
+        server_wait_.end_doubt();
+        shutdown_.request_now({.skips_delays = true}, turn.now);
+    }
     if (!assignment_.wants_run()) shutdown_.request(tasks_, assignment_, turn.now);
     setup_.recover(tasks_, assignment_, turn);
 }

@@ -295,13 +295,13 @@ bool awaits_shutdown_delay(const schema::TaskState& state) {
     return false;
 }
 
-bool awaits_failure(const schema::TaskState& state) {
+const schema::TaskEvent* pending_failure(const schema::TaskState& state) {
     for (int i = state.events_size(); i-- > 0 && state.events(i).type() != "Started";) {
         const schema::TaskEvent& one = state.events(i);
         const bool stops_task = one.type() == hook_failed_type || is_servers_unreachable(one);
-        if (stops_task && one.fails_task()) return true;
+        if (stops_task && one.fails_task()) return &one;
     }
-    return false;
+    return nullptr;
 }
 
 void append(schema::TaskState& state, schema::TaskEvent event, WallTime at, std::uint32_t kept) {

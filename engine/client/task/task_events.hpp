@@ -58,8 +58,8 @@ enum class PendingRestart : std::uint8_t { none, requested, unhealthy };
 // Returns true if a shutdown delay has begun and the stop is not requested yet.
 [[nodiscard]] bool awaits_shutdown_delay(const schema::TaskState& state);
 
-// Whether a script, or the lack of servers, has failed the task since it was started last.
-[[nodiscard]] bool awaits_failure(const schema::TaskState& state);
+// Returns the event by which a script, or the lack of servers, has failed the running task.
+[[nodiscard]] const schema::TaskEvent* pending_failure(const schema::TaskState& state);
 
 // Stamps the event and keeps only the newest ones.
 void append(schema::TaskState& state, schema::TaskEvent event, WallTime at, std::uint32_t kept);

@@ -94,8 +94,9 @@ TaskRunner::TaskRunner(const Assignment& assignment, std::string name, const Rec
     const events::PendingRestart restart = events::pending_restart(state());
     restart_asked_ = stage_ == Record::STARTED && restart == events::PendingRestart::requested;
     is_unhealthy_ = stage_ == Record::STARTED && restart == events::PendingRestart::unhealthy;
-    setup_failed_ = stage_ == Record::STARTED && events::awaits_failure(state());
-    if (setup_failed_) kill_ = ShutdownDelay::skip;
+    const schema::TaskEvent* const failure = events::pending_failure(state());
+    setup_failed_ = stage_ == Record::STARTED && failure != nullptr;
+    if (setup_failed_ && !events::is_servers_unreachable(*failure)) kill_ = ShutdownDelay::skip;
     if (record.is_adopted()) adopted_attempt_ = attempt_;
     restore_changes(record, now);
     if (stage_ == Record::ENDED) phase_ = Dead{StateWriteId{0}, false};

@@ -124,6 +124,7 @@ public:
 
     // The kill that follows is a failure, whatever the exit code.
     void fail_when_stopped() { setup_failed_ = true; }
+    [[nodiscard]] bool awaits_failing_kill() const { return setup_failed_ && !kill_; }
 
     void note(schema::TaskEvent event, Turn& turn);
 
