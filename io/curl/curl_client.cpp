@@ -91,10 +91,15 @@ struct CurlClient::Transfer {
         CURL* const curl = handle.get();
         set_destination(curl);
         set_tls_options(curl, request.tls);
-        headers.reset(::curl_slist_append(nullptr, "Expect:"));
+        // libcurl 7.88 would sign this header without sending it, which breaks the signature.
+        if (request.aws_scope.empty()) headers.reset(::curl_slist_append(nullptr, "Expect:"));
         for (const std::string& line : request.headers)
-            ::curl_slist_append(headers.get(), line.c_str());
-        if (request.body) ::curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request.body->c_str());
+            headers.reset(::curl_slist_append(headers.release(), line.c_str()));
+        if (request.body) {
+            ::curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE,
+                               curl_off_t{std::ssize(*request.body)});
+            ::curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request.body->c_str());
+        }
         ::curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, text_or_null(request.method));
         if (!request.aws_scope.empty())
             ::curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, ("aws:amz:" + request.aws_scope).c_str());
