@@ -74,7 +74,7 @@ endif()
 # The engine is also a shared library (engine/host). One way of compiling serves both; calls inside a
 # library stay direct, since nobody may put another function in the place of one of ours.
 if(LINUX)
-  add_compile_options(-fPIC -fno-semantic-interposition)
+  add_compile_options(-fPIC -fno-semantic-interposition -fno-plt)
 endif()
 
 # The dev preset optimises only the engine, the simulated world and most of io, where tests spend their time. All other code

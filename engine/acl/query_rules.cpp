@@ -131,6 +131,10 @@ Missing for_view(const Access& access, const schema::ViewQuery& view) {
             return access.for_list(read_job);
         case View::CSI_VOLUMES:
             return access.for_list(NamespaceCapability::csi_read_volume);
+        case View::QUOTAS:
+            return access.reading(Scope::quota);
+        case View::MOVES:
+            return access.reading(Scope::operator_);
         case View::CSI_PLUGINS:
             return access.reading(Scope::plugin);
         case View::HOST_VOLUMES:

@@ -7,6 +7,7 @@
 #include "engine/jobspec/canonicalise.hpp"
 #include "engine/jobspec/validator.hpp"
 #include "engine/schema/objects/restart_delay.hpp"
+#include "engine/schema/objects/surge.hpp"
 
 namespace drover::jobspec {
 namespace {
@@ -108,6 +109,18 @@ void validate_reschedule(const schema::ReschedulePolicy& policy, Findings findin
                          " must be at least 5s and at least the delay");
 }
 
+void validate_surge(const schema::Job& job, const schema::TaskGroup& group, std::int32_t max_surge,
+                    Findings findings) {
+    const std::string setting = "max_surge " + std::to_string(max_surge);
+    findings.require(max_surge >= 0, setting + " must not be negative");
+    if (max_surge <= 0) return;
+    findings.require(job.type() == "service", setting + " is for service jobs only");
+    const std::string obstacle = schema::overlap_obstacle(group);
+    findings.require(obstacle.empty(), setting +
+                                           " runs two allocations of one name together, but " +
+                                           obstacle + "; set it to 0 for this group");
+}
+
 void validate_policies(const schema::Job& job, const schema::TaskGroup& group, Findings findings) {
     const bool system = is_one_of(job.type(), {"system", "sysbatch"});
     validate_restart(group.restart_policy(), Level::group, findings.at("restart"));
@@ -134,6 +147,10 @@ void validate_policies(const schema::Job& job, const schema::TaskGroup& group, F
                      "migrate is for service jobs only");
     findings.require(!group.has_migrate() || group.migrate().max_parallel() >= 0,
                      "migrate.max_parallel must not be negative");
+    validate_surge(job, group, group.migrate().max_surge(), findings.at("migrate"));
+    validate_surge(job, group, group.update().max_surge(), findings.at("update"));
+    findings.require(group.update().max_surge() <= 0 || group.update().max_parallel() > 0,
+                     "update.max_surge needs a deployment; set max_parallel to at least 1");
 }
 
 void validate_disconnect(const schema::Job& job, const schema::TaskGroup& group,

@@ -92,8 +92,9 @@ private:
     // Returns false if the object is in use.
     bool remove(state::Table table, const std::string& key) {
         if (!state::check_name_unused(view_.tables(), table, key)) {
-            const char* const kind =
-                table == state::Table::namespaces ? "namespace " : "node pool ";
+            const char* const kind = table == state::Table::quotas       ? "quota "
+                                     : table == state::Table::namespaces ? "namespace "
+                                                                         : "node pool ";
             if (plan_.kept.size() < kept_listed_max)
                 plan_.kept.push_back(kind + drover::quoted(key));
             return false;
@@ -132,6 +133,8 @@ ReplicationPlan plan_replication(const state::StateView& view,
         }
     });
     state::for_each_global_kind([&]<class Kind>(Kind, auto list, auto add) {
+        // A table of a later level must not hold back the others, such as a revoked token.
+        if (Kind::since > std::max(view.feature_level(), state::regions_level)) return;
         for (const auto& row : (update.rows().*list)()) planner.put_if_changed<Kind>(row, add);
     });
     return planner.take();

@@ -35,7 +35,10 @@ void Replicator::step() {
     if (!context_.leads || region == nullptr || !context_.is_replica()) return end_session();
     if (session_ && session_->write) return;
     // A restore, an operator or a late batch has changed the row.
-    if (!session_ || session_->region.modify_index() != region->modify_index())
+    // A higher feature level may need objects that the earlier rounds have left out.
+    const bool has_new_level =
+        std::exchange(level_, context_.view->feature_level()) != context_.view->feature_level();
+    if (!session_ || has_new_level || session_->region.modify_index() != region->modify_index())
         begin_session(*region);
     if (!session_->query && context_.now >= session_->next_query) query();
 }

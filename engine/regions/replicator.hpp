@@ -51,6 +51,7 @@ private:
     const Context& context_;
     Forwarder& forwarder_;
     std::unique_ptr<Session> session_;
+    std::uint32_t level_{};
 };
 
 }  // namespace drover::regions

@@ -26,7 +26,8 @@ bool deletes_name(const schema::Request& request) {
 
 bool writes_name(const schema::Request& request) {
     return deletes_name(request) || request.has_upsert_namespace() ||
-           request.has_upsert_node_pool();
+           request.has_upsert_node_pool() || request.has_upsert_quota() ||
+           request.has_delete_quota();
 }
 
 // Only the gateway of another region may send these.

@@ -14,6 +14,8 @@
 #include "engine/scheduler/system/system_plan.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/surge.hpp"
+#include "engine/state/disruptions/surge.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/scheduler_configuration.hpp"
@@ -23,11 +25,13 @@ namespace {
 
 bool is_known_trigger(const std::string& trigger) {
     static constexpr std::string_view known[]{
-        "job-register",     "job-deregister",    "periodic-job",           "node-drain",
-        "node-update",      "alloc-stop",        "rolling-update",         "deployment-watcher",
-        "failed-follow-up", "max-plan-attempts", "alloc-failure",          "queued-allocs",
-        "preemption",       "job-scaling",       "max-disconnect-timeout", "reconnect",
-        "alloc-reschedule"};
+        "job-register",      "job-deregister",     "periodic-job",
+        "node-drain",        "node-update",        "alloc-stop",
+        "rolling-update",    "deployment-watcher", "failed-follow-up",
+        "max-plan-attempts", "alloc-failure",      "queued-allocs",
+        "preemption",        "job-scaling",        "max-disconnect-timeout",
+        "reconnect",         "alloc-reschedule",   "surge",
+        "rebalance"};
     return std::find(std::begin(known), std::end(known), trigger) != std::end(known);
 }
 
@@ -57,6 +61,7 @@ private:
     void note_awaited_clients(ReconcileInputs& inputs) const;
     [[nodiscard]] Reconciliation reconcile_within_budget(ReconcileInputs& inputs);
     void note_looks(ReconcileInputs& inputs) const;
+    void note_moving(ReconcileInputs& inputs) const;
     void write_stops(const ReconcileInputs& inputs, Reconciliation& result);
     void write_updates(const Reconciliation& result);
     void place(Reconciliation& result);
@@ -101,6 +106,7 @@ ReconcileInputs Run::reconcile_inputs() {
         }
         note_awaited_clients(inputs);
         note_looks(inputs);
+        if (schema::has_surge(*job_)) note_moving(inputs);
         if (!inputs.allocations.empty()) inputs.versions = {view_, job_};
     }
     return inputs;
@@ -132,6 +138,15 @@ void Run::note_looks(ReconcileInputs& inputs) const {
         const WallTime at{one->wait_until()};
         const bool will_come = one->status() == "pending" && one->id() != evaluation_.id();
         if (will_come && at > inputs.now) inputs.looks.add(at);
+    }
+}
+
+void Run::note_moving(ReconcileInputs& inputs) const {
+    for (const auto& row : inputs.allocations) {
+        if (row->terminal()) continue;
+        const bool moves = state::is_surge(*row) ? state::is_on_draining_node(view_, *row)
+                                                 : state::moves_by_surge(view_, job_, *row);
+        if (moves) inputs.moving.insert(row->id);
     }
 }
 
@@ -213,6 +228,8 @@ void Run::place(Reconciliation& result) {
 void Run::block(const Placer& placer) {
     schema::Evaluation& blocked =
         writer_.wait_for_room(output_, view_, *job_, evaluation_.status() == "blocked", ids_);
+    placer.quota().mark_blocked(blocked);
+    output_.mutable_evaluation()->set_quota_limit_reached(blocked.quota_limit_reached());
     // What waits for a feature level has learnt nothing lasting about the classes of nodes.
     const auto asks_cores = [](const auto& group) { return !core_requests(group).empty(); };
     const bool escaped = placer.escaped() ||
@@ -229,6 +246,7 @@ void Run::block(const Placer& placer) {
 void Run::finish(Reconciliation& result) {
     auto& plan = *output_.mutable_plan();
     writer_.finish(plan, view_, job_);
+    for (const Uuid& id : result.takeovers) plan.add_takeovers(id.raw());
     if (result.create) *plan.mutable_deployment() = *result.current;
     for (auto& update : result.deployment_updates)
         *plan.add_deployment_updates() = std::move(update);
@@ -263,7 +281,9 @@ void Run::finish(Reconciliation& result) {
 schema::SchedulerOutput Run::run() {
     *output_.mutable_evaluation() = writer_.completed(view_);
     auto inputs = reconcile_inputs();
-    auto result = reconcile_within_budget(inputs);
+    // A dry run shows what the evaluation after the end of the surges would do.
+    auto ended = inputs_.annotate ? std::nullopt : end_surges(inputs, ids_);
+    auto result = ended ? std::move(*ended) : reconcile_within_budget(inputs);
     write_stops(inputs, result);
     write_updates(result);
     place(result);

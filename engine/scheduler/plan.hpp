@@ -18,6 +18,7 @@
 //                ask for batches; the others are in `placements`.
 //   preemptions  as stops, of other jobs: desired_status "evict" and preempted_by_allocation; the
 //                placement that they made room for names them.
+//   takeovers    surges that hold their names from now on (state/disruptions/surge.hpp).
 //   deployment   a new one; its counters are the state's to keep.
 //
 // `created` holds evaluations in status "pending" with wait_until (allocations in the plan name

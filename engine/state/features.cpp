@@ -11,6 +11,7 @@
 #include "engine/schema/objects/csi_rules.hpp"
 #include "engine/schema/objects/declarations.hpp"
 #include "engine/schema/objects/services.hpp"
+#include "engine/schema/objects/surge.hpp"
 #include "engine/schema/server.pb.h"
 #include "engine/state/sealed_secrets.hpp"
 
@@ -49,6 +50,7 @@ constexpr std::array<FeatureLevel, 6> levels{
                  {}},
     FeatureLevel{5,
                  "0.5.0",
+                 "quotas, node pool rules, max_surge and rebalancing are available, "
                  "a CSI volume changes its writer only when the old one has ended or is fenced, "
                  "its secrets and mount flags are encrypted, plans store their ports compactly, "
                  "a restore waits for the nodes to confirm what they hold, and rolling restarts "
@@ -96,6 +98,12 @@ bool has_parts_of_fourth_level(const schema::Entry& entry) {
 }
 
 bool has_parts_of_fifth_level(const schema::Entry& entry) {
+    const schema::Namespace& space = entry.change_namespace().namespace_();
+    if (!space.quota().empty() || space.has_node_pool_configuration() ||
+        !entry.change_region().rows().quotas().empty() ||
+        schema::has_move_settings(entry.register_job().job()) ||
+        !entry.apply_plan().plan().takeovers().empty())
+        return true;
     const schema::CsiChange& csi = entry.change_csi();
     return entry.change_scheduler_configuration().configuration().has_held() || csi.has_reseal() ||
            schema::is_sealed(csi.start().request().volume()) ||

@@ -32,7 +32,9 @@ class CsiVolume;
 class HostVolume;
 class HostVolumeClaim;
 class JobSubmission;
+class Move;
 class OneTimeToken;
+class QuotaSpec;
 class Region;
 class RestorationPiece;
 class RootKey;
@@ -81,6 +83,8 @@ enum class Table : std::uint8_t {
     csi_nodes = 32,
     csi_operations = 33,
     unconfirmed_nodes = 34,
+    quotas = 35,
+    moves = 36,  // of the latest rebalance
 };
 
 // ---- row keys
@@ -433,6 +437,19 @@ struct UnconfirmedNodes : Kind<Table::unconfirmed_nodes, schema::UnconfirmedNode
     static constexpr KindTraits traits{no_events, no_search, Import::omitted};
 };
 
+struct Quotas : Kind<Table::quotas, schema::QuotaSpec, ByName> {
+    static constexpr std::uint32_t since = release_0_5_level;
+    static constexpr std::string_view name = "quotas";
+    static constexpr KindTraits traits{no_events, SearchedAs{"quotas"}, Import::copied};
+};
+
+struct Moves : Kind<Table::moves, schema::Move, ById> {
+    static constexpr std::uint32_t since = release_0_5_level;
+    static constexpr std::string_view name = "moves";
+    static constexpr std::string_view visible_with = "read-job";
+    static constexpr KindTraits traits{no_events, no_search, Import::copied};
+};
+
 template <class... Each>
 struct KindList {};
 
@@ -443,7 +460,7 @@ using Kinds =
              RestorationPieces, JobSubmissions, AclPolicies, AclRoles, AclTokens, OneTimeTokens,
              AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys, Services,
              AutopilotSettings, OwnRegion, HostVolumes, VolumeClaims, CsiVolumes, CsiAttachments,
-             CsiNodes, CsiOperations, UnconfirmedNodes>;
+             CsiNodes, CsiOperations, UnconfirmedNodes, Quotas, Moves>;
 
 // A subject is a group of related kinds. It defines three tables: NAME_appliers() in apply/,
 // NAME_reads() in query/reads/, and NAME_writes() in engine/server/writes/.
@@ -460,7 +477,9 @@ using Kinds =
     SUBJECT(service)             \
     SUBJECT(region)              \
     SUBJECT(host_volume)         \
-    SUBJECT(csi)
+    SUBJECT(csi)                 \
+    SUBJECT(quota)               \
+    SUBJECT(rebalance)
 
 // A plain kind stores its rows as unmodified messages. Only Allocations and AllocationJobs do not.
 template <class Kind>

@@ -290,6 +290,10 @@ std::string_view PackedAllocation::next_allocation() const {
     return text(Allocation::kNextAllocationFieldNumber);
 }
 
+std::string_view PackedAllocation::surge_for() const {
+    return text(Allocation::kSurgeForFieldNumber);
+}
+
 bool PackedAllocation::has_job() const { return has(Allocation::kJobFieldNumber); }
 bool PackedAllocation::has_deployment_status() const {
     return has(Allocation::kDeploymentStatusFieldNumber);

@@ -91,6 +91,7 @@ public:
     [[nodiscard]] std::string_view followup_eval_id() const;
     [[nodiscard]] std::string_view previous_allocation() const;
     [[nodiscard]] std::string_view next_allocation() const;
+    [[nodiscard]] std::string_view surge_for() const;
 
     [[nodiscard]] bool has_job() const;
     [[nodiscard]] bool has_deployment_status() const;

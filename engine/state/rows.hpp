@@ -3,3 +3,5 @@
 
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/periodic_launch.pb.h"
+#include "engine/schema/quota.pb.h"
+#include "engine/schema/rebalance.pb.h"

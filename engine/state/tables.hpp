@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "engine/state/consumption.hpp"
 #include "engine/state/cow_tree.hpp"
 #include "engine/state/kinds.hpp"
 
@@ -109,6 +110,7 @@ using VolumeTotalsByNode = CowTree<Uuid, VolumeTotals>;
 using ClaimsByVolume = AllocationsByOwner;
 using ClaimsByJob = CowTree<ClaimKey, VolumeClaims::Pointer>;
 using AttachmentsByNode = CowTree<std::pair<Uuid, CsiAttachments::Key>, CsiAttachments::Pointer>;
+using ConsumptionSums = CowTree<ConsumerKey, Consumption>;
 using WorkByNode = CowTree<Uuid, std::shared_ptr<const NodeWork>>;
 
 struct Derived {
@@ -124,6 +126,7 @@ struct Derived {
     ActiveDeployments active_deployments;  // of these, those that have not ended: few
     UsageByNode usage_by_node;  // sums over allocations that are not terminal; no row: nothing
     UsageByNode stopping_by_node;  // likewise over those for which is_stopping() holds
+    ConsumptionSums consumption;
     WorkByNode work_by_node;
     FactsByNode node_facts;
     ScalingPolicies scaling_policies;  // what the jobs say of their own scaling

@@ -20,7 +20,7 @@ extern const IndexWrites<AllocationsByOwner, AllocationsByJob, JobsInUse, Evalua
                          DeploymentsByJob, ActiveDeployments, UsageByNode, FactsByNode,
                          ScalingPolicies, AccessorsBySecret, ServicesByAllocation, VolumesByNode,
                          VolumesByName, VolumeNamesByNode, VolumeTotalsByNode, ClaimsByJob,
-                         AttachmentsByNode, WorkByNode>
+                         AttachmentsByNode, WorkByNode, ConsumptionSums>
     index_writes{};
 
 }  // namespace drover::state

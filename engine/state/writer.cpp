@@ -41,6 +41,11 @@ void note_left(Changes& changes, const AllocationRow& row, std::uint64_t index) 
         make_allocation_row(change.applied_to(row.body), row.usage, row.job));
 }
 
+void follow_consumption(Derived& derived, const auto& before, const auto& now) {
+    if (now) index_consumption(derived, consumer_of(*now), consumption_of(*now), 1);
+    if (before) index_consumption(derived, consumer_of(*before), consumption_of(*before), -1);
+}
+
 Digest hash_of(const AllocationRow& row) {
     return row_hash(Table::allocations, row.body.canonical_bytes());
 }
@@ -88,6 +93,12 @@ void TableWriter::follow(Services, const Services::Pointer& before, const Servic
     changes_.of<Services>().push_back(now ? now : before);
 }
 
+void TableWriter::follow(Variables, const Variables::Pointer& before,
+                         const Variables::Pointer& now) {
+    follow_consumption(tables_.derived, before, now);
+    changes_.of<Variables>().push_back(now ? now : before);
+}
+
 void TableWriter::follow(HostVolumes, const HostVolumes::Pointer& before,
                          const HostVolumes::Pointer& now) {
     const HostVolumes::Pointer& row = now ? now : before;  // its name and node never change
@@ -110,6 +121,7 @@ void TableWriter::follow(HostVolumes, const HostVolumes::Pointer& before,
         derived.volume_totals.put(on_node.owner, totals);
     else
         derived.volume_totals.erase(on_node.owner);
+    follow_consumption(derived, before, now);
     changes_.of<HostVolumes>().push_back(row);
 }
 

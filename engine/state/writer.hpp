@@ -22,6 +22,9 @@ void index_allocation(Derived& derived, const AllocationRow* before, const Alloc
 // New rows of one batch: the same, sooner.
 void index_placed_together(Derived& derived, const std::vector<AllocationPtr>& rows,
                            std::uint64_t index);
+// Adds what so many such rows consume. A negative count takes them out.
+void index_consumption(Derived& derived, const ConsumerKey& consumer, const Consumption& each,
+                       std::int64_t count);
 void index_evaluation(Derived& derived, const EvaluationPtr& row);
 void unindex_evaluation(Derived& derived, const schema::Evaluation& row);
 void index_deployment(Derived& derived, const DeploymentPtr& row);
@@ -86,6 +89,7 @@ private:
     void follow(Deployments, const DeploymentPtr& before, const DeploymentPtr& now);
     void follow(AclTokens, const AclTokens::Pointer& before, const AclTokens::Pointer& now);
     void follow(Services, const Services::Pointer& before, const Services::Pointer& now);
+    void follow(Variables, const Variables::Pointer& before, const Variables::Pointer& now);
     void follow(HostVolumes, const HostVolumes::Pointer& before, const HostVolumes::Pointer& now);
     void follow(CsiAttachments, const CsiAttachments::Pointer& before,
                 const CsiAttachments::Pointer& now);

@@ -19,5 +19,7 @@ struct ViewRequest {
 
 // Fills the response's index, and its body or failure.
 void answer(const ViewRequest& request, schema::Response& response);
+// The same for the plan of a rebalance.
+void answer_rebalance_plan(const ViewRequest& request, schema::Response& response);
 
 }  // namespace drover::views

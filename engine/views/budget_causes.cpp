@@ -7,8 +7,9 @@
 #include <vector>
 
 #include "engine/schema/node.pb.h"
-#include "engine/state/rules/budget_waits.hpp"
-#include "engine/state/rules/disruption_budget.hpp"
+#include "engine/state/disruptions/budget_waits.hpp"
+#include "engine/state/disruptions/disruption_budget.hpp"
+#include "engine/state/disruptions/surge.hpp"
 
 namespace drover::views {
 namespace {
@@ -44,9 +45,20 @@ std::vector<state::AllocationPtr> awaited_users(
     return users;
 }
 
-bool is_on_draining_node(const state::StateView& view, const state::AllocationRow& row) {
-    const state::NodeFacts* const facts = view.node_facts().find(row.node_id);
-    return facts != nullptr && !facts->ready && facts->node->has_drain_strategy();
+Cause surge_cause(const state::AllocationRow& surge) {
+    const schema::AllocDeploymentStatus health = surge.body.deployment_status();
+    const bool is_broken = surge.terminal() || (health.has_healthy() && !health.healthy());
+    Cause cause =
+        is_broken ? make_cause(Cause::WAITING, Cause::STOPPING,
+                               "keeps " + std::string{surge.body.name()} +
+                                   " running, because its replacement " +
+                                   (surge.terminal() ? "has failed" : "is unhealthy"))
+                  : make_cause(Cause::UPDATING, Cause::STOPPING,
+                               "keeps the old allocation running until its replacement is healthy");
+    cause.set_group(std::string{surge.body.task_group()});
+    cause.set_allocation_id(surge.id.raw());
+    cause.set_allocations(1);
+    return cause;
 }
 
 }  // namespace
@@ -57,9 +69,12 @@ void add_budget_causes(CauseSet& causes, const state::StateView& view, const sta
     if (!is_service && job->type() != "system") return;
     std::vector<const state::AllocationRow*> draining, restarting;
     for (const auto* const row : rows) {
+        if (state::is_surge(*row) && !row->server_terminal()) causes.add(surge_cause(*row));
         if (row->terminal()) continue;
         if (row->body.restart_wish() != 0) restarting.push_back(row);
-        if (is_service && is_on_draining_node(view, *row)) draining.push_back(row);
+        if (is_service && state::is_on_draining_node(view, *row) &&
+            !state::moves_by_surge(view, job, *row))
+            draining.push_back(row);
     }
     for (const auto& user : awaited_users(view, job, state::Disruption::drain, draining))
         causes.add(budget_cause(Cause::STOPPING, "a drain", *user));

@@ -204,6 +204,10 @@ private:
                                      metrics != nullptr || is_blocked
                                          ? placement_text(view_, job_, group, metrics, amounts)
                                          : no_node_text(view_, *job_, amounts));
+            const bool surges = group.update().max_surge() > 0 || group.migrate().max_surge() > 0;
+            if (surges && placed(result_.groups.at(group.name())) >= group.count())
+                cause.set_text("has no room to start a replacement first (max_surge): " +
+                               cause.text());
             cause.set_group(group.name());
             cause.set_allocations(count);
             if (metrics != nullptr) (*cause.mutable_metrics() = *metrics).clear_placement_scores();

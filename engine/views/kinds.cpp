@@ -46,6 +46,8 @@ constexpr std::array view_kinds{
     ViewKind{"csi-plugins", View::CSI_PLUGINS, csi_plugin_window},
     ViewKind{"namespaces", View::NAMESPACES, namespace_window},
     ViewKind{"node-pools", View::NODE_POOLS, node_pool_window},
+    ViewKind{"quotas", View::QUOTAS, quota_window},
+    ViewKind{"moves", View::MOVES, move_window, "job"},
     ViewKind{"tokens", View::TOKENS, token_window},
     ViewKind{"policies", View::POLICIES, policy_window},
     ViewKind{"roles", View::ROLES, role_window},

@@ -34,6 +34,8 @@ Result<Json> variable_window(Context& context);
 [[nodiscard]] Result<Json> csi_plugin_window(Context& context);
 Result<Json> namespace_window(Context& context);
 Result<Json> node_pool_window(Context& context);
+Result<Json> quota_window(Context& context);
+Result<Json> move_window(Context& context);
 Result<Json> token_window(Context& context);
 Result<Json> policy_window(Context& context);
 Result<Json> role_window(Context& context);

@@ -12,6 +12,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/disk_problem.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/state/quotas/ledger.hpp"
 #include "engine/views/words.hpp"
 
 namespace drover::views {
@@ -167,6 +168,11 @@ std::string no_node_text(const state::StateView& view, const schema::Job& job, A
 std::string placement_text(const state::StateView& view, const state::JobPtr& job,
                            const schema::TaskGroup& group, const schema::AllocMetric* metrics,
                            Amounts amounts) {
+    if (metrics != nullptr && !metrics->quota_exhausted().empty()) {
+        const auto* const quota = state::quota_of(view.tables(), job->namespace_());
+        return "waits for " + (quota != nullptr ? "the quota " + quota->name() : "its quota") +
+               ": " + metrics->quota_exhausted(0);
+    }
     const bool is_exhausted = metrics == nullptr || !metrics->dimension_exhausted().empty();
     if (is_exhausted && amounts != Amounts::none) {
         std::string shortage = shortage_text(view, scheduler::shape_of(job, group, {}), amounts);

@@ -21,6 +21,7 @@ void add_capabilities(const Context& context, const acl::Permissions& may, schem
         });
     for (const auto& [name, scope] : {std::pair{"agent", acl::Scope::agent},
                                       {"node", acl::Scope::node},
+                                      {"quota", acl::Scope::quota},
                                       {"operator", acl::Scope::operator_}}) {
         if (may.may_read(scope)) out.add_scopes(std::string{name} + ":read");
         if (may.may_write(scope)) out.add_scopes(std::string{name} + ":write");

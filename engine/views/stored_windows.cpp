@@ -3,6 +3,7 @@
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/state/query/shown_acl.hpp"
 #include "engine/state/query/shown_csi.hpp"
+#include "engine/state/quotas/ledger.hpp"
 #include "engine/state/rules/names.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/window.hpp"
@@ -72,6 +73,24 @@ schema::ServiceRow service_row(const schema::ServiceRegistration* service) {
     row.set_address(service->address());
     row.set_port(service->port());
     *row.mutable_tags() = service->tags();
+    return row;
+}
+
+schema::QuotaRow quota_row(const Context& context, const schema::QuotaSpec& quota) {
+    schema::QuotaRow row;
+    row.set_name(quota.name());
+    row.set_description(quota.description());
+    const state::QuotaLedger ledger{context.view.tables(), &quota};
+    for (const state::QuotaLedger::Limit& limit : ledger.limits()) {
+        schema::QuotaRow::Limit& shown = *row.add_limits();
+        shown.set_name(limit.name);
+        shown.set_unit(limit.unit());
+        shown.set_used(limit.used);
+        shown.set_limit(limit.most);
+    }
+    for (const std::string& name : state::namespaces_with(context.view.tables(), quota.name())) {
+        if (context.acl.sees(*context.view.find<state::Namespaces>(name))) row.add_namespaces(name);
+    }
     return row;
 }
 
@@ -191,6 +210,26 @@ Result<Json> namespace_window(Context& context) {
 
 Result<Json> node_pool_window(Context& context) {
     return window_of_names(context, state::all_node_pools(context.view.tables()));
+}
+
+Result<Json> quota_window(Context& context) {
+    using Row = schema::QuotaSpec;
+    return Window{visible_rows<state::Quotas>(context)}
+        .id(&Row::name)
+        .text("Name", &Row::name)
+        .text("Description", &Row::description)
+        .answer(context, "Name", [&](const Row* row) { return quota_row(context, *row); });
+}
+
+Result<Json> move_window(Context& context) {
+    using Row = schema::Move;
+    return Window{visible_rows<state::Moves>(context)}
+        .uuid(&Row::id)
+        .states({"failed", "moving", "pending", "complete", "skipped", "cancelled"}, &Row::status)
+        .text("Name", &Row::name)
+        .text("Namespace", &Row::namespace_)
+        .number("Position", &Row::position)
+        .answer(context, "Position", [](const Row* row) { return *row; });
 }
 
 Result<Json> token_window(Context& context) {

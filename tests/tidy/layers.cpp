@@ -25,7 +25,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "network "
          "checks"},
         {"agent/client/artifacts/", ". > getter"},
-        {"agent/server/", ". > login membership > keyring"},
+        {"agent/server/", ". > login membership backups > keyring"},
         {"drivers/",
          ". > docker podman exec raw_exec java qemu mock_driver nvidia external adopted > shared"},
         {"drivers/shared/",
@@ -35,15 +35,15 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "host migration > server regions templates consul_vault identity > "
          "control acl client jobspec membership storage views > "
          "scheduler state/query > state acl/policy > cron jobspec/hcl raft > schema > base"},
-        {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
+        {"engine/scheduler/", ". > system rebalance > placement > reconcile > feasible"},
         {"engine/client/",
          "core > handover > volumes > allocation > services > task > node > records > ."},
-        {"engine/control/", "leader > watchers > evaluations keys > ."},
+        {"engine/control/", "leader > watchers > evaluations keys backups > ."},
         {"engine/jobspec/", "connect > . > hcl"},
         {"engine/jobspec/hcl/", "functions > ."},
         {"engine/schema/", "diff objects > json > wire > ."},
         {"engine/server/", "core > members > writes > tracking > snapshots > ."},
-        {"engine/state/", "query > apply > snapshot > rules > ."},
+        {"engine/state/", "query > apply > snapshot quotas disruptions > rules > ."},
         {"engine/state/query/", "reads > ."},
         {"io/",
          "http transport store address_template recording nomad_snapshot > tls > net disk curl "

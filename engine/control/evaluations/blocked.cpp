@@ -86,6 +86,15 @@ bool has_missed_own_end(const EvaluationPtr& evaluation, const state::StateView&
     return false;
 }
 
+bool is_refused_only_by_quota(const EvaluationPtr& evaluation, const state::StateView& view) {
+    if (evaluation->quota_needs().empty()) return false;
+    const EvaluationPtr planned = with_last_results(evaluation, view);
+    const auto& failed = planned->failed_tg_allocs();
+    return !failed.empty() && std::ranges::all_of(failed, [](const auto& group) {
+        return group.value().node_pool().empty();  // no node was looked at
+    });
+}
+
 void raise(state::Usage& to, const state::Usage& by) {
     to.cpu_mhz = std::max(to.cpu_mhz, by.cpu_mhz);
     to.memory_mb = std::max(to.memory_mb, by.memory_mb);
@@ -149,6 +158,7 @@ void BlockedEvaluations::block(EvaluationPtr evaluation, const state::StateView&
         duplicates_.push_back(other);
     }
     const Uuid id = id_of(*evaluation);
+    by_quota_.add(*evaluation, order_of(*evaluation));
     // A rollout may still place allocations of an earlier version.
     for (const state::JobPtr& job : view.job_versions(job_of(*evaluation)))
         by_volume_.add(id, *job);
@@ -156,6 +166,9 @@ void BlockedEvaluations::block(EvaluationPtr evaluation, const state::StateView&
         SOMETIMES("control.system_job_blocked");
         by_node_[state::to_uuid(evaluation->node_id())].insert(id);
         blocked_[id] = {std::move(evaluation), {}};
+    } else if (is_refused_only_by_quota(evaluation, view)) {
+        by_job_[job_of(*evaluation)] = id;
+        blocked_[id] = {.evaluation = std::move(evaluation), .asks = {}, .needs_node = false};
     } else {
         by_job_[job_of(*evaluation)] = id;
         order_.insert(order_of(*evaluation));
@@ -181,7 +194,7 @@ void BlockedEvaluations::lower_least(const std::vector<Ask>& asks) {
 void BlockedEvaluations::renew_least() {
     least_ = huge;
     for (const auto& [id, blocked] : blocked_) {
-        if (!waits_for_a_node(*blocked.evaluation)) lower_least(blocked.asks);
+        if (blocked.needs_node && !waits_for_a_node(*blocked.evaluation)) lower_least(blocked.asks);
     }
 }
 
@@ -192,6 +205,7 @@ void BlockedEvaluations::forget(Uuid id) {
     order_.erase(order_of(evaluation));
     unexplained_.erase(id);
     by_volume_.remove(id);
+    by_quota_.remove(evaluation, order_of(evaluation));
     const auto of_job = by_job_.find(job_of(evaluation));
     if (of_job != by_job_.end() && of_job->second == id) by_job_.erase(of_job);
     const auto of_node = by_node_.find(state::to_uuid(evaluation.node_id()));
@@ -203,6 +217,7 @@ void BlockedEvaluations::forget(Uuid id) {
 }
 
 void BlockedEvaluations::remove(const Uuid& id) {
+    by_quota_.end_turn(id);
     forget(id);
     const auto awaiting = awaiting_.find(id);
     if (awaiting == awaiting_.end()) return;
@@ -316,7 +331,7 @@ void BlockedEvaluations::anything_changed(const state::StateView& view) {
             std::any_of(rooms.begin(), rooms.end(), [&](const auto& pair) {
                 return helped_by(evaluation, pair.first) && share(blocked.asks, pair.second);
             });
-        if (may_be) {
+        if (may_be && blocked.needs_node) {
             SOMETIMES("control.new_leader_or_rule_unblocks");
             helped.push_back(id);
         }
@@ -354,7 +369,7 @@ void BlockedEvaluations::consider(Pass& pass, Uuid id) {
     const Blocked& blocked = blocked_.at(id);
     const schema::Evaluation& evaluation = *blocked.evaluation;
     if (evaluation.snapshot_index() >= pass.index) return;  // has seen it, and had no use for it
-    if (!helped_by(evaluation, *pass.computed_class)) return;
+    if (!blocked.needs_node || !helped_by(evaluation, *pass.computed_class)) return;
     state::Usage more;  // beside what is free
     if (const auto& own = pass.room->by_job(); !own.empty()) {
         const auto found = own.find(job_of(evaluation));
@@ -429,6 +444,7 @@ void BlockedEvaluations::wake_system_jobs(const Uuid& node, const state::StateVi
 
 std::vector<EvaluationPtr> BlockedEvaluations::take_woken(const state::StateView& view) {
     Rooms rooms;
+    for (const Uuid& id : by_quota_.admit(view)) wake(id);
     for (const Uuid& node : std::exchange(woken_systems_, {})) wake_system_jobs(node, view);
     for (const Uuid& node : std::exchange(touched_, {})) offer(node, view, rooms);
     for (const Uuid& id : std::exchange(fresh_, {})) {

@@ -19,6 +19,7 @@
 #include "engine/base/invariant.hpp"
 #include "engine/base/time.hpp"
 #include "engine/control/evaluations/broker.hpp"
+#include "engine/control/evaluations/quota_waits.hpp"
 #include "engine/control/evaluations/room.hpp"
 #include "engine/control/evaluations/volume_waits.hpp"
 
@@ -44,6 +45,7 @@ public:
     void level_changed(std::uint64_t index);
     // Wakes those that request a volume whose row, claims or plugins are among the changes.
     void volumes_changed(const state::Changes& changes, const state::StateView& view);
+    void quotas_changed(const state::Changes& changes) { by_quota_.changed(changes); }
     // Those that ran out of attempts: no change is awaited, only time.
     void retry_failed();
 
@@ -64,6 +66,7 @@ private:
         EvaluationPtr evaluation;
         std::vector<Ask> asks;
         bool saw_no_node = false;
+        bool needs_node = true;  // false if only its quota has refused it
     };
     struct Change {
         std::uint64_t index{};
@@ -97,10 +100,11 @@ private:
     void wake_system_jobs(const Uuid& node, const state::StateView& view);
 
     std::map<Uuid, Blocked> blocked_;
-    std::set<Order> order_;          // generic jobs only, as the next
+    std::set<Order> order_;          // generic jobs that need a node
     std::map<JobKey, Uuid> by_job_;  // a system job has one for each node
     std::map<Uuid, std::set<Uuid>> by_node_;
     VolumeWaits by_volume_;
+    QuotaWaits by_quota_;
     // No blocked evaluation asks for less than this, in any dimension.
     state::Usage least_;
     // Those whose last plan found no node that it could have used, even an empty one.

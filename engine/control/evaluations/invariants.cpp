@@ -47,14 +47,18 @@ BrokenInvariant BlockedEvaluations::broken_invariant(const state::StateView& app
         const EvaluationPtr stored = applied.evaluation(id);
         if (!stored || stored->status() != "blocked")
             return "evaluation " + id.text() + " is blocked in the leader, but not in the state";
-        if (awaiting_.contains(id)) return "capacity is reserved for an evaluation that is blocked";
+        if (awaiting_.contains(id) || by_quota_.has_reservation(id))
+            return "capacity is reserved for an evaluation that is blocked";
         for (const Ask& ask : blocked.asks) {
             if (ask.each.cpu_mhz < least_.cpu_mhz || ask.each.memory_mb < least_.memory_mb)
                 return "a blocked evaluation needs less than the cached minimum";
         }
     }
     const auto is_blocked = [&](const Uuid& id) { return blocked_.contains(id); };
+    std::size_t queued = 0;
     for (const auto& [job, id] : by_job_) {
+        if (is_blocked(id) && !blocked_.at(id).needs_node) continue;
+        ++queued;
         if (!is_blocked(id) || !order_.contains(order_of(*blocked_.at(id).evaluation)))
             return "the blocked evaluation of job " + job.id + " is not queued";
     }
@@ -63,7 +67,7 @@ BrokenInvariant BlockedEvaluations::broken_invariant(const state::StateView& app
         if (!std::ranges::all_of(ids, is_blocked)) return "a node has a stale blocked evaluation";
         indexed += ids.size();
     }
-    if (indexed != blocked_.size() || order_.size() != by_job_.size() ||
+    if (indexed != blocked_.size() || order_.size() != queued ||
         !std::ranges::all_of(unexplained_, is_blocked))
         return "the indexes of the blocked evaluations differ from them";
     for (const auto& [node, offer] : offers_) {

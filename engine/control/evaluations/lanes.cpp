@@ -8,6 +8,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/job.pb.h"
+#include "engine/state/disruptions/moves.hpp"
 
 namespace drover::control {
 namespace {
@@ -17,7 +18,14 @@ constexpr std::size_t committing_max = 16;
 // Not where the job is gone: what is left to do then needs no place, and is soon done.
 bool suits_part(const state::StateView& view, const schema::Evaluation& evaluation) {
     const state::JobPtr job = view.job(job_of(evaluation));
-    return job && scheduler::suits_part(*job);
+    if (!job || !scheduler::suits_part(*job)) return false;
+    if (view.tables().of<state::Moves>().empty()) return true;
+    // The target of a move may be in another part.
+    for (const state::AllocationPtr& row : view.allocations_of(job_of(evaluation))) {
+        const auto move = view.find<state::Moves>(row->id);
+        if (move && state::is_open(*move)) return false;
+    }
+    return true;
 }
 
 void add_evaluation(schema::PlanResult& result, schema::Evaluation evaluation,

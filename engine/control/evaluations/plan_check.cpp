@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/sometimes.hpp"
+#include "engine/control/evaluations/quota_check.hpp"
 #include "engine/control/evaluations/rollout_check.hpp"
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/reconcile/deployment.hpp"
@@ -158,6 +159,11 @@ CheckedPlan check_plan(const state::StateView& view, schema::Plan plan, std::uin
         drop_nodes(*plan.mutable_preemptions(), refused);
         drop_batched(plan, refused);
     }
+    if (exceeds_quota(view, plan)) {
+        SOMETIMES("control.quota_used_during_plan");
+        checked.overtaken = true;
+        return checked;
+    }
     drop_ended_preemptions(view, plan);
     keep_final_statuses(view, *plan.mutable_stops());
     keep_final_statuses(view, *plan.mutable_placements());
@@ -169,7 +175,7 @@ CheckedPlan check_plan(const state::StateView& view, schema::Plan plan, std::uin
 bool changes_nothing(const schema::Plan& plan) {
     return no_allocations(plan.stops()) && no_allocations(plan.placements()) &&
            plan.placement_batches().empty() && !plan.has_deployment() &&
-           plan.deployment_updates().empty();
+           plan.deployment_updates().empty() && plan.takeovers().empty();
 }
 
 }  // namespace drover::control

@@ -21,7 +21,7 @@ struct CheckedPlan {
         std::string reason;
     };
     std::vector<Refusal> refusals;
-    bool overtaken = false;  // its batch work was done meanwhile, or its rollout must now wait
+    bool overtaken = false;  // its batch work is done by now, or its rollout or quota must wait
 
     // All of it may be committed.
     [[nodiscard]] bool complete() const { return refusals.empty() && !overtaken; }

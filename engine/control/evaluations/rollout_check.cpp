@@ -8,7 +8,8 @@
 
 #include "engine/scheduler/reconcile/reconcile.hpp"
 #include "engine/schema/job.pb.h"
-#include "engine/state/rules/disruption_budget.hpp"
+#include "engine/state/disruptions/disruption_budget.hpp"
+#include "engine/state/disruptions/surge.hpp"
 
 namespace drover::control {
 namespace {
@@ -53,9 +54,18 @@ bool was_halted(const state::DeploymentPtr& deployment, std::uint64_t planned_at
 
 bool is_rollout_overtaken(const state::StateView& view, const schema::Plan& plan,
                           std::uint64_t planned_at) {
+    for (const std::string& id : plan.takeovers()) {
+        const state::AllocationPtr surge = view.allocation(state::to_uuid(id));
+        if (!surge ||
+            (surge->body.modify_index() > planned_at && !state::is_ready_to_take_over(*surge)))
+            return true;
+    }
     PlannedStops stops = stops_of(plan);
     for (const schema::NodeAllocations& node : plan.placements()) {
         for (const schema::Allocation& one : node.allocations()) {
+            if (!one.surge_for().empty() &&
+                was_halted(view.deployment(state::to_uuid(one.deployment_id())), planned_at))
+                return true;
             if (one.previous_allocation().empty() || one.create_index() != 0) continue;
             const auto previous = view.allocation(state::to_uuid(one.previous_allocation()));
             // A duplicate gets another name, and the holder of its old name keeps serving.

@@ -17,7 +17,7 @@ BrokenInvariant Leader::broken_invariant(const state::StateView& applied) const 
     if (auto broken = future_.broken_invariant(applied)) return broken;
     if (auto broken = drainer_.broken_invariant(applied)) return broken;
     if (auto broken = periodic_.broken_invariant(applied)) return broken;
-    return first_broken(broker_, lanes_, heartbeats_, fences_, deployments_);
+    return first_broken(broker_, lanes_, heartbeats_, fences_, deployments_, surges_);
 }
 
 }  // namespace drover::control

@@ -73,6 +73,8 @@ void Leader::take_over(const state::StateView& applied, Moment moment) {
     await_nodes(applied, moment.now);
     deployments_.take_over(applied);
     drainer_.take_over(applied);
+    surges_.take_over(applied, moment.now);
+    rebalancer_.wake(applied, moment.now);
     periodic_.take_over(applied, moment);
     // The one before may have woken some that are blocked here again.
     blocked_.anything_changed(applied);
@@ -156,6 +158,8 @@ void Leader::applied(std::uint64_t index, const schema::Entry& entry,
     enqueue(blocked_.take_woken(after), moment);
     deployments_.changed(result.changes);
     drainer_.changed(result.changes, moment.now);
+    surges_.changed(result.changes, after, moment.now);
+    if (entry.has_change_rebalance()) rebalancer_.wake(after, moment.now);
     periodic_.changed(entry, result.changes, after, moment);
 }
 
@@ -205,6 +209,7 @@ void Leader::observe_capacity(std::uint64_t index, const schema::Entry& entry,
     }
     if (entry.has_change_scheduler_configuration()) blocked_.configuration_changed(after, index);
     blocked_.volumes_changed(changes, after);
+    blocked_.quotas_changed(changes);
     if (entry.has_change_feature_level()) blocked_.level_changed(index);
     if (entry.has_register_job()) {
         blocked_.job_changed(state::key_of(entry.register_job().job()), index);
@@ -261,6 +266,15 @@ Orders Leader::work(const state::StateView& applied, Moment moment) {
             outbox_.push_back(std::move(entry));
         }
     }
+    // The rebalancer needs the same, so it waits for the next call if the drainer has an entry.
+    const Mint mint{moment.wall, prng_};
+    if (const auto due = rebalancer_.next_deadline();
+        outbox_.empty() && due && *due <= moment.now) {
+        if (EntryPtr entry = rebalancer_.work(future_.view(applied), moment.now, mint))
+            outbox_.push_back(std::move(entry));
+    }
+    if (EntryPtr entry = surges_.work(applied, moment.now, mint))
+        outbox_.push_back(std::move(entry));
     expire_heartbeats(applied, moment);
     close_evaluations(moment, applied);
     do_rounds(applied, moment);
@@ -371,6 +385,8 @@ std::optional<Instant> Leader::next_deadline() const {
     next = earlier(next, heartbeats_.next_deadline());
     next = earlier(next, fences_.next_deadline());
     next = earlier(next, drainer_.next_deadline());
+    next = earlier(next, surges_.next_deadline());
+    next = earlier(next, rebalancer_.next_deadline());
     next = earlier(next, periodic_.next_deadline());
     next = earlier(next, garbage_.next_deadline());
     return earlier(next, deployments_.next_deadline());

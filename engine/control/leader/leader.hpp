@@ -25,6 +25,8 @@
 #include "engine/control/watchers/garbage.hpp"
 #include "engine/control/watchers/heartbeats.hpp"
 #include "engine/control/watchers/periodic.hpp"
+#include "engine/control/watchers/rebalancer.hpp"
+#include "engine/control/watchers/surges.hpp"
 
 namespace drover::control {
 
@@ -126,6 +128,8 @@ private:
     Refusals refusals_;
     Deployments deployments_;
     Drainer drainer_;
+    SurgeWatcher surges_;
+    Rebalancer rebalancer_;
     Periodic periodic_;
     GarbageCollector garbage_;
     std::deque<Computed> computed_;

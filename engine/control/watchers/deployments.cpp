@@ -14,7 +14,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
-#include "engine/state/rules/budget_waits.hpp"
+#include "engine/state/disruptions/budget_waits.hpp"
 #include "engine/state/rules/future_times.hpp"
 #include "engine/state/rules/group_index.hpp"
 

@@ -13,7 +13,8 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/csi_rules.hpp"
-#include "engine/state/rules/disruption_budget.hpp"
+#include "engine/state/disruptions/disruption_budget.hpp"
+#include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/future_times.hpp"
 
 namespace drover::control {
@@ -80,7 +81,7 @@ Leaving judged_by_group(const state::StateView& view, const state::JobKey& key,
     Leaving judged;
     for (const state::AllocationPtr& row : view.allocations_of(key)) {
         if (row->terminal() || is_marked(*row) || marks.contains(row->id)) continue;
-        if (!row->body.deployment_status().has_healthy()) continue;
+        if (!row->body.deployment_status().has_healthy() || state::is_surge(*row)) continue;
         judged[std::string{row->body.task_group()}].push_back(row);
     }
     return judged;
@@ -112,6 +113,8 @@ void mark_by_group(const state::StateView& view, const state::JobKey& key, const
         budget.sort(rows);
         for (const state::AllocationPtr& row : rows) {
             if (is_marked(*row) || marks.contains(row->id)) continue;
+            // The scheduler moves these, at the requests of SurgeWatcher.
+            if (state::is_surge(*row) || state::moves_by_surge(view, job, *row)) continue;
             if (left <= 0) break;
             if (!row->terminal() && !budget.take(row)) {
                 SOMETIMES("control.drain_awaits_budget");
@@ -227,7 +230,10 @@ void Drainer::changed(const state::Changes& changes, Instant now) {
             look_at(now + round_interval);
         }
     }
-    if (!nodes_.empty() && !changes.of<state::Allocations>().empty()) look_at(now + round_interval);
+    // A new version may have dropped max_surge without changing an allocation.
+    const bool has_news =
+        !changes.of<state::Allocations>().empty() || !changes.of<state::Jobs>().empty();
+    if (!nodes_.empty() && has_news) look_at(now + round_interval);
 }
 
 void Drainer::applied(const Uuid& request) { in_flight_.erase(request); }

@@ -12,6 +12,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "engine/schema/objects/placement_scores.hpp"
+#include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
@@ -71,7 +72,10 @@ Placer::Placer(const Inputs& inputs, const Reconciliation& wanted, PlanWriter& w
       fleet_{memory.begin(inputs.view, state::key_of(*inputs.job), inputs.plan.order,
                           inputs.plan.nodes)},
       preemption_{inputs.view, fleet_, *inputs.job} {
-    for (const auto& stop : wanted_.stops) fleet_.stop(*stop.allocation);
+    for (const auto& stop : wanted_.stops) {
+        fleet_.stop(*stop.allocation);
+        quota_.release(*stop.allocation);
+    }
 }
 
 template <class Unneeded>
@@ -167,6 +171,26 @@ std::vector<state::NodePtr> Placer::canary_nodes(const std::string& group) const
     return nodes;
 }
 
+void Placer::discount_for_spread(Ranking& ranking, const state::AllocationPtr& row,
+                                 int delta) const {
+    if (!row || ranking.shape().spreads.empty()) return;
+    if (const auto node = inputs_.view.node(row->node_id)) ranking.count_in_spread(*node, delta);
+}
+
+// The spread must be right after the surges have taken over, so the old allocations do not count.
+void Placer::discount_surging(Ranking& ranking) const {
+    const schema::TaskGroup* const group = state::indexed_group(inputs_.job, ranking.shape().name);
+    if (group == nullptr || (group->update().max_surge() == 0 && group->migrate().max_surge() == 0))
+        return;
+    for (const auto& row : inputs_.view.allocations_of(state::key_of(*inputs_.job))) {
+        if (!state::is_surge(*row) || row->terminal() || fleet_.is_stopped(row->id) ||
+            row->body.task_group() != ranking.shape().name)
+            continue;
+        const Uuid old = state::to_uuid(row->body.surge_for());
+        discount_for_spread(ranking, inputs_.view.allocation(old), -1);
+    }
+}
+
 // Null if the job has no such group, or if the budget is spent.
 Ranking* Placer::ranking_of(const state::JobPtr& job, const Placement& placement) {
     if (budget_.is_spent()) return nullptr;
@@ -184,6 +208,7 @@ Ranking* Placer::ranking_of(const state::JobPtr& job, const Placement& placement
     if (!may_rank(shape)) return nullptr;
     Ranking& ranking = memory_.ranking(std::move(shape), inputs_.plan);
     rankings_.emplace(key, &ranking);
+    discount_surging(ranking);
     if (spreads_canaries) ranking.spread_among(canary_nodes(placement.group));
     escaped_ = escaped_ || !ranking.shape().escaped.empty();
     if (classes_.size() > 1)
@@ -202,6 +227,8 @@ std::map<std::string, bool> Placer::class_eligibility() const {
 
 Wish Placer::wish_of(const Placement& placement, const Source& source) const {
     Wish wish;
+    if (const auto& moved = placement.surge_for ? placement.surge_for : placement.previous)
+        wish.preferred = Uuid::from_raw(moved->body.desired_transition().move_to());
     if (placement.previous == nullptr) return wish;
     const auto& previous = *placement.previous;
     if (previous.client_status == state::ClientStatus::failed) {
@@ -229,6 +256,19 @@ bool Placer::may_come_back(const state::AllocationPtr& previous, const schema::J
     return note != wanted_.notes.end() && note->second.client_status == "unknown";
 }
 
+std::optional<Choice> Placer::choose(Ranking& ranking, const Wish& wish) {
+    // A node where it can start at once comes first, unless it has data on another one.
+    if (wish.preferred) fleet_.release_stopping();
+    auto choice = ranking.choose(wish, ports_);
+    if (!choice && fleet_.release_stopping()) {
+        SOMETIMES("scheduler.placed_behind_stopping");
+        choice = ranking.choose(wish, ports_);
+    }
+    if (!choice && inputs_.plan.preemption && inputs_.plan.nodes.is_all())
+        choice = make_room(ranking, wish);
+    return choice;
+}
+
 // False where no node takes it.
 bool Placer::place(const Placement& placement) {
     ENSURE(!placement.destructive || placement.previous != nullptr);
@@ -238,21 +278,24 @@ bool Placer::place(const Placement& placement) {
     // What another version asks for, or what a replacement leaves free, is another question.
     if (full_.contains(ranking) && !placement.destructive) return false;
     // A replacement may use the room of what it replaces.
-    if (placement.destructive) fleet_.stop(*placement.previous);
-    const Wish wish = wish_of(placement, source);
-    // A node where it can start at once comes first, unless it has data on another one.
-    if (wish.preferred) fleet_.release_stopping();
-    auto choice = ranking->choose(wish, ports_);
-    if (!choice && fleet_.release_stopping()) {
-        SOMETIMES("scheduler.placed_behind_stopping");
-        choice = ranking->choose(wish, ports_);
+    const auto* const replaced = placement.destructive ? placement.previous.get() : nullptr;
+    if (!quota_.admits(ranking->shape(), nullptr, replaced)) return false;
+    if (replaced != nullptr) fleet_.stop(*replaced);
+    discount_for_spread(*ranking, placement.surge_for, -1);
+    auto choice = choose(*ranking, wish_of(placement, source));
+    if (!choice) without_node_.insert(placement.group);
+    if (choice && !quota_.admits(ranking->shape(), &choice->units, replaced)) {
+        without_node_.insert(placement.group);  // another node may have other cores or devices
+        for (const auto& victim : choice->victims) fleet_.undo_evict(*victim);
+        choice.reset();
     }
-    if (!choice && inputs_.plan.preemption && inputs_.plan.nodes.is_all())
-        choice = make_room(*ranking, wish);
     if (!choice) {
-        if (placement.destructive) fleet_.undo_stop(*placement.previous);
+        if (replaced != nullptr) fleet_.undo_stop(*replaced);
+        discount_for_spread(*ranking, placement.surge_for, +1);
         return false;
     }
+    if (replaced != nullptr) quota_.release(*replaced);
+    quota_.take(ranking->shape(), choice->units);
     if (placement.destructive) {
         const auto& previous = placement.previous;
         const bool lost = is_cut_off(*previous, tainted_nodes(inputs_.view, {previous}));
@@ -324,7 +367,9 @@ void Placer::refuse(const Placement& placement) {
     full_.insert(&ranking);
     const auto [failed, first] = failed_.try_emplace(placement.group);
     if (first) {
-        failed->second = ranking.metrics();
+        if (without_node_.contains(placement.group)) failed->second = ranking.metrics();
+        if (std::string why = quota_.refusal(placement.group); !why.empty())
+            failed->second.add_quota_exhausted(std::move(why));
     } else {
         failed->second.set_coalesced_failures(failed->second.coalesced_failures() + 1);
     }
@@ -388,8 +433,9 @@ bool Placer::is_like_others(const Placement& placement, const Source& source,
                                    &schema::PortMapping::host_ip) != choice.ports.end())
         return false;
     return inputs_.plan.batches && source.job == inputs_.job && !placement.canary &&
-           placement.previous == nullptr && choice.victims.empty() && !shape.asks_units() &&
-           shape.volume_suffix.empty() && shape.dynamic_volumes.empty();
+           placement.surge_for == nullptr && placement.previous == nullptr &&
+           choice.victims.empty() && !shape.asks_units() && shape.volume_suffix.empty() &&
+           shape.dynamic_volumes.empty();
 }
 
 void Placer::add_to_batch(const Placement& placement, const Source& source, Ranking& ranking,
@@ -490,6 +536,11 @@ schema::Allocation Placer::whole(const Placement& placement, const Source& sourc
         *placed.mutable_metrics() = std::move(*choice.metrics);
     } else {
         *placed.mutable_metrics()->mutable_placement_scores() = scores_of(ranking);
+    }
+    if (const state::AllocationPtr& old = placement.surge_for) {
+        placed.set_surge_for(old->id.raw());
+        if (old->body.job_version() == placed.job_version() && old->body.has_reschedule_tracker())
+            *placed.mutable_reschedule_tracker() = old->body.reschedule_tracker();
     }
     if (placement.canary) placed.mutable_deployment_status()->set_canary(true);
     if (placement.previous != nullptr) {

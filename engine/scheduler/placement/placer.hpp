@@ -15,6 +15,7 @@
 #include "engine/scheduler/placement/plan_memory.hpp"
 #include "engine/scheduler/placement/plan_writer.hpp"
 #include "engine/scheduler/placement/preemption.hpp"
+#include "engine/scheduler/placement/quota_gate.hpp"
 #include "engine/scheduler/placement/ranking.hpp"
 
 namespace drover::scheduler {
@@ -36,6 +37,7 @@ public:
     // Stops early if the budget is spent. The plan must then be discarded.
     void place_all();
     [[nodiscard]] const PlanBudget& budget() const { return budget_; }
+    [[nodiscard]] const QuotaGate& quota() const { return quota_; }
 
     // What is left over, by group.
     [[nodiscard]] const std::map<std::string, schema::AllocMetric>& failed() const {
@@ -78,6 +80,9 @@ private:
     void release_rankings(Unneeded unneeded);
     [[nodiscard]] bool may_rank(const GroupShape& shape);
     [[nodiscard]] bool place(const Placement& placement);
+    [[nodiscard]] std::optional<Choice> choose(Ranking& ranking, const Wish& wish);
+    void discount_for_spread(Ranking& ranking, const state::AllocationPtr& row, int delta) const;
+    void discount_surging(Ranking& ranking) const;
     [[nodiscard]] std::optional<Choice> make_room(Ranking& ranking, Wish wish);
     void refuse(const Placement& placement);
     void add_exhausted(schema::AllocMetric& metrics, const GroupShape& shape);
@@ -110,6 +115,8 @@ private:
     Fleet& fleet_;
     Preemption preemption_;
     PlanBudget budget_{inputs_.plan};
+    QuotaGate quota_{inputs_.view, inputs_.job->namespace_()};
+    std::set<std::string> without_node_;        // groups of which a placement has found none
     std::map<RankingKey, Ranking*> rankings_;   // in the memory; of the groups in hand
     std::map<std::string, OpenBatch> batches_;  // by group
     std::map<std::string, std::uint64_t> preempted_;

@@ -127,6 +127,8 @@ schema::Evaluation PlanWriter::completed(const state::StateView& view) const {
     evaluation.clear_status_description();
     evaluation.clear_failed_tg_allocs();
     evaluation.clear_queued_allocations();
+    evaluation.clear_quota_limit_reached();
+    evaluation.clear_quota_needs();
     evaluation.set_snapshot_index(view.applied_index());
     evaluation.set_modify_time(now_.value());
     return evaluation;

@@ -77,6 +77,7 @@ public:
     [[nodiscard]] std::vector<std::uint32_t> exhausted_nodes();
     // Of the allocations so far, the spread counts only those on these nodes, one for each entry.
     void spread_among(const std::vector<state::NodePtr>& nodes);
+    void count_in_spread(const schema::Node& node, int delta) { spreads_.count(node, delta); }
     // A mean as a fraction.
     struct Mean {
         Score sum;

@@ -5,6 +5,7 @@
 
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/schema/allocation.pb.h"
+#include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/purged_job.hpp"
 #include "engine/state/rules/rollouts.hpp"
@@ -201,10 +202,10 @@ Reconciliation reconcile(const ReconcileInputs& inputs, Prng& prng) {
     std::map<std::string, AllocationSet> left_over;
     for (const auto& row : inputs.allocations) {
         const std::string group{row->body.task_group()};
-        if (!state::is_of_purged_job(*row, *inputs.job)) {
+        if (state::is_of_purged_job(*row, *inputs.job)) {
+            if (!row->terminal()) left_over[group].emplace(row->id, row);
+        } else if (!state::is_surge(*row)) {
             run.rows_by_group[group].push_back(row);
-        } else if (!row->terminal()) {
-            left_over[group].emplace(row->id, row);
         }
     }
     for (const auto& [name, set] : left_over) run.stop_all(name, set);

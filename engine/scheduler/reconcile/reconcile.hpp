@@ -16,7 +16,7 @@
 #include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/scheduler/reconcile/replacement_versions.hpp"
 #include "engine/schema/evaluation.pb.h"
-#include "engine/state/rules/disruption_budget.hpp"
+#include "engine/state/disruptions/disruption_budget.hpp"
 
 namespace drover::scheduler {
 
@@ -30,7 +30,7 @@ struct ReconcileInputs {
     state::JobPtr job;  // null: purged, which counts as stopped
     state::JobKey key;
     bool batch = false;
-    std::vector<state::AllocationPtr> allocations;  // of every version and incarnation
+    std::vector<state::AllocationPtr> allocations;  // of every version and incarnation, by ID
     TaintedNodes tainted;
     state::DeploymentPtr deployment;  // the latest one; null for batch
     std::map<Uuid, Update> updates;   // of allocations of other versions; absent: none
@@ -43,6 +43,7 @@ struct ReconcileInputs {
     WallTime now;
     state::DisruptionBudget budget;  // for updates
     ReplacementVersions versions;
+    std::set<Uuid> moving;  // those that leave by a surge, and the surges on draining nodes
     // Reorders the allocations of a group that is scaled down. May be empty.
     std::function<void(const std::string& group, std::span<state::AllocationPtr>)> survivors_first;
 };
@@ -64,6 +65,7 @@ struct Placement {
     bool reschedule = false;   // the previous one failed: its tracker goes on
     bool destructive = false;  // the previous one is stopped where this one finds a place
     state::JobPtr kept_version;  // null: it gets the current version
+    state::AllocationPtr surge_for;  // it runs on beside this one
 };
 
 // An allocation that stays, of which the servers note something.
@@ -79,6 +81,7 @@ struct Reconciliation {
     std::vector<Placement> destructive;
     std::vector<Placement> place;
     std::vector<state::AllocationPtr> in_place;
+    std::vector<Uuid> takeovers;
     std::map<Uuid, Note> notes;
     std::optional<schema::Deployment> current;  // what placements belong to; new if `create` is set
     bool create = false;
@@ -88,5 +91,8 @@ struct Reconciliation {
 };
 
 [[nodiscard]] Reconciliation reconcile(const ReconcileInputs& inputs, Prng& prng);
+// Ends the surges that are healthy, lost or no longer needed. If there are any, the plan does only
+// that and asks for another evaluation. So reconcile() never sees a name change hands.
+[[nodiscard]] std::optional<Reconciliation> end_surges(const ReconcileInputs& inputs, Prng& prng);
 
 }  // namespace drover::scheduler

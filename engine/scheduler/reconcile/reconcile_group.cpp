@@ -8,6 +8,7 @@
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
+#include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/holding.hpp"
 
 namespace drover::scheduler {
@@ -49,7 +50,14 @@ GroupRun::GroupRun(JobRun& job, const schema::TaskGroup& group, AllocationSet al
       count_{wanted_count(group)},
       desired_{job.result.desired[name_]},
       names_{job.inputs.key.id, name_, count_},
-      all_{std::move(all)} {
+      all_{std::move(all)},
+      first_stop_{job.result.stops.size()},
+      first_destructive_{job.result.destructive.size()} {
+    std::erase_if(all_, [this](const auto& one) {
+        const state::AllocationPtr& row = one.second;
+        if (state::is_surge(*row)) surges_.emplace(state::to_uuid(row->body.surge_for()), row);
+        return state::is_surge(*row);
+    });
     state_ = new_state(group_);
     if (!job_.result.current || job_.result.create) return;
     if (const auto* known = find_state(*job_.result.current, name_)) {
@@ -104,6 +112,8 @@ bool GroupRun::run() {
         replace_updated();
         replace_duplicates();
     }
+    surge_moves();
+    retry_surges();
     create_deployment();
     for (auto& one : placements_) job_.result.place.push_back(std::move(one));
     return is_complete();
@@ -214,7 +224,7 @@ void GroupRun::settle(const Rival& rival) {
     }
 }
 
-void GroupRun::reschedule_untainted() {
+RescheduleInputs GroupRun::reschedule_inputs() const {
     RescheduleInputs inputs;
     inputs.batch = job_.inputs.batch;
     inputs.now = job_.inputs.now;
@@ -224,6 +234,11 @@ void GroupRun::reschedule_untainted() {
     if (job_.result.current && !job_.result.create && is_active(*job_.result.current)) {
         inputs.deployment = job_.inputs.deployment;
     }
+    return inputs;
+}
+
+void GroupRun::reschedule_untainted() {
+    const RescheduleInputs inputs = reschedule_inputs();
     auto found = reschedule(classes_.untainted, inputs);
     untainted_ = together(std::move(untainted_), found.untainted);
     reschedule_now_ = std::move(found.now);

@@ -71,6 +71,7 @@ void GroupRun::replace_updated() {
         if (one.previous != nullptr) job_.budget.force(one.previous);
     }
     auto turns = in_name_order(destructive_);
+    surge_updates(turns);
     job_.budget.sort(turns);
     std::size_t replaced = 0;
     for (; replaced < std::min(turns.size(), limit_); ++replaced) {
@@ -80,8 +81,8 @@ void GroupRun::replace_updated() {
         job_.result.destructive.push_back(std::move(placement));
     }
     limit_ -= replaced;
-    desired_.set_destructive_update(replaced);
-    desired_.set_ignore(desired_.ignore() + destructive_.size() - replaced);
+    desired_.set_destructive_update(desired_.destructive_update() + replaced);
+    desired_.set_ignore(desired_.ignore() + destructive_.size() - desired_.destructive_update());
 }
 
 // Each duplicate is replaced by an allocation with an unused name.

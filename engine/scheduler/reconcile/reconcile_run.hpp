@@ -23,7 +23,7 @@ struct JobRun {
     bool paused = false;
     bool failed = false;
     bool awaits_turn = false;  // of a multiregion rollout: the new version changes nothing yet
-    // All allocations of the inputs, in their order.
+    // All allocations of the inputs but the surges, in their order.
     std::map<std::string, std::vector<state::AllocationPtr>> rows_by_group{};
     state::DisruptionBudget budget = inputs.budget;
     ReplacementVersions versions = inputs.versions;
@@ -51,6 +51,7 @@ private:
     void settle_names();
     void settle(const Rival& rival);
     void take_in_returned();
+    [[nodiscard]] RescheduleInputs reschedule_inputs() const;
     void reschedule_untainted();
     void take_in_disconnecting();
     void take_out_lost_canaries();
@@ -76,6 +77,11 @@ private:
     void replace_updated();
     void replace_duplicates();
     void migrate();
+    void surge_updates(std::vector<state::AllocationPtr>& turns);
+    void surge_moves();
+    void retry_surges();
+    void start_surge(const state::AllocationPtr& old, state::JobPtr kept_version);
+    void stop_surge(const Uuid& old);
     void create_deployment();
     [[nodiscard]] bool is_complete() const;
     [[nodiscard]] bool canarying() const;
@@ -101,6 +107,8 @@ private:
     std::vector<RescheduleLater> unknown_later_;
     AllocationSet destructive_;
     AllocationSet in_place_;
+    AllocationSet surges_;  // by the ID of the old allocation; null if this plan starts it
+    const std::size_t first_stop_, first_destructive_;  // of this group, in the job's result
     std::vector<Placement> placements_;
     std::size_t limit_ = 0;
     std::size_t placed_ = 0;

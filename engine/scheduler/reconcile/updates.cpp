@@ -10,6 +10,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/quotas/ledger.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::scheduler {
@@ -19,6 +20,21 @@ namespace {
 bool runs_for_another_time(const state::AllocationRow& row, const GroupShape& shape) {
     const auto* before = group_of(row);
     return before != nullptr && before->max_run_duration() != shape.group->max_run_duration();
+}
+
+// Only a placement can wait for room in a quota.
+bool needs_more_quota(const state::StateView& view, const state::AllocationRow& row,
+                      const GroupShape& shape, const schema::Allocation& told) {
+    const auto* const quota = state::quota_of(view.tables(), shape.job->namespace_());
+    if (quota == nullptr) return false;
+    const std::string& pool = shape.job->node_pool();
+    const auto before = state::consumption_of(row);
+    const auto after = state::consumption_of(shape.job, shape.name, told.allocated_resources());
+    if (before == after && pool == row.job->node_pool()) return false;
+    const state::QuotaLedger ledger{view.tables(), quota};
+    return std::ranges::any_of(ledger.limits(), [&](const auto& limit) {
+        return limit.share_of(pool, after) > limit.share_of(row.job->node_pool(), before);
+    });
 }
 
 std::string scope_of(const DistinctProperty& property, std::string_view group) {
@@ -43,7 +59,7 @@ schema::Allocation told_of_version(const state::AllocationRow& row, const GroupS
 bool may_stay(const state::StateView& view, const state::AllocationRow& row,
               const GroupShape& shape, const schema::Allocation& told) {
     const auto node = view.node(row.node_id);
-    if (node == nullptr) return false;
+    if (node == nullptr || needs_more_quota(view, row, shape, told)) return false;
     std::optional<GroupShape> own;
     if (!shape.group->volumes().empty()) find_volumes(own.emplace(shape), view, row.body.name());
     const GroupShape& asked = own ? *own : shape;
@@ -84,7 +100,8 @@ Update UpdateDecisions::decide(const state::AllocationRow& row, bool replaced,
     const auto node = view_.node(row.node_id);
     if (node == nullptr || !in_reach(*shape.job, *node)) return Update::destructive;
     const auto told = told_of_version(row, shape, evaluation_, now_);
-    if (runs_for_another_time(row, shape) && state::usage_of(told) == row.usage) {
+    if (runs_for_another_time(row, shape) && state::usage_of(told) == row.usage &&
+        !needs_more_quota(view_, row, shape, told)) {
         return Update::in_place;
     }
     if (shares_host(row, shape) || shares_property(row, shape)) return Update::destructive;

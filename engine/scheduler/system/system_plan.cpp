@@ -69,6 +69,7 @@ void SystemRun::write_stops(const NodeInputs& inputs, NodeReconciliation& result
             stop.client_status = "lost";
         }
         fleet_.stop(*stop.allocation);
+        quota_.release(*stop.allocation);
         writer_.stop(stop);
     }
     for (const auto& [id, note] : result.notes) writer_.note(note);
@@ -194,7 +195,18 @@ bool SystemRun::place(const NodePlacement& placement, const Source& source) {
         exhausted(placement, shape, dimension);
         return false;
     }
-    if (replaces) writer_.stop({placement.previous, stopped_for_update, {}, {}});
+    if (!quota_.admits(shape, &given.units, replaces ? placement.previous.get() : nullptr)) {
+        for (const auto& victim : victims) fleet_.undo_evict(*victim);
+        if (replaces) fleet_.undo_stop(*placement.previous);
+        explanation.exhaust(node, "quota", shape);
+        over_quota_.insert(placement.node);
+        return false;
+    }
+    if (replaces) {
+        quota_.release(*placement.previous);
+        writer_.stop({placement.previous, stopped_for_update, {}, {}});
+    }
+    quota_.take(shape, given.units);
     write(placement, source, number, given, victims);
     explanation.place();
     return true;
@@ -239,10 +251,14 @@ void SystemRun::write(const NodePlacement& placement, const Source& source, std:
     writer_.place(std::move(placed));
 }
 
-bool SystemRun::is_blocked_already(const Uuid& node) const {
+bool SystemRun::is_blocked_already(const Uuid& node, const schema::Evaluation& needs) const {
+    const auto is_same = [](const schema::IntPair& one, const schema::IntPair& other) {
+        return one.key() == other.key() && one.value() == other.value();
+    };
     for (const auto& other : view_.waiting_evaluations_of(key_)) {
         if (other->status() == "blocked" && other->id() != evaluation_.id() &&
-            other->node_id() == node.raw()) {
+            other->node_id() == node.raw() &&
+            std::ranges::equal(other->quota_needs(), needs.quota_needs(), is_same)) {
             return true;
         }
     }
@@ -250,13 +266,14 @@ bool SystemRun::is_blocked_already(const Uuid& node) const {
 }
 
 // Room on one node is of no use on another: each waits by itself.
-void SystemRun::block(const Uuid& node) {
-    if (!blocked_.insert(node).second || is_blocked_already(node)) return;
+void SystemRun::block(const Uuid& node, const schema::Evaluation& needs) {
+    if (!blocked_.insert(node).second || is_blocked_already(node, needs)) return;
     const bool waited_here =
         evaluation_.status() == "blocked" && evaluation_.node_id() == node.raw();
     schema::Evaluation& blocked = writer_.wait_for_room(output_, view_, *job_, waited_here, ids_);
     blocked.set_node_id(node.raw());
     blocked.set_escaped_computed_class(false);
+    blocked.MergeFrom(needs);
 }
 
 void SystemRun::finish(NodeReconciliation& result) {
@@ -274,6 +291,15 @@ void SystemRun::finish(NodeReconciliation& result) {
         auto& failed = *evaluation.add_failed_tg_allocs();
         failed.set_key(group);
         *failed.mutable_value() = explanation.metrics(*job_);
+        if (std::string why = quota_.refusal(group); !why.empty())
+            failed.mutable_value()->add_quota_exhausted(std::move(why));
+    }
+    schema::Evaluation needs;
+    quota_.mark_blocked(needs);
+    evaluation.set_quota_limit_reached(needs.quota_limit_reached());
+    for (const Uuid& node : over_quota_) {
+        blocked_.erase(node);  // another group may wait for room there
+        block(node, needs);
     }
     if (held_back_) look_again_after_stagger();
     auto& plan = *output_.mutable_plan();

@@ -15,6 +15,7 @@
 #include "engine/scheduler/placement/node_explanation.hpp"
 #include "engine/scheduler/placement/plan_writer.hpp"
 #include "engine/scheduler/placement/preemption.hpp"
+#include "engine/scheduler/placement/quota_gate.hpp"
 #include "engine/scheduler/reconcile/job_to_place.hpp"
 #include "engine/scheduler/system/reconcile_nodes.hpp"
 #include "engine/scheduler/system/system_rollout.hpp"
@@ -98,8 +99,9 @@ private:
                                                               const GroupShape& shape,
                                                               Given& given);
     void join_rollout(schema::Allocation& placed, bool canary);
-    void block(const Uuid& node);
-    [[nodiscard]] bool is_blocked_already(const Uuid& node) const;
+    // `needs` holds what the evaluation needs of a quota.
+    void block(const Uuid& node, const schema::Evaluation& needs = {});
+    [[nodiscard]] bool is_blocked_already(const Uuid& node, const schema::Evaluation& needs) const;
     [[nodiscard]] bool looks_again_already() const;
     void look_again_after_stagger();
     void finish(NodeReconciliation& result);
@@ -118,6 +120,8 @@ private:
     PlanWriter writer_;
     Fleet fleet_;
     PlanBudget budget_{inputs_};
+    QuotaGate quota_{view_, key_.namespace_};
+    std::set<Uuid> over_quota_;             // nodes
     std::optional<Preemption> preemption_;  // where there is a job
     std::map<std::string, std::uint64_t> preempted_;
     schema::SchedulerOutput output_;

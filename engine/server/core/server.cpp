@@ -73,6 +73,10 @@ ResponsePtr answer(const AnswerQuery& query, state::QueryBudget* budget) {
     } else if (query.events) {
         state::fill_events(*query.events, namespace_of(*query.request), query.request->query(),
                            query.caller.get(), *response);
+    } else if (query.request->query().has_rebalance_plan()) {
+        views::answer_rebalance_plan({query.view, namespace_of(*query.request),
+                                      query.request->query(), query.caller.get(), nullptr, budget},
+                                     *response);
     } else if (query.request->query().has_view()) {
         views::answer({query.view, namespace_of(*query.request), query.request->query(),
                        query.caller.get(), query.zones.get(), budget},

@@ -23,6 +23,7 @@ struct PlanForRequest {
     state::JobPtr previous;
     std::string warnings;
     std::optional<WallTime> next_launch{};
+    std::string node_pool{};
 };
 struct PlanForLeader {
     raft::RaftId leader;

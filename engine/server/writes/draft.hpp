@@ -121,6 +121,11 @@ void require_external_servers(const state::StateView& view, schema::Job& job,
                               std::vector<std::string>& warnings);
 void warn_of_volume_options(const state::StateView& view, const schema::Job& job,
                             std::vector<std::string>& warnings);
+// The rules of namespaces and quotas. `kind` names which of them it is.
+[[nodiscard]] Result<void> check_name_and_description(const char* kind, const std::string& name,
+                                                      const std::string& description);
+// The pool of the namespace's jobs that name none.
+[[nodiscard]] std::string default_pool(const state::StateView& view, const std::string& namespace_);
 [[nodiscard]] Result<void> check_pool_name(const std::string& name);
 // Registers what was made of a stored job as its next version, unless somebody registers another in
 // between. Its evaluation has this trigger.

@@ -219,6 +219,8 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
     }
     jobspec::CanonicaliseDefaults defaults;
     defaults.namespace_ = namespace_of(request);
+    defaults.node_pool =
+        default_pool(view, job.namespace_().empty() ? defaults.namespace_ : job.namespace_());
     if (!request.region().empty()) defaults.region = request.region();
     if (job.priority() == 0) admitted.job.set_priority(bounds.default_priority);
     jobspec::canonicalise(admitted.job, defaults);

@@ -6,6 +6,7 @@
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/hcl/functions/text.hpp"
+#include "engine/scheduler/feasible/text.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/namespace.pb.h"
 #include "engine/schema/node_pool.pb.h"
@@ -85,6 +86,39 @@ tl::unexpected<Error> not_allowed(const schema::Job& job, const std::string& whe
                                             "it does");
 }
 
+bool matches_any(const auto& patterns, const std::string& pool) {
+    return std::ranges::any_of(
+        patterns, [&](const std::string& one) { return scheduler::glob_matches(one, pool); });
+}
+
+std::string default_of(const schema::NamespaceNodePools& rules) {
+    return rules.default_().empty() ? std::string{state::default_name} : rules.default_();
+}
+
+// The pool "all" includes the denied ones.
+bool allows_pool(const schema::NamespaceNodePools& rules, const std::string& pool) {
+    if (pool == default_of(rules)) return true;
+    if (rules.allows_only_default() || !rules.allowed().empty())
+        return matches_any(rules.allowed(), pool);
+    return pool == state::all_nodes ? rules.denied().empty() : !matches_any(rules.denied(), pool);
+}
+
+Result<void> check_rules(const schema::NamespaceNodePools& rules) {
+    const auto refuse = [](const std::string& why) {
+        return fail(Errc::invalid_argument, "invalid node pool configuration: " + why);
+    };
+    if (!rules.denied().empty() && (rules.allows_only_default() || !rules.allowed().empty()))
+        return refuse("allowed and denied exclude each other; keep one of them");
+    for (const std::string& pattern : rules.denied().empty() ? rules.allowed() : rules.denied()) {
+        if (!is_name(pattern, "-_*"))
+            return refuse(quoted(pattern) + " must have 1 to 128 letters, digits, -, _ and *");
+    }
+    if (contains(rules.denied(), default_of(rules)))
+        return refuse("the default pool " + quoted(default_of(rules)) +
+                      " is denied; choose another");
+    return check_pool_name(default_of(rules));
+}
+
 }  // namespace
 
 Result<void> check_pool_name(const std::string& name) {
@@ -93,8 +127,24 @@ Result<void> check_pool_name(const std::string& name) {
                                             ": write 1 to 128 letters, digits, - and _");
 }
 
+Result<void> check_name_and_description(const char* kind, const std::string& name,
+                                        const std::string& description) {
+    if (is_name(name, "-")) return check_description(description);
+    // Nomad's clients look for these words, up to the full stop.
+    return fail(Errc::invalid_argument, std::string{"Invalid "} + kind + ": invalid name " +
+                                            quoted(name) +
+                                            ". Write 1 to 128 letters, digits and -");
+}
+
+std::string default_pool(const state::StateView& view, const std::string& namespace_) {
+    const state::NamespacePtr space = view.find<state::Namespaces>(namespace_);
+    return space ? default_of(space->node_pool_configuration()) : std::string{state::default_name};
+}
+
 Result<void> check_capabilities(const state::StateView& view, const schema::Job& job) {
     const state::NamespacePtr space = state::find_namespace(view.tables(), job.namespace_());
+    if (space && !allows_pool(space->node_pool_configuration(), job.node_pool()))
+        return not_allowed(job, "job " + quoted(job.id()), "node pool " + quoted(job.node_pool()));
     if (!space || !space->has_capabilities()) return {};
     const schema::NamespaceCapabilities& may = space->capabilities();
     for (const schema::TaskGroup& group : job.task_groups()) {
@@ -136,22 +186,15 @@ Result<Draft> draft_delete_node_pool(const DraftContext& context) {
 
 Result<Draft> draft_upsert_namespace(const DraftContext& context) {
     const schema::Namespace& wanted = context.request.upsert_namespace();
-    if (!is_name(wanted.name(), "-")) {
-        // Nomad's clients look for these words, up to the full stop.
-        return fail(Errc::invalid_argument, "Invalid namespace: invalid name " +
-                                                quoted(wanted.name()) +
-                                                ". Write 1 to 128 letters, digits and -");
-    }
-    if (auto checked = check_description(wanted.description()); !checked) {
-        return tl::unexpected{checked.error()};
-    }
-    if (!wanted.quota().empty()) {
-        return fail(Errc::invalid_argument, "quota " + quoted(wanted.quota()) +
-                                                " would limit nothing: this release has no "
-                                                "quotas; leave it out");
-    }
+    const auto checked =
+        check_name_and_description("namespace", wanted.name(), wanted.description()).and_then([&] {
+            return check_rules(wanted.node_pool_configuration());
+        });
+    if (!checked) return tl::unexpected{checked.error()};
     auto entry = entry_for(context);
-    *entry->mutable_change_namespace()->mutable_namespace_() = wanted;
+    schema::Namespace& stored = *entry->mutable_change_namespace()->mutable_namespace_() = wanted;
+    if (wanted.node_pool_configuration().ByteSizeLong() == 0)
+        stored.clear_node_pool_configuration();
     return Draft{sealed(std::move(entry))};
 }
 

@@ -33,7 +33,8 @@ Result<JobDryRun> dry_run_job(const state::StateView& view, state::StateConfig s
     }
     return JobDryRun{tried.view(),
                      std::make_shared<const schema::Evaluation>(std::move(evaluation)),
-                     PlanForRequest{key, view.job(job), std::move(admitted->warnings), *due}};
+                     PlanForRequest{key, view.job(job), std::move(admitted->warnings), *due,
+                                    entry->register_job().job().node_pool()}};
 }
 
 void fill_planned(schema::Response& response, const PlanForRequest& planned_for,
@@ -43,6 +44,7 @@ void fill_planned(schema::Response& response, const PlanForRequest& planned_for,
     *planned.mutable_evaluation() = output.evaluation();
     *planned.mutable_created() = output.created();
     planned.set_warnings(planned_for.warnings);
+    planned.set_node_pool(planned_for.node_pool);
     if (planned_for.next_launch) {
         planned.set_next_periodic_launch_ns(planned_for.next_launch->value());
     }

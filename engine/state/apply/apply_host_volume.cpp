@@ -6,6 +6,7 @@
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/apply/apply_csi.hpp"
+#include "engine/state/quotas/ledger.hpp"
 #include "engine/state/rules/host_volumes.hpp"
 #include "engine/state/rules/names.hpp"
 
@@ -20,6 +21,13 @@ void put_volume(Context& context, schema::HostVolume volume) {
     volume.set_modify_index(context.index());
     volume.set_modify_time(context.wall_ns);
     context.write.put<HostVolumes>(std::make_shared<schema::HostVolume>(std::move(volume)));
+}
+
+Result<void> put_within_quota(Context& context, const schema::HostVolume& volume) {
+    const auto stored = borrowed_view(context.tables()).find<HostVolumes>(to_uuid(volume.id()));
+    return check_storage_quota(context.tables(), stored.get(), volume).map([&] {
+        put_volume(context, volume);
+    });
 }
 
 void erase_volume(Context& context, const std::string& id) {
@@ -87,8 +95,7 @@ Result<void> create_volume(Context& context, const schema::HostVolumeChange& cha
         volume.set_create_index(context.index());
         volume.set_create_time(context.wall_ns);
         begin_operation(volume, change, VolumeOperation::CREATE, "it is being created");
-        put_volume(context, std::move(volume));
-        return {};
+        return put_within_quota(context, volume);
     }
     return fail(Errc::conflict, "could not place volume " + drover::quoted(volume.name()) +
                                     ": the chosen nodes have changed meanwhile; try again");
@@ -116,8 +123,7 @@ Result<void> update_volume(Context& context, const schema::HostVolumeChange& cha
     update.set_capacity_bytes(wanted.capacity_bytes());
     *update.mutable_parameters() = wanted.parameters();
     *update.mutable_capabilities() = wanted.requested_capabilities();
-    put_volume(context, std::move(*volume));
-    return {};
+    return put_within_quota(context, *volume);
 }
 
 Result<void> delete_volume(Context& context, const schema::HostVolumeChange& change) {

@@ -5,6 +5,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/node_pool.pb.h"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/quotas/ledger.hpp"
 #include "engine/state/rules/names.hpp"
 
 namespace drover::state {
@@ -102,6 +103,12 @@ Result<void> remove_namespace(Context& context, const std::string& name) {
 
 Result<void> check_name_unused(const Tables& tables, Table table, const std::string& name) {
     if (table == Table::node_pools) return check_pool_unused(tables, name);
+    if (table == Table::quotas) {
+        const std::vector<std::string> users = namespaces_with(tables, name);
+        if (users.empty()) return {};
+        return in_use("quota " + quoted(name), "namespace " + quoted(users.front()) + " uses it",
+                      "run `drover namespace apply -quota= " + users.front() + "` first");
+    }
     // Without its row, the default namespace is the built-in one again.
     if (table != Table::namespaces || name == default_name) return {};
     return check_namespace_unused(tables, name);
@@ -123,6 +130,11 @@ Result<void> apply_body(Context& context, const schema::NamespaceChange& body) {
     if (!body.has_namespace_()) return remove_namespace(context, body.remove());
     const schema::Namespace& wanted = body.namespace_();
     if (wanted.name().empty()) return fail(Errc::invalid_argument, "a namespace needs a name");
+    if (!wanted.quota().empty() && !context.tables().of<Quotas>().contains(wanted.quota())) {
+        return fail(Errc::invalid_argument,
+                    "quota " + quoted(wanted.quota()) +
+                        " does not exist: create it with `drover quota apply`, or leave it out");
+    }
     const auto before = find_namespace(context.tables(), wanted.name());
     context.write.put<Namespaces>(indexed(wanted, before, context.index()));
     return {};

@@ -45,6 +45,8 @@ void keep_known(Allocation& allocation, const Allocation& stored) {
     allocation.set_restart_wish(stored.restart_wish());
     allocation.set_restart_granted(stored.restart_granted());
     allocation.set_job_restart(stored.job_restart());
+    if (stored.desired_transition().has_move_to())
+        *allocation.mutable_desired_transition() = stored.desired_transition();
     *allocation.mutable_task_states() = stored.task_states();
     if (stored.has_network_status()) {
         SOMETIMES("state.update_keeps_network");
@@ -234,6 +236,19 @@ void stop(Context& context, const Allocation& planned, const char* desired) {
     change_allocation(context, before, change);
 }
 
+void take_over_name(Context& context, const std::string& id) {
+    const AllocationPtr surge = context.allocation(to_uuid(id));
+    if (!surge || surge->body.surge_for().empty()) return;
+    AllocationChange change;
+    change.set(Allocation::kSurgeForFieldNumber, "")
+        .set(Allocation::kPreviousAllocationFieldNumber, surge->body.surge_for())
+        .set(Allocation::kModifyIndexFieldNumber, context.index())
+        .set(Allocation::kAllocModifyIndexFieldNumber, context.index())
+        .set(Allocation::kModifyTimeFieldNumber, static_cast<std::uint64_t>(context.wall_ns));
+    change_allocation(context, surge, change);
+    link_previous(context, context.allocation(surge->id)->body.unpack());
+}
+
 void bump_evaluation(Context& context, const std::string& raw_id) {
     const auto* stored = context.tables().of<Evaluations>().find(to_uuid(raw_id));
     if (stored == nullptr) return;
@@ -289,6 +304,7 @@ Result<void> apply_body(Context& context, const schema::PlanResult& body) {
     for (const schema::PlacementBatch& batch : plan.placement_batches()) {
         place_batch(context, plan, batch);
     }
+    for (const std::string& id : plan.takeovers()) take_over_name(context, id);
     upsert_evaluations(context, body.evaluations());
     return {};
 }

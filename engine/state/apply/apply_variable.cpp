@@ -3,6 +3,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/schema/variable.pb.h"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/quotas/ledger.hpp"
 #include "engine/state/rules/names.hpp"
 
 namespace drover::state {
@@ -48,6 +49,7 @@ Result<void> set(Context& context, const Change& change, const schema::Variable*
         row->clear_lock();
         if (stored != nullptr && stored->has_lock()) *row->mutable_lock() = stored->lock();
     }
+    if (auto within = check_storage_quota(context.tables(), stored, *row); !within) return within;
     row->set_create_index(stored != nullptr ? stored->create_index() : context.index());
     row->set_create_time(stored != nullptr ? stored->create_time() : context.wall_ns);
     row->set_modify_index(context.index());

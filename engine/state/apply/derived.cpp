@@ -133,6 +133,17 @@ void note_ending(Derived& derived, const AllocationRow* before, const Allocation
 
 }  // namespace
 
+void index_consumption(Derived& derived, const ConsumerKey& consumer, const Consumption& each,
+                       std::int64_t count) {
+    const Consumption* const before = derived.consumption.find(consumer);
+    Consumption sum = before != nullptr ? *before : Consumption{};
+    sum.add(each, count);
+    if (sum == Consumption{})
+        derived.consumption.erase(consumer);
+    else
+        derived.consumption.put(consumer, std::move(sum));
+}
+
 void index_allocation(Derived& derived, const AllocationRow* before, const AllocationRow* now,
                       std::uint64_t index) {
     note_work(derived.work_by_node, before, now, index);
@@ -147,6 +158,10 @@ void index_allocation(Derived& derived, const AllocationRow* before, const Alloc
     }
     const bool used = before != nullptr && !before->terminal();
     const bool uses = now != nullptr && !now->terminal();
+    if (!used || !uses || before->job != now->job || before->usage != now->usage) {
+        if (uses) index_consumption(derived, consumer_of(*now), consumption_of(*now), 1);
+        if (used) index_consumption(derived, consumer_of(*before), consumption_of(*before), -1);
+    }
     if (used && uses && before->node_id == now->node_id && before->usage == now->usage) return;
     if (used) free_node(derived.usage_by_node, *before);
     if (uses) use_node(derived.usage_by_node, now->node_id, now->usage);
@@ -155,6 +170,7 @@ void index_allocation(Derived& derived, const AllocationRow* before, const Alloc
 void index_placed_together(Derived& derived, const Rows& rows, std::uint64_t index) {
     const AllocationRow& first = *rows.front();
     const std::uint64_t job = use_job(derived, first, rows.size());
+    index_consumption(derived, consumer_of(first), consumption_of(first), std::ssize(rows));
     const Uuid evaluation = to_uuid(first.body.eval_id());
     const Uuid deployment = to_uuid(first.body.deployment_id());
     for (const AllocationPtr& row : rows) {

@@ -35,6 +35,10 @@ bool AclFilter::allows(const schema::Namespace& row) const {
     return limited_->permissions->allows_anything_in(row.name());
 }
 
+bool AclFilter::allows(const schema::QuotaSpec&) const {
+    return limited_->permissions->may_read(acl::Scope::quota);
+}
+
 bool AclFilter::allows(const schema::ScalingPolicy& row) const {
     return limited_->permissions->allows(namespace_of_target(row),
                                          Capability::list_scaling_policies);

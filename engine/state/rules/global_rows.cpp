@@ -37,7 +37,7 @@ bool is_global_change(const Tables& tables, const schema::AclChange& change) {
 
 Result<void> check_authority(const Tables& tables, const schema::Entry& entry) {
     if (!entry.has_change_namespace() && !entry.has_change_node_pool() &&
-        !is_global_change(tables, entry.change_acl()))
+        !entry.has_change_quota() && !is_global_change(tables, entry.change_acl()))
         return {};
     const schema::Region* const region = region_row(tables);
     if (region == nullptr || region->authority().region() == region->name()) return {};

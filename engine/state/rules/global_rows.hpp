@@ -22,6 +22,7 @@ void for_each_global_kind(Visit&& visit) {
             Kind kind,
             const google::protobuf::RepeatedPtrField<typename Kind::Row>& (Rows::*list)() const,
             typename Kind::Row* (Rows::*add)()) { visit(kind, list, add); };
+    one(Quotas{}, &Rows::quotas, &Rows::add_quotas);
     one(Namespaces{}, &Rows::namespaces, &Rows::add_namespaces);
     one(NodePools{}, &Rows::node_pools, &Rows::add_node_pools);
     one(AclPolicies{}, &Rows::policies, &Rows::add_policies);
@@ -32,7 +33,7 @@ void for_each_global_kind(Visit&& visit) {
 }
 
 [[nodiscard]] constexpr bool is_name_table(Table table) {
-    return table == Table::namespaces || table == Table::node_pools;
+    return table == Table::namespaces || table == Table::node_pools || table == Table::quotas;
 }
 
 // Only tokens can be local to a region.

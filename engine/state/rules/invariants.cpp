@@ -206,6 +206,21 @@ BrokenInvariant audit_attachments(const Tables& tables) {
     return first_broken(by_node, by_controller);
 }
 
+BrokenInvariant audit_consumption(const Tables& tables) {
+    std::map<ConsumerKey, Consumption> sums;
+    const auto count = [&](const auto& table) {
+        for (const auto& row : table.all()) sums[consumer_of(*row)].add(consumption_of(*row), 1);
+    };
+    count(tables.of<Allocations>());
+    count(tables.of<Variables>());
+    count(tables.of<HostVolumes>());
+    IndexAudit audit{"consumption", tables.derived.consumption};
+    for (const auto& [consumer, sum] : sums) {
+        if (sum != Consumption{}) audit.expect(consumer, sum);
+    }
+    return audit.broken_invariant();
+}
+
 BrokenInvariant audit_digests(const Tables& tables) {
     BrokenInvariant broken;
     for_each_plain_kind([&]<class Kind>(Kind) {
@@ -223,7 +238,7 @@ BrokenInvariant broken_invariant(const Tables& tables) {
     for (const auto audit :
          {audit_allocation_owners, audit_job_counters, audit_node_counters, audit_nodes, audit_jobs,
           audit_evaluations, audit_deployments, audit_tokens_and_services, audit_host_volumes,
-          audit_attachments, audit_digests}) {
+          audit_attachments, audit_consumption, audit_digests}) {
         if (auto broken = audit(tables)) return broken;
     }
     return std::nullopt;

@@ -30,7 +30,7 @@ inline constexpr std::string_view all_nodes = "all";         // the pool that ev
 // Refused where the job's namespace or its pool does not exist.
 [[nodiscard]] Result<void> check_names(const Tables& tables, const schema::Job& job);
 
-// Fails while something uses the namespace or pool. Rows of other tables are never in use.
+// Fails while something uses the namespace, pool or quota. Other rows are never in use.
 [[nodiscard]] Result<void> check_name_unused(const Tables& tables, Table table,
                                              const std::string& name);
 

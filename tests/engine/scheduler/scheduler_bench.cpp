@@ -21,6 +21,7 @@
 #include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/feasible/ports.hpp"
 #include "engine/scheduler/placement/plan_memory.hpp"
+#include "engine/scheduler/rebalance/rebalance.hpp"
 #include "engine/schema/job.pb.h"
 #include "tests/engine/scheduler/harness.hpp"
 
@@ -192,6 +193,61 @@ void spread(benchmark::State& bench) {
     job.add_spreads()->set_attribute("${meta.rack}");
     place_one_job(bench, std::move(job));
 }
+
+void start_allocations(state::State& state) {
+    schema::Entry entry;
+    const auto view = state.view();
+    for (const auto& row : view.allocations()) {
+        auto& report = *entry.mutable_update_allocations()->add_allocations() = row->body.unpack();
+        report.set_client_status("running");
+    }
+    apply(state, std::move(entry));
+}
+
+// Plans the return of a third of the racks, and compares that with the time that the placements
+// took. Its arguments are the nodes, the jobs, and the allocations of each job.
+void rebalance(benchmark::State& bench, const char* goal) {
+    using Clock = std::chrono::steady_clock;
+    state::State state;
+    const auto add_nodes = [&](bool are_late) {
+        for (std::uint32_t number = 0; number < bench.range(0); ++number) {
+            schema::Entry entry;
+            *entry.mutable_register_node()->mutable_node() = node_of_fleet(number);
+            if ((number % rack_count % 3 == 0) == are_late) apply(state, std::move(entry));
+        }
+    };
+    add_nodes(false);
+    Prng ids{1};
+    PlanMemory memory;
+    std::chrono::duration<double> placing{};
+    for (int number = 0; number < bench.range(1); ++number) {
+        auto job = small_job(std::to_string(number), static_cast<int>(bench.range(2)));
+        job.add_spreads()->set_attribute("${meta.rack}");
+        group_of(job).mutable_migrate()->set_max_parallel(1);
+        register_job(state, job);
+        const auto start = Clock::now();
+        evaluate(state, evaluation_of(job.id(), job.type(), ids), memory, ids.next());
+        placing += Clock::now() - start;
+    }
+    start_allocations(state);
+    add_nodes(true);
+    schema::RebalanceQuery query;
+    query.add_goals(goal);
+    for (auto _ : bench) {
+        const auto start = Clock::now();
+        const schema::Rebalance plan = plan_rebalance(state.view(), query).value();
+        bench.counters["times_placing"] = (Clock::now() - start) / placing;
+        bench.counters["moves"] = plan.moves_size();
+        if (!plan.notes().empty()) bench.SetLabel(plan.notes(0));
+    }
+}
+
+void rebalance_sizes(benchmark::internal::Benchmark* bench) {
+    bench->Args({5000, 1, 25'000})->Args({5000, 50, 500})->Args({5000, 500, 50});
+    bench->Unit(benchmark::kMillisecond);
+}
+BENCHMARK_CAPTURE(rebalance, preferences, "preferences")->Apply(rebalance_sizes);
+BENCHMARK_CAPTURE(rebalance, empty, "empty")->Apply(rebalance_sizes);
 
 void regexp(benchmark::State& bench) {
     auto job = small_job("regexp", count_of(bench));

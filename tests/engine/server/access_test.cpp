@@ -195,6 +195,7 @@ TEST_F(Access, a_token_of_another_namespace_reaches_nothing_in_this_one) {
                                      "list_namespaces",
                                      "list_node_pools",
                                      "list_csi_plugins",
+                                     "list_quotas",
                                      "list_csi_volumes",
                                      "list_variables",
                                      "fuzzy_search",

@@ -62,10 +62,6 @@ TEST(Names, what_cannot_be_a_name_is_refused_with_what_could) {
 TEST(Names, what_this_release_cannot_do_for_them_is_refused_with_the_remedy) {
     Cluster cluster{{1}};
     const std::size_t leader = cluster.elect();
-    schema::Request limited = space("team");
-    limited.mutable_upsert_namespace()->set_quota("small");
-    EXPECT_NE(message(cluster.call(leader, limited)).find("no quotas; leave it out"),
-              std::string::npos);
     schema::Request mortal = pool("gpu");
     std::string& ttl = *mortal.mutable_upsert_node_pool()->mutable_node_identity_ttl();
     for (const char* vain : {"-1h", "1ms", "9000h", "soon"}) {
@@ -78,6 +74,22 @@ TEST(Names, what_this_release_cannot_do_for_them_is_refused_with_the_remedy) {
     }
     const auto stored = state::find_node_pool(cluster.server(leader).view().tables(), "gpu");
     EXPECT_TRUE(stored->node_identity_ttl().empty());
+}
+
+TEST(Names, quotas_pool_rules_and_surges_need_level_5) {
+    std::array requests{schema::Request{}, space("team"), space("lab"),
+                        register_job(service_job("web", 1))};
+    requests[0].mutable_upsert_quota()->set_name("small");
+    requests[1].mutable_upsert_namespace()->set_quota("small");
+    requests[2].mutable_upsert_namespace()->mutable_node_pool_configuration()->add_denied("gpu");
+    schema::Job& job = *requests[3].mutable_register_job()->mutable_job();
+    job.mutable_task_groups(0)->mutable_migrate()->set_max_surge(1);
+    Cluster old{{1, [](Config& config) { config.supported_level = 4; }}};
+    Cluster cluster{{1}};
+    for (const schema::Request& request : requests) {
+        EXPECT_EQ(failure_of(old.call(old.elect(), request)), Errc::unsupported);
+        EXPECT_EQ(message(cluster.call(cluster.elect(), request)), "");
+    }
 }
 
 TEST(Names, a_pool_keeps_its_identity_ttl_from_level_3_on) {

@@ -303,9 +303,9 @@ TEST(Snapshot, DamageIsNamed) {
     copy.pop_back();
     EXPECT_EQ(message(copy), "snapshot section \"servers\": is missing");
     copy = sections;
-    copy.push_back({"quotas", {}});
+    copy.push_back({"queues", {}});
     EXPECT_EQ(message(copy),
-              "snapshot section \"quotas\" is not known to this release: restore it with the "
+              "snapshot section \"queues\" is not known to this release: restore it with the "
               "release that wrote it");
     copy = sections;
     find(copy, "nodes")->records[0] = "\xff\xff";

@@ -264,6 +264,20 @@ schema::Entry random_name(Dice& dice) {
     return entry;
 }
 
+schema::Entry random_quota_or_move(Dice& dice) {
+    schema::Entry entry;
+    const std::uint32_t kind = dice.below(6);
+    if (kind == 0) entry.mutable_change_quota()->set_remove(dice.job());
+    if (kind == 1) entry.mutable_change_quota()->mutable_quota()->set_name(dice.job());
+    if (kind <= 1) return entry;
+    schema::RebalanceChange& change = *entry.mutable_change_rebalance();
+    change.set_kind(static_cast<schema::RebalanceChange::Kind>(kind % 3));
+    schema::Move& move = *change.add_moves();
+    move.set_id(allocation_id(dice.below(12)).raw());
+    move.set_status(dice.below(2) == 0 ? "moving" : "complete");
+    return entry;
+}
+
 schema::Entry random_entry(Dice& dice, const State& state) {
     schema::Entry entry;
     switch (dice.below(19)) {
@@ -471,7 +485,7 @@ schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
         case 18:
             return random_service_report(dice, state);
         default:
-            return random_entry(dice, state);
+            return dice.below(10) == 0 ? random_quota_or_move(dice) : random_entry(dice, state);
     }
 }
 

@@ -45,7 +45,7 @@ std::vector<std::string> subjects() {
 bool set_subject(Message& message, const std::string& subject) {
     for (int i = 0; i < message.GetDescriptor()->field_count(); ++i) {
         const FieldDescriptor* field = message.GetDescriptor()->field(i);
-        if (field->cpp_type() != FieldDescriptor::CPPTYPE_STRING) continue;
+        if (field->cpp_type() != FieldDescriptor::CPPTYPE_STRING || field->is_repeated()) continue;
         message.GetReflection()->SetString(&message, field, subject);
         return true;
     }

@@ -200,6 +200,11 @@ void search_table(SearchResults& findings, const char* context, Namespaces) {
                        [&](const auto& row) { findings.offer(context, row.name(), {}); });
 }
 
+void search_table(SearchResults& findings, const char* context, Quotas) {
+    findings.scan_rows(context, findings.read.view.tables().of<Quotas>().all(),
+                       [&](const auto& row) { findings.offer(context, row.name(), {}); });
+}
+
 void search_table(SearchResults& findings, const char* context, Variables) {
     findings.scan_rows(context, findings.read.view.tables().of<Variables>().all(),
                        [&](const auto& row) {

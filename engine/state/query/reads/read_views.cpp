@@ -37,6 +37,10 @@ std::vector<Table> tables_shown_by(schema::ViewQuery::Kind kind) {
         case View::CSI_VOLUMES:
         case View::CSI_PLUGINS:
             return {csi_volumes, csi_attachments, csi_nodes, jobs};
+        case View::QUOTAS:
+            return {quotas, allocations, variables, host_volumes};
+        case View::MOVES:
+            return {moves};
         case View::VOLUME_CLAIMS:
             return {volume_claims};
         default:

@@ -1,5 +1,5 @@
 // See budget_waits.hpp.
-#include "engine/state/rules/budget_waits.hpp"
+#include "engine/state/disruptions/budget_waits.hpp"
 
 #include <algorithm>
 #include <map>
@@ -8,7 +8,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
-#include "engine/state/rules/disruption_budget.hpp"
+#include "engine/state/disruptions/disruption_budget.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/view.hpp"
 

@@ -1,5 +1,5 @@
 // See disruption_budget.hpp.
-#include "engine/state/rules/disruption_budget.hpp"
+#include "engine/state/disruptions/disruption_budget.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -7,6 +7,7 @@
 
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/state/disruptions/surge.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/catalog.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -65,7 +66,7 @@ DisruptionBudget::DisruptionBudget(const StateView& view, JobPtr job, Disruption
     if (is_system_ ? view.feature_level() < system_jobs_level : job_->type() != "service") return;
     std::map<InstanceId, AllocationPtr> ended;  // the newest one of each instance
     for (const AllocationPtr& row : view.allocations_of(key_of(*job_))) {
-        if (row->body.job_create_index() != job_->create_index()) continue;
+        if (row->body.job_create_index() != job_->create_index() || is_surge(*row)) continue;
         if (row->terminal() || stopped.contains(row->id)) {
             if (!row->body.next_allocation().empty() || is_extra(*row)) continue;
             AllocationPtr& newest = ended[id_of(*row)];
@@ -134,7 +135,7 @@ DisruptionBudget::InstanceId DisruptionBudget::id_of(const AllocationRow& row) c
 
 const DisruptionBudget::Instance* DisruptionBudget::find(const AllocationRow& row) const {
     const auto group = groups_.find(row.body.task_group());
-    if (group == groups_.end()) return nullptr;
+    if (group == groups_.end() || is_surge(row)) return nullptr;
     const auto instance = group->second.instances.find(id_of(row));
     return instance == group->second.instances.end() ? nullptr : &instance->second;
 }
@@ -170,7 +171,8 @@ bool DisruptionBudget::take(const AllocationPtr& row) {
 }
 
 void DisruptionBudget::force(const AllocationPtr& row) {
-    if (job_ && (!is_extra(*row) || find(*row) != nullptr)) lower(row, Availability::down);
+    if (job_ && !is_surge(*row) && (!is_extra(*row) || find(*row) != nullptr))
+        lower(row, Availability::down);
 }
 
 int DisruptionBudget::cost(const AllocationRow& row) const {

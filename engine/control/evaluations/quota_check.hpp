@@ -1,0 +1,13 @@
+// Rechecks a plan against its quota. While the plan was computed, another one may have used the
+// room.
+#pragma once
+
+#include "engine/schema/entry.pb.h"
+#include "engine/state/view.hpp"
+
+namespace drover::control {
+
+// `view` is the state to which the plan would be applied.
+[[nodiscard]] bool exceeds_quota(const state::StateView& view, const schema::Plan& plan);
+
+}  // namespace drover::control

@@ -1,0 +1,1 @@
+drover_room(engine_rebalance engine_feasible)

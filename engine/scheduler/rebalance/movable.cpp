@@ -1,0 +1,51 @@
+// See movable.hpp.
+#include "engine/scheduler/rebalance/movable.hpp"
+
+#include "engine/schema/objects/csi_rules.hpp"
+#include "engine/state/disruptions/surge.hpp"
+#include "engine/state/rows.hpp"
+#include "engine/state/rules/group_index.hpp"
+
+namespace drover::scheduler {
+
+const char* reason_to_stay(const state::StateView& view, const state::AllocationRow& row) {
+    const schema::TaskGroup* const group = state::indexed_group(row.job, row.body.task_group());
+    if (row.job->type() != "service" || group == nullptr) return "the job is no service";
+    const schema::MigrateStrategy& migrate = group->migrate();
+    if (migrate.has_rebalance() && !migrate.rebalance())
+        return "the group has migrate.rebalance = false";
+    if (migrate.max_parallel() == 0 && migrate.max_surge() == 0)
+        return "the group has migrate.max_parallel = 0";
+    if (!group->volumes().empty() || group->ephemeral_disk().sticky() ||
+        group->ephemeral_disk().migrate() || schema::runs_csi_plugin(*group))
+        return "the group has volumes or local data";
+    const state::JobKey key = state::job_of(row);
+    const state::JobPtr job = view.job(key);
+    if (!job || job->job_modify_index() != row.job->job_modify_index() ||
+        !state::owned(view.tables().derived.active_deployments, key).empty())
+        return "the job's rollout is not complete";
+    const state::NodePtr node = view.node(row.node_id);
+    if (!node || node->status() != "ready" || node->has_drain_strategy())
+        return "the node is down or draining";
+    if (!state::is_worth_keeping(row) || state::is_surge(row) ||
+        row.body.deployment_status().canary())
+        return "the allocation is not in service";
+    return nullptr;
+}
+
+schema::Move new_move(const state::AllocationRow& row, const schema::Node& target,
+                      const std::string& gain) {
+    schema::Move move;
+    move.set_id(row.id.raw());
+    move.set_namespace_(row.job->namespace_());
+    move.set_job_id(row.job->id());
+    move.set_name(std::string{row.body.name()});
+    move.set_from_node_id(row.node_id.raw());
+    move.set_from_node(std::string{row.body.node_name()});
+    move.set_to_node_id(target.id());
+    move.set_to_node(target.name());
+    move.set_gain(gain);
+    return move;
+}
+
+}  // namespace drover::scheduler

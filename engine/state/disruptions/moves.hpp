@@ -1,0 +1,25 @@
+// The moves of the latest rebalance.
+#pragma once
+
+#include <algorithm>
+#include <vector>
+
+#include "engine/schema/rebalance.pb.h"
+#include "engine/state/tables.hpp"
+
+namespace drover::state {
+
+inline constexpr std::uint32_t moves_max = 10'000;  // in one rebalance
+
+[[nodiscard]] inline bool is_open(const schema::Move& move) {
+    return move.status() == "pending" || move.status() == "moving";
+}
+
+[[nodiscard]] inline std::vector<Moves::Pointer> moves_in_order(const Tables& tables) {
+    std::vector<Moves::Pointer> moves;
+    for (const auto& row : tables.of<Moves>().all()) moves.push_back(row);
+    std::ranges::sort(moves, {}, &schema::Move::position);
+    return moves;
+}
+
+}  // namespace drover::state

@@ -1,0 +1,2 @@
+drover_test(engine_rebalance_test engine_scheduler engine_rebalance)
+target_sources(engine_rebalance_test PRIVATE small_cluster.cpp)
