@@ -48,6 +48,8 @@ inline void describe_what_if(CLI::App& app, Arguments& arguments) {
     change("--run", question.job_files, "run this job file");
     change("--scale", question.scalings, "JOB=COUNT or JOB/GROUP=COUNT");
     change("--add-nodes", question.new_nodes, "NODE=COUNT adds empty nodes like this one");
+    change("--rebalance", question.rebalance_goals,
+           "then rebalance for the goal `blocked`, `preferences` or `empty`");
     command.add_option("--survive", question.survive,
                        "lose each `datacenter`, `node` or `server` in turn");
     command.add_flag("--evaluate", question.evaluates_all, "evaluate every job that has not ended");

@@ -24,6 +24,7 @@ cluster:
     heartbeat_ttl: <5s|10s|10s|20s>
     <@acl>
     <@key rotation>
+    <12%snapshot_interval: <5..90>s>
     <40%snapshot_entries: <12..60>
     trailing_entries: <0..8>>
     <20%snapshot_part_bytes: <4096..16000>>
@@ -82,6 +83,7 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
     cluster.traits.insert("current");
     if (cluster.servers > 3) add("spare server", 70);
     add("subscriber", 10);
+    add("quotas", 25);
     const bool has_acl = add("acl", 45);
     if (has_acl) add("token-holder", 20);
     add("tenant", has_acl ? 100 : 25);

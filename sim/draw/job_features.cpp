@@ -49,11 +49,13 @@ constexpr JobFeature feature_table[]{
     {"spread", 7, "counted", Scope::group,
      "spread {;attribute = '${meta.rack}';weight = 80;target 'r1' {;percent = <30|70>;};"
      "<40%target 'r2' {;percent = <20|30>;}>;}"},
+    {"surge", 25, "service,current", Scope::job,
+     "<<@surging update>|<@surging drain>|<@surging update>;<@surging drain>>"},
     {"canary", 20, "system", Scope::group,
      "update {;canary = <50|100>;auto_promote = <true|true|false>;<@update>;}"},
     {"canary", 35, "!finite", Scope::group,
      "update {;canary = <1|1|2>;auto_promote = <true|true|false>;<@update>;}"},
-    {"update", 6, "!finite,!canary", Scope::group, "update {;max_parallel = 0;}"},
+    {"update", 6, "!finite,!canary,!surge", Scope::group, "update {;max_parallel = 0;}"},
     {"update", 100, "!finite,!canary", Scope::group, "update {;<@update>;}"},
     {"rolling", 25, "service,current", Scope::task,
      "template {;data = 'settings';destination = 'local/settings';rolling = true;}"},
@@ -69,27 +71,28 @@ constexpr JobFeature feature_table[]{
     {"migrate", 100, "service", Scope::group,
      "migrate {;max_parallel = <1|2>;min_healthy_time = '<1..5>s';healthy_deadline = '30s';"
      "<20%health_check = 'task_states'>;}"},
+    {"pinned", 10, "service,current,!surge", Scope::job, "migrate {;rebalance = false;}"},
     {"disconnect", 18, "", Scope::group,
      "disconnect {;lost_after = '<15..180>s';replace = <true|true|false>;"
      "reconcile = '<best_score|keep_original|keep_replacement|longest_running>';}"},
-    {"stops alone", 20, "counted,!disconnect", Scope::group,
+    {"stops alone", 20, "counted,!disconnect,!surge", Scope::group,
      "disconnect {;stop_on_client_after = '<20..90>s';}"},
-    {"disconnect", 3, "counted,!stops alone", Scope::group,
+    {"disconnect", 3, "counted,!stops alone,!surge", Scope::group,
      "<max_client_disconnect = '1m'|stop_after_client_disconnect = '30s'|"
      "prevent_reschedule_on_lost = false>"},
-    {"migrating", 12, "counted", Scope::group, "ephemeral_disk {;migrate = true;}"},
-    {"disk", 12, "!migrating", Scope::group,
+    {"migrating", 12, "counted,!surge", Scope::group, "ephemeral_disk {;migrate = true;}"},
+    {"disk", 12, "!migrating,!surge", Scope::group,
      "ephemeral_disk {;sticky = true;migrate = <true|false>;size = <500|40000>;}"},
-    {"volume", 70, "volume-operator", Scope::group,
+    {"volume", 70, "volume-operator,!surge", Scope::group,
      "volume 'data' {;type = 'host';source = 'data';<|read_only = true|"
      "access_mode = 'single-node-<single|multi>-writer'>;}"},
-    {"volume", 70, "volume-operator,counted", Scope::group,
+    {"volume", 70, "volume-operator,counted,!surge", Scope::group,
      "volume 'data' {;type = 'host';source = 'own';sticky = true;}"},
-    {"volume", 80, "csi-operator", Scope::group,
+    {"volume", 80, "csi-operator,!surge", Scope::group,
      "volume 'data' {;type = 'csi';source = 'data';attachment_mode = 'file-system';"
      "access_mode = <'multi-node-multi-writer'|'single-node-multi-writer'|"
      "'multi-node-reader-only';read_only = true>;}"},
-    {"volume", 6, "", Scope::group,
+    {"volume", 6, "!surge", Scope::group,
      "volume 'data' {;type = 'host';source = 'data';read_only = <true|false>;}"},
     {"mount", 100, "volume", Scope::task, "volume_mount {;volume = 'data';destination = '/data';}"},
     {"scaling", 6, "service", Scope::group, "scaling {;min = 0;max = 20;}"},
@@ -197,6 +200,8 @@ void define_job_blocks(Drawer& draw) {
                 "max_parallel = <1|1|2|3>;auto_revert = <true|false>;stagger = '3s';"
                 "min_healthy_time = '<1..5>s';healthy_deadline = '30s';progress_deadline = '50s';"
                 "<15%health_check = '<task_states|manual>'>");
+    draw.define("surging update", "update {;max_surge = <1|1|2>;}");
+    draw.define("surging drain", "migrate {;max_surge = <1|1|2>;}");
     draw.define("attempts", "attempts = <0;mode = 'fail'|<1|2>;mode = '<fail|delay>'>");
     draw.define("backoff",
                 "delay = '<5..15>s';max_delay = '40s';"

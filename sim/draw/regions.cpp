@@ -46,10 +46,11 @@ constexpr std::string_view regional_keys_pattern =
 std::string draw_sure_steps(Drawer& draw) {
     std::vector<std::string> requests{"put-namespace, name: team",
                                       "put-pool, name: edge",
+                                      "put-quota, name: shared",
                                       "read",
                                       "plan-job, job: <web|api>, revision: 1",
                                       "delete-namespace, name: team",
-                                      "delete-pool, name: edge"};
+                                      "<delete-pool, name: edge|delete-quota, name: shared>"};
     if (draw.text("<@acl>") == "true") {
         requests.insert(
             requests.end(),

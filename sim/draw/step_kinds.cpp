@@ -191,6 +191,21 @@ constexpr StepKind step_table[]{
     {30, "service,current",
      "scale-job, job: <@job>, count: <3|4> ~ restart-job, job: <@job> + drain, target: "
      "'holder(alloc=<@job>[<1|2>])', for: <@time>"},
+    // Surges meet drains, rollouts and faults.
+    {60, "surge",
+     "<drain, target: <@holder><30%, deadline: <2..40>s>, for: <@time>|register-job, job: "
+     "<@job>><60% <+|&> <@upset>>"},
+    {40, "quotas",
+     "set-quota, name: <main|main|side>, job: <@job>, <cpu|memory>: <200..9000><15%, pool: "
+     "default><50% + register-job, job: <@job> + register-job, job: <@other job>>"},
+    {20, "quotas,counted",
+     "set-quota, name: main, job: <@job>, memory: <200..9000> & register-job, job: <@job>, count: "
+     "5 <+|~> <set-quota, name: main, job: <@job>, memory: <200..30000>|<@upset>>"},
+    {3, "quotas", "delete-quota, name: <main|side>"},
+    {20, "service,current",
+     "drain, target: <@holder>, for: 10s ~ rebalance<60%, goal: empty><60% <+|&> "
+     "<cancel-rebalance|<@upset>|<@upset>>>"},
+    {12, "service,current", "rebalance, goal: <empty|blocked>"},
     // These faults call for replacements while a rollout is under way or halted.
     {14, "!finite,level 2",
      "register-job, job: <@job><60% + <fail|pause>-deployment, job: <@job>> <+|&> <exit-tasks, "

@@ -62,6 +62,7 @@ constexpr InterventionForm job_forms[]{
     {"restart-job"},
     {"cancel-restart"},
     {"change-templates"},
+    {"set-quota, name: explored, memory: 1", 30s, "set-quota, name: explored, memory: 0"},
 };
 
 constexpr InterventionForm deployment_forms[]{
@@ -75,6 +76,8 @@ constexpr InterventionForm deployment_forms[]{
 constexpr InterventionForm cluster_forms[]{
     {"collect-garbage"},
     {"heal"},
+    {"rebalance, goal: empty"},
+    {"cancel-rebalance"},
     {"save-snapshot", 20s, "restore-snapshot"},
     {"hold-cluster", 30s, "release-cluster"},
     {"pause-evaluations, target: leader", 30s, "resume-evaluations, target: servers"},

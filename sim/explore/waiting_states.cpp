@@ -39,12 +39,13 @@ public:
     // It is starting or ending, rather than waiting for its turn.
     [[nodiscard]] bool is_changing() const {
         return row_.terminal() || row_.client_status != state::ClientStatus::running ||
-               row_.body.restart_granted() != 0 || !is_reachable_;
+               row_.body.restart_granted() != 0 || !row_.body.surge_for().empty() || !is_reachable_;
     }
 
     [[nodiscard]] std::set<WaitKind> waits() const {
         std::set<WaitKind> kinds;
-        if (is_draining()) kinds.insert(WaitKind::drain);
+        if (is_draining() || !row_.body.desired_transition().move_to().empty())
+            kinds.insert(WaitKind::drain);
         if (is_in_update()) kinds.insert(WaitKind::rollout);
         if (row_.body.restart_wish() != 0 || row_.body.job_restart() != 0)
             kinds.insert(WaitKind::restart);
@@ -66,6 +67,7 @@ public:
         add(has_process() != (row_.client_status == state::ClientStatus::running),
             has_process() ? "with a process" : "without a process");
         add(row_.body.job_version() != view_.job(state::job_of(row_))->version(), "outdated");
+        add(!row_.body.surge_for().empty(), "surge");
         add(health.canary(), "canary");
         add(health.has_healthy(), health.healthy() ? "healthy" : "unhealthy");
         add(row_.body.restart_wish() != 0, row_.body.restart_granted() == row_.body.restart_wish()

@@ -209,6 +209,10 @@ void Faults::perform(World& world, std::size_t number) {
         case Verb::accept_jobs:
         case Verb::hold_cluster:
         case Verb::release_cluster:
+        case Verb::set_quota:
+        case Verb::delete_quota:
+        case Verb::rebalance:
+        case Verb::cancel_rebalance:
         case Verb::create_pool:
         case Verb::delete_pool:
         case Verb::create_namespace:

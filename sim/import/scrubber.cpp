@@ -110,7 +110,8 @@ state::JobPtr Scrubber::job(const state::JobPtr& original) {
         }
     }
     if (finish_) finish_(original, *job);
-    jobspec::canonicalise(*job);  // the cleared fields get their defaults
+    // The cleared fields get their defaults. That of the pool depends on the namespace.
+    jobspec::canonicalise(*job, {.node_pool = ""});
     keep_meta_used_by(*job);
     return state::with_group_index(std::move(job));
 }

@@ -99,6 +99,13 @@ std::shared_ptr<schema::Request> RegionOperator::request_for(const RegionStep& s
         case RegionVerb::delete_namespace:
             request->set_delete_namespace(step.name);
             break;
+        case RegionVerb::put_quota:
+            request->mutable_upsert_quota()->set_name(step.name);
+            request->mutable_upsert_quota()->set_description(note);
+            break;
+        case RegionVerb::delete_quota:
+            request->set_delete_quota(step.name);
+            break;
         case RegionVerb::put_pool:
             request->mutable_upsert_node_pool()->set_name(step.name);
             request->mutable_upsert_node_pool()->set_description(note);

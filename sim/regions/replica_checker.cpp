@@ -133,6 +133,9 @@ std::string ReplicaChecker::difference() const {
                 return "region " + one->name() + " does not know the authority " + source->name();
         }
         state::for_each_global_kind([&]<class Kind>(Kind, auto, auto) {
+            // "A region gets the quotas once it works at feature level 5."
+            if (Kind::table == state::Table::quotas && region.latest.feature_level() < Kind::since)
+                return;
             if (!state::is_name_table(Kind::table) && (!region.has_acl() || !source->has_acl()))
                 return;
             if (is_replicated<Kind>(source->latest, region.latest)) return;

@@ -5,6 +5,7 @@
 #include "sim/checkers/data/lock_timers.hpp"
 #include "sim/checkers/data/response_checker.hpp"
 #include "sim/checkers/data/restore_checker.hpp"
+#include "sim/checkers/data/scheduled_snapshots.hpp"
 #include "sim/checkers/decisions/commit_checker.hpp"
 #include "sim/checkers/decisions/committed_states.hpp"
 #include "sim/checkers/decisions/due_checker.hpp"
@@ -80,6 +81,7 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(CsiOperators{scenario, root});
     parts.add(MachineResources{});
     parts.add(SingleInstances{});
+    if (scenario.cluster.knobs.snapshot_interval) parts.add(ScheduledSnapshots{root});
     // The narrator reads whole tables, which would take too long in a large world.
     if (trace.is_written() && !scenario.large) parts.add(Narrator{write_note_to_trace});
     if (add_parts) add_parts(parts);

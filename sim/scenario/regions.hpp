@@ -45,6 +45,8 @@ enum class RegionVerb : std::uint8_t {
     put_namespace,
     delete_namespace,
     put_pool,
+    put_quota,
+    delete_quota,
     delete_pool,
     set_authority,
     run_job,

@@ -85,6 +85,7 @@ struct Knobs {
     std::optional<std::uint64_t> nodes_per_lane;  // from so many on, followers plan too
     std::optional<std::uint64_t> gc_max_allocs;   // finished allocations that a node keeps
     std::optional<Duration> key_rotation;         // the age at which a root key is replaced
+    std::optional<Duration> snapshot_interval;    // of the leader's scheduled snapshots
     bool operator==(const Knobs&) const = default;
 };
 

@@ -150,6 +150,10 @@ enum class Verb : std::uint8_t {
     reorder,
     restart_job,
     cancel_restart,
+    set_quota,
+    delete_quota,
+    rebalance,
+    cancel_rebalance,
 };
 
 // How Vault or Consul fails. `sealed` applies only to Vault.
@@ -215,6 +219,8 @@ struct Step {
     Duration offset{}, period{};  // of a clock
     std::int64_t drift_ppm{};
     std::uint64_t point{}, kept_writes{};  // crash-at
+    std::int64_t cpu_mhz{}, memory_mb{};   // set-quota
+    std::string goal;                      // rebalance
     int exit_code{};
     MessageKinds messages;
     std::uint64_t bytes_per_second{}, queue_bytes{};

@@ -95,6 +95,11 @@ inline constexpr std::array verb_forms{
     VerbForm{"hold-cluster", Verb::hold_cluster, Actors::nobody, {"for"}},
     VerbForm{"release-cluster", Verb::release_cluster},
     VerbForm{"collect-garbage", Verb::collect_garbage},
+    VerbForm{
+        "set-quota", Verb::set_quota, Actors::nobody, {"name", "job", "cpu", "memory", "pool"}},
+    VerbForm{"delete-quota", Verb::delete_quota, Actors::nobody, {"name"}},
+    VerbForm{"rebalance", Verb::rebalance, Actors::nobody, {"goal"}},
+    VerbForm{"cancel-rebalance", Verb::cancel_rebalance, Actors::nobody},
     VerbForm{"create-pool", Verb::create_pool, Actors::nobody, {"name"}},
     VerbForm{"delete-pool", Verb::delete_pool, Actors::nobody, {"name"}},
     VerbForm{"create-namespace", Verb::create_namespace, Actors::nobody, {"name"}},

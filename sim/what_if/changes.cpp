@@ -345,6 +345,8 @@ WhatIf resolve(const Backup& backup, const Question& question, const LiveFacts& 
     for (const auto& name : question.lost_nodes) add.lose_node(add.find_node("lose-node", name));
     for (const auto& name : question.lost_servers) add.lose_server(name);
     for (const auto& name : question.drained_nodes) add.drain(name);
+    base.rebalance_goals = question.rebalance_goals;
+    if (!base.rebalance_goals.empty()) base.texts.emplace_back("the cluster is rebalanced");
     if (question.survive.empty() && base.texts.empty())
         throw ReadingError{{}, "no change is named; add one, such as --survive=datacenter"};
     result.cases =

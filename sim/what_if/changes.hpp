@@ -22,6 +22,7 @@ struct WhatIfCase {
     std::vector<std::string> assumptions;
     std::vector<state::NodePtr> new_nodes;
     std::vector<server::RequestPtr> requests;
+    std::vector<std::string> rebalance_goals;  // it follows the other changes
 };
 
 struct WhatIf {

@@ -11,7 +11,8 @@ struct Question {
     std::vector<std::string> drained_nodes{}, job_files{};
     std::vector<std::string> scalings{};   // JOB=COUNT or JOB/GROUP=COUNT
     std::vector<std::string> new_nodes{};  // NODE=COUNT
-    std::string survive{};                 // datacenter, node or server
+    std::vector<std::string> rebalance_goals{};
+    std::string survive{};  // datacenter, node or server
     std::string namespace_{"default"};
     std::string drain_deadline{"1h"}, horizon{};
     std::string max_outage{"1m"};

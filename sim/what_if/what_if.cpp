@@ -3,6 +3,7 @@
 
 #include <span>
 
+#include "engine/scheduler/rebalance/rebalance.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/views/words.hpp"
@@ -63,6 +64,9 @@ bool has_work_before(const World& world, const state::StateView& view, WallTime 
     for (const auto& row : view.allocations()) {
         if (!is_launch(row->job) && is_starting_or_stopping(world, view, *row)) return true;
     }
+    for (const auto& move : view.tables().of<state::Moves>().all()) {
+        if (move->status() == "moving") return true;
+    }
     return false;
 }
 
@@ -108,6 +112,10 @@ public:
         change_machines(quorum);
         outcome_.has_settled =
             settle(outcome_.keeps_quorum() ? what_if.horizon : time_without_quorum);
+        if (outcome_.has_settled && outcome_.keeps_quorum() && !changes_.rebalance_goals.empty()) {
+            if (auto started = rebalance(); !started) return tl::unexpected{started.error()};
+            outcome_.has_settled = settle(what_if.horizon);
+        }
         if (world_.failure()) return fail(Errc::internal, world_.failure()->message);
         outcome_.time = world_.now() - began_;
         const ServerProcess* const server = world_.most_advanced();
@@ -136,6 +144,18 @@ private:
         if (!answer->response->has_failure()) return {};
         return fail(Errc::invalid_argument, "the servers would refuse the change: " +
                                                 answer->response->failure().message());
+    }
+
+    Result<void> rebalance() {
+        schema::RebalanceQuery query;
+        for (const std::string& goal : changes_.rebalance_goals) query.add_goals(goal);
+        return scheduler::plan_rebalance(world_.leader()->view(), query)
+            .and_then([&](const schema::Rebalance& plan) {
+                note("the rebalance has " + views::counted(plan.moves_size(), "move"));
+                auto request = std::make_shared<schema::Request>();
+                *request->mutable_start_rebalance() = plan;
+                return plan.moves().empty() ? Result<void>{} : send(request);
+            });
     }
 
     void change_machines(const Quorum& quorum) {

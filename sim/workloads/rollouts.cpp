@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "engine/scheduler/rebalance/rebalance.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/request.pb.h"
@@ -56,6 +57,14 @@ MarkName mark_of(Verb verb) {
             return "cluster.held";
         case Verb::release_cluster:
             return "cluster.released";
+        case Verb::set_quota:
+            return "quota.set";
+        case Verb::delete_quota:
+            return "quota.deleted";
+        case Verb::rebalance:
+            return "rebalance.started";
+        case Verb::cancel_rebalance:
+            return "rebalance.cancelled";
         case Verb::create_pool:
             return "pool.created";
         case Verb::delete_pool:
@@ -94,6 +103,36 @@ server::RequestPtr deletion_of_pending(const state::StateView& view, const state
     return pending.empty() ? nullptr : delete_evaluations_request(pending);
 }
 
+server::RequestPtr quota_request(const World& world, const Step& step) {
+    auto request = std::make_shared<schema::Request>();
+    if (step.verb == Verb::delete_quota) {
+        request->set_delete_quota(step.name);
+        return request;
+    }
+    request->mutable_upsert_quota()->set_name(step.name);
+    schema::QuotaLimit& limit = *request->mutable_upsert_quota()->add_limits();
+    limit.set_region(world.scenario.cluster.region);
+    schema::QuotaResources* amounts = limit.mutable_region_limit();
+    if (!step.pool.empty()) amounts = amounts->add_node_pools();
+    amounts->set_node_pool(step.pool);
+    amounts->set_cpu(step.cpu_mhz);
+    amounts->set_memory_mb(step.memory_mb);
+    return request;
+}
+
+// Null if no move would help.
+server::RequestPtr rebalance_request(const state::StateView& view, const Step& step) {
+    auto request = std::make_shared<schema::Request>();
+    if (step.verb == Verb::cancel_rebalance) {
+        request->mutable_cancel_rebalance();
+        return request;
+    }
+    schema::RebalanceQuery query;
+    if (!step.goal.empty()) query.add_goals(step.goal);
+    *request->mutable_start_rebalance() = scheduler::plan_rebalance(view, query).value();
+    return request->start_rebalance().moves().empty() ? nullptr : request;
+}
+
 // An operator reads first, and then names what was read. Null where there is nothing to name.
 server::RequestPtr request_for(const World& world, const Step& step) {
     if (step.verb == Verb::reject_jobs || step.verb == Verb::accept_jobs) {
@@ -109,10 +148,14 @@ server::RequestPtr request_for(const World& world, const Step& step) {
     if (step.verb == Verb::force_launch) return force_launch_request(step.job);
     if (step.verb == Verb::restart_job || step.verb == Verb::cancel_restart)
         return restart_request(step.job, step.verb == Verb::cancel_restart);
+    if (step.verb == Verb::set_quota || step.verb == Verb::delete_quota)
+        return quota_request(world, step);
     if (!step.name.empty()) return name_request(step.verb, step.name);
     const ServerProcess* const server = world.most_advanced();
     if (server == nullptr) return nullptr;
     const state::StateView& view = server->view();
+    if (step.verb == Verb::rebalance || step.verb == Verb::cancel_rebalance)
+        return rebalance_request(view, step);
     const state::JobKey key = world.key_of(step.job);
     const state::JobPtr job = view.job(key);
     if (!job) return nullptr;
@@ -197,6 +240,13 @@ void Rollouts::ask(World& world, std::uint64_t number) {
 void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer) {
     Wish& wish = open_.at(number);
     const bool granted = answer.response && !answer.response->has_failure();
+    if (granted && wish.request->has_upsert_quota()) {  // the job's namespace gets it next
+        auto next = std::make_shared<schema::Request>();
+        next->mutable_upsert_namespace()->set_name(wish.namespace_);
+        next->mutable_upsert_namespace()->set_quota(wish.request->upsert_quota().name());
+        wish.request = std::move(next);
+        return ask(world, number);
+    }
     if (granted || is_refusal(world, answer)) {
         world.marks.add_decision(wish.mark, !granted);
         if (granted && wish.release_after) {

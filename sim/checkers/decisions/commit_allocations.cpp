@@ -8,6 +8,8 @@
 #include "sim/checkers/decisions/model_reader.hpp"
 #include "sim/checkers/decisions/plan_checker.hpp"
 #include "sim/model/jobs/duties.hpp"
+#include "sim/model/jobs/surges.hpp"
+#include "sim/model/placement/quotas.hpp"
 #include "sim/model/placement/resources.hpp"
 
 namespace drover::sim {
@@ -22,7 +24,11 @@ bool drain_may_move(const Commit& commit, const state::StateView& view,
     if (model::is_per_node(*one.job) && drain.ignore_system_jobs()) return false;
     if (commit.has_reached(drain.force_deadline())) return true;
     if (model::leaves_last(one)) return std::ranges::all_of(host->live, model::leaves_last);
-    return one.job->type() == "service";
+    const state::JobPtr job = view.job(state::key_of(*one.job));
+    const schema::TaskGroup* const group =
+        job ? model::find_group(*job, one->task_group()) : nullptr;
+    return one.job->type() == "service" &&
+           (group == nullptr || !model::gets_surge(fleet, one, group->migrate().max_surge()));
 }
 
 void check_order_to_leave(const Commit& commit, const state::AllocationPtr& was,
@@ -34,14 +40,37 @@ void check_order_to_leave(const Commit& commit, const state::AllocationPtr& was,
                        commit.entry.has_apply_plan() || !commit.before.job(state::job_of(*now)),
                        name, "is stopped without a plan");
     if (was->body.desired_transition().migrate() || !now->body.desired_transition().migrate() ||
-        !commit.is_automatic())
+        !commit.is_automatic() || commit.entry.has_change_rebalance())
         return;
-    const model::Instance one = commit.world.part<ModelReader>().instance(now);
+    const model::Instance one = commit.world.part<ModelReader>().instance(was);
     const auto allows = [&](const state::StateView& view) {
         return drain_may_move(commit, view, one);
     };
     commit.require("stop-cause", std::ranges::any_of(commit.bases, allows), name,
                    "must migrate, although no drain may move it yet");
+}
+
+// The surge may have failed since the plan was made.
+void check_takeover(const Commit& commit, const state::AllocationPtr& was,
+                    const state::AllocationPtr& now) {
+    const auto& reader = commit.world.part<ModelReader>();
+    const model::Instance surge = reader.instance(was);
+    const Uuid id = state::to_uuid(surge->surge_for());
+    const state::AllocationPtr old = commit.after.allocation(id);
+    commit.require(
+        "surge",
+        surge.is_live() && now->body.previous_allocation() == id.raw() &&
+            (!old || (old->server_terminal() && old->body.next_allocation() == surge->id())),
+        surge.text(), "takes over, but does not replace the old allocation");
+    if (model::is_ready_surge(surge)) commit.world.marks.add("allocation.surged");
+}
+
+void check_quotas(const Commit& commit) {
+    const auto& reader = commit.world.part<ModelReader>();
+    const model::Fleet before = reader.fleet(commit.before), after = reader.fleet(commit.after);
+    for (std::size_t i = 0; i < before.allowances.size(); ++i)
+        commit.require("quota", model::may_reach(before.allowances[i], after.allowances[i].used),
+                       "a plan", "exceeds the quota " + before.allowances[i].quota);
 }
 
 // The cluster may have changed since the plan was made.
@@ -118,7 +147,10 @@ void check_allocation_changes(const Commit& commit) {
         commit.require("records", !was->server_terminal() || now->server_terminal(), name,
                        "was stopped, and is to run again");
         check_order_to_leave(commit, was, now);
+        if (was->body.surge_for() != now->body.surge_for()) check_takeover(commit, was, now);
     });
+    if (commit.entry.has_apply_plan() && !commit.after.tables().of<state::Quotas>().empty())
+        check_quotas(commit);
     if (!arrivals.empty()) check_arrivals(commit, arrivals);
     for (const state::JobKey& key : jobs) check_counts(commit, key);
 }

@@ -32,8 +32,14 @@ void check_stamps(const Commit& commit, std::string_view table, const Row* was, 
                     (was != nullptr && model::access::are_equal(*was, now, silent_fields(table))),
                 "changes without a new modify index");
     }
+    // The built-in namespace has always existed, and each rebalance has moves of its own.
+    const bool is_built_in = table == "namespaces" && model::access::id_of(now) == "default" &&
+                             !commit.entry.has_change_region();
+    if (commit.entry.change_rebalance().kind() == schema::RebalanceChange::START) was = nullptr;
     if constexpr (requires { now.create_index(); })
-        require(now.create_index() == (was != nullptr ? was->create_index() : index),
+        require(now.create_index() == (was != nullptr ? was->create_index()
+                                       : is_built_in  ? 1
+                                                      : index),
                 "has a wrong create index");
     if constexpr (requires { now.create_time(); })
         require(was != nullptr || now.create_time() != 0, "has no create time");

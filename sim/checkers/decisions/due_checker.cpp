@@ -76,6 +76,23 @@ model::Duties key_duties(const World& world, const state::StateView& view) {
     return duties;
 }
 
+// The first open move waits for no other one.
+model::Duties move_duties(const World& world, const model::Fleet& fleet,
+                          const state::StateView& view) {
+    state::Moves::Pointer first;
+    for (const auto& move : view.tables().of<state::Moves>().all()) {
+        const bool is_open = move->status() == "pending" || move->status() == "moving";
+        if (is_open && (!first || move->position() < first->position())) first = move;
+    }
+    if (!first) return {};
+    const auto records =
+        world.part<ModelReader>().records(view, {first->namespace_(), first->job_id()});
+    if (!model::has_free_budget(fleet, records) ||
+        (first->status() == "pending" && !records.waiting.empty()))
+        return {};
+    return {{"go on with the " + first->status() + " move of " + first->name()}};
+}
+
 // A timer retries a job whose plans were rejected or whose evaluation has failed.
 bool awaits_retry(const model::JobRecords& records) {
     return std::ranges::any_of(records.waiting, [](const auto& one) {
@@ -91,7 +108,7 @@ model::JobRecords remembered_records(const World& world, const state::StateView&
     const auto& reader = world.part<ModelReader>();
     model::JobRecords records = reader.records(view, key);
     for (const state::AllocationPtr& row : world.part<FailureLog>().of(key)) {
-        if (view.allocation(row->id)) continue;
+        if (view.allocation(row->id) || !row->body.surge_for().empty()) continue;
         const model::Instance one = reader.instance(row);
         if (!model::has_attempt_left(one,
                                      std::min(model::failed_at(one), WallTime{one->modify_time()})))
@@ -160,6 +177,8 @@ void DueChecker::list_duties(World& world, const state::StateView& view) {
         if (!job->periodic().enabled()) continue;
         if (auto duty = next_launch(view, *job)) items_.push_back({"due", std::move(*duty)});
     }
+    for (model::Duty& duty : move_duties(world, fleet, view))
+        items_.push_back({"rebalance", std::move(duty)});
     for (model::Duty& duty : key_duties(world, view)) items_.push_back({"due", std::move(duty)});
     for (const state::JobKey& key : keys) {
         const model::JobRecords records = remembered_records(world, view, key);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/cluster/world.hpp"
+#include "sim/model/placement/quotas.hpp"
 
 namespace drover::sim {
 
@@ -55,7 +56,27 @@ model::Fleet ModelReader::fleet(const state::StateView& view) const {
     for (const auto& claim : tables.of<state::VolumeClaims>().all()) fleet.claims.push_back(claim);
     for (const auto& volume : tables.of<state::CsiVolumes>().all())
         fleet.csi_volumes.push_back(volume);
+    if (!tables.of<state::Quotas>().empty()) add_allowances(fleet, view);
     return fleet;
+}
+
+void ModelReader::add_allowances(model::Fleet& fleet, const state::StateView& view) const {
+    for (const auto& quota : view.tables().of<state::Quotas>().all()) {
+        std::vector<std::string> namespaces;
+        for (const auto& one : view.tables().of<state::Namespaces>().all()) {
+            if (one->quota() == quota->name()) namespaces.push_back(one->name());
+        }
+        for (const schema::QuotaLimit& limit : quota->limits()) {
+            if (limit.region() != (*view.servers().begin())->region()) continue;
+            fleet.allowances.push_back({quota->name(), namespaces, limit.region_limit()});
+            for (const schema::QuotaResources& pool : limit.region_limit().node_pools())
+                fleet.allowances.push_back({quota->name(), namespaces, pool});
+        }
+    }
+    for (const state::AllocationPtr& row : view.allocations()) {
+        if (!row->terminal()) model::charge(fleet, instance(row), +1);
+    }
+    for (model::Allowance& one : fleet.allowances) one.stored = one.used;
 }
 
 model::JobRecords ModelReader::records(const state::StateView& view,
@@ -64,7 +85,8 @@ model::JobRecords ModelReader::records(const state::StateView& view,
     records.job = view.job(key);
     for (const state::JobPtr& version : view.job_versions(key)) records.versions.push_back(version);
     for (const state::AllocationPtr& row : view.allocations_of(key))
-        records.instances.push_back(instance(row));
+        (row->body.surge_for().empty() ? records.instances : records.surges)
+            .push_back(instance(row));
     std::ranges::stable_sort(records.instances, {},
                              [](const auto& one) { return one->create_index(); });
     for (const state::EvaluationPtr& one : view.waiting_evaluations_of(key))

@@ -20,6 +20,8 @@ public:
                                             const state::JobKey& key) const;
 
 private:
+    void add_allowances(model::Fleet& fleet, const state::StateView& view) const;
+
     // Unpacking a row costs more than most checks, so the result is cached while the row lives.
     mutable std::map<state::AllocationPtr, model::Instance> unpacked_;
     mutable std::size_t sweep_above_ = 0;

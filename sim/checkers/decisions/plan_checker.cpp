@@ -17,9 +17,9 @@ namespace drover::sim {
 namespace {
 
 // These are in the order of model::Finding::Promise.
-constexpr std::array<CheckName, 9> plan_checks{"constraints", "grant",      "preference",
-                                               "preemption",  "stop-cause", "count",
-                                               "reschedule",  "deployment", "explanation"};
+constexpr std::array<CheckName, 10> plan_checks{"constraints", "grant", "preference", "preemption",
+                                                "stop-cause",  "count", "reschedule", "deployment",
+                                                "explanation", "surge"};
 
 schema::SchedulerConfiguration settings_for(const state::StateView& view,
                                             const state::JobPtr& job) {
@@ -146,9 +146,11 @@ void PlanChecker::review(World& world, const server::ComputePlan& order,
         for (const model::Instance& one : plan.placed) plan_sizes_[one->id()] = plan.placed.size();
     }
     model::Findings findings;
+    model::review_surges(plan, findings);
     for (const auto rules : {model::review_additions, model::review_nodes, model::review_stops,
-                             model::review_rollout, model::review_explanation})
-        rules(plan, findings);
+                             model::review_rollout, model::review_explanation}) {
+        if (!model::only_ends_surges(plan)) rules(plan, findings);
+    }
     for (const auto& [promise, violation] : findings) {
         if (promise == model::Finding::constraints && !world.scenario.checks.constraints) continue;
         world.judge(plan_checks.at(promise));

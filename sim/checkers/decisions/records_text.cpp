@@ -10,6 +10,8 @@
 namespace drover::sim {
 
 std::string records_text(const model::Fleet& fleet, const model::JobRecords& records) {
+    model::Instances all = records.instances;
+    all.insert(all.end(), records.surges.begin(), records.surges.end());
     constexpr std::size_t listed_max = 10;
     std::ostringstream text;
     if (records.job)
@@ -25,15 +27,15 @@ std::string records_text(const model::Fleet& fleet, const model::JobRecords& rec
     }
     for (const auto& one : records.waiting)
         text << "\n    " << one->status() << " evaluation: " << one->triggered_by();
-    for (std::size_t i = records.instances.size() - std::min(listed_max, records.instances.size());
-         i < records.instances.size(); ++i) {
-        const model::Instance& one = records.instances[i];
+    for (std::size_t i = all.size() - std::min(listed_max, all.size()); i < all.size(); ++i) {
+        const model::Instance& one = all[i];
         const model::Host* const host = fleet.host_of(one);
         text << "\n    " << one.text() << " ("
              << (host != nullptr ? host->node->status() : "purged") << "): v" << one->job_version()
              << ", " << one->client_status() << ", " << one->desired_status() << ", index "
              << one->create_index() << ".." << one->modify_index();
         for (const auto& [holds, word] : {std::pair{one.is_canary(), "canary"},
+                                          {one.is_surge(), "surge"},
                                           {records.is_deployed(one), "deployed"},
                                           {one.is_healthy(), "healthy"},
                                           {one.must_migrate(), "migrates"},

@@ -209,8 +209,10 @@ bool is_out_of_reach(const state::AllocationRow& row) {
 }
 
 // A canary has the name of the allocation that it is to replace, which is of another version.
+// A surge holds no name, and the check "surge" counts those.
 bool one_tries_to_replace_the_other(const state::StateView& view, const Uuid& a, const Uuid& b) {
     const auto first = view.allocation(a), second = view.allocation(b);
+    if (!first->body.surge_for().empty() || !second->body.surge_for().empty()) return true;
     return first->body.job_version() != second->body.job_version() &&
            (is_canary(view, *first) || is_canary(view, *second));
 }

@@ -47,6 +47,7 @@ void SingleInstances::start_requested(World& world, const NodeProcess& node,
         .create_index = allocation.create_index(),
         .version = {allocation.job_create_index(), allocation.job_version()},
         .is_canary = was_placed_as_canary(world, allocation),
+        .surge_for = state::to_uuid(allocation.surge_for()),
         .has_earlier_release =
             !node.release().empty() || allocation.create_index() <= earlier_release_until_,
         .is_on_every_node = start.job->type().starts_with("sys"),
@@ -82,6 +83,7 @@ bool SingleInstances::runs(const World& world, const Uuid& id) const {
 bool SingleInstances::may_run_beside(const World& world, const Uuid& id, const Uuid& other) const {
     const Instance& own = instances_.at(id);
     const Instance& theirs = instances_.at(other);
+    if (own.surge_for == other) return true;
     if (own.is_canary && own.version > theirs.version) return true;
     if (own.has_earlier_release && own.create_index >= theirs.create_index &&
         !was_promised_by_earlier_releases(world, other))

@@ -35,6 +35,7 @@ private:
         std::uint64_t create_index{};
         std::pair<std::uint64_t, std::uint64_t> version;  // the job's create index and version
         bool is_canary{};
+        Uuid surge_for{};
         bool has_earlier_release{};  // an agent before 0.5.0 may have decided on its start
         bool is_on_every_node{};
         std::optional<SelfStop> self_stop{};

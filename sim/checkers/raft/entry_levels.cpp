@@ -26,6 +26,9 @@ constexpr std::pair<std::string_view, std::uint32_t> gated_fields[]{
     {"restore_state.pieces", 3},
     {"change_acl.reseal", 4},
     {"change_root_key.rewrap", 4},
+    {"apply_plan.plan.takeovers", 5},
+    {"change_namespace.namespace.quota", 5},
+    {"change_region.rows.quotas", 5},
     {"change_csi.reseal", 5},
 };
 

@@ -10,6 +10,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/rebalance.pb.h"
 #include "engine/state/features.hpp"
 #include "sim/checkers/placement/stored_job.hpp"
 #include "sim/cluster/world.hpp"
@@ -116,7 +117,7 @@ private:
             // One change may hold several entries: a restart, and a drain of the restarting
             // instance.
             const std::int32_t restarts = is_told_to_restart(row) ? parallel : 0;
-            if (is_drained_before_deadline(row))
+            if (is_drained_before_deadline(row) || is_rebalanced(row))
                 return std::max(group_.migrate().max_parallel(), restarts);
         } else if (is_told_to_restart(row)) {
             if (change_.level >= state::holders_level) return std::max(parallel, 1);
@@ -125,6 +126,12 @@ private:
             return parallel;
         }
         return std::nullopt;
+    }
+
+    [[nodiscard]] bool is_rebalanced(const state::AllocationRow& row) const {
+        const auto move = change_.view.find<state::Moves>(row.id);
+        return move && move->status() == "moving" &&
+               move->modify_index() == row.body.alloc_modify_index();
     }
 
     [[nodiscard]] bool is_drained_before_deadline(const state::AllocationRow& row) const {
@@ -167,7 +174,7 @@ void check_disruptions(World& world, const JobChange& change) {
         for (const state::AllocationPtr& row : change.after.rows) {
             const auto* const before =
                 row->body.task_group() == group.name() ? change.before.find(row->id) : nullptr;
-            if (before != nullptr &&
+            if (before != nullptr && before->body.surge_for().empty() &&
                 (runs_on_every_node(*row->job) || !before->body.deployment_status().canary()))
                 disruptions.add(*before, *row);
         }

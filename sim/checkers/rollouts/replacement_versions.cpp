@@ -59,7 +59,8 @@ std::int64_t steps_under_way(const JobChange& change, std::string_view group) {
         const auto health = row->body.deployment_status();
         return before != nullptr && !row->terminal() && row->body.task_group() == group &&
                before->body.deployment_id() == change.after.deployment->id() &&
-               !health.has_healthy() && !health.canary() && row->body.alloc_states().empty();
+               !health.has_healthy() && !health.canary() && before->body.surge_for().empty() &&
+               row->body.alloc_states().empty();
     });
 }
 

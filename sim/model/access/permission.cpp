@@ -187,6 +187,8 @@ const NeedTable view_needs{
     {"ALLOCATIONS DEPLOYMENTS EVALUATIONS SERVICES", to_list("read-job")},
     {"NODE NODES NODE_MAP", in_block("node", "policy=read")},
     {"CSI_VOLUMES", to_list("csi-read-volume")},
+    {"QUOTAS", in_block("quota", "policy=read")},
+    {"MOVES", in_block("operator", "policy=read")},
     {"CSI_PLUGINS", in_block("plugin", "policy=read")},
     {"HOST_VOLUMES VOLUME_CLAIMS", to_list("host-volume-read")},
 };
@@ -304,17 +306,20 @@ const NeedTable request_needs{
     {"node_pool_nodes", may_list_pool_nodes},
     {"upsert_node_pool", on_pool("write")},
     {"delete_node_pool", on_pool("delete")},
+    {"quota quota_usage list_quota_usages", in_block("quota", "policy=read")},
+    {"upsert_quota delete_quota", in_block("quota", "policy=write")},
     {"remove_peer", may_remove_peer},
     {"scheduler_configuration upgrade_status autopilot_configuration autopilot_health raft_state "
-     "gauges",
+     "gauges rebalance rebalance_plan",
      in_block("operator", "policy=read")},
-    {"set_scheduler_configuration finalize_upgrade change_autopilot",
+    {"set_scheduler_configuration finalize_upgrade change_autopilot start_rebalance "
+     "cancel_rebalance",
      in_block("operator", "policy=write")},
     {"snapshot", in_block("operator", "snapshot-save")},
     {"list_root_keys", in_block("operator", "keyring-read")},
     {"change_root_key", may_change_keyring},
     {"list_namespaces list_node_pools list_variables list_csi_volumes list_csi_plugins "
-     "list_acl_policies own_acl_policies list_acl_roles",
+     "list_acl_policies own_acl_policies list_acl_roles list_quotas",
      is_known_caller},
     {"acl_policy", may_read_policy},
     {"acl_role acl_role_by_name", may_read_role},

@@ -33,10 +33,26 @@ bool is_outside_limits(const schema::TaskGroup& group, std::int64_t count) {
     return group.has_scaling() && (count < group.scaling().min() || count > group.scaling().max());
 }
 
+// The simulated clients write a wildcard only at the end of a pattern.
+bool forbids_pool(const schema::NamespaceNodePools& rules, const std::string& pool) {
+    const auto matches = [&](const std::string& pattern) {
+        return pattern.ends_with('*') ? pool.starts_with(pattern.substr(0, pattern.size() - 1))
+                                      : pool == pattern;
+    };
+    if (pool.empty() || pool == (rules.default_().empty() ? "default" : rules.default_()))
+        return false;
+    if (!rules.denied().empty())
+        return pool == "all" || std::ranges::any_of(rules.denied(), matches);
+    return (rules.allows_only_default() || !rules.allowed().empty()) &&
+           std::ranges::none_of(rules.allowed(), matches);
+}
+
 // A version that was scaled with PolicyOverride cannot be registered again.
 std::string inadmissible_job(const Proposal& write, const schema::Job& job) {
     const auto* const home = write.store.find<schema::Namespace>("namespaces", write.space);
     if (home == nullptr) return {};
+    if (forbids_pool(home->node_pool_configuration(), job.node_pool()))
+        return "the namespace forbids the node pool";
     const auto& enabled = home->capabilities().enabled_task_drivers();
     for (const schema::TaskGroup& group : job.task_groups()) {
         if (group.has_count() && is_outside_limits(group, group.count()))
@@ -242,6 +258,9 @@ std::optional<Refusals> refusals_of(const schema::Request& request, const Store&
                 return std::nullopt;
             return of_variable(write);
         case Request::kUpsertNamespace:
+            if (const std::string& quota = request.upsert_namespace().quota();
+                !quota.empty() && store.lacks("quotas", quota))
+                return Refusals{"the quota does not exist"};
             return naming_refusals(request.upsert_namespace(), "-");
         case Request::kDeleteNamespace:
             return of_namespace_deletion(write);

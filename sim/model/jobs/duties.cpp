@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/model/jobs/failures.hpp"
+#include "sim/model/jobs/surges.hpp"
 #include "sim/model/jobs/updates.hpp"
 #include "sim/model/jobs/vacancies.hpp"
 #include "sim/model/placement/conditions.hpp"
@@ -88,10 +89,13 @@ public:
                });
     }
 
-private:
     // Nothing uses the group's disruption budget.
     [[nodiscard]] bool is_whole() const {
         if (!is_per_node(job_) && std::ssize(live_) != group_.count()) return false;
+        const auto is_open = [&](const Instance& one) {
+            return one.is_wanted() && one->task_group() == group_.name();
+        };
+        if (std::ranges::any_of(records_.surges, is_open)) return false;
         return std::ranges::all_of(all_, [](const Instance& one) {
             return one.is_live()
                        ? is_in_service(one)
@@ -99,6 +103,7 @@ private:
         });
     }
 
+private:
     void add_updates(Duties& duties, bool has_budget) const {
         const bool is_paced = group_.update().max_parallel() > 0 && !job_.type().ends_with("batch");
         const bool may_replace = !records_.is_halted(group_) && (has_budget || !is_paced);
@@ -119,7 +124,9 @@ private:
                     (progress_ == nullptr || !awaits_promotion(*progress_)))
                     return duties.push_back({"update " + one.text() + " in place"});
             } else if (may_replace && (!replacement || replacement->fit.answer == Fit::yes)) {
-                const Fleet rest = fleet_.without(one);
+                const Fleet rest = gets_surge(fleet_, one, group_.update().max_surge())
+                                       ? fleet_
+                                       : fleet_.without(one);
                 const Ask ask{job_, group_, one->name()};
                 const Fit fit = is_per_node(job_) ? fits_on(rest, *rest.host_of(one), ask)
                                                   : fits_anywhere(rest, ask);
@@ -135,8 +142,24 @@ private:
         duties.push_back(*replacement);
     }
 
+    // The servers choose which allocation goes first, and an update has its turn before a move.
+    [[nodiscard]] Duty surge_of(const Instance& first) const {
+        Duty duty{"start a replacement beside " + first.text()};
+        for (const Instance& one : live_) {
+            const bool is_updated = !records_.is_current(one) && !records_.is_halted(group_);
+            if (!is_updated && !is_asked_to_move(fleet_, one)) continue;
+            const Fit fit =
+                fits_anywhere(fleet_, is_updated ? Ask{job_, group_, one->name()} : ask_of(one));
+            duty.fit.limit(fit.answer, fit.obstacle);
+        }
+        return duty;
+    }
+
     void add_migration(Duties& duties) const {
         for (const Instance& one : live_) {
+            if (is_asked_to_move(fleet_, one) &&
+                gets_surge(fleet_, one, group_.migrate().max_surge()))
+                return duties.push_back(surge_of(one));
             const Host* const host = fleet_.host_of(one);
             if (host != nullptr && host->node->has_drain_strategy() && job_.type() == "service" &&
                 !leaves_last(one) && group_.migrate().max_parallel() > 0)
@@ -200,7 +223,7 @@ bool promotes_itself(const JobRecords& records) {
 }  // namespace
 
 Duties duties_of(const Fleet& fleet, const JobRecords& records) {
-    Duties duties;
+    Duties duties = surge_duties(fleet, records);
     for (const Instance& one : records.instances) {
         if (!one.is_live()) continue;
         if (auto duty = duty_to_stop(fleet, records, one)) duties.push_back(std::move(*duty));
@@ -228,6 +251,13 @@ Duties duties_of(const Host& host) {
     if (!host.has_stopping && std::ranges::all_of(host.live, leaves_last)) return {{action}};
     const WallTime deadline{host.node->drain_strategy().force_deadline()};
     return deadline == WallTime{} ? Duties{} : Duties{{action + " at its deadline", deadline}};
+}
+
+bool has_free_budget(const Fleet& fleet, const JobRecords& records) {
+    return !records.should_run() ||
+           std::ranges::all_of(records.job->task_groups(), [&](const auto& group) {
+               return GroupDuties{fleet, records, group}.is_whole();
+           });
 }
 
 bool leaves_last(const Instance& one) {

@@ -21,6 +21,8 @@ using Duties = std::vector<Duty>;
 [[nodiscard]] Duties duties_of(const Fleet& fleet, const JobRecords& records);
 [[nodiscard]] Duties duties_of(const Host& host);
 
+// All of the job's instances are in service, and none has a surge.
+[[nodiscard]] bool has_free_budget(const Fleet& fleet, const JobRecords& records);
 // A drain moves the allocation only after all others, or at its deadline.
 [[nodiscard]] bool leaves_last(const Instance& one);
 

@@ -24,8 +24,10 @@ Instances JobRecords::instances_of(const schema::TaskGroup& group) const {
 }
 
 const Instance* JobRecords::find(const std::string& id) const {
-    for (const Instance& one : instances) {
-        if (one->id() == id) return &one;
+    for (const Instances* const list : {&instances, &surges}) {
+        for (const Instance& one : *list) {
+            if (one->id() == id) return &one;
+        }
     }
     return nullptr;
 }

@@ -16,6 +16,7 @@ struct JobRecords {
     Shared<schema::Job> job;  // null after a purge
     std::vector<Shared<schema::Job>> versions;
     Instances instances;                    // the oldest first, also those of a purged job
+    Instances surges;                       // these hold no name, and are not among `instances`
     Shared<schema::Deployment> deployment;  // of the current version; may be null
     std::vector<Shared<schema::Evaluation>> waiting;  // the pending and the blocked ones
 

@@ -46,7 +46,8 @@ struct Finding {
         count,
         reschedule,
         deployment,
-        explanation
+        explanation,
+        surge
     };
     Promise promise{};
     std::string violation;  // empty if the plan keeps the promise in this case
@@ -61,6 +62,10 @@ void review_stops(const PlanCase& plan, Findings& findings);
 void review_additions(const PlanCase& plan, Findings& findings);
 // Do updates and deployments follow the `update` block?
 void review_rollout(const PlanCase& plan, Findings& findings);
+// Does each surge have a cause and a slot, and does the old allocation run until it is healthy?
+void review_surges(const PlanCase& plan, Findings& findings);
+// Such a plan does nothing else, and is followed by another evaluation.
+[[nodiscard]] bool only_ends_surges(const PlanCase& plan);
 // Do the metrics, the counts and the follow-up evaluations describe the plan?
 void review_explanation(const PlanCase& plan, Findings& findings);
 

@@ -42,6 +42,11 @@ std::string wrong_metrics(const PlanCase& plan, const schema::Job& job,
 std::string wrong_failure(const PlanCase& plan, const schema::AllocMetricPair& failure) {
     const schema::AllocMetric& metrics = failure.value();
     if (find_group(*plan.records.job, failure.key()) == nullptr) return "names no group";
+    if (!metrics.quota_exhausted().empty()) {
+        if (plan.output.evaluation().quota_limit_reached().empty())
+            return "does not name its quota";
+        if (metrics.nodes_evaluated() == 0) return {};
+    }
     for (const schema::IntPair& dimension : metrics.dimension_exhausted()) {
         if (dimension.key() != "cpu" && dimension.key() != "memory") continue;
         const auto has_amount = [&](const auto& task) {
@@ -163,7 +168,11 @@ void review_explanation(const PlanCase& plan, Findings& findings) {
     };
     for (const Instance& one : plan.placed) {
         note(one.text(), wrong_metrics(plan, *one.job, one->metrics()));
-        note(one.text(), wrong_scores(one));
+        // The target of a move need not be among the best nodes.
+        const Instance* const old =
+            plan.records.find(one.is_surge() ? one->surge_for() : one->previous_allocation());
+        if (old == nullptr || (*old)->desired_transition().move_to() != one->node_id())
+            note(one.text(), wrong_scores(one));
     }
     for (const auto& failure : evaluation.failed_tg_allocs())
         note("the failure of group " + failure.key(), wrong_failure(plan, failure));

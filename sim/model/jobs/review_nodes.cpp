@@ -7,6 +7,7 @@
 #include "sim/model/jobs/vacancies.hpp"
 #include "sim/model/placement/conditions.hpp"
 #include "sim/model/placement/placer.hpp"
+#include "sim/model/placement/quotas.hpp"
 #include "sim/model/placement/resources.hpp"
 #include "sim/model/placement/scores.hpp"
 
@@ -48,6 +49,7 @@ public:
             if (!plan.replaces(one) || one.must_migrate() ||
                 lost_from(fleet_, one).value_or(plan.now + Duration{1}) <= plan.now)
                 fleet_.remove(one->node_id(), one->id());
+            if (fleet_.host_of(one) == nullptr) charge(fleet_, one, -1);
             has_absent_rival_ = has_absent_rival_ || away_since(one) ||
                                 disconnect_rules_of(one).lost_after > Duration{};
         }
@@ -117,7 +119,18 @@ private:
     [[nodiscard]] std::string better_node(const Instance& one, const Instance* previous,
                                           const Host& chosen) const {
         const Ask ask = ask_of(one);
-        ScoreRules rules{plan_.settings.scheduler_algorithm() != "spread", {}, one.is_canary()};
+        ScoreRules rules{plan_.settings.scheduler_algorithm() != "spread",
+                         {},
+                         one.is_canary(),
+                         one->surge_for()};
+        const Instance* const moved =
+            one.is_surge() ? plan_.records.find(one->surge_for()) : previous;
+        if (moved != nullptr && fleet_.hosts.contains((*moved)->desired_transition().move_to())) {
+            const Host& target = fleet_.hosts.at((*moved)->desired_transition().move_to());
+            if (&target == &chosen) return {};
+            if (fits_on(fleet_, target, ask).answer == Fit::yes)
+                return "misses the target of its move, " + target.node->name();
+        }
         if (previous != nullptr) {
             if (const Host* const home = sticky_host(ask, *previous)) {
                 if (home == &chosen) return {};

@@ -78,6 +78,7 @@ bool has_cause(const PlanCase& plan, const Instance& one) {
     const JobRecords& records = plan.records;
     const schema::TaskGroup* const group = records.group_for(one);
     if (group == nullptr || one.must_migrate()) return true;
+    if (one.is_surge()) return true;  // review_surges() judges it
     if (const auto lost = lost_from(plan.fleet, one); lost && *lost <= plan.now) return true;
     const bool is_absent =
         plan.fleet.host_of(one)->node->status() == "disconnected" || away_since(one);

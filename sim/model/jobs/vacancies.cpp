@@ -63,8 +63,8 @@ public:
                 continue;
             Fit fit = fit_of(ask.name, newest[id], &host);
             // A node that could never run the group is no part of the job.
-            const bool lacks_capacity =
-                fit.obstacle == "cpu" || fit.obstacle == "memory" || fit.obstacle == "disk";
+            const bool lacks_capacity = fit.obstacle == "cpu" || fit.obstacle == "memory" ||
+                                        fit.obstacle == "disk" || fit.obstacle == "quota";
             if (fit.answer != Fit::yes && !(lacks_capacity && !asks_for_units())) continue;
             duties.push_back(
                 {"place " + ask.name + " on " + host.node->name(), {}, std::move(fit)});

@@ -8,11 +8,13 @@
 #include <string_view>
 #include <vector>
 
+#include <array>
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/csi.pb.h"
 #include "engine/schema/host_volume.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/quota.pb.h"
 #include "engine/schema/task.pb.h"
 
 namespace drover::sim::model {
@@ -44,6 +46,7 @@ struct Instance {
     [[nodiscard]] bool has_ended() const { return is("complete") || is("failed") || is("lost"); }
     [[nodiscard]] bool is_live() const { return is_wanted() && !has_ended(); }
     [[nodiscard]] bool is_canary() const { return row->deployment_status().canary(); }
+    [[nodiscard]] bool is_surge() const { return !row->surge_for().empty(); }
     [[nodiscard]] bool is_healthy() const { return row->deployment_status().healthy(); }
     [[nodiscard]] bool must_migrate() const { return row->desired_transition().migrate(); }
     [[nodiscard]] std::string text() const { return row->name() + " on " + row->node_name(); }
@@ -58,11 +61,20 @@ struct Host {
     Shared<schema::CsiNode> plugins;  // may be null
 };
 
+// The CPU and memory of some namespaces, in the whole region or in one node pool.
+struct Allowance {
+    std::string quota;
+    std::vector<std::string> namespaces;
+    schema::QuotaResources limit;
+    std::array<std::int64_t, 2> stored{}, used{};  // before and after the changes of the fleet
+};
+
 struct Fleet {
     std::map<std::string, Host> hosts;  // by the node's ID
     std::vector<Shared<schema::HostVolumeClaim>> claims;
     std::vector<Shared<schema::CsiVolume>> csi_volumes;
     std::vector<Shared<schema::CsiAttachment>> attachments;
+    std::vector<Allowance> allowances;
     std::uint32_t feature_level{};
 
     // Returns null for a node that was purged.

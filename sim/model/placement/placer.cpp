@@ -7,6 +7,7 @@
 
 #include "engine/schema/network.pb.h"
 #include "sim/model/placement/conditions.hpp"
+#include "sim/model/placement/quotas.hpp"
 #include "sim/model/placement/resources.hpp"
 #include "sim/model/placement/volumes.hpp"
 
@@ -109,7 +110,7 @@ Fit fits_on(const Fleet& fleet, const Host& host, const Ask& ask) {
                  "cores at feature level 1");
     if (fit.answer == Fit::no) return fit;
     for (const Fit& more : {is_distinct(fleet, host, ask), volumes_fit(fleet, host, ask),
-                            resources_fit(host, ask.group)})
+                            resources_fit(host, ask.group), quota_fits(fleet, host, ask)})
         fit.limit(more.answer, more.obstacle);
     return fit;
 }

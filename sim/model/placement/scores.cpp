@@ -74,6 +74,19 @@ std::optional<double> spread_score(const Fleet& fleet, const Host& host, const A
     return sum;
 }
 
+std::optional<double> spread_after_surges(const Fleet& fleet, const Host& host, const Ask& ask,
+                                          const std::string& surge_for) {
+    if (ask.job.spreads().empty() && ask.group.spreads().empty()) return 0;
+    std::set<std::string> replaced{surge_for};
+    for (const auto& [id, one] : fleet.hosts) {
+        for (const Instance& instance : one.live) replaced.insert(instance->surge_for());
+    }
+    Fleet rest = fleet;
+    for (auto& [id, one] : rest.hosts)
+        std::erase_if(one.live, [&](const Instance& old) { return replaced.contains(old->id()); });
+    return spread_score(rest, host, ask);
+}
+
 Fleet only_canaries(Fleet fleet) {
     for (auto& [id, host] : fleet.hosts)
         std::erase_if(host.live, [](const Instance& one) { return !one.is_canary(); });
@@ -98,24 +111,30 @@ bool prefers_devices(const schema::Task& task) {
 
 }  // namespace
 
+std::optional<double> affinity_score(const schema::Node& node, const Ask& ask) {
+    double matching = 0, weights = 0;
+    for (const schema::Affinity& affinity : affinities_of(ask)) {
+        const Fit::Answer holds = holds_on(node, affinity);
+        if (holds == Fit::unknown) return std::nullopt;
+        if (holds == Fit::yes) matching += affinity.weight();
+        weights += std::abs(affinity.weight());
+    }
+    return weights > 0 ? matching / weights : 0;
+}
+
 std::optional<double> score_of(const Fleet& fleet, const Host& host, const Ask& ask,
                                const ScoreRules& rules) {
     const auto spread = rules.is_canary ? spread_score(only_canaries(fleet), host, ask)
-                                        : spread_score(fleet, host, ask);
+                                        : spread_after_surges(fleet, host, ask, rules.surge_for);
     if (!spread || std::ranges::any_of(ask.group.tasks(), prefers_devices)) return std::nullopt;
     std::vector<double> parts{packing_score(host, ask, rules.packs)};
     if (std::abs(*spread) > 1e-9) parts.push_back(*spread);
     if (const double siblings = count_on(host, ask, false); siblings > 0)
         parts.push_back(-(siblings + 1) / ask.group.count());
     if (rules.failed_nodes.contains(host.node->id())) parts.push_back(-1);
-    double matching = 0, weights = 0;
-    for (const schema::Affinity& affinity : affinities_of(ask)) {
-        const Fit::Answer holds = holds_on(*host.node, affinity);
-        if (holds == Fit::unknown) return std::nullopt;
-        if (holds == Fit::yes) matching += affinity.weight();
-        weights += std::abs(affinity.weight());
-    }
-    if (weights > 0) parts.push_back(matching / weights);
+    const auto affinity = affinity_score(*host.node, ask);
+    if (!affinity) return std::nullopt;
+    if (!affinities_of(ask).empty()) parts.push_back(*affinity);
     return std::accumulate(parts.begin(), parts.end(), 0.0) / static_cast<double>(parts.size());
 }
 

@@ -14,9 +14,11 @@ struct ScoreRules {
     bool packs{};                        // the scheduler algorithm is `binpack`, and not `spread`
     std::set<std::string> failed_nodes;  // the IDs of the nodes where predecessors have failed
     bool is_canary{};                    // a spread counts only the other canaries
+    std::string surge_for{};             // a spread does not count what a surge will replace
 };
 
-// Returns nothing if the job has a preference that the model leaves out.
+// These return nothing if the job has a preference that the model leaves out.
+[[nodiscard]] std::optional<double> affinity_score(const schema::Node& node, const Ask& ask);
 [[nodiscard]] std::optional<double> score_of(const Fleet& fleet, const Host& host, const Ask& ask,
                                              const ScoreRules& rules);
 

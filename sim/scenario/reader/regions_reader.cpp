@@ -26,7 +26,7 @@ struct RegionVerbForm {
     std::array<std::string_view, 3> options{};
 };
 
-constexpr std::array<RegionVerbForm, 23> region_verb_forms{{
+constexpr std::array<RegionVerbForm, 25> region_verb_forms{{
     {"cut", RegionVerb::cut, "", {"to", "for", "one_way"}},
     {"force-leave", RegionVerb::force_leave, "name"},
     {"start-in-region", RegionVerb::start_in_region, "name", {"error"}},
@@ -42,6 +42,8 @@ constexpr std::array<RegionVerbForm, 23> region_verb_forms{{
     {"delete-token", RegionVerb::delete_token, "name"},
     {"put-namespace", RegionVerb::put_namespace, "name"},
     {"delete-namespace", RegionVerb::delete_namespace, "name"},
+    {"put-quota", RegionVerb::put_quota, "name"},
+    {"delete-quota", RegionVerb::delete_quota, "name"},
     {"put-pool", RegionVerb::put_pool, "name"},
     {"delete-pool", RegionVerb::delete_pool, "name"},
     {"set-authority", RegionVerb::set_authority, "name", {"force"}},

@@ -90,6 +90,7 @@ void read_knobs(Section& section, Knobs& knobs) {
     }
     knobs.nodes_per_lane = section.number("nodes_per_lane", 1, nodes_max);
     knobs.gc_max_allocs = section.number("gc_max_allocs", 0, 1'000'000);
+    knobs.snapshot_interval = timer(section, "snapshot_interval", std::chrono::hours{24});
     knobs.key_rotation = timer(section, "key_rotation", std::chrono::hours{24});
     if (knobs.key_rotation && *knobs.key_rotation < std::chrono::seconds{1})
         section.refuse("key_rotation", "at least 1s");

@@ -187,6 +187,10 @@ void read_details(Section& section, const VerbForm& form, Step& step) {
     step.ignore_system = section.boolean("ignore_system").value_or(false);
     step.job = section.text("job").value_or("");
     step.name = section.text("name").value_or("");
+    step.cpu_mhz = static_cast<std::int64_t>(section.number("cpu", 0, 1'000'000'000).value_or(0));
+    step.memory_mb =
+        static_cast<std::int64_t>(section.number("memory", 0, 1'000'000'000).value_or(0));
+    step.goal = section.choice("goal", {"blocked", "preferences", "empty"}).value_or("");
     step.pool = section.text("pool").value_or("");
     if (const auto count = section.number("count", 0, 50'000))
         step.count = static_cast<std::uint32_t>(*count);

@@ -57,6 +57,15 @@ std::string draw_description(const Chooser& choose) {
     return choose.percent(15) ? std::string(choose.around(256), 'd') : choose.word("a b c");
 }
 
+void draw_pool_rules(const Chooser& choose, schema::Namespace& space) {
+    if (space.name() == "default") return;  // the scenario's own jobs must still be accepted
+    schema::NamespaceNodePools& rules = *space.mutable_node_pool_configuration();
+    const std::string pattern =
+        choose.word(tenant_pools).substr(0, choose.percent(50) ? 1 : 99) + "*";
+    if (choose.percent(20)) return rules.set_allows_only_default(true);
+    *(choose.percent(50) ? rules.add_allowed() : rules.add_denied()) = pattern;
+}
+
 void draw_namespace(const Chooser& choose, schema::Namespace& space) {
     space.set_name(choose.name("team-a team-b"));
     space.set_description(draw_description(choose));
@@ -112,6 +121,7 @@ schema::Request draw_cluster_write(const Chooser& choose) {
     schema::Request request;
     if (choose.percent(choose.store.rows("namespaces").size() < 3 ? 50 : 10)) {
         draw_namespace(choose, *request.mutable_upsert_namespace());
+        if (choose.percent(30)) draw_pool_rules(choose, *request.mutable_upsert_namespace());
     } else if (choose.percent(25)) {
         request.set_delete_namespace(choose.percent(90) ? choose.word("team-a team-b") : "default");
     } else if (choose.percent(40)) {
