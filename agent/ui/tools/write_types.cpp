@@ -78,7 +78,8 @@ bool write_types(const char* path) {
          {Evaluation::descriptor(), JobDiff::descriptor(), JobSubmission::descriptor(),
           Variable::descriptor(), Namespace::descriptor(), NodePool::descriptor(),
           HostVolume::descriptor(), HostVolumeClaim::descriptor(), CsiVolume::descriptor(),
-          CsiPlugin::descriptor(), AclObjects::descriptor()})
+          CsiPlugin::descriptor(), QuotaRow::descriptor(), Rebalance::descriptor(),
+          AclObjects::descriptor()})
         writer.declare(*message);
     std::ofstream out{path};
     writer.print(out);

@@ -29,7 +29,7 @@ export async function until<T>(what: string, probe: () => Promise<T>): Promise<N
 export class Agent {
   readonly host = `127.${100 + ++started}.${(process.pid >> 8) & 255}.${process.pid & 255}`;
   readonly url = `http://${this.host}:14646`;
-  private readonly folder = mkdtempSync(`${tmpdir()}/drover-ui-`);
+  readonly folder = mkdtempSync(`${tmpdir()}/drover-ui-`);
   private child?: ChildProcess;
   token = "";
 

@@ -3,7 +3,7 @@ import { get, put, remove, route } from "@/api/http";
 import type { Rows, Window } from "@/api/views";
 import { type Action, drover } from "./action";
 
-type Kind = "namespace" | "node pool";
+type Kind = "namespace" | "node pool" | "quota";
 
 const routeOf = (kind: Kind, name: string) => route(`${kind.replace(" ", "/")}/${encodeURIComponent(name)}`);
 
@@ -35,7 +35,7 @@ export const saveName = (
     if (!old) await requireUnusedName(kind === "namespace" ? "namespaces" : "node-pools", values("name"));
     await put(routeOf(kind, old?.Name ?? values("name")), {
       Name: values("name"),
-      ...old,
+      ...(old && (await get<object>(routeOf(kind, old.Name)))), // a view does not tell an empty list from none
       Description: values("description"),
     });
   },

@@ -19,6 +19,8 @@ export interface Rows {
   "csi-plugins": schema.CsiPlugin;
   "volume-claims": schema.HostVolumeClaim;
   "node-pools": schema.NodePool;
+  quotas: schema.QuotaRow;
+  moves: schema.Move;
   tokens: schema.AclToken;
   policies: schema.AclPolicy;
   roles: schema.AclRole;

@@ -5,6 +5,7 @@ import { Grid } from "./layout";
 import { Meter } from "./values";
 
 export function Funnel({ metrics }: { metrics: AllocMetric }) {
+  if (metrics.QuotaExhausted && metrics.NodesEvaluated === 0) return <p>Quota: {metrics.QuotaExhausted.join(", ")}</p>;
   const all = Math.max(metrics.NodesInPool, metrics.NodesEvaluated);
   const rules = [
     { rule: "Not in the job's datacenters", removed: all - metrics.NodesEvaluated },

@@ -7,7 +7,7 @@ import { isWebUrl } from "@/lib/links";
 const TONES = {
   bad: ["failing", "failed", "failure", "lost", "down", "unhealthy", "unavailable"],
   warn: ["waiting", "blocked", "paused", "unknown", "disconnected", "warning"],
-  busy: ["updating", "pending", "stopping", "draining", "initializing"],
+  busy: ["updating", "pending", "stopping", "draining", "moving", "initializing"],
   good: ["running", "ready", "passing", "successful", "success", "healthy", "alive"],
 };
 

@@ -19,6 +19,8 @@ import { NamespacesPage, NodePoolsPage } from "@/pages/names";
 import { NodePage } from "@/pages/node";
 import { NodesPage } from "@/pages/nodes";
 import { OverviewPage } from "@/pages/overview";
+import { QuotasPage } from "@/pages/quotas";
+import { RebalancePage } from "@/pages/rebalance";
 import { ServersPage } from "@/pages/servers";
 import { ServicesPage } from "@/pages/services";
 import { AccountPage } from "@/pages/sign_in";
@@ -93,6 +95,8 @@ const ROUTES: [string, (...parts: string[]) => ComponentChildren][] = [
     ),
   ],
   ["node-pools", () => <NodePoolsPage />],
+  ["quotas", () => <QuotasPage />],
+  ["rebalance", () => <RebalancePage />],
   ["servers(?:/.*)?", () => <ServersPage />],
   ["failure-points/?(|nodes|datacenters|servers)", (tab) => <FailurePointsPage tab={tab || "nodes"} />],
   ["namespaces", () => <NamespacesPage />],

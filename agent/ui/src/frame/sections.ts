@@ -23,9 +23,11 @@ export const SECTIONS: Section[][] = [
     { title: "Volumes", path: "storage", also: "csi" },
     { title: "Servers", path: "servers" },
     { title: "Failure points", path: "failure-points" },
+    { title: "Rebalance", path: "rebalance" },
   ],
   [
     { title: "Namespaces", path: "namespaces" },
+    { title: "Quotas", path: "quotas" },
     { title: "Access", path: "administration" },
   ],
 ];

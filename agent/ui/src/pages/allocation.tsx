@@ -63,6 +63,7 @@ function About({ view: { Allocation: one } }: { view: AllocationView }) {
       </div>
     )),
     Replaces: other(one.PreviousAllocation),
+    "Replaces once healthy": other(one.SurgeFor ?? ""),
     "Replaced by": other(one.NextAllocation),
     "Preempted by": other(one.PreemptedByAllocation),
     Evaluation: <a href={link("evaluations", { open: one.EvalID })}>{shortId(one.EvalID)}</a>,

@@ -25,6 +25,10 @@ export const namespaceTable: TableSpec<"namespaces"> = {
       of={{
         Description: row.Description,
         Jobs: <a href={link("jobs", { namespace: row.Name })}>List its jobs</a>,
+        Quota: row.Quota && <a href={link("quotas", { search: row.Quota })}>{row.Quota}</a>,
+        "Default pool": row.NodePoolConfiguration?.Default,
+        "Allowed pools": row.NodePoolConfiguration?.Allowed?.join(", "),
+        "Denied pools": row.NodePoolConfiguration?.Denied?.join(", "),
         "Allowed drivers": row.Capabilities?.EnabledTaskDrivers?.join(", "),
         "Forbidden drivers": row.Capabilities?.DisabledTaskDrivers?.join(", "),
         Metadata: row.Meta && <Facts of={row.Meta} />,
