@@ -11,6 +11,8 @@
 #include "agent/api/http/view_sockets.hpp"
 #include "agent/api/route_names.hpp"
 #include "agent/api/routes/inspection_routes.hpp"
+#include "agent/api/routes/quota_routes.hpp"
+#include "agent/api/routes/rebalance_routes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/rpc/identity_calls.hpp"
 
@@ -42,6 +44,9 @@ constexpr std::array routes{
     std::pair{std::string_view{"operator"}, Route{route_operator}},
     std::pair{std::string_view{"namespaces"}, Route{route_namespaces}},
     std::pair{std::string_view{"namespace"}, Route{route_namespace}},
+    std::pair{std::string_view{"quotas"}, Route{route_quotas}},
+    std::pair{std::string_view{"quota-usages"}, Route{route_quota_usages}},
+    std::pair{std::string_view{"quota"}, Route{route_quota}},
     std::pair{std::string_view{"regions"}, Route{route_regions}},
     std::pair{std::string_view{"search"}, Route{route_search}},
     std::pair{std::string_view{"scaling"}, Route{route_scaling}},
@@ -76,6 +81,7 @@ constexpr std::array inner_routes{InnerRoute{"acl", "identity", route_introducti
                                   InnerRoute{"agent", "reload", route_reload},
                                   InnerRoute{"operator", "keyring", route_root_keyring},
                                   InnerRoute{"operator", "regions", route_region_operations},
+                                  InnerRoute{"operator", "rebalance", route_rebalance},
                                   InnerRoute{"operator", "autopilot", route_autopilot},
                                   InnerRoute{"agent", "keyring", route_gossip_keyring}};
 constexpr std::array<std::string_view, 6> login_routes{

@@ -25,6 +25,7 @@ constexpr std::array kinds{Kind{"job>", "jobs"},
                            Kind{"deployment", "deployment"},
                            Kind{"[node]", "nodes"},
                            Kind{"<node-pool>", "node_pools"},
+                           Kind{"<quota>", "quotas"},
                            Kind{"<namespace>", "namespaces"},
                            Kind{"[id]", "all"}};
 

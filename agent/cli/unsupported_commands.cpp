@@ -12,11 +12,11 @@ constexpr std::string_view completion_is_installed = "the package installs the c
 
 constexpr std::pair<std::string_view, std::string_view> refused_commands[]{
     {"license", of_enterprise},
-    {"quota", of_enterprise},
     {"recommendation", of_enterprise},
     {"sentinel", of_enterprise},
     {"operator utilization", of_enterprise},
-    {"operator snapshot agent", of_enterprise},
+    {"operator snapshot agent",
+     "the leader saves snapshots itself. Add a snapshot_schedule block to the servers"},
     {"event sink", "Drover has no event sinks. Use `drover event` to stream events"},
     {"operator raft migrate-backend",
      "Drover has only one Raft log store, so there is nothing to migrate to"},

@@ -45,8 +45,8 @@ Result<AwsCredentials> instance_role() {
                           text_member(json, "Token")};
 }
 
-Result<std::string> call_aws(const Settings& settings, const std::string& service,
-                             std::vector<std::string> headers, const std::string& body) {
+Result<io::CurlRequest> aws_request(const Settings& settings, const std::string& service,
+                                    std::vector<std::string> headers) {
     const auto region = aws_region_of(settings);
     if (!region)
         return fail(region.error().code,
@@ -59,12 +59,20 @@ Result<std::string> call_aws(const Settings& settings, const std::string& servic
                 service + "." + *region +
                     (region->starts_with("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com"));
     if (url.find("://") == std::string::npos) url.insert(0, "https://");
-    return fetch({.url = url,
-                  .timeout = std::chrono::seconds{10},
-                  .headers = std::move(headers),
-                  .body = body,
-                  .user_password = keys->key_id + ":" + keys->secret,
-                  .aws_scope = *region + ":" + service});
+    return io::CurlRequest{.url = url,
+                           .timeout = std::chrono::seconds{10},
+                           .headers = std::move(headers),
+                           .user_password = keys->key_id + ":" + keys->secret,
+                           .aws_scope = *region + ":" + service};
+}
+
+Result<std::string> call_aws(const Settings& settings, const std::string& service,
+                             std::vector<std::string> headers, const std::string& body) {
+    return aws_request(settings, service, std::move(headers))
+        .and_then([&](io::CurlRequest request) {
+            request.body = body;
+            return fetch(std::move(request));
+        });
 }
 
 // Without MaxResults, EC2 returns all instances at once.

@@ -13,6 +13,9 @@ struct AwsCredentials {
 [[nodiscard]] Result<AwsCredentials> instance_role();
 
 // The settings are access_key_id, secret_access_key, session_token, region and endpoint.
+[[nodiscard]] Result<io::CurlRequest> aws_request(const Settings& settings,
+                                                  const std::string& service,
+                                                  std::vector<std::string> headers);
 [[nodiscard]] Result<std::string> call_aws(const Settings& settings, const std::string& service,
                                            std::vector<std::string> headers,
                                            const std::string& body);

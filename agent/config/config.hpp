@@ -14,6 +14,7 @@
 
 #include "agent/config/networks.hpp"
 #include "agent/config/security.hpp"
+#include "agent/config/snapshot_schedule.hpp"
 #include "agent/config/task_files.hpp"
 #include "agent/config/ui.hpp"
 #include "agent/log/log.hpp"
@@ -222,6 +223,7 @@ struct Config {
     std::shared_ptr<const Telemetry> telemetry;  // null: there is no such block
     DnsBlock dns;
     FlightRecorderBlock flight_recorder;
+    SnapshotScheduleBlock snapshot_schedule;
     UiSettings ui;
     std::shared_ptr<const ExternalClusters> external;  // null: there is no such block
     ServerBlock server;

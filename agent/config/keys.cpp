@@ -332,6 +332,7 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     }
     read_dns(root, config.dns);
     read_flight_recorder(root, config.flight_recorder);
+    read_snapshot_schedule(root, config.snapshot_schedule);
     read_ui(root, config.ui, config.warnings);
     if (auto advertise = root.block("advertise")) read_addresses(*advertise, config.advertise);
     read_security(root, config.security, ignored);

@@ -64,6 +64,7 @@ void read_telemetry(ConfigBlock& root, Config& config, std::vector<std::string>&
     block->read("use_node_name", settings.use_node_name);
     block->read("disable_dispatched_job_summary_metrics",
                 settings.disable_dispatched_job_summary_metrics);
+    block->read("disable_quota_utilization_metrics", settings.disable_quota_utilization_metrics);
     block->read("include_alloc_metadata_in_metrics", settings.include_alloc_metadata_in_metrics);
     block->read("allowed_metadata_keys_in_metrics", settings.allowed_metadata_keys_in_metrics);
     block->read("prefix_filter", settings.prefix_filter);
@@ -77,10 +78,10 @@ void read_telemetry(ConfigBlock& root, Config& config, std::vector<std::string>&
     read_metrics_interval(*block, "in_memory_retention_period",
                           settings.in_memory_retention_period);
     read_sinks(*block, settings, config.warnings);
-    block->accept({"statsite_address", "disable_quota_utilization_metrics",
-                   "disable_rpc_rate_metrics_labels", "disable_allocation_hook_metrics",
-                   "disable_tagged_metrics", "backwards_compatible_metrics"},
-                  ignored);
+    block->accept(
+        {"statsite_address", "disable_rpc_rate_metrics_labels", "disable_allocation_hook_metrics",
+         "disable_tagged_metrics", "backwards_compatible_metrics"},
+        ignored);
     block->accept({"circonus_api_token", "circonus_api_app", "circonus_api_url",
                    "circonus_submission_interval", "circonus_submission_url", "circonus_check_id",
                    "circonus_check_force_metric_activation", "circonus_check_instance_id",

@@ -19,6 +19,7 @@ struct Telemetry {
     std::optional<bool> prometheus_metrics, publish_node_metrics, publish_allocation_metrics;
     bool disable_hostname{}, use_node_name{};
     bool disable_dispatched_job_summary_metrics{};
+    bool disable_quota_utilization_metrics{};
     bool include_alloc_metadata_in_metrics{};
     std::vector<std::string> allowed_metadata_keys_in_metrics;  // empty allows all keys
     std::vector<std::string> prefix_filter;                     // each begins with + or -

@@ -6,6 +6,7 @@
 
 #include "agent/metrics/task_labels.hpp"
 #include "agent/server/server_host.hpp"
+#include "engine/state/quotas/ledger.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::metrics {
@@ -129,10 +130,12 @@ void gather_evaluations(const state::StateView& view, Report& to) {
     // node, but is counted only once.
     std::set<std::string> counted;
     Shortage shortage;
+    double over_quota = 0;
     for (const state::EvaluationPtr& evaluation : view.evaluations()) {
         if (evaluation->status() == "pending") gather_wait(*evaluation, now, to);
         if (evaluation->status() != "blocked") continue;
         if (evaluation->escaped_computed_class()) ++escaped;
+        if (!evaluation->quota_limit_reached().empty()) ++over_quota;
         state::EvaluationPtr failed = evaluation;
         if (failed->failed_tg_allocs().empty() && !failed->previous_eval().empty())
             failed = view.evaluation(state::to_uuid(evaluation->previous_eval()));
@@ -141,7 +144,7 @@ void gather_evaluations(const state::StateView& view, Report& to) {
     gather_shortage("nomad.blocked_evals.", shortage.by_node_group, to);
     gather_shortage("nomad.blocked_evals.job.", shortage.by_job, to);
     to.gauges.push_back({"nomad.blocked_evals.total_escaped", escaped});
-    to.gauges.push_back({"nomad.blocked_evals.total_quota_limit", 0});  // Drover has no quotas
+    to.gauges.push_back({"nomad.blocked_evals.total_quota_limit", over_quota});
 }
 
 void gather_replication(const schema::ServerStatus& status, Report& to) {
@@ -150,6 +153,39 @@ void gather_replication(const schema::ServerStatus& status, Report& to) {
     const bool is_healthy = status.replication().problem().empty() && lag.count() == 0;
     to.gauges.push_back({"nomad.replication.lag", lag.count()});
     to.gauges.push_back({"nomad.replication.healthy", is_healthy ? 1.0 : 0.0});
+}
+
+void gather_quotas(const state::Tables& tables, Report& to) {
+    for (const auto& quota : tables.of<state::Quotas>().all()) {
+        const schema::QuotaLimit* const limit = state::local_limit(tables, *quota);
+        if (limit == nullptr) continue;
+        const auto labels = std::make_shared<Labels>(
+            Labels{{"quota_name", quota->name()}, {"region", limit->region()}});
+        const auto add = [&](const std::string& prefix, const schema::QuotaResources& amounts) {
+            for (const auto& [name, amount] :
+                 {std::pair{"cpu", amounts.cpu()},
+                  {"cores", amounts.cores()},
+                  {"memory_mb", amounts.memory_mb()},
+                  {"memory_max_mb", amounts.memory_max_mb()},
+                  {"storage.variables_mb", amounts.storage().variables_mb()},
+                  {"storage.host_volumes_mb", amounts.storage().host_volumes_mb()}})
+                to.gauges.push_back({prefix + name, static_cast<double>(amount), labels});
+        };
+        add("nomad.quota.utilization.",
+            state::quota_usage(tables, *quota).used(0).value().region_limit());
+        add("nomad.quota.limit.", limit->region_limit());
+    }
+}
+
+void gather_backups(const SnapshotHost& backups, Report& to) {
+    const auto status = backups.status();
+    if (!status) return;
+    using Seconds = std::chrono::duration<double>;
+    to.gauges.push_back(
+        {"nomad.snapshot_schedule.age_seconds", Seconds{io::wall_now() - status->since}.count()});
+    to.gauges.push_back(
+        {"nomad.snapshot_schedule.interval_seconds", Seconds{backups.rules().interval}.count()});
+    to.gauges.push_back({"nomad.snapshot_schedule.failing", status->error.empty() ? 0.0 : 1.0});
 }
 
 void gather_state(const state::StateView& view, const Telemetry& telemetry, Report& to) {
@@ -176,10 +212,12 @@ void gather_server(ServerHost& server, const Telemetry& telemetry, Report& to) {
         to.gauges.push_back({gauge.key(), gauge.value()});
     if (server.running() && server.meter().leads()) {
         gather_autopilot(server, to);
+        gather_backups(server.backups(), to);
         gather_replication(*server.regions().status(), to);
         const auto view =
             await_engine<state::StateView>([&](auto then) { server.show_state(std::move(then)); });
         if (view) gather_state(*view, telemetry, to);
+        if (view && !telemetry.disable_quota_utilization_metrics) gather_quotas(view->tables(), to);
     }
     server.meter().report(io::now(), telemetry.in_memory_retention_period, to);
 }

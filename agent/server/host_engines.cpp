@@ -1,7 +1,8 @@
-// The part of ServerHost that runs the key rotator and the region gateway beside the server.
+// The part of ServerHost that runs the key rotator, the region gateway and the snapshot schedule.
 #include <utility>
 
 #include "agent/log/log.hpp"
+#include "agent/rpc/snapshot_calls.hpp"
 #include "agent/server/server_host.hpp"
 #include "engine/state/view.hpp"
 #include "io/runtime/clock.hpp"
@@ -13,11 +14,13 @@ void ServerHost::Engines::step(Instant now, WallTime wall, std::vector<server::I
     server.step(now, wall, std::move(inputs), effects);
     keys.step(now, wall, server.view(), server.leads(), key_effects);
     gateway.step(now, wall, server.view(), server.leads(), {}, gateway_effects);
+    if (backups) backups->step(now, wall, server.leads(), backup_effects);
 }
 
 std::optional<Instant> ServerHost::Engines::next_deadline() const {
     std::optional<Instant> first = server.next_deadline();
-    for (const auto& other : {keys.next_deadline(), gateway.next_deadline()}) {
+    for (const auto& other : {keys.next_deadline(), gateway.next_deadline(),
+                              backups ? backups->next_deadline() : std::nullopt}) {
         if (other && (!first || *other < *first)) first = other;
     }
     return first;
@@ -37,6 +40,44 @@ void ServerHost::carry_out_key_effects(Engines& engines) {
             });
         });
     }
+}
+
+void ServerHost::carry_out_backup_effects(Engines& engines) {
+    if (!engines.backups) return;
+    backups_.publish(engines.backups->status());
+    for (const control::SnapshotEffect& effect : std::exchange(engines.backup_effects, {})) {
+        if (const auto* const report = std::get_if<Report>(&effect)) {
+            log(level_of(report->severity), "server.snapshots", report->text);
+            continue;
+        }
+        backups_.run(std::get<control::SnapshotWork>(effect),
+                     [this](const SnapshotHost::Outcome& outcome) {
+                         engine_->visit([this, outcome](Engines& later) {
+                             if (later.backups)
+                                 later.backups->finish(io::now(), io::wall_now(), outcome,
+                                                       later.backup_effects);
+                             carry_out_backup_effects(later);
+                         });
+                     });
+    }
+}
+
+void ServerHost::serve_snapshot_schedule() {
+    front_end_.on_call(
+        snapshot_schedule_call, [this](const server::RequestPtr& call,
+                                       const std::function<void(Result<std::string>)>& reply) {
+            const std::uint64_t leader = leader_;
+            if (leader == raft_id_) return backups_.answer_call(*call, reply);
+            if (leader == 0 || !call->host_call().payload().empty())
+                return reply(fail(Errc::no_leader, "No cluster leader"));
+            auto forwarded = std::make_shared<schema::Request>(*call);
+            forwarded->mutable_host_call()->set_payload("forwarded");
+            ask_server(leader, std::move(forwarded), [reply](const server::ResponsePtr& response) {
+                if (!response->has_failure()) return reply(response->host_answer());
+                reply(fail(static_cast<Errc>(response->failure().code()),
+                           response->failure().message()));
+            });
+        });
 }
 
 void ServerHost::deliver_to_gateway(regions::Input input) {

@@ -129,6 +129,7 @@ ServerHost::ServerHost(const Config& config, server::ServerInfoPtr self, OnHalt 
 
 void ServerHost::stop() {
     logins_.reset();
+    backups_.stop();
     front_end_.stop();
     running_ = false;
     if (engine_) engine_->stop();
@@ -239,10 +240,15 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
         Engines{std::move(*engine), control::KeyRotator{secrets::key_rules_of(config_.security)},
                 regions::Gateway{{config_.region, config_.server.authoritative_region,
                                   config_.security.replication_token, config_.security.acl.enabled},
-                                 io::now(), *seed}},
+                                 io::now(),
+                                 *seed},
+                config_.snapshot_schedule.is_enabled()
+                    ? std::optional{control::SnapshotSchedule{backups_.rules()}}
+                    : std::nullopt},
         [this](Engines& engines, std::vector<server::Effect>& effects) {
             perform(engines.server, effects);
             carry_out_key_effects(engines);
+            carry_out_backup_effects(engines);
             carry_out_gateway_effects(engines);
         });
     has_engine_ = true;
@@ -251,6 +257,7 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
     engine_->deliver(server::TimePassed{});
     regions_.deliver_members();
     if (const auto now = self(); now != engine_told.self) moved(now);  // in the meantime
+    serve_snapshot_schedule();
     logins_ = Logins::start(front_end_, config_);
     return {};
 }

@@ -17,6 +17,7 @@
 #include "agent/config/config.hpp"
 #include "agent/flight_recorder/recorded.hpp"
 #include "agent/rpc/ask_server.hpp"
+#include "agent/server/backups/snapshot_host.hpp"
 #include "agent/server/keyring/front_end.hpp"
 #include "agent/server/login/logins.hpp"
 #include "agent/server/meter.hpp"
@@ -94,6 +95,7 @@ public:
     [[nodiscard]] io::Wake wake_for(const schema::Request& request) const;
     // Every ask() passes it. This agent's own work asks it as a server.
     [[nodiscard]] FrontEnd& front_end() { return front_end_; }
+    [[nodiscard]] const SnapshotHost& backups() const { return backups_; }
 
     // ---- from the transport, on its thread
 
@@ -130,11 +132,13 @@ public:
     void on_membership(std::function<void(bool member)> callback);
 
 private:
-    // The key rotator and the region gateway share the server's thread and timer.
+    // The key rotator, the gateway and the snapshot schedule share the server's thread and timer.
     struct Engines {
         Recorded<server::Server> server;
         control::KeyRotator keys;
         regions::Gateway gateway;
+        std::optional<control::SnapshotSchedule> backups;
+        std::vector<control::SnapshotEffect> backup_effects{};
         std::vector<control::KeyEffect> key_effects{};
         std::vector<regions::Effect> gateway_effects{};
 
@@ -157,6 +161,8 @@ private:
     void perform(server::Server& engine, std::vector<server::Effect>& effects);
     void carry_out(server::Effect& effect);
     void carry_out_key_effects(Engines& engines);
+    void carry_out_backup_effects(Engines& engines);
+    void serve_snapshot_schedule();
     void carry_out_gateway_effects(Engines& engines);
     void deliver_to_gateway(regions::Input input);
     void write_log(const raft::WriteLog& write);
@@ -243,6 +249,7 @@ private:
          }}};
     RegionHost regions_{config_.region, front_end_,
                         [this](regions::Input input) { deliver_to_gateway(std::move(input)); }};
+    SnapshotHost backups_{config_, front_end_};
     std::unique_ptr<Logins> logins_;
 };
 

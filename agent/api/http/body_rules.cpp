@@ -27,7 +27,7 @@ constexpr std::array<std::string_view, 5> open_routes{"acl/bootstrap", "acl/logi
                                                       "acl/token/onetime/exchange",
                                                       "operator/upgrade/finalize"};
 
-constexpr std::array<std::string_view, 4> global_routes{"acl", "namespace", "node/pool",
+constexpr std::array<std::string_view, 5> global_routes{"acl", "quota", "namespace", "node/pool",
                                                         "node/pools"};
 
 // The first matching row applies. An empty `need` accepts any valid token.
@@ -48,6 +48,7 @@ constexpr std::array needs_of_routes{RouteNeed{"jobs/statuses", ""},
                                      RouteNeed{"client/metadata", "node:write"},
                                      RouteNeed{"agent", "agent:write"},
                                      RouteNeed{"operator/autopilot", "operator:write"},
+                                     RouteNeed{"operator/rebalance", "operator:write"},
                                      RouteNeed{"operator/scheduler", "operator:write"}};
 
 // These rows match the last path segment below /v1/job. That segment may also be the end of a job's

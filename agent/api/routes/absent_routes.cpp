@@ -11,8 +11,8 @@ namespace drover::agent {
 namespace {
 
 constexpr const char* enterprise_only = "Nomad Enterprise only endpoint";
-constexpr std::array<std::string_view, 6> enterprise_routes{
-    "quota", "quotas", "quota-usages", "recommendation", "recommendations", "sentinel"};
+constexpr std::array<std::string_view, 3> enterprise_routes{"recommendation", "recommendations",
+                                                            "sentinel"};
 
 void route_license(const Exchange& exchange) {
     if (exchange.is_get()) return answer_as_is(exchange, 204, {}, {});

@@ -233,6 +233,7 @@ void route_operator(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.size() == 2 && rest[0] == "scheduler") return route_scheduler(exchange, rest);
     if (rest.size() == 1 && rest[0] == "what-if") return route_what_if(exchange);
     if (rest.size() == 1 && rest[0] == "snapshot") return route_snapshot(exchange);
+    if (rest == Rest{"snapshot", "schedule"}) return route_snapshot_schedule(exchange);
     if (rest.size() != 2 || rest[0] != "raft") return exchange->fail(404, "");
     if (rest[1] == "configuration") {
         return exchange->is_get() ? raft_configuration(exchange) : exchange->fail(405, "");

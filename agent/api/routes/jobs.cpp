@@ -170,7 +170,7 @@ void parse_job(const ExchangePtr& exchange) {
         return exchange->fail(400, "Failed to parse job: " + within.error().message);
     if (!truth_of(*body, "Canonicalize"))
         return exchange->answer(uncanonical_job_json(std::move(parsed->job)));
-    jobspec::canonicalise(parsed->job);
+    jobspec::canonicalise(parsed->job, {.node_pool = ""});  // the namespace chooses the default
     exchange->answer(schema::to_json_value(parsed->job));
 }
 
@@ -359,6 +359,7 @@ JsonValue planned_json(const schema::Response& response, bool diff, const schema
         {"Warnings", plan.warnings()}};
     if (diff) {
         schema::Job canonical = plan.has_regional_job() ? plan.regional_job() : planned;
+        if (canonical.node_pool().empty()) canonical.set_node_pool(plan.node_pool());
         jobspec::canonicalise(canonical);
         jobspec::expand_connect(canonical);
         jobspec::add_implied_constraints(canonical);

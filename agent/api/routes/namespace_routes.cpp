@@ -1,5 +1,6 @@
 // /v1/namespaces and /v1/namespace/:name.
 #include "agent/api/json/acl.hpp"
+#include "agent/api/json/namespaces.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/schema/json.hpp"
 
@@ -10,9 +11,8 @@ using schema::JsonValue;
 namespace {
 
 JsonValue namespace_json(schema::Namespace row) {
-    JsonValue json = schema::to_json_value(row);
-    for (const char* key : {"NodePoolConfiguration", "VaultConfiguration", "ConsulConfiguration"})
-        json.set(key, {});
+    JsonValue json = namespace_to_json(row);
+    for (const char* key : {"VaultConfiguration", "ConsulConfiguration"}) json.set(key, {});
     // The hash is the same in all regions, but the indexes are not.
     row.clear_create_index();
     row.clear_modify_index();
@@ -34,8 +34,8 @@ void answer_written(Exchange& one, const schema::Response& response) {
 
 std::string ignored_namespace_fields(const JsonValue& body) {
     std::string ignored;
-    for (const char* key : {"NodePoolConfiguration", "VaultConfiguration", "ConsulConfiguration",
-                            "RequiredExtraClaims", "OptionalExtraClaims"}) {
+    for (const char* key : {"VaultConfiguration", "ConsulConfiguration", "RequiredExtraClaims",
+                            "OptionalExtraClaims"}) {
         if (const JsonValue* const value = body.find(key); value != nullptr && !value->is_null())
             ignored.append(ignored.empty() ? "" : ", ").append(key);
     }
@@ -48,7 +48,7 @@ void write_namespace(const ExchangePtr& exchange, const std::string* name) {
     if (!body) return;
     auto request = exchange->envelope();
     schema::Namespace& wanted = *request->mutable_upsert_namespace();
-    if (auto read = schema::from_json_value(*body, wanted); !read) {
+    if (auto read = namespace_from_json(*body, wanted); !read) {
         return exchange->fail(400, "the namespace cannot be read: " + read.error().message);
     }
     if (name != nullptr && wanted.name() != *name) {

@@ -4,6 +4,7 @@
 #include "agent/api/http/snapshot_restore.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "agent/rpc/snapshot_calls.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/jobspec/hcl/functions/digest.hpp"
 #include "engine/jobspec/hcl/functions/text.hpp"
@@ -22,6 +23,17 @@ void save(const ExchangePtr& exchange) {
 }
 
 }  // namespace
+
+void route_snapshot_schedule(const ExchangePtr& exchange) {
+    if (!exchange->is_get()) return exchange->invalid_method();
+    exchange->require("operator:read", [](Exchange& allowed) {
+        auto request = allowed.envelope();
+        request->mutable_host_call()->set_name(snapshot_schedule_call);
+        allowed.ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+            one.answer_printed(response.host_answer(), response);
+        });
+    });
+}
 
 void route_snapshot(const ExchangePtr& exchange) {
     if (exchange->is_get()) return save(exchange);

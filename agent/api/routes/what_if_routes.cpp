@@ -14,8 +14,8 @@ constexpr Duration prediction_lease = std::chrono::seconds{5};
 constexpr std::size_t prediction_option_bytes_max = 256;
 // None of these options of `sim what-if` names a file.
 constexpr std::array prediction_options{
-    "survive", "lose-datacenter", "lose-pool",  "lose-node", "lose-server",
-    "drain",   "drain-deadline",  "max-outage", "horizon",   "ignore-system"};
+    "survive", "rebalance",      "lose-datacenter", "lose-pool", "lose-node",    "lose-server",
+    "drain",   "drain-deadline", "max-outage",      "horizon",   "ignore-system"};
 
 struct PredictionKey {
     std::string token, region;

@@ -1,6 +1,7 @@
 // All commands, and the order in which they are listed.
 #include <algorithm>
 
+#include "agent/cli/commands/quota.hpp"
 #include "agent/cli/commands/tables.hpp"
 
 namespace drover::agent::cli {
@@ -24,6 +25,7 @@ std::vector<Command> in_table_order() {
                                 job_launch_commands,
                                 job_action_commands,
                                 namespace_commands,
+                                quota_commands,
                                 node_status_commands,
                                 node_change_commands,
                                 node_pool_commands,
@@ -37,6 +39,7 @@ std::vector<Command> in_table_order() {
                                 operator_migrate_commands,
                                 operator_upgrade_commands,
                                 operator_region_commands,
+                                operator_rebalance_commands,
                                 operator_simulate_commands,
                                 operator_flight_recorder_commands,
                                 operator_autopilot_commands,
@@ -100,6 +103,7 @@ const std::vector<Noun>& nouns() {
         {"eval", "Inspect and delete the scheduler's evaluations"},
         {"server", "List, join and remove servers"},
         {"namespace", "Manage namespaces"},
+        {"quota", "Limit what namespaces may use", {}, true},
         {"var", "Manage encrypted variables and locks"},
         {"acl", "Manage ACL tokens, policies, roles and auth methods"},
         {"login", "Log in with an identity provider to get an ACL token"},

@@ -2,7 +2,9 @@
 #include <filesystem>
 #include <iostream>
 
+#include "agent/api/json/namespaces.hpp"
 #include "agent/cli/command.hpp"
+#include "agent/cli/commands/quota.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/files/job_file.hpp"
 #include "agent/cli/files/specification.hpp"
@@ -36,7 +38,7 @@ Result<JsonValue> described(const Invocation& invocation, const std::string& pat
         read_namespace({path, std::move(*contents), invocation.flags.on("json")}, idle);
     if (!wanted) return tl::unexpected{wanted.error()};
     report_idle(idle);
-    return schema::to_json_value(*wanted);
+    return namespace_to_json(*wanted);
 }
 
 // What stands, changed by the flags; a new one where nothing stands.
@@ -112,6 +114,19 @@ int namespace_status(const Invocation& invocation) {
                       {"DisabledNetworkModes", joined(may, "DisabledNetworkModes", "<none>")}})
               << "\nMetadata\n"
               << meta_text(*found);
+    if (const JsonValue& rules = at(*found, "NodePoolConfiguration"); !rules.is_null()) {
+        const char* const unlisted = at(rules, "Allowed").is_null() ? "*" : "<none>";
+        std::cout << "\nNode Pool Configuration\n"
+                  << key_values({{"Default", text(rules, "Default")},
+                                 {"Allowed", joined(rules, "Allowed", unlisted)},
+                                 {"Denied", joined(rules, "Denied", "<none>")}});
+    }
+    if (const std::string quota = text(*found, "Quota"); !quota.empty()) {
+        std::cout << "\nQuota " << quota << "\n";
+        const auto reply = invocation.api->get("/v1/quota/" + segment(quota));
+        std::cout << (reply ? quota_limits_text(*invocation.api, reply->json)
+                            : "Its limits cannot be read: " + reply.error().message + "\n");
+    }
     return 0;
 }
 
@@ -127,7 +142,7 @@ std::vector<Command> namespace_commands() {
                  "with options change.",
          .flags = {json_file_flag,
                    {"description", true, "description of the namespace, if the input is a name"},
-                   {"quota", true, ""}},
+                   {"quota", true, "its quota, or nothing for none, if the input is a name"}},
          .arguments = {1, 1},
          .run = namespace_apply},
         {.names = {"namespace delete"},

@@ -53,6 +53,7 @@ int any_status(const Invocation& invocation) {
         {"volumes", "volume status"},
         {"plugins", "plugin status"},
         {"node_pools", "node pool info"},
+        {"quotas", "quota status"},
         {"namespaces", "namespace status"}};
     const auto command = commands.find(kind);
     if (command != commands.end()) return run_named(command->second, invocation);

@@ -2,14 +2,14 @@
 
 #include <map>
 #include <optional>
-#include <set>
 
+#include "agent/api/json/known_keys.hpp"
+#include "agent/api/json/namespaces.hpp"
 #include "agent/cli/files/json_file.hpp"
+#include "agent/cli/files/quota_file.hpp"
 #include "agent/config/config_block.hpp"
-#include "engine/base/near.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
-#include "engine/schema/json/field_plan.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -72,9 +72,19 @@ void read_body(ConfigBlock& root, schema::Namespace& wanted, std::vector<std::st
         block.finish();
     }
     root.read("quota", *wanted.mutable_quota());
-    root.accept(
-        {"node_pool_config", "vault", "consul", "required_extra_claims", "optional_extra_claims"},
-        idle);
+    for (ConfigBlock& block : root.blocks("node_pool_config")) {
+        schema::NamespaceNodePools& rules = *wanted.mutable_node_pool_configuration();
+        block.read("default", *rules.mutable_default_());
+        read_texts(block, "allowed", *rules.mutable_allowed());
+        read_texts(block, "denied", *rules.mutable_denied());
+        if (block.has("allowed")) rules.set_allows_only_default(rules.allowed().empty());
+        block.finish();
+    }
+    root.accept({"vault", "consul", "required_extra_claims", "optional_extra_claims"}, idle);
+}
+
+void read_body(ConfigBlock& root, schema::QuotaSpec& quota, std::vector<std::string>& /*idle*/) {
+    read_quota_blocks(root, quota);
 }
 
 template <class Message>
@@ -95,51 +105,6 @@ Result<Message> read_hcl(const SpecificationText& text, std::vector<std::string>
     return message;
 }
 
-// For a misspelt key, and for the HCL name of one.
-std::string remedy_for_json_key(std::string key, const schema::MessagePlan& plan) {
-    std::erase_if(key, [](char c) { return c == '_' || c == '-' || c == ' '; });
-    if (const schema::FieldPlan* const meant = plan.find(key))
-        return "did you mean " + drover::quoted(meant->json_name) + "?";
-    std::vector<std::string> known;
-    std::string all;
-    for (const schema::FieldPlan& field : plan.fields) {
-        known.push_back(field.json_name);
-        all += (all.empty() ? "" : ", ") + field.json_name;
-    }
-    const auto meant = closest(key, known);
-    return meant ? "did you mean " + drover::quoted(*meant) + "?" : "the keys are " + all;
-}
-
-// A key that no field takes would be dropped, and with it perhaps a restriction. Other programs
-// print empty ones, which say nothing.
-Result<void> check_json_keys(const schema::JsonValue& json,
-                             const google::protobuf::Descriptor& type, const std::string& path) {
-    using schema::JsonValue;
-    if (json.object() == nullptr) return {};
-    const schema::MessagePlan& plan = schema::plan_of(type);
-    std::set<std::string> seen;
-    for (const auto& [key, value] : *json.object()) {
-        const schema::FieldPlan* const field = plan.find(key);
-        if (field == nullptr) {
-            if (value.is_null() || value == JsonValue{""} ||
-                value == JsonValue{JsonValue::Array{}} || value == JsonValue{JsonValue::Object{}})
-                continue;
-            return fail(Errc::invalid_argument, "the key " + drover::quoted(path + key) +
-                                                    " is not known; " +
-                                                    remedy_for_json_key(key, plan));
-        }
-        if (!seen.insert(field->json_name).second) {
-            return fail(Errc::invalid_argument, "the key " + drover::quoted(path + key) +
-                                                    " appears twice; write it once");
-        }
-        if (field->map_key != nullptr || field->field->message_type() == nullptr) continue;
-        if (auto good = check_json_keys(value, *field->field->message_type(), path + key + ".");
-            !good)
-            return good;
-    }
-    return {};
-}
-
 template <class Message>
 Result<Message> read_json(const SpecificationText& text, std::vector<std::string>& idle,
                           std::initializer_list<const char*> idle_keys) {
@@ -155,7 +120,10 @@ Result<Message> read_json(const SpecificationText& text, std::vector<std::string
     }
     Message message;
     const auto done = check_json_keys(*json, *Message::descriptor(), "").and_then([&] {
-        return schema::from_json_value(*json, message);
+        if constexpr (std::is_same_v<Message, schema::Namespace>)
+            return namespace_from_json(*json, message);
+        else
+            return schema::from_json_value(*json, message);
     });
     if (!done) return fail(Errc::invalid_argument, text.name + ": " + done.error().message);
     return message;
@@ -181,12 +149,16 @@ Result<schema::NodePool> read_node_pool(const SpecificationText& file) {
     return read<schema::NodePool>(file, none);
 }
 
+Result<schema::QuotaSpec> read_quota(const SpecificationText& file) {
+    std::vector<std::string> none;
+    return read<schema::QuotaSpec>(file, none);
+}
+
 Result<schema::Namespace> read_namespace(const SpecificationText& file,
                                          std::vector<std::string>& idle) {
-    return read<schema::Namespace>(
-        file, idle,
-        {"NodePoolConfiguration", "VaultConfiguration", "ConsulConfiguration",
-         "RequiredExtraClaims", "OptionalExtraClaims"});
+    return read<schema::Namespace>(file, idle,
+                                   {"VaultConfiguration", "ConsulConfiguration",
+                                    "RequiredExtraClaims", "OptionalExtraClaims"});
 }
 
 }  // namespace drover::agent::cli

@@ -1,4 +1,4 @@
-// Files that describe a node pool or a namespace, in HCL or as the API's JSON.
+// Files that describe a node pool, a namespace or a quota, in HCL or as the API's JSON.
 #pragma once
 
 #include <string>
@@ -8,6 +8,7 @@
 #include "engine/base/result.hpp"
 #include "engine/schema/namespace.pb.h"
 #include "engine/schema/node_pool.pb.h"
+#include "engine/schema/quota.pb.h"
 
 namespace drover::agent::cli {
 
@@ -19,6 +20,7 @@ struct SpecificationText {
 
 // Errors name the place.
 [[nodiscard]] Result<schema::NodePool> read_node_pool(const SpecificationText& file);
+[[nodiscard]] Result<schema::QuotaSpec> read_quota(const SpecificationText& file);
 // `idle` gets the keys that are known and have no effect in this release.
 [[nodiscard]] Result<schema::Namespace> read_namespace(const SpecificationText& file,
                                                        std::vector<std::string>& idle);

@@ -186,7 +186,10 @@ int monitor_deployment(ApiClient& api, const std::string& id, bool verbose) {
 
 std::string placement_metrics(const JsonValue& metrics, const std::string& prefix) {
     std::string out;
-    if (integer(metrics, "NodesEvaluated") == 0)
+    for (const auto& limit : list(metrics, "QuotaExhausted")) {
+        if (limit.text() != nullptr) out += prefix + "Quota limit hit \"" + *limit.text() + "\"\n";
+    }
+    if (integer(metrics, "NodesEvaluated") == 0 && list(metrics, "QuotaExhausted").empty())
         out += prefix + "No nodes were eligible for evaluation\n";
     for (const auto& [datacenter, count] : object(metrics, "NodesAvailable")) {
         if (count.integer() != nullptr && *count.integer() == 0) {

@@ -170,6 +170,7 @@ int alloc_status(const Invocation& invocation) {
             pairs.emplace_back("Canary", "true");
     }
     for (const auto& [name, key] : {std::pair{"Replacement Alloc ID", "NextAllocation"},
+                                    std::pair{"Surge For Alloc ID", "SurgeFor"},
                                     std::pair{"Previous Alloc ID", "PreviousAllocation"}}) {
         const std::string other = text(*allocation, key);
         if (!other.empty()) pairs.emplace_back(name, short_id(other, verbose));

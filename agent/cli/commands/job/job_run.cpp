@@ -122,7 +122,7 @@ int job_run(const Invocation& invocation) {
     if (!parsed) return report_error(parsed.error().message);
     schema::Job& job = parsed->job;
     if (invocation.flags.on("output")) {
-        jobspec::canonicalise(job);
+        jobspec::canonicalise(job, {.node_pool = ""});  // the namespace chooses the default
         for (const std::string& warning : parsed->warnings) std::cerr << warning << "\n";
         return print(JsonValue::Object{{"Job", job_json(job)}});
     }

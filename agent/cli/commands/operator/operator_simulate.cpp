@@ -22,6 +22,8 @@ constexpr FlagSpec change_flags[]{
     {"drain-deadline", true, "the deadline of each drain, `none` or `force` (default: 1h)"},
     {"scale", true, "JOB=COUNT or JOB/GROUP=COUNT; repeatable"},
     {"add-nodes", true, "NODE=COUNT adds empty nodes like this one; repeatable"},
+    {"rebalance", true,
+     "rebalance after the other changes, for the goal `blocked`, `preferences` or `empty`"},
     {"survive", true, "lose each `datacenter`, `node` or `server` in turn, and report the worst"},
     {"horizon", true, "the longest time to simulate (default: 2h)"},
     max_outage_flag,
