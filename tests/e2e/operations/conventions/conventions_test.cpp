@@ -145,7 +145,7 @@ TEST_F(Conventions, status_codes_and_error_texts_are_what_clients_expect) {
                           {"GET", "/v1/volume/csi/data", "", 404, "volume not found"},
                           {"DELETE", "/v1/volume/host/data", "", 404, "volume not found"},
                           {"GET", "/v1/plugin/csi/disks", "", 404, "plugin not found"},
-                          {"GET", "/v1/quotas", "", 501, enterprise},
+                          {"GET", "/v1/sentinel/policies", "", 501, enterprise},
                           {"PUT", "/v1/sentinel/policy/p", "{}", 501, enterprise},
                           {"PUT", "/v1/operator/license", "{}", 501, enterprise},
                           {"GET", "/v1/operator/license", "", 204, ""},
@@ -255,7 +255,7 @@ TEST(Gzip, is_accepted_when_it_is_named_with_a_weight) {
 TEST_F(Conventions, head_of_an_endless_stream_ends_and_keeps_the_connection_usable) {
     start();
     const RawConnection line{
-        port(), "HEAD /v1/event/stream HTTP/1.1\r\n\r\nGET /v1/quotas HTTP/1.1\r\n\r\n"};
+        port(), "HEAD /v1/event/stream HTTP/1.1\r\n\r\nGET /v1/recommendations HTTP/1.1\r\n\r\n"};
     EXPECT_TRUE(line.receives("Enterprise"));
 }
 
