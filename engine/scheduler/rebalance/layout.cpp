@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/scheduler/feasible/fit.hpp"
+#include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/feasible/ports.hpp"
 #include "engine/scheduler/rebalance/movable.hpp"
 #include "engine/state/disruptions/moves.hpp"
@@ -11,6 +12,21 @@
 #include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
+namespace {
+
+std::string first_missing_name(const state::StateView& view, const schema::Job& job,
+                               std::string_view group) {
+    std::set<std::uint64_t> taken;
+    for (const state::AllocationPtr& row : view.allocations_of(state::key_of(job))) {
+        if (!row->terminal() && row->body.task_group() == group)
+            taken.insert(index_of(row->body.name()));
+    }
+    std::uint64_t index = 0;
+    while (taken.contains(index)) ++index;
+    return allocation_name(job.id(), group, index);
+}
+
+}  // namespace
 
 std::int64_t Layout::Census::on(std::uint32_t node) const {
     const auto found = by_node.find(node);
@@ -66,9 +82,12 @@ Layout::Group* Layout::group(const state::JobPtr& job, std::string_view name) {
     const schema::TaskGroup* const spec = state::indexed_group(job, name);
     if (spec == nullptr) return nullptr;
     Group*& known = groups_by_name_[{state::key_of(*job), spec->name()}];
-    if (known == nullptr)
-        known = &groups_.emplace_back(shape_of(job, *spec, inputs_), jobs_[state::key_of(*job)]);
-    return known;
+    if (known != nullptr) return known;
+    GroupShape shape = shape_of(job, *spec, inputs_);
+    // A group with volumes never moves, but it may wait for room.
+    if (!spec->volumes().empty() && !view_.waiting_evaluations_of(state::key_of(*job)).empty())
+        find_volumes(shape, view_, first_missing_name(view_, *job, name));
+    return known = &groups_.emplace_back(std::move(shape), jobs_[state::key_of(*job)]);
 }
 
 const Layout::Group::OfClass& Layout::of_class(Group& group, std::uint32_t node) {

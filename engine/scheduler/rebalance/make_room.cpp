@@ -19,7 +19,8 @@ public:
             const bool is_wanted =
                 only.empty() ||
                 (only == layout.nodes()[node].facts->node->id() && group.own.on(node) == 0);
-            if (is_wanted && layout.suits(group, node)) queue_.emplace(0, node);
+            if (is_wanted && layout.suits(group, node) && has_volumes(layout.nodes()[node]))
+                queue_.emplace(0, node);
         }
     }
 
@@ -47,6 +48,18 @@ public:
     }
 
 private:
+    [[nodiscard]] bool has_volumes(const Layout::Node& node) const {
+        const auto held = [&] {
+            HeldVolumes volumes;
+            for (const Layout::Instance* const one : node.residents) {
+                if (one->row) volumes.add(one->row->body.allocated_resources());
+            }
+            return volumes;
+        };
+        const DynamicVolumes& needed = group_.shape.dynamic_volumes;
+        return needed.empty() || needed.bind(*node.facts->node, held);
+    }
+
     // All leave at first. Then those stay that are not in the way, the smallest first.
     std::optional<std::vector<Layout::Instance*>> fewest_leaving(std::uint32_t node) {
         std::vector<Layout::Instance*> leaving = layout_.nodes()[node].residents;
@@ -100,7 +113,7 @@ void make_room_for_blocked(Layout& layout, const state::StateView& view,
                            const RebalanceScope& scope) {
     std::vector<state::EvaluationPtr> blocked;
     for (const state::EvaluationPtr& one : view.tables().derived.waiting_by_job.all()) {
-        if (one->status() == "blocked" && one->quota_needs().empty() &&
+        if (one->status() == "blocked" && one->quota_limit_reached().empty() &&
             scope.may_read(one->namespace_()))
             blocked.push_back(one);
     }
@@ -118,7 +131,9 @@ void make_room_for_blocked(Layout& layout, const state::StateView& view,
             if (group == nullptr) continue;
             const bool is_per_node = job->type().starts_with("sys");
             RoomMaker maker{layout, *group, is_per_node ? evaluation->node_id() : ""};
-            std::int32_t waiting = is_per_node ? 1 : summary.queued();
+            // The next allocation may need other volumes.
+            std::int32_t waiting =
+                is_per_node || !group->shape.group->volumes().empty() ? 1 : summary.queued();
             while (waiting > 0 && maker.make_room_for_one()) --waiting;
         }
     }

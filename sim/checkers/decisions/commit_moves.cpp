@@ -1,7 +1,7 @@
 // Judges the plans and the moves of rebalances. See commit.hpp.
 
-#include "engine/scheduler/rebalance/rebalance.hpp"
 #include "engine/state/rows.hpp"
+#include "engine/views/answer.hpp"
 #include "sim/checkers/decisions/commit.hpp"
 #include "sim/checkers/decisions/model_reader.hpp"
 #include "sim/model/jobs/rebalances.hpp"
@@ -117,6 +117,17 @@ void check_move_changes(const Commit& commit) {
     }
 }
 
+std::string first_vacant_name(const model::JobRecords& records, const schema::TaskGroup& group) {
+    for (int index = 0;; ++index) {
+        std::string name =
+            records.job->id() + "." + group.name() + "[" + std::to_string(index) + "]";
+        if (std::ranges::none_of(records.instances, [&](const auto& one) {
+                return one.is_live() && one->name() == name;
+            }))
+            return name;
+    }
+}
+
 // An operator may ask for a plan at any time.
 void check_rebalance_plans(const Commit& commit) {
     const state::StateView& view = commit.after;
@@ -135,15 +146,17 @@ void check_rebalance_plans(const Commit& commit) {
         for (const auto& summary : view.job_summary(state::key_of(*job))->summary()) {
             const schema::TaskGroup* const group = model::find_group(*job, summary.group());
             if (group != nullptr && summary.queued() > 0)
-                cluster.blocked.push_back({*job, *group, ""});
+                cluster.blocked.push_back({*job, *group, first_vacant_name(records, *group)});
         }
     }
     for (const std::string goal : {"blocked", "preferences", "empty"}) {
-        schema::RebalanceQuery query;
-        query.add_goals(goal);
-        const auto plan = scheduler::plan_rebalance(view, query);
-        const std::string wrong =
-            plan ? model::wrong_rebalance(cluster, goal, *plan) : "is refused";
+        schema::Query query;
+        query.mutable_rebalance_plan()->add_goals(goal);
+        schema::Response response;
+        views::answer_rebalance_plan({view, "*", query}, response);
+        const std::string wrong = response.has_failure()
+                                      ? "is refused"
+                                      : model::wrong_rebalance(cluster, goal, response.rebalance());
         commit.require("rebalance", wrong.empty(), "the plan for the goal " + goal, wrong);
     }
 }

@@ -77,6 +77,17 @@ TEST(RebalancePlan, an_affinity_draws_allocations_until_crowding_outweighs_it) {
     EXPECT_EQ(plan.moves(0).gain(), "affinity 0 -> 100 %");
 }
 
+TEST(RebalancePlan, no_room_is_made_for_a_job_that_lacks_its_volume) {
+    for (const bool has_volume : {false, true}) {
+        Harness harness;
+        SmallCluster{{{0, 2}, {0, 2}}, {1}, {{1, 1}}}.fill(harness, {});
+        schema::Job waiting = SmallCluster::job("waiting", 1, 2);
+        if (has_volume) group_of(waiting).add_volumes()->set_type("csi");
+        harness.run(waiting);
+        EXPECT_EQ(plan_for(harness, "blocked").moves_size(), has_volume ? 0 : 1);
+    }
+}
+
 TEST(RebalancePlan, the_query_and_the_token_limit_it) {
     Harness harness;
     lopsided().fill(harness, spread_over_zones);
