@@ -111,6 +111,9 @@ void carry(Event& event, const schema::Variable& row) {
 // Returns an empty string if the change produces no event, as for garbage collection.
 std::string_view type_of_event(const EventTopic& topic, const Happening& happening,
                                bool is_removal) {
+    // An entry without events of its own may free the slot of a rolling restart for the next one.
+    if (!is_removal && happening.type.empty() && topic.name == "Allocation")
+        return "AllocationUpdated";
     if (!is_removal) return topic.written.empty() ? happening.type : topic.written;
     // A job that a request purges has the event type of that request.
     return topic.name == "Job" && !happening.type.empty() ? happening.type : topic.removed;
