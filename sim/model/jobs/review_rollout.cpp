@@ -16,7 +16,7 @@ std::int64_t outdated_count(const PlanCase& plan, const schema::TaskGroup& group
         return one.is_live() && !one.must_migrate() && !away_since(one) && host != nullptr &&
                host->node->status() == "ready" && (!plan.stops(one) || plan.replaces(one)) &&
                (!is_per_node(*one.job) ||
-                (host->node->scheduling_eligibility() == "eligible" &&
+                (takes_work(*host->node) &&
                  suits(*host->node, *plan.records.job, group).answer == Fit::yes)) &&
                !has_same_tasks(*one.job, *plan.records.job, group.name());
     });

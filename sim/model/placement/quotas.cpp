@@ -14,10 +14,23 @@ bool covers(const Allowance& allowance, const schema::Job& job) {
            (pool.empty() || job.node_pool() == pool || job.node_pool() == "all");
 }
 
-std::array<std::int64_t, 2> use_with(const Allowance& allowance, const Host* host,
+// Only the grant still tells the speed of a purged node's cores.
+Shared<schema::Node> node_of(const Fleet& fleet, const Instance& one) {
+    if (const Host* const host = fleet.host_of(one)) return host->node;
+    const auto node = std::make_shared<schema::Node>();
+    auto& topology = *node->mutable_node_resources()->mutable_processors()->mutable_topology();
+    for (const auto& task : one->allocated_resources().tasks()) {
+        if (const int cores = task.cpu().reserved_cores_size(); cores > 0)
+            topology.add_cores()->set_base_speed(
+                static_cast<std::uint32_t>(task.cpu().cpu_shares() / cores));
+    }
+    return node;
+}
+
+std::array<std::int64_t, 2> use_with(const Allowance& allowance, Shared<schema::Node> node,
                                      const schema::TaskGroup& group, int sign) {
     Host empty;
-    empty.node = host != nullptr ? host->node : std::make_shared<schema::Node>();
+    empty.node = std::move(node);
     const Amounts one = load_with(empty, group);
     return {allowance.used[0] + sign * one.cpu, allowance.used[1] + sign * one.memory};
 }
@@ -26,11 +39,8 @@ std::array<std::int64_t, 2> use_with(const Allowance& allowance, const Host* hos
 
 void charge(Fleet& fleet, const Instance& one, int sign) {
     for (Allowance& allowance : fleet.allowances) {
-        const Host* host = fleet.host_of(one);
-        if (host == nullptr && !fleet.hosts.empty())
-            host = &fleet.hosts.begin()->second;  // for the speed of cores
         if (covers(allowance, *one.job))
-            allowance.used = use_with(allowance, host, one.group(), sign);
+            allowance.used = use_with(allowance, node_of(fleet, one), one.group(), sign);
     }
 }
 
@@ -45,7 +55,7 @@ Fit quota_fits(const Fleet& fleet, const Host& host, const Ask& ask) {
     Fit fit;
     for (const Allowance& allowance : fleet.allowances) {
         if (!covers(allowance, ask.job)) continue;
-        fit.need(may_reach(allowance, use_with(allowance, &host, ask.group, +1)), "quota");
+        fit.need(may_reach(allowance, use_with(allowance, host.node, ask.group, +1)), "quota");
         const schema::QuotaResources& limit = allowance.limit;
         if (limit.cores() != 0 || limit.memory_max_mb() != 0 || limit.secrets_mb() != 0 ||
             !limit.devices().empty())
