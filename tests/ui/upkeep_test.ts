@@ -46,9 +46,9 @@ describe("upkeep", () => {
   );
 
   test(
-    "the servers' page shows the newest snapshot",
+    "the page of backups shows the newest snapshot",
     inTab(agent, async (tab) => {
-      await tab.go("servers");
+      await tab.go("backups");
       await tab.sees(/drover-global-.*\.snap/);
     }),
   );

@@ -9,6 +9,7 @@ import { address, link, navigate, param } from "@/lib/router";
 import { AccessPage } from "@/pages/access";
 import { AllocationPage } from "@/pages/allocation";
 import { AllocationsPage } from "@/pages/allocations";
+import { BackupsPage } from "@/pages/backups";
 import { DeploymentsPage } from "@/pages/deployments";
 import { EvaluationsPage } from "@/pages/evaluations";
 import { FailurePointsPage } from "@/pages/failure_points";
@@ -95,6 +96,7 @@ const ROUTES: [string, (...parts: string[]) => ComponentChildren][] = [
     ),
   ],
   ["node-pools", () => <NodePoolsPage />],
+  ["backups", () => <BackupsPage />],
   ["quotas", () => <QuotasPage />],
   ["rebalance", () => <RebalancePage />],
   ["servers(?:/.*)?", () => <ServersPage />],

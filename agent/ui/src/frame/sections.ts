@@ -22,6 +22,7 @@ export const SECTIONS: Section[][] = [
     { title: "Node pools", path: "node-pools" },
     { title: "Volumes", path: "storage", also: "csi" },
     { title: "Servers", path: "servers" },
+    { title: "Backups", path: "backups" },
     { title: "Failure points", path: "failure-points" },
     { title: "Rebalance", path: "rebalance" },
   ],

@@ -6,7 +6,6 @@ import { put, route } from "@/api/http";
 import { lacks } from "@/api/session";
 import { useFetch } from "@/api/views";
 import { Grid, Header, Loaded, Needs, Panel } from "@/components/layout";
-import { SnapshotPanel } from "@/components/snapshots";
 import { State } from "@/components/values";
 import { agentLogTab, DockButton } from "@/dock/tabs";
 import { counted, number } from "@/lib/format";
@@ -180,7 +179,6 @@ function ServerPanels() {
     <>
       <Loaded state={health}>{(known) => <RaftPanel health={known} upgrade={upgrade.data} />}</Loaded>
       <Loaded state={upgrade}>{(known) => <UpgradePanel upgrade={known} />}</Loaded>
-      <SnapshotPanel />
     </>
   );
 }

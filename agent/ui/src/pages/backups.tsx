@@ -1,9 +1,9 @@
 // The state of the leader's scheduled snapshots.
 import { route } from "@/api/http";
 import { useFetch } from "@/api/views";
+import { Facts, Header, Loaded, Needs, Panel } from "@/components/layout";
+import { State, Time } from "@/components/values";
 import { duration } from "@/lib/format";
-import { Facts, Loaded, Panel } from "./layout";
-import { State, Time } from "./values";
 
 interface Schedule {
   Enabled: boolean;
@@ -15,7 +15,7 @@ interface Schedule {
   Error: string;
 }
 
-export const SnapshotPanel = () => (
+const SnapshotPanel = () => (
   <Panel title="Scheduled snapshots">
     <Loaded state={useFetch<Schedule>(route("operator/snapshot/schedule"), { every: 5000 })}>
       {(schedule) =>
@@ -36,4 +36,13 @@ export const SnapshotPanel = () => (
       }
     </Loaded>
   </Panel>
+);
+
+export const BackupsPage = () => (
+  <>
+    <Header title="Backups" />
+    <Needs right="operator:read">
+      <SnapshotPanel />
+    </Needs>
+  </>
 );
