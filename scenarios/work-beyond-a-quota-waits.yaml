@@ -43,11 +43,13 @@ timeline:
   - {at: 25s, do: set-quota, name: team, job: web, memory: 100}
   - {at: 30s, do: register-job, job: web}
   - {at: 55s, do: set-quota, name: team, job: web, memory: 1800}
+  - {at: 60s, do: delete-quota, name: team}
 
 phases: [{name: chaos, for: 70s}, {name: liveness, converge: 10m}]
 
 check:
   sometimes:
+    - "mark(quota.deleted.refused)"
     - "job.blocked(web) == 1 || job.blocked(api) == 1"
   eventually:
     - "alloc.running(web) == 3 && alloc.running(api) == 3"

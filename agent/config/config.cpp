@@ -164,8 +164,6 @@ Result<void> check(const Config& config) {
     if (!config.data_dir.empty() && !os::is_absolute(config.data_dir)) {
         return refuse("data_dir \"" + config.data_dir + "\": must be an absolute path");
     }
-    if (config.snapshot_schedule.is_enabled() && !config.server.enabled)
-        return refuse("snapshot_schedule needs a server; move the block to the servers' files");
     if (config.flight_recorder.enabled && config.flight_recorder.public_key_file.empty()) {
         return refuse(
             "flight_recorder.public_key_file is missing; create a key pair with `drover operator "

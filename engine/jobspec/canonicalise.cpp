@@ -55,6 +55,15 @@ void canonicalise_multiregion(schema::Multiregion& multiregion) {
     }
 }
 
+// A job that only spells these defaults out needs no feature level 5.
+void drop_level_5_defaults(schema::TaskGroup& group) {
+    if (group.has_update() && group.update().max_surge() == 0)
+        group.mutable_update()->clear_max_surge();
+    if (group.has_migrate() && group.migrate().max_surge() == 0)
+        group.mutable_migrate()->clear_max_surge();
+    if (group.migrate().rebalance()) group.mutable_migrate()->clear_rebalance();
+}
+
 // What is given for the whole job goes into every group, below what the group says itself.
 void spread_to_groups(schema::Job& job) {
     for (schema::TaskGroup& group : *job.mutable_task_groups()) {
@@ -62,9 +71,11 @@ void spread_to_groups(schema::Job& job) {
         if (job.has_reschedule()) fill_in(*group.mutable_reschedule_policy(), job.reschedule());
         if (job.has_migrate()) fill_in(*group.mutable_migrate(), job.migrate());
         if (group.has_update()) fill_in(*group.mutable_update(), default_update());
+        drop_level_5_defaults(group);
     }
     job.clear_reschedule();
     job.clear_migrate();
+    if (job.has_update()) job.mutable_update()->clear_max_surge();
 }
 
 }  // namespace

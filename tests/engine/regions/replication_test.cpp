@@ -16,7 +16,7 @@ namespace {
 struct TestRegion {
     TestRegion() {
         schema::Entry entry;
-        entry.mutable_change_feature_level()->set_level(state::regions_level);
+        entry.mutable_change_feature_level()->set_level(state::Quotas::since);
         apply(entry);
     }
 

@@ -56,6 +56,8 @@ const std::map<std::string, std::string> marks_of_keys{
     {"keyring.awskms.session_token", "other systems token"},
     {"keyring.transit.token", "other systems token"},
     {"server.encrypt", "gossip key"},
+    {"snapshot_schedule.s3.secret_access_key", "other systems token"},
+    {"snapshot_schedule.s3.session_token", "other systems token"},
     {"telemetry.circonus_api_token", "other systems token"},
     {"vault.token", "other systems token"}};
 // The replicated state stores these secrets unencrypted, so they also appear in snapshots and in a
@@ -219,6 +221,15 @@ protected:
             consul {
               address = "unix:///nonexistent/consul.sock"
               token   = "<other systems token>"
+            }
+            snapshot_schedule {
+              s3 {
+                bucket            = "unused"
+                endpoint          = "http://127.0.0.1:0"
+                access_key_id     = "id"
+                secret_access_key = "<other systems token>"
+                session_token     = "<other systems token>"
+              }
             }
             vault { token = "<other systems token>" }
             telemetry { circonus_api_token = "<other systems token>" }

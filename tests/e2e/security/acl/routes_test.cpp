@@ -235,6 +235,11 @@ std::vector<WalkedRoute> routes_to_walk(AclCluster& cluster) {
                       R"({"AuthMethod":"m","ID":")" + unknown_id + "\"}"});
     routes.push_back({"PUT", "/v1/node/pool/pool", R"({"Name":"pool"})"});
     routes.push_back({"PUT", "/v1/namespace/space", R"({"Name":"space"})"});
+    routes.push_back({"GET", "/v1/quotas", "", Open::to_valid_tokens});
+    routes.push_back({"GET", "/v1/quota/usage/small"});
+    routes.push_back({"PUT", "/v1/quota", R"({"Name":"small"})"});
+    for (const char* method : {"GET", "DELETE"}) routes.push_back({method, "/v1/quota/small"});
+    routes.push_back({"GET", "/v1/operator/snapshot/schedule"});
     for (const std::string lock : {"acquire", "renew", "release"})
         routes.push_back(
             {"PUT", "/v1/var/some/path?lock-" + lock, R"({"Lock":{"ID":")" + unknown_id + "\"}}"});
