@@ -6,6 +6,7 @@
 
 #include "engine/schema/objects/services.hpp"
 #include "engine/schema/request.pb.h"
+#include "engine/state/query/events.hpp"
 #include "engine/state/query/query.hpp"
 #include "tests/engine/state/fixture.hpp"
 #include "tests/engine/state/random_entries.hpp"
@@ -237,6 +238,26 @@ TEST(RestartTurns, an_update_in_place_keeps_a_turn) {
     shop.wish(1, 10);
     shop.place(make_allocation(1, "shop", 1));
     EXPECT_EQ(shop.granted(), (std::vector{1U}));
+}
+
+TEST(RestartTurns, a_slot_that_garbage_collection_frees_is_granted_with_an_event) {
+    Shop shop{5};
+    for (std::uint32_t i = 1; i <= 3; ++i) shop.wish(i, i);
+    shop.wish(1, 1, "failed");
+    schema::Entry entry;
+    entry.mutable_reap()->add_allocation_ids(allocation_id(1).raw());
+    const std::uint64_t index = shop.next;
+    EventLog log{10};
+    log.note(index, entry, shop.apply(entry).changes, 0);
+    schema::Query question;
+    auto& topic = *question.mutable_events()->add_topics();
+    topic.set_name("Allocation");
+    topic.set_key(allocation_id(3).text());
+    question.set_min_index(index - 1);
+    schema::Response response;
+    fill_events(log.slice(question, index).value(), "*", question, nullptr, response);
+    ASSERT_EQ(response.events().events_size(), 1);
+    EXPECT_EQ(response.events().events(0).type(), "AllocationUpdated");
 }
 
 TEST(RestartTurns, a_failed_allocation_keeps_its_slot_until_its_replacement_is_healthy) {
