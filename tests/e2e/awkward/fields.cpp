@@ -3,6 +3,7 @@
 
 #include <google/protobuf/descriptor.h>
 
+#include <algorithm>
 #include <cctype>
 #include <stdexcept>
 
@@ -56,7 +57,10 @@ void add_declared(const FieldDescriptor& field, const Path& path, Fields& fields
 void add_declared(const Descriptor& type, const Path& path, Fields& fields) {
     for (const schema::FieldPlan& plan : schema::plan_of(type).fields) {
         const Path own = below(path, plan.json_name);
-        if (plan.hidden) continue;
+        // A message that contains itself, as the limit of a quota does, is entered only once more.
+        const bool repeats =
+            plan.field->message_type() == &type && std::ranges::count(path, plan.json_name) != 0;
+        if (plan.hidden || repeats) continue;
         if (plan.map_key != nullptr) {
             fields[own] = Kind::map;
             add_declared(*(plan.map_value != nullptr ? plan.map_value : plan.field),
