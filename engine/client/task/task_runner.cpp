@@ -500,22 +500,6 @@ void TaskRunner::fail_setup(const std::string& reason, const Assignment& assignm
     kill(ShutdownDelay::skip, assignment, turn);
 }
 
-bool TaskRunner::destroy_attempt(Turn& turn) {
-    if (handle_ && !std::exchange(is_destroying_, true)) {
-        const TaskKey ended{allocation_, name_, *handle_attempt_};
-        turn.ask(DestroyTask{ended, *handle_});
-        if (!turn.config.confirms_cleanups) on(TaskDestroyed{ended}, turn);
-    }
-    return !handle_;
-}
-
-void TaskRunner::on(const TaskDestroyed& input, Turn&) {
-    if (!is_destroying_ || input.key.attempt != handle_attempt_) return;
-    is_destroying_ = false;
-    handle_.reset();
-    handle_attempt_.reset();
-}
-
 void TaskRunner::note(schema::TaskEvent event, Turn& turn) {
     events::append(edit(), std::move(event), turn.wall, turn.config.task_events_max);
     save(stage_, turn);
