@@ -118,7 +118,7 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
         const CrashScope scope{*config_, id};
         // A restore wants it again while it is being removed, so a later list must add it.
         if (known->second.is_removed() && !is_terminal_client_status(allocation->client_status()))
-            watch_.forget_index();
+            revived_.insert(id);
         if (known->second.is_orphaned()) touch(id)->adopt(turn);
         // Most allocations are unchanged, so compare indexes before copying an allocation.
         if (allocation->alloc_modify_index() < known->second.assignment().modify_index())

@@ -555,6 +555,7 @@ void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
         return;
     }
     if (listed_.contains(runner->first)) collected_.insert(runner->first);
+    if (revived_.erase(runner->first) != 0) watch_.ask_anew(turn.now);
     data_moves_.forget(runner->first, turn);
     handovers_.forget(runner->first);
     finished_.remember(runner->second);

@@ -189,6 +189,7 @@ private:
     std::set<Uuid> listed_;   // what the servers have for this node
     // Removed since the last list. The next list may predate their end, and must not start them.
     std::set<Uuid> collected_;
+    std::set<Uuid> revived_;  // wanted again, but their removal must end first
     std::map<Uuid, StateWriteId> unstored_ends_;  // their reports wait for these writes
     std::set<Uuid> awaiting_disk_;
     std::set<Uuid> awaiting_registration_;  // of their groups' services
