@@ -124,6 +124,11 @@ void PlanChecker::check_turn(World& world, const ServerProcess& server,
                            one->create_index() >= job->job_modify_index() &&
                            !begun_.contains(one->id());
         }
+        // The choice came before this step's commits, which may have ended the job's last plan.
+        for (const state::EvaluationPtr& one : server.view().evaluations_of(state::key_of(*job))) {
+            if (one->modify_index() > applied_before_step_ && begun_.contains(one->id()))
+                is_untouched = false;
+        }
         world.judge("preference");
         if (is_new && is_untouched)
             world.fail("preference", "job " + own->id() + " is planned before job " + job->id() +
