@@ -82,7 +82,9 @@ void Server::Core::on(Step& step, raft::RaftId from, const NoMember& notice) {
     const raft::RaftId self = raft_.id();
     const bool has_row = view().server(self.value()) != nullptr;
     // A snapshot from just before its admission has its row, but does not make it a member.
-    const bool was_admitted = group().is_member(self) || (has_row && group().is_stranded());
+    // A log that ends even earlier lacks the row too, and then the sender's row counts.
+    const bool was_admitted =
+        group().is_member(self) || ((has_row || notice.may_return) && group().is_stranded());
     const auto result = belonging_.hear(notice, {raft_.commit_index(), was_admitted, has_row});
     if (result == OwnMembership::NoticeResult::none) return;
     if (result == OwnMembership::NoticeResult::taken_out) {
