@@ -29,8 +29,13 @@ TEST_F(PreviousData, survives_upgrade_and_downgrade_while_tasks_run) {
 
     for (const Program* next : {&current(), &previous(), &current()}) {
         SCOPED_TRACE("opened by " + next->release);
-        const Json before = contents(agents);
         agents.client().kill();  // kill the node first, so that it reports no further updates
+        // The node's return has caused evaluations, which the next release would complete.
+        ASSERT_TRUE(eventually([&] {
+            const auto evaluations = agents.get("/v1/evaluations?namespace=*&status=pending");
+            return evaluations && cluster::items(*evaluations).empty();
+        }));
+        const Json before = contents(agents);
         server.stop();
         server.run(*next);
         ASSERT_TRUE(eventually([&] { return server.api().get("/v1/jobs").has_value(); }));
