@@ -1,4 +1,4 @@
-// One run of `sim what-if` beside an agent. It has the lowest priority, and limits on memory and
+// One run of `sim what-if` beside an agent. It has a low priority, and limits on memory and
 // time that the kernel enforces, so the agent needs no thread or timer for it.
 #pragma once
 

@@ -19,6 +19,8 @@ namespace {
 
 constexpr rlim_t prediction_cpu_seconds_max = 300, prediction_bytes_max = rlim_t{2} << 30;
 constexpr std::size_t report_bytes_max = std::size_t{32} << 20, message_bytes_max = 1000;
+// A prediction gets a tenth of a busy task's CPU time. At 19, a busy machine starves it.
+constexpr int niceness = 10;
 
 drivers::UniqueFd file_in_memory(const std::string& bytes = {}) {
     drivers::UniqueFd file{::memfd_create("prediction", MFD_CLOEXEC)};
@@ -40,8 +42,8 @@ bool restrain(pid_t pid) {
         own.rlim_cur = own.rlim_max = std::min(most, own.rlim_max);
         return ::prlimit(pid, resource, &own, nullptr) == 0;
     };
-    return ::setpriority(PRIO_PROCESS, static_cast<id_t>(pid), 19) == 0 && limit(RLIMIT_CORE, 0) &&
-           limit(RLIMIT_CPU, prediction_cpu_seconds_max) &&
+    return ::setpriority(PRIO_PROCESS, static_cast<id_t>(pid), niceness) == 0 &&
+           limit(RLIMIT_CORE, 0) && limit(RLIMIT_CPU, prediction_cpu_seconds_max) &&
            limit(RLIMIT_DATA, prediction_bytes_max) && limit(RLIMIT_FSIZE, report_bytes_max);
 }
 
