@@ -210,6 +210,8 @@ int run_agent(const Invocation& invocation, const ServiceManager& manager) {
     if (const auto logs = configure_log(*config); !logs)
         return report_error("==> " + logs.error().message);
     for (const auto& warning : config->warnings) log(LogLevel::warn, "agent", warning);
+    if (config->snapshot_schedule.is_enabled() && !config->server.enabled)
+        log(LogLevel::warn, "agent", "snapshot_schedule has no effect here; set it on the servers");
 
     os::catch_signals();
     os::ignore_broken_pipes();
