@@ -1,6 +1,7 @@
 // See own_membership.hpp.
 #include "engine/server/members/own_membership.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace drover::server {
@@ -14,8 +15,9 @@ bool OwnMembership::stay(Ticket ticket) {
 // A notice older than the local log is ignored, since the server may have been added after it. A
 // joining server that has a row is affected only if it may not rejoin.
 OwnMembership::NoticeResult OwnMembership::hear(const NoMember& notice, const OwnLog& own) {
+    newest_notice_ = std::max(newest_notice_, notice.index);
     if (outside_) {
-        if (notice.index < own.committed) return NoticeResult::none;
+        if (notice.index < std::max(own.committed, newest_notice_)) return NoticeResult::none;
         may_return_ = may_return_ && notice.may_return;
         return NoticeResult::known;
     }

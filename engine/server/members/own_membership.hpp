@@ -47,6 +47,7 @@ public:
 private:
     bool outside_ = false;
     bool may_return_ = false;
+    raft::Index newest_notice_{};  // the sender of an older one may not know of the admission
     std::optional<Ticket> leaving_;
     std::optional<std::string> how_;  // how the server was removed; cleared once logged
 };

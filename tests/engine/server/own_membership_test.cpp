@@ -61,6 +61,17 @@ TEST(OwnMembership, a_removed_server_asks_to_rejoin_until_it_is_pruned) {
     EXPECT_FALSE(belonging.outside());
 }
 
+TEST(OwnMembership, a_member_that_lags_behind_the_admission_does_not_end_the_rejoin) {
+    using NoticeResult = OwnMembership::NoticeResult;
+    OwnMembership membership;
+    ASSERT_EQ(membership.hear({Index{30}, true}, {Index{5}, true, false}), NoticeResult::taken_out);
+    membership.take_out(true, "by a test");
+    EXPECT_EQ(membership.hear({Index{10}, false}, {Index{5}, false, false}), NoticeResult::none);
+    EXPECT_TRUE(membership.wants_to_return());
+    EXPECT_EQ(membership.hear({Index{31}, false}, {Index{5}, false, false}), NoticeResult::known);
+    EXPECT_FALSE(membership.wants_to_return());
+}
+
 TEST(OwnMembership, a_leaving_server_stays_out_unless_the_leave_was_rejected) {
     OwnMembership belonging;
     belonging.want_to_leave(Ticket{5});
