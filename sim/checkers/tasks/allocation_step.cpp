@@ -212,6 +212,7 @@ private:
         if (!is_accepted(request)) return;
         for (Task& task : allocation_.tasks) {
             if (!is_named(request, task) || task.has_ended()) continue;
+            if (task.process.script_failed_at != never) continue;  // it will not run again
             task.pause = by_wish.at(static_cast<std::size_t>(request.wish));
             set_paused(task, should_pause(task, moment_.wall).value_or(task.is_paused), now_);
         }
