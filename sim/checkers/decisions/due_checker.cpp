@@ -52,9 +52,14 @@ std::optional<model::Duty> next_launch(const state::StateView& view, const schem
         "launch job " + job.id() + " after index " + std::to_string(last->modify_index()), *due};
     if (!job.periodic().prohibit_overlap()) return duty;
     // A launch that would have overlapped is skipped, so the next one is a period away.
+    std::uint64_t last_end = 0;
     for (const state::JobPtr& child : view.jobs()) {
-        if (child->parent_id() == job.id() && child->status() != "dead") return std::nullopt;
+        if (child->parent_id() != job.id()) continue;
+        if (child->status() != "dead") return std::nullopt;
+        last_end = std::max(last_end, child->modify_index());
     }
+    // A launch can be pending again between two samples. The wait then starts anew.
+    duty.action += ", whose launches had ended at index " + std::to_string(last_end);
     for (const state::AllocationPtr& row : view.allocations()) {
         if (row->job->parent_id() == job.id() && row->server_terminal()) return std::nullopt;
     }
