@@ -159,8 +159,9 @@ private:
         };
         if (input.rolling && !allocation_.any_task(rolls)) is_followed_ = false;
         Change change{input.splay, input.restart, input.rolling, input.signals};
+        // Two scripts with one command both run if their other settings differ.
         for (const client::ScriptPtr& script : input.scripts)
-            change.actions.push_back(script->command());
+            change.actions.push_back(script->ShortDebugString());
         files_changed(*task, change, now_);
     }
 
@@ -290,7 +291,7 @@ private:
     void judge(const client::RunScripts& effect) {
         for (const client::ScriptPtr& script : effect.scripts) {
             if (Task* const task = task_at(effect.key))
-                judge_action(allocation_, *task, script->command(), moment_);
+                judge_action(allocation_, *task, script->ShortDebugString(), moment_);
         }
     }
     void judge(const client::FetchIdentity& effect) {
