@@ -11,6 +11,14 @@ import { closeBrowser, inTab, SCREENS, type Tab } from "./harness/tab";
 declare const axe: typeof Axe;
 const axeSource = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
 
+/** A node searches for one second at a time, so a busy machine needs several requests. */
+const searchUntil = (tab: Tab, expected: RegExp) =>
+  until(`the search finds ${expected}`, async () => {
+    if (expected.test(await tab.text(".log"))) return true;
+    await tab.control("Search older lines").click({ timeout: 5000 });
+    return false;
+  });
+
 async function seriousFindings({ page }: Tab, runOnly?: string[]): Promise<string[]> {
   if (await page.evaluate(() => typeof axe === "undefined")) await page.evaluate(axeSource);
   const violations = await page.evaluate(
@@ -173,9 +181,9 @@ describe("a cluster with problems", () => {
       await tab.sees(new RegExp(`line ${oldest - 1}\n.*\nline ${oldest}\n`), ".log");
       await tab.control("Follow").waitFor();
       await tab.fill("Search the logs", "NEEDLE");
-      await tab.sees("first needle", ".log");
+      await searchUntil(tab, /first needle/);
       await tab.go("jobs/chatty@default/logs?stream=stdout&regex=true&context=2&search=13500[0]$");
-      await tab.sees(/^[^\n]*\nline 134998.*line 135002$/s, ".log");
+      await searchUntil(tab, /^[^\n]*\nline 134998.*line 135002$/s);
       const [saved] = await Promise.all([tab.page.waitForEvent("download"), tab.click("Download")]);
       assert.equal(readFileSync(await saved.path(), "utf8").split("\n").length, 270_003);
     }),
