@@ -18,4 +18,8 @@ foreach(name IN ITEMS recorder scenarios upgrade_plan what_if hard_questions pre
   add_test(NAME real_${name}_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real/${name}_test $<TARGET_FILE_DIR:sim>)
   set_tests_properties(real_${name}_test PROPERTIES SKIP_RETURN_CODE 77 COST 960 ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 endforeach()
-set_tests_properties(sim_test PROPERTIES TIMEOUT 7200)  # the swarms are slow under the sanitizers
+if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
+  set_tests_properties(sim_test PROPERTIES TIMEOUT 7200)  # the swarms are slow under the sanitizers
+else()
+  set_tests_properties(sim_test PROPERTIES TIMEOUT 2400)
+endif()
