@@ -51,7 +51,7 @@ bool HostVolumes::Volume::needs_report() const {
 }
 
 bool HostVolumes::take_list(const schema::AllocationList& list) {
-    has_list_ = wakes_users_ = true;
+    wakes_users_ = true;
     std::map<Uuid, Volume> before = std::exchange(volumes_, {});
     for (std::string_view ids = list.unchanged_volumes(); ids.size() >= sizeof(Uuid);
          ids.remove_prefix(sizeof(Uuid))) {
@@ -60,7 +60,8 @@ bool HostVolumes::take_list(const schema::AllocationList& list) {
         if (known != before.end() && known->second.row)
             volumes_.insert(volumes_.end(), before.extract(known));
     }
-    const bool knows_all = volumes_.size() * sizeof(Uuid) == list.unchanged_volumes().size();
+    // A volume counts as deleted only if a complete list lacks it.
+    has_list_ = volumes_.size() * sizeof(Uuid) == list.unchanged_volumes().size();
     for (const schema::HostVolume& row : list.host_volumes()) {
         const Uuid id = Uuid::from_raw(row.id()).value_or(Uuid{});
         volumes_.insert(before.extract(id));
@@ -75,7 +76,7 @@ bool HostVolumes::take_list(const schema::AllocationList& list) {
         volume.row = nullptr;
         if (volume.running) volumes_.emplace(id, std::move(volume));
     }
-    return knows_all;
+    return has_list_;
 }
 
 void HostVolumes::on(const VolumePluginEnded& ended, Turn& turn) {
