@@ -135,6 +135,18 @@ TEST(Http, requests_arrive_whole_and_one_connection_serves_many) {
     }
 }
 
+TEST(Http, deferred_work_follows_the_handler_but_runs_at_once_on_another_thread) {
+    const auto server = serve([](const HttpRequest&, const HttpResponder& responder) {
+        const auto order = std::make_shared<std::string>();
+        responder.defer([order, responder] { responder.respond({200, {}, *order + "deferred"}); });
+        std::thread{[&] { responder.defer([order] { *order += "other, "; }); }}.join();
+        *order += "handler, ";
+    });
+    const auto client = client_of(*server);
+    for (int i = 0; i < 3; ++i)
+        EXPECT_EQ(client->request("GET", "/").value().body, "other, handler, deferred");
+}
+
 TEST(Http, large_bodies_pass_in_both_directions) {
     const auto server = serve([](const HttpRequest& request, const HttpResponder& responder) {
         responder.respond({200, {}, request.body + request.body});
