@@ -12,7 +12,6 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "engine/schema/objects/placement_scores.hpp"
-#include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
@@ -84,6 +83,7 @@ void Placer::release_rankings(Unneeded unneeded) {
     std::erase_if(rankings_, [&](const auto& entry) {
         if (!unneeded(entry.first)) return false;
         full_.erase(entry.second);
+        spread_.remove(*entry.second);
         memory_.let_go_of(*entry.second);
         return true;
     });
@@ -160,37 +160,6 @@ bool Placer::may_rank(const GroupShape& shape) {
            budget_.may_rank((rankings_.size() + 1) * fleet_.size());
 }
 
-std::vector<state::NodePtr> Placer::canary_nodes(const std::string& group) const {
-    std::vector<state::NodePtr> nodes;
-    for (const auto& row : inputs_.view.allocations_of(state::key_of(*inputs_.job))) {
-        if (row->terminal() || row->body.task_group() != group || fleet_.is_stopped(row->id) ||
-            !row->body.deployment_status().canary())
-            continue;
-        if (auto node = inputs_.view.node(row->node_id)) nodes.push_back(std::move(node));
-    }
-    return nodes;
-}
-
-void Placer::discount_for_spread(Ranking& ranking, const state::AllocationPtr& row,
-                                 int delta) const {
-    if (!row || ranking.shape().spreads.empty()) return;
-    if (const auto node = inputs_.view.node(row->node_id)) ranking.count_in_spread(*node, delta);
-}
-
-// The spread must be right after the surges have taken over, so the old allocations do not count.
-void Placer::discount_surging(Ranking& ranking) const {
-    const schema::TaskGroup* const group = state::indexed_group(inputs_.job, ranking.shape().name);
-    if (group == nullptr || (group->update().max_surge() == 0 && group->migrate().max_surge() == 0))
-        return;
-    for (const auto& row : inputs_.view.allocations_of(state::key_of(*inputs_.job))) {
-        if (!state::is_surge(*row) || row->terminal() || fleet_.is_stopped(row->id) ||
-            row->body.task_group() != ranking.shape().name)
-            continue;
-        const Uuid old = state::to_uuid(row->body.surge_for());
-        discount_for_spread(ranking, inputs_.view.allocation(old), -1);
-    }
-}
-
 // Null if the job has no such group, or if the budget is spent.
 Ranking* Placer::ranking_of(const state::JobPtr& job, const Placement& placement) {
     if (budget_.is_spent()) return nullptr;
@@ -208,8 +177,7 @@ Ranking* Placer::ranking_of(const state::JobPtr& job, const Placement& placement
     if (!may_rank(shape)) return nullptr;
     Ranking& ranking = memory_.ranking(std::move(shape), inputs_.plan);
     rankings_.emplace(key, &ranking);
-    discount_surging(ranking);
-    if (spreads_canaries) ranking.spread_among(canary_nodes(placement.group));
+    spread_.add(ranking, spreads_canaries);
     escaped_ = escaped_ || !ranking.shape().escaped.empty();
     if (classes_.size() > 1)
         classes_ = {std::make_shared<std::map<std::string, bool>>(class_eligibility())};
@@ -281,7 +249,7 @@ bool Placer::place(const Placement& placement) {
     const auto* const replaced = placement.destructive ? placement.previous.get() : nullptr;
     if (!quota_.admits(ranking->shape(), nullptr, replaced)) return false;
     if (replaced != nullptr) fleet_.stop(*replaced);
-    discount_for_spread(*ranking, placement.surge_for, -1);
+    spread_.begin(placement);
     auto choice = choose(*ranking, wish_of(placement, source));
     if (!choice) without_node_.insert(placement.group);
     if (choice && !quota_.admits(ranking->shape(), &choice->units, replaced)) {
@@ -291,9 +259,10 @@ bool Placer::place(const Placement& placement) {
     }
     if (!choice) {
         if (replaced != nullptr) fleet_.undo_stop(*replaced);
-        discount_for_spread(*ranking, placement.surge_for, +1);
+        spread_.end(placement, nullptr);
         return false;
     }
+    spread_.end(placement, fleet_.node(choice->node));
     if (replaced != nullptr) quota_.release(*replaced);
     quota_.take(ranking->shape(), choice->units);
     if (placement.destructive) {

@@ -17,6 +17,7 @@
 #include "engine/scheduler/placement/preemption.hpp"
 #include "engine/scheduler/placement/quota_gate.hpp"
 #include "engine/scheduler/placement/ranking.hpp"
+#include "engine/scheduler/placement/spread_corrections.hpp"
 
 namespace drover::scheduler {
 
@@ -81,13 +82,10 @@ private:
     [[nodiscard]] bool may_rank(const GroupShape& shape);
     [[nodiscard]] bool place(const Placement& placement);
     [[nodiscard]] std::optional<Choice> choose(Ranking& ranking, const Wish& wish);
-    void discount_for_spread(Ranking& ranking, const state::AllocationPtr& row, int delta) const;
-    void discount_surging(Ranking& ranking) const;
     [[nodiscard]] std::optional<Choice> make_room(Ranking& ranking, Wish wish);
     void refuse(const Placement& placement);
     void add_exhausted(schema::AllocMetric& metrics, const GroupShape& shape);
     [[nodiscard]] Source source_of(const Placement& placement) const;
-    [[nodiscard]] std::vector<state::NodePtr> canary_nodes(const std::string& group) const;
     [[nodiscard]] Ranking* ranking_of(const state::JobPtr& job, const Placement& placement);
     [[nodiscard]] Wish wish_of(const Placement& placement, const Source& source) const;
     [[nodiscard]] bool may_come_back(const state::AllocationPtr& previous,
@@ -114,6 +112,7 @@ private:
     PlanMemory& memory_;
     Fleet& fleet_;
     Preemption preemption_;
+    SpreadCorrections spread_{inputs_.view, fleet_, inputs_.job};
     PlanBudget budget_{inputs_.plan};
     QuotaGate quota_{inputs_.view, inputs_.job->namespace_()};
     std::set<std::string> without_node_;        // groups of which a placement has found none
