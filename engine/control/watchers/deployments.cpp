@@ -11,6 +11,7 @@
 #include "engine/control/watchers/rescheduling.hpp"
 #include "engine/control/watchers/rollback.hpp"
 #include "engine/scheduler/reconcile/holders.hpp"
+#include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
@@ -113,8 +114,11 @@ bool is_dead_end(const state::AllocationRow& row, const schema::DeploymentState&
     if (row.client_status == state::ClientStatus::running) return is_unhealthy(row);
     // Past health is enough to end a deployment, but not to promote a canary.
     if (is_healthy(row) && !(awaits_promotion(group) && group.auto_promote())) return false;
-    return row.client_status == state::ClientStatus::failed &&
-           !may_be_rescheduled(row, state::indexed_group(row.job, group.group()), wall);
+    if (row.client_status != state::ClientStatus::failed) return false;
+    // The attempts count at the time of the failure, so waiting brings no new one.
+    const auto next =
+        scheduler::next_reschedule_from(row, std::min(scheduler::fail_time_of(row), wall));
+    return !next || !next->eligible;
 }
 
 bool has_dead_end(const RowsByGroup& rows, const schema::DeploymentState& group, WallTime wall) {
