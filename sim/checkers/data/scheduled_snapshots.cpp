@@ -119,23 +119,25 @@ Result<std::vector<std::string>> ScheduledSnapshots::perform(World& world, Host&
         return fail(stored == is_sound_.end() ? Errc::not_found : Errc::corrupt,
                     "it is unreadable");
     if (work.kind == Kind::save) is_sound_.emplace(work.name, !prng_.chance(1, 6));
-    if (work.kind == Kind::remove) remove(world, work.name);
+    if (work.kind == Kind::remove) remove(world, host, work.name);
+    if (work.kind == Kind::list) host.removed_unseen = 0;
     std::vector<std::string> names{"drover-notes.txt"};
     for (const auto& [name, is_sound] : is_sound_) names.push_back(name);
     return names;
 }
 
 // "An older snapshot is removed only after a newer one was verified."
-void ScheduledSnapshots::remove(World& world, const std::string& name) {
+void ScheduledSnapshots::remove(World& world, const Host& remover, const std::string& name) {
     const auto removed = is_sound_.extract(name);
     for (auto& [number, host] : hosts_) {
         if (host.cycle && !removed.empty()) host.cycle->owes_removal = false;
+        if (&host != &remover && !removed.empty() && !removed.mapped()) ++host.removed_unseen;
     }
     if (removed.empty() || !removed.mapped()) return;
     world.marks.add("snapshot.pruned");
     const bool has_newer = std::any_of(is_sound_.upper_bound(name), is_sound_.end(),
                                        [](const auto& one) { return one.second; });
-    if (!has_newer || is_sound_.size() < retain_)
+    if (!has_newer || is_sound_.size() + remover.removed_unseen < retain_)
         world.fail("scheduled-snapshots", name + " is removed, although it is still needed");
 }
 

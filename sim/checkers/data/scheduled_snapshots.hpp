@@ -36,13 +36,15 @@ private:
         std::optional<Cycle> cycle{};  // a failure or a change of role ends it
         Instant retry_from{};
         bool is_work_stale{};  // the work in flight is from an earlier role
+        // Damaged snapshots that another leader has removed since this one listed the store.
+        std::size_t removed_unseen{};
     };
 
     void step(World& world, std::uint32_t server);
     [[nodiscard]] Result<std::vector<std::string>> perform(World& world, Host& host,
                                                            const control::SnapshotWork& work);
     void judge_cycle(World& world, std::uint32_t server, const control::SnapshotWork& work);
-    void remove(World& world, const std::string& name);
+    void remove(World& world, const Host& remover, const std::string& name);
 
     Prng prng_;
     std::uint64_t retain_{1 + prng_.below(3)};
