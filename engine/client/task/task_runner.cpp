@@ -513,6 +513,8 @@ void TaskRunner::advance(bool admitted, const Assignment& assignment, Turn& turn
     if (admitted && kind_ == TaskKind::poststop && state().paused() == hours::force_pause)
         tell_hours("", turn);
     keep_hours(assignment, turn);
+    // A pause ends a rolling restart, which would else withhold the group's services and checks.
+    if (paused_ && !is_running()) is_leaving_ = false;
     if (is<Waiting>() && admitted && !kill_ && !paused_) announce(assignment, turn);
     if (const auto* announcing = std::get_if<Announcing>(&phase_)) {
         if (turn.journal.is_durable(announcing->write)) {

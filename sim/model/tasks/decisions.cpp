@@ -172,6 +172,7 @@ void judge_claims(Allocation& allocation, std::span<const Claim> claims, Moment&
         if (std::exchange(task.attempt, claim.attempt) != claim.attempt)
             judge_start(allocation, task, moment);
         if (claim.is_leaving && task.serves()) judge_leaving(allocation, task, moment);
+        if (task.is_paused && task.phase != Phase::running) task.is_leaving = false;
         const bool is_startable = task.phase == Phase::waiting && !task.is_paused &&
                                   is_in_turn(allocation, task) &&
                                   !follows_lost_task(allocation, task);
