@@ -61,9 +61,33 @@ private:
         return others > 0 ? ratio(others + 1, group_.shape.count) : 0;
     }
 
+    [[nodiscard]] bool crowding_outweighs(std::uint32_t from, std::uint32_t to,
+                                          const Layout::Instance& mover, std::uint32_t node) const {
+        return preferences_.effect(from, to) == Preferences::Effect::better_affinity &&
+               crowding(group_.own.on(node)) - crowding(group_.own.on(mover.at.node) - 1) >=
+                   preferences_.affinity(to) - preferences_.affinity(from);
+    }
+
+    // A node at the limit of a distinct_property still takes an allocation that has its value.
+    bool try_within_property(std::uint32_t to, std::uint32_t node) {
+        if (group_.shape.distinct_properties.empty() || !layout_.room(group_, node)) return false;
+        for (auto& [from, bucket] : buckets_) {
+            if (!layout_.spend(1 + bucket.sources.size())) return false;
+            if (preferences_.effect(from, to) <= Preferences::Effect::equal) continue;
+            for (auto one = bucket.sources.begin(); one != bucket.sources.end(); ++one) {
+                Layout::Instance& mover = *one->second;
+                if (!layout_.stays_distinct(group_, node, &mover) ||
+                    crowding_outweighs(from, to, mover, node) || !layout_.try_move(mover, node))
+                    continue;
+                bucket.sources.erase(one);
+                return true;
+            }
+        }
+        return false;
+    }
+
     bool try_between(std::uint32_t from, std::uint32_t to) {
-        const Preferences::Effect effect = preferences_.effect(from, to);
-        if (effect <= Preferences::Effect::equal) return false;
+        if (preferences_.effect(from, to) <= Preferences::Effect::equal) return false;
         auto& sources = buckets_[from].sources;
         Layout::Instance& mover = *sources.begin()->second;
         std::vector<Target>& targets = buckets_[to].targets;
@@ -74,16 +98,15 @@ private:
         }
         for (; !targets.empty(); targets.pop_back()) {
             const std::uint32_t node = std::get<std::uint32_t>(targets.front());
-            const Score loss =
-                crowding(group_.own.on(node)) - crowding(group_.own.on(mover.at.node) - 1);
-            if (effect == Preferences::Effect::better_affinity &&
-                loss >= preferences_.affinity(to) - preferences_.affinity(from))
-                return false;
+            if (crowding_outweighs(from, to, mover, node)) return false;
             std::ranges::pop_heap(targets, std::greater{});
-            if (!layout_.try_move(mover, node)) continue;
+            if (layout_.try_move(mover, node)) {
+                sources.erase(sources.begin());
+            } else if (!try_within_property(to, node)) {
+                continue;
+            }
             targets.back() = target_of(node);
             std::ranges::push_heap(targets, std::greater{});
-            sources.erase(sources.begin());
             return true;
         }
         return false;
