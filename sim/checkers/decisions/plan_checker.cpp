@@ -81,6 +81,10 @@ std::vector<schema::Allocation> placements_in(const schema::Plan& plan) {
 
 void PlanChecker::server_stepped(World& world, const ServerProcess& server,
                                  const std::vector<server::Effect>& effects) {
+    if (world.servers.size() == 1) {
+        const auto latest = applied_at_.try_emplace(server.view().applied_index(), world.now());
+        applied_at_.erase(std::next(latest.first), applied_at_.end());  // of an earlier process
+    }
     for (const server::Effect& effect : effects) {
         const auto* const order = std::get_if<server::ComputePlan>(&effect);
         if (order == nullptr) continue;
@@ -111,8 +115,13 @@ void PlanChecker::check_turn(World& world, const ServerProcess& server,
     if (!begun_.insert(order.evaluation->id()).second || !own ||
         order.evaluation->create_index() < own->job_modify_index())
         return;
-    // "Every 2 s one evaluation that has waited for 30 s goes ahead."
-    if (order.wall - WallTime{order.evaluation->create_time()} >= std::chrono::seconds{30}) return;
+    // "Every 2 s one evaluation that has waited for 30 s goes ahead." The server's clock may run
+    // fast, or may have been set back since.
+    constexpr Duration wait_max = std::chrono::seconds{30};
+    const auto created = applied_at_.lower_bound(order.evaluation->create_index());
+    if (order.wall - WallTime{order.evaluation->create_time()} >= wait_max ||
+        (created != applied_at_.end() && world.now() - created->second >= wait_max))
+        return;
     for (const state::JobPtr& job : server.view().jobs()) {
         if (job->priority() <= own->priority() || job->job_modify_index() > applied_before_step_)
             continue;

@@ -33,7 +33,8 @@ private:
     std::map<std::pair<std::uint32_t, server::WorkId>, server::ComputePlan> orders_;  // by server
     std::map<std::string, std::size_t> plan_sizes_;
     std::uint64_t applied_before_step_{};
-    std::set<std::string> begun_;  // the IDs of evaluations
+    std::set<std::string> begun_;                  // the IDs of evaluations
+    std::map<std::uint64_t, Instant> applied_at_;  // when a single server reached each index
 };
 
 // Returns the plan's new and changed allocations, with its batches expanded.
