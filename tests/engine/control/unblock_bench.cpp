@@ -75,6 +75,8 @@ void unblock(benchmark::State& bench) {
         bench.PauseTiming();
         {
             Led led{full};
+            // This leader has the seed of the first, and would else mint the same IDs again.
+            led.pass_time(std::chrono::seconds{1});
             led.settle();
             const std::size_t before = led.plans();
             auto entry = one_node_frees(full);

@@ -5,6 +5,7 @@
 // error of the benchmark and no figure.
 #include <benchmark/benchmark.h>
 
+#include <dlfcn.h>
 #include <unistd.h>
 
 #include <fstream>
@@ -375,6 +376,13 @@ BENCHMARK(allocations)
 
 constexpr int jobs_kept = 1'000;
 
+// jemalloc keeps the pages that earlier benchmarks have freed. Arena 4096 stands for all arenas.
+void release_free_pages() {
+    using Control = int (*)(const char*, void*, std::size_t*, void*, std::size_t);
+    if (const auto control = reinterpret_cast<Control>(dlsym(RTLD_DEFAULT, "mallctl")))
+        control("arena.4096.purge", nullptr, nullptr, nullptr, 0);
+}
+
 // Resident, so that what an allocator wastes counts as well.
 double bytes_in_use() {
     std::ifstream file{"/proc/self/statm"};
@@ -407,6 +415,7 @@ void memory(benchmark::State& bench) {
     for (auto _ : bench) {
         state::State state = state::State::fork(empty_nodes(growing_nodes));
         Prng ids{1};
+        release_free_pages();
         const double before = bytes_in_use();
         Jobs jobs;
         PlanMemory memory;
