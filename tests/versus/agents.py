@@ -93,6 +93,9 @@ class Cluster:
         self.agents: list[Agent] = []
         self.servers: list[Agent] = []
 
+    def runs_drover(self) -> bool:
+        return b"Drover" in subprocess.check_output([self.program, "version"])
+
     def add(self, config: str, *flags: str) -> Agent:
         number = len(self.agents) + 1
         self.agents.append(Agent([*self.wrapper, str(self.program)], self.folder / f"agent{number}", f"127.0.0.{number}", config, *flags))

@@ -12,7 +12,7 @@ REPORT_BYTES = 1 << 17
 
 
 def cost_of_operations(cluster: Cluster, wrapper: list[str], counter: Callable[[Agent], float], unit: str) -> Figures:
-    if b"Drover" not in subprocess.check_output([cluster.program, "version"]):
+    if not cluster.runs_drover():
         return {}
     cluster.wrapper = wrapper
     server = cluster.start_servers(1, 'heartbeat_grace = "1h"')

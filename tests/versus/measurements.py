@@ -102,11 +102,11 @@ def failover(cluster: Cluster, _: Load) -> Figures:
 
 
 def memory(cluster: Cluster, load: Load) -> Figures:
-    """Nomad's releases have no mock_driver, so they get no figure."""
+    """Nomad gets no figure. Its official builds have no mock_driver, and others do not start so many tasks in time."""
+    if not cluster.runs_drover():
+        return {}
     server = cluster.start_servers(1, 'heartbeat_grace = "1h"')
     nodes = cluster.start_nodes(2 * load.scale)
-    if "mock_driver" not in server.call("nodes")[0]["Drivers"]:
-        return {}
     agents, count = [server, *nodes], 10_000 * load.scale
     before = [one.resident_mib() for one in agents]
 
