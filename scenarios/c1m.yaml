@@ -1,6 +1,6 @@
 # A million allocations: a thousand jobs of a thousand each on five thousand nodes under three servers,
-# all placed, pulled, started and reported running, with every judge on. It takes about four
-# minutes and 10 GiB on two cores: run it by itself, with the release build.
+# all placed, pulled, started and reported running, with every judge on. It takes several
+# minutes and over 10 GiB on two cores: run it by itself, with the release build.
 format: sim/1
 name: c1m
 large: true
