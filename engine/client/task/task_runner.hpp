@@ -64,7 +64,7 @@ public:
     [[nodiscard]] bool is_recovering() const { return is<Recovering>(); }
     // It runs, and has not been asked to stop.
     [[nodiscard]] bool serves() const { return is<Running>(); }
-    // A rolling restart with a shutdown delay has begun, and it has not started again.
+    // A rolling restart with a shutdown delay has begun, and no start or pause has ended it.
     [[nodiscard]] bool is_leaving() const { return is_leaving_ && !is<Dead>(); }
     // Null unless its driver gave the latest attempt an address.
     [[nodiscard]] const DriverNetworkPtr& network() const { return network_; }

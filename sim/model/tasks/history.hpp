@@ -67,7 +67,7 @@ struct Task {
     bool is_paused{};
     Instant off_schedule_since = never;
     bool owes_job_restart{};
-    bool is_leaving{};  // from the shutdown delay of a rolling restart to the next start
+    bool is_leaving{};  // from the shutdown delay of a rolling restart to a start or a pause
     std::vector<std::string_view> events;  // the types of the latest ones that it must report
 
     void expect_event(std::string_view type) {
