@@ -7,6 +7,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/request.pb.h"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -36,6 +37,19 @@ bool was_promised_by_earlier_releases(const World& world, const Uuid& id) {
 
 }  // namespace
 
+// A takeover may clear the field while the node prepares the surge.
+void SingleInstances::agent_step_begins(World&, const NodeProcess&,
+                                        std::span<const client::Input> inputs) {
+    for (const client::Input& input : inputs) {
+        const auto* const received = std::get_if<client::ResponseReceived>(&input);
+        if (received == nullptr) continue;
+        for (const schema::Allocation& row : received->response->allocations().allocations()) {
+            if (!row.surge_for().empty())
+                surges_.emplace(state::to_uuid(row.id()), state::to_uuid(row.surge_for()));
+        }
+    }
+}
+
 void SingleInstances::start_requested(World& world, const NodeProcess& node,
                                       const client::StartTask& start) {
     if (start.task->lifecycle().hook() == "poststop")
@@ -47,7 +61,6 @@ void SingleInstances::start_requested(World& world, const NodeProcess& node,
         .create_index = allocation.create_index(),
         .version = {allocation.job_create_index(), allocation.job_version()},
         .is_canary = was_placed_as_canary(world, allocation),
-        .surge_for = state::to_uuid(allocation.surge_for()),
         .has_earlier_release =
             !node.release().empty() || allocation.create_index() <= earlier_release_until_,
         .is_on_every_node = start.job->type().starts_with("sys"),
@@ -83,7 +96,7 @@ bool SingleInstances::runs(const World& world, const Uuid& id) const {
 bool SingleInstances::may_run_beside(const World& world, const Uuid& id, const Uuid& other) const {
     const Instance& own = instances_.at(id);
     const Instance& theirs = instances_.at(other);
-    if (own.surge_for == other) return true;
+    if (surges_.contains({id, other})) return true;
     if (own.is_canary && own.version > theirs.version) return true;
     if (own.has_earlier_release && own.create_index >= theirs.create_index &&
         !was_promised_by_earlier_releases(world, other))

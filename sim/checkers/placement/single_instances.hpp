@@ -19,6 +19,8 @@ namespace drover::sim {
 
 class SingleInstances final : public Observer {
 public:
+    void agent_step_begins(World& world, const NodeProcess& node,
+                           std::span<const client::Input> inputs) override;
     void start_requested(World& world, const NodeProcess& node,
                          const client::StartTask& start) override;
     void task_started(World& world, const NodeProcess& node, const schema::Allocation& allocation,
@@ -35,7 +37,6 @@ private:
         std::uint64_t create_index{};
         std::pair<std::uint64_t, std::uint64_t> version;  // the job's create index and version
         bool is_canary{};
-        Uuid surge_for{};
         bool has_earlier_release{};  // an agent before 0.5.0 may have decided on its start
         bool is_on_every_node{};
         std::optional<SelfStop> self_stop{};
@@ -58,6 +59,7 @@ private:
     std::map<std::string, std::set<Uuid>> started_;     // by name; some of them have ended
     std::set<std::pair<Uuid, std::string>> poststops_;  // by allocation and task
     std::map<Pair, std::string> overlaps_;              // with their names
+    std::set<Pair> surges_;  // as their nodes received them, each with its old allocation
     std::map<Uuid, Absence> absences_;
     std::uint64_t nodes_index_{};
     state::FactsByNode nodes_;  // at that index
