@@ -5,6 +5,7 @@
 
 #include "engine/base/saturating.hpp"
 #include "engine/base/sometimes.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/holding.hpp"
 
@@ -65,6 +66,7 @@ EntryPtr Fences::check(const state::StateView& view, const Uuid& node, Instant n
                        const Mint& mint) {
     constexpr Duration retry_interval = std::chrono::seconds{2};
     const bool is_away = state::is_away(view.tables(), node);
+    const bool may_never_report = !is_away && schema::predates(*view.node(node), 5);
     const Contact last = contact(node);
     const Instant since = is_away ? std::max(last.lease_end, last.changed_at)
                                   : saturating_add(last.changed_at, report_timeout_);
@@ -77,7 +79,8 @@ EntryPtr Fences::check(const state::StateView& view, const Uuid& node, Instant n
     bool has_live_allocation = false;
     for (const state::AllocationPtr& row : view.allocations_on(node)) {
         has_live_allocation = has_live_allocation || !row->terminal();
-        const bool is_unreported = is_away || row->client_status == state::ClientStatus::lost;
+        const bool is_unreported =
+            is_away || (may_never_report && row->client_status == state::ClientStatus::lost);
         if (is_unreported && state::needs_fence(*row) &&
             has_elapsed(state::time_to_stop_alone(*row).value_or(Duration{})))
             add_fenced(fence, row->id);

@@ -1,6 +1,9 @@
 // See node_attributes.hpp.
 #include "engine/schema/objects/node_attributes.hpp"
 
+#include <charconv>
+#include <memory>
+
 #include "engine/schema/node.pb.h"
 
 namespace drover::schema {
@@ -10,6 +13,14 @@ std::string_view attribute_of(const Node& node, std::string_view key) {
         if (pair.key() == key) return pair.value();
     }
     return {};
+}
+
+bool predates(const Node& node, int minor) {
+    const std::string_view release = attribute_of(node, release_attribute);
+    int own = minor;
+    if (release.starts_with("0."))
+        std::from_chars(release.data() + 2, std::to_address(release.end()), own);
+    return own < minor;
 }
 
 void set_attributes(Node& node, const std::map<std::string, std::string>& attributes) {

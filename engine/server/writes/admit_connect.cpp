@@ -18,7 +18,7 @@ void avoid_older_nodes(const state::StateView& view, schema::TaskGroup& group) {
     constexpr const char* target = "${attr.drover.version}";
     if (std::ranges::count(group.constraints(), target, &schema::Constraint::l_target) != 0) return;
     for (const state::NodePtr& node : view.nodes()) {
-        const std::string version{schema::attribute_of(*node, "drover.version")};
+        const std::string version{schema::attribute_of(*node, schema::release_attribute)};
         if (!version.starts_with("0.3.") && !version.starts_with("0.4."))
             continue;  // earlier ones lack Consul
         schema::Constraint& constraint = *group.add_constraints();

@@ -3,21 +3,15 @@
 #include <set>
 
 #include "engine/base/quoted.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 #include "engine/server/writes/draft.hpp"
 #include "engine/state/rules/group_index.hpp"
 
 namespace drover::server {
 namespace {
 
-// Nodes of these releases ignore Allocation.job_restart.
-bool predates_job_restarts(const schema::Node& node) {
-    const auto release =
-        std::ranges::find(node.attributes(), "drover.version", &schema::StringPair::key);
-    return release != node.attributes().end() &&
-           std::ranges::any_of(std::array{"0.1.", "0.2.", "0.3."}, [&](const char* series) {
-               return release->value().starts_with(series);
-           });
-}
+// Older nodes ignore Allocation.job_restart.
+bool predates_job_restarts(const schema::Node& node) { return schema::predates(node, 4); }
 
 Result<void> check_restartable(const state::StateView& view, const schema::Job& job,
                                const schema::JobRestart& restart) {

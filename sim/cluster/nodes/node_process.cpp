@@ -86,6 +86,9 @@ Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
             .map([](client::Client engine) { return Engine{std::move(engine)}; });
     }
     if (level_of_release(release_) < state::elapsed_run_limit_level) tasks.note_wall_run_limits();
+    auto named = std::make_shared<schema::Node>(*node_);
+    schema::set_attributes(*named, {{schema::release_attribute, release_}});
+    config.node = std::move(named);
     const auto table = Releases::all().find(release_);
     if (!table) return tl::unexpected{table.error()};
     return ReleasedClient::create(**table, config, durable, now,

@@ -3,6 +3,7 @@
 
 #include "engine/control/watchers/fences.hpp"
 #include "engine/control/watchers/periodic.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/start_waits.hpp"
 #include "tests/engine/scheduler/harness.hpp"
@@ -84,6 +85,24 @@ TEST_F(Holders, ANodeInContactIsNeverFencedWhileItStops) {
     fences.take_over(harness_.view(), Instant{}, Instant{});
     EXPECT_EQ(work(fences, 600 * minute), 0U);
     EXPECT_NE(reason(), "");
+}
+
+TEST_F(Holders, OnlyAnOldNodeIsFencedAfterItsReturn) {
+    hand_over(minute);
+    harness_.set_status(0, "down");
+    harness_.report(harness_.view().allocation(first_), "lost");
+    const auto fences_after_return = [&](const std::string& release) {
+        schema::Node node = make_node(0);
+        schema::set_attributes(node, {{schema::release_attribute, release}});
+        harness_.add(node);
+        harness_.set_status(0, "ready");
+        Fences fences{Config{}};
+        fences.take_over(harness_.view(), Instant{}, Instant{});
+        return work(fences, 600 * minute);
+    };
+    EXPECT_EQ(fences_after_return("0.5.0"), 0U);
+    EXPECT_EQ(fences_after_return("0.10.0"), 0U);
+    EXPECT_EQ(fences_after_return("0.4.0"), 1U);
 }
 
 }  // namespace
