@@ -139,7 +139,7 @@ Result<bool> CsiMounts::is_available(AllocationRunner& runner, Turn& turn) {
         if (!mounted) return fail(mounted.error().code, title + mounted.error().message);
         const schema::CsiClaim* const claim = claim_of(volume, id);
         const bool lacks_plugin =
-            claim != nullptr && claim->waits_for() == schema::waits_for_node_plugin;
+            claim != nullptr && schema::is_wait_for_plugin(claim->waits_for());
         waits_for_rival = waits_for_rival || !(holds(volume, id) || lacks_plugin);
         const std::string reason =
             claim != nullptr ? schema::delay_of(listed_.at(volume).attachment, *claim) : "";

@@ -15,7 +15,15 @@ inline constexpr const char* redacted_flag = "[REDACTED]";
 // A node without this attribute runs a release that has no CSI.
 inline constexpr const char* csi_attribute = "plugins.csi.version";
 
-inline constexpr std::string_view waits_for_node_plugin = "waits for the node plugin";
+// A claim with one of these reasons waits for a plugin, and not for another allocation.
+inline constexpr const char* waits_for_node_plugin = "waits for the node plugin";
+inline constexpr const char* waits_for_detachment = "waits for its detachment from this node";
+inline constexpr const char* waits_for_deletion = "waits for the outcome of its deletion";
+
+[[nodiscard]] inline bool is_wait_for_plugin(std::string_view reason) {
+    return reason == waits_for_node_plugin || reason == waits_for_detachment ||
+           reason == waits_for_deletion;
+}
 
 // The specification numbers the modes in this order, from 1.
 inline constexpr std::array<std::string_view, 7> csi_access_modes{

@@ -212,12 +212,12 @@ private:
                                                const CsiClaim& claim) const {
         if (attachment.state() == CsiAttachment::DETACHING ||
             attachment.fence() == CsiAttachment::FENCE_FAILED)
-            return "its detachment from this node";
+            return schema::waits_for_detachment;
         if (!schema::can_share(attachment, claim.usage()))
-            return "the allocations that use it on this node in another mode";
+            return "waits for the allocations that use it on this node in another mode";
         const auto change = pending_change(context_.tables(), key_);
         return change && change->request().kind() == schema::CsiRequest::DELETE
-                   ? "the outcome of its deletion"
+                   ? schema::waits_for_deletion
                    : "";
     }
 
@@ -227,9 +227,10 @@ private:
         const Uuid node = to_uuid(attachment.node_id());
         const schema::CsiInfo* const plugin =
             healthy_plugin(tables, node, volume_->plugin_id(), CsiRole::node);
-        const std::string obstacle = rival != nullptr
-                                         ? describe_claim(tables, *rival->attachment, *rival->claim)
-                                         : obstacle_on_node(attachment, claim);
+        const std::string obstacle =
+            rival != nullptr
+                ? "waits for " + describe_claim(tables, *rival->attachment, *rival->claim)
+                : obstacle_on_node(attachment, claim);
         if (unconfirmed_ && schema::conflict(claim.usage(), claim.usage(), false)) {
             claim.set_waits_for(wait_reason(*unconfirmed_));
         } else if (obstacle.empty() && plugin != nullptr) {
@@ -238,8 +239,7 @@ private:
             if (attachment.state() == CsiAttachment::DETACHED)
                 attach(attachment, claim.usage(), plugin->node_info());
         } else {
-            claim.set_waits_for(obstacle.empty() ? std::string{schema::waits_for_node_plugin}
-                                                 : "waits for " + obstacle);
+            claim.set_waits_for(obstacle.empty() ? schema::waits_for_node_plugin : obstacle);
         }
     }
 
