@@ -72,7 +72,6 @@ void SystemRun::write_stops(const NodeInputs& inputs, NodeReconciliation& result
         quota_.release(*stop.allocation);
         writer_.stop(stop);
     }
-    for (const auto& [id, note] : result.notes) writer_.note(note);
 }
 
 std::string SystemRun::filtered(const NodePlacement& placement, const GroupShape& shape,
@@ -332,6 +331,8 @@ schema::SchedulerOutput SystemRun::run() {
     look_at_outdated(result);
     for (const auto& placement : result.place) fill(placement, result.desired[placement.group]);
     update(result);
+    // An update in place starts from the stored row, so it would drop an earlier note.
+    for (const auto& [id, note] : result.notes) writer_.note(note);
     if (budget_.is_spent()) return failed_plan(evaluation_, inputs_.wall, budget_.failure());
     finish(result);
     return std::move(output_);
