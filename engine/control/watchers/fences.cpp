@@ -7,6 +7,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/rules/csi.hpp"
 #include "engine/state/rules/holding.hpp"
 
 namespace drover::control {
@@ -35,6 +36,10 @@ void Fences::take_over(const state::StateView& view, Instant now, Instant leases
     }
     for (const auto& node : view.tables().of<state::UnconfirmedNodes>().all())
         check_at(state::to_uuid(node->id()), now);
+    for (const auto& attachment : view.tables().derived.attachments_by_controller.all()) {
+        if (!attachment->controller_id().empty())
+            check_at(state::to_uuid(attachment->controller_id()), now);
+    }
 }
 
 Fences::Contact& Fences::contact(const Uuid& node) {
@@ -90,9 +95,12 @@ EntryPtr Fences::check(const state::StateView& view, const Uuid& node, Instant n
         if (is_away && delays_jobs && has_elapsed(Duration{row->stop_wait()}))
             fence.set_restore_index(row->restore_index());
     }
+    const bool has_lost_csi_lease = !view.node(node) &&
+                                    !state::attachments_assigned_to(view.tables(), node).empty() &&
+                                    has_elapsed(Duration{});
     if (!view.node(node) && !has_live_allocation && !next_checks_.contains(node))
         contacts_.erase(node);
-    if (fence.ByteSizeLong() == 0) return nullptr;
+    if (fence.ByteSizeLong() == 0 && !has_lost_csi_lease) return nullptr;
     SOMETIMES("control.silent_node_fenced");
     fence.set_node_id(node.raw());
     fence.set_evidence(schema::NodeFence::TIMED_OUT);

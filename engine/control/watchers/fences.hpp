@@ -1,6 +1,7 @@
 // Fences what a silent node may still run, once the time for stop_on_client_after has elapsed (see
 // state/holding.hpp). It counts on the leader's monotonic clock and never reads a time of day, so a
-// new leader starts every wait again.
+// new leader starts every wait again. A purged node also loses its CSI controller calls in this
+// way.
 #pragma once
 
 #include <map>

@@ -28,6 +28,27 @@ void drop_released_claims(CsiAttachment& attachment) {
     drop_claims(attachment, [](const CsiClaim& one) { return one.state() == CsiClaim::RELEASED; });
 }
 
+// Whether the assigned controller may still start its call. A purge does not end a node's lease, so
+// a purged node counts until it is fenced.
+bool may_still_call(const Tables& tables, const CsiAttachment& attachment) {
+    if (attachment.controller_id().empty()) return false;
+    const StateView view = borrowed_view(tables);
+    const Uuid node = to_uuid(attachment.controller_id());
+    if (tables.feature_level >= holders_level && !view.node(node)) return true;
+    const auto volume = view.find<CsiVolumes>(CsiAttachments::key(attachment).first);
+    return volume &&
+           healthy_plugin(tables, node, volume->plugin_id(), CsiRole::controller) != nullptr;
+}
+
+// An attach must not follow the detach that replaces it, and only one node can keep them in order.
+void keep_controller(const Context& context, const CsiAttachment& before, CsiAttachment& after) {
+    if (context.tables().feature_level < holders_level || before.state() == after.state() ||
+        !schema::awaits_controller(after) || !may_still_call(context.tables(), before))
+        return;
+    after.set_controller_id(before.controller_id());
+    after.set_assigned_index(context.index());
+}
+
 void enter_state(CsiAttachment& attachment, CsiAttachment::State state) {
     attachment.set_state(state);
     attachment.clear_controller_id();
@@ -199,9 +220,7 @@ private:
     }
 
     void assign_controller(CsiAttachment& attachment) {
-        if (!schema::awaits_controller(attachment)) return;
-        if (healthy_plugin(context_.tables(), to_uuid(attachment.controller_id()),
-                           volume_->plugin_id(), CsiRole::controller) != nullptr)
+        if (!schema::awaits_controller(attachment) || may_still_call(context_.tables(), attachment))
             return;
         attachment.set_controller_id(controller().node_id);
         attachment.set_assigned_index(controller().node_id.empty() ? 0 : context_.index());
@@ -291,6 +310,7 @@ void put_attachment(Context& context, CsiAttachment attachment) {
     if (const auto before = borrowed_view(context.tables()).find<CsiAttachments>(key)) {
         if (before->SerializeAsString() == attachment.SerializeAsString()) return;
         wake_csi_node(context, before->controller_id());
+        keep_controller(context, *before, attachment);
     }
     wake_csi_node(context, attachment.node_id());
     wake_csi_node(context, attachment.controller_id());

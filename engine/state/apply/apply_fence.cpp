@@ -22,6 +22,17 @@ void revoke_ended_claims(Context& context, const Uuid& node) {
     }
 }
 
+// Other controllers take over the calls of a purged node.
+void withdraw_calls(Context& context, const Uuid& node) {
+    std::vector<schema::CsiAttachment> open;
+    for (const auto& one : attachments_assigned_to(context.tables(), node)) open.push_back(*one);
+    for (schema::CsiAttachment& attachment : open) {
+        attachment.clear_controller_id();
+        context.touch_csi(CsiAttachments::key(attachment));
+        put_attachment(context, std::move(attachment));
+    }
+}
+
 // The released claim keeps other nodes waiting until the volume is detached from this one.
 void detach_unclaimed(Context& context, const schema::CsiVolume& volume, const Uuid& node) {
     const CsiAttachments::Key key{CsiVolumes::key(volume), node};
@@ -69,6 +80,7 @@ Result<void> apply_body(Context& context, const schema::NodeFence& body) {
     const Uuid id = to_uuid(body.node_id());
     if (body.evidence() == schema::NodeFence::POWERED_OFF && is_away(context.tables(), id))
         revoke_ended_claims(context, id);
+    if (!context.node(id)) withdraw_calls(context, id);
     const auto node = borrowed_view(context.tables()).find<UnconfirmedNodes>(id);
     if (node && node->restore_index() == body.restore_index())
         end_restore_waits(context, node, body);
