@@ -115,6 +115,7 @@ model::JobRecords remembered_records(const World& world, const state::StateView&
     for (const state::AllocationPtr& row : world.part<FailureLog>().of(key)) {
         if (view.allocation(row->id) || !row->body.surge_for().empty()) continue;
         const model::Instance one = reader.instance(row);
+        if (one->desired_transition().force_reschedule()) continue;  // that grants an attempt
         if (!model::has_attempt_left(one,
                                      std::min(model::failed_at(one), WallTime{one->modify_time()})))
             records.instances.push_back(one);
