@@ -73,7 +73,14 @@ void CsiMounts::observe(const AllocationRunner& runner) {
     const auto user = users_.find(runner.assignment().id());
     if (user == users_.end()) return;
     user->second.is_stopping = runner.shutdown().is_requested();
-    if (runner.tasks().all_dead()) users_.erase(user);
+    user->second.is_unstarted = std::ranges::all_of(
+        runner.tasks(), [](const auto& task) { return task.second.attempt() == 0; });
+    if (!runner.tasks().all_dead()) return;
+    // A restore may bring the allocation back before its volumes are unpublished.
+    for (const auto& [volume, name] : user->second.volumes) {
+        if (mounts_.contains(volume)) mounts_.at(volume).published.erase(user->first);
+    }
+    users_.erase(user);
 }
 
 // A recovered task does not prove that its volume is staged: it may have ended, and a full disk may
@@ -103,6 +110,16 @@ bool CsiMounts::may_mount(const Uuid& volume, const Uuid& allocation) const {
     const schema::CsiClaim* const claim = claim_of(volume, allocation);
     return claim != nullptr && claim->state() == schema::CsiClaim::GRANTED &&
            listed_.at(volume).attachment.state() == schema::CsiAttachment::ATTACHED;
+}
+
+// An allocation that a restore has brought back may wait for a new claim. The mount of its earlier
+// claim must go first.
+bool CsiMounts::uses(const Uuid& volume, const Uuid& allocation) const {
+    const auto user = users_.find(allocation);
+    if (user == users_.end()) return false;
+    const schema::CsiClaim* const claim = claim_of(volume, allocation);
+    return !user->second.is_unstarted || claim == nullptr ||
+           claim->state() != schema::CsiClaim::WAITING;
 }
 
 Result<bool> CsiMounts::is_mounted(const Uuid& volume, const Uuid& allocation) const {
@@ -257,7 +274,7 @@ std::vector<CsiMounts::Action> CsiMounts::open_actions(const Uuid& volume,
     if (mount.allocations.empty()) return {{Action::Kind::unstage}};
     std::vector<Action> actions;
     for (const Uuid& id : mount.allocations) {
-        if (!users_.contains(id)) {
+        if (!uses(volume, id)) {
             actions.push_back({Action::Kind::unpublish, id});
         } else if (!may_mount(volume, id)) {
             continue;
@@ -296,8 +313,7 @@ CsiRedaction CsiMounts::redaction_for(const Uuid& volume, const Uuid& allocation
 
 void CsiMounts::advance(const Uuid& volume, Mount& mount, const CsiEndpoint* plugin,
                         CsiStep& step) {
-    if (std::ranges::any_of(mount.allocations,
-                            [&](const Uuid& id) { return users_.contains(id); })) {
+    if (std::ranges::any_of(mount.allocations, [&](const Uuid& id) { return uses(volume, id); })) {
         mount.unused_since.reset();
     } else if (!mount.unused_since) {
         mount.unused_since = step.turn.now;

@@ -71,6 +71,7 @@ private:
     struct User {
         std::map<Uuid, std::string> volumes{};  // their IDs, by UID
         bool is_stopping{}, is_served{}, is_held_back{};
+        bool is_unstarted{};  // no task has had an attempt
         std::optional<Instant> fails_at{};
         std::string last_event{};
         // Its mounts are inspected before a task starts, because they can vanish at any time.
@@ -87,6 +88,7 @@ private:
     [[nodiscard]] const schema::CsiClaim* claim_of(const Uuid& volume,
                                                    const Uuid& allocation) const;
     [[nodiscard]] bool holds(const Uuid& volume, const Uuid& allocation) const;
+    [[nodiscard]] bool uses(const Uuid& volume, const Uuid& allocation) const;
     [[nodiscard]] bool may_mount(const Uuid& volume, const Uuid& allocation) const;
     [[nodiscard]] bool may_release(const Uuid& volume, const Uuid& allocation) const;
     [[nodiscard]] Result<bool> is_mounted(const Uuid& volume, const Uuid& allocation) const;
