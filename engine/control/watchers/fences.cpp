@@ -36,10 +36,7 @@ void Fences::take_over(const state::StateView& view, Instant now, Instant leases
     }
     for (const auto& node : view.tables().of<state::UnconfirmedNodes>().all())
         check_at(state::to_uuid(node->id()), now);
-    for (const auto& attachment : view.tables().derived.attachments_by_controller.all()) {
-        if (!attachment->controller_id().empty())
-            check_at(state::to_uuid(attachment->controller_id()), now);
-    }
+    for (const Uuid& node : state::busy_controllers(view.tables())) check_at(node, now);
 }
 
 Fences::Contact& Fences::contact(const Uuid& node) {
@@ -95,8 +92,8 @@ EntryPtr Fences::check(const state::StateView& view, const Uuid& node, Instant n
         if (is_away && delays_jobs && has_elapsed(Duration{row->stop_wait()}))
             fence.set_restore_index(row->restore_index());
     }
-    const bool has_lost_csi_lease = !view.node(node) &&
-                                    !state::attachments_assigned_to(view.tables(), node).empty() &&
+    const bool has_lost_csi_lease = state::keeps_calls_after_purge(view.tables(), node) &&
+                                    state::busy_controllers(view.tables()).contains(node) &&
                                     has_elapsed(Duration{});
     if (!view.node(node) && !has_live_allocation && !next_checks_.contains(node))
         contacts_.erase(node);

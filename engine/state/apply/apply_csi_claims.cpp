@@ -28,13 +28,12 @@ void drop_released_claims(CsiAttachment& attachment) {
     drop_claims(attachment, [](const CsiClaim& one) { return one.state() == CsiClaim::RELEASED; });
 }
 
-// Whether the assigned controller may still start its call. A purge does not end a node's lease, so
-// a purged node counts until it is fenced.
+// Whether the assigned controller may still start its call.
 bool may_still_call(const Tables& tables, const CsiAttachment& attachment) {
     if (attachment.controller_id().empty()) return false;
     const StateView view = borrowed_view(tables);
     const Uuid node = to_uuid(attachment.controller_id());
-    if (tables.feature_level >= holders_level && !view.node(node)) return true;
+    if (keeps_calls_after_purge(tables, node)) return true;
     const auto volume = view.find<CsiVolumes>(CsiAttachments::key(attachment).first);
     return volume &&
            healthy_plugin(tables, node, volume->plugin_id(), CsiRole::controller) != nullptr;

@@ -71,7 +71,7 @@ void review_csi_node(Context& context, const Uuid& node) {
         for (const auto& attachment : concerned)
             context.touch_csi(CsiAttachments::key(*attachment));
     }
-    reassign_csi_operations(context, node);
+    if (!keeps_calls_after_purge(tables, node)) reassign_csi_operations(context, node);
 }
 
 Result<void> apply_body(Context& context, const schema::CsiChange& body) {

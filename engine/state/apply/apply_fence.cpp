@@ -31,6 +31,7 @@ void withdraw_calls(Context& context, const Uuid& node) {
         context.touch_csi(CsiAttachments::key(attachment));
         put_attachment(context, std::move(attachment));
     }
+    reassign_csi_operations(context, node);
 }
 
 // The released claim keeps other nodes waiting until the volume is detached from this one.

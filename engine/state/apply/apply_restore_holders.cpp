@@ -127,6 +127,19 @@ void keep_volume(Context& context, const Tables& before, const schema::CsiVolume
     keep(CsiVolumes{}, volume);
 }
 
+// A deletion that has ended since the snapshot may have failed, and the storage may hold new data.
+void drop_past_deletions(Context& context, const Tables& before, const Tables& snapshot) {
+    for (const auto& saved : snapshot.of<CsiOperations>().all()) {
+        const Uuid id = to_uuid(saved->id());
+        const auto current = borrowed_view(before).find<CsiOperations>(id);
+        if (saved->has_result() || saved->request().kind() != schema::CsiRequest::DELETE ||
+            (current && !current->has_result()))
+            continue;
+        context.write.erase<CsiOperations>(id);
+        context.touch_csi({CsiVolumes::key(saved->request().volume()), Uuid{}});
+    }
+}
+
 bool share_a_server(const Tables& one, const Tables& other) {
     for (const auto& server : one.of<Servers>().all()) {
         if (other.of<Servers>().contains(server->raft_id())) return true;
@@ -142,6 +155,7 @@ void keep_holders(Context& context, const Tables& before, const Tables& snapshot
     const bool is_same_cluster = share_a_server(before, snapshot);
     if (!is_same_cluster) nodes.add_unknown_nodes(before, snapshot);
     nodes.store(context);
+    drop_past_deletions(context, before, snapshot);
     for (const auto& volume : before.of<CsiVolumes>().all()) {
         const JobKey key = CsiVolumes::key(*volume);
         const auto* const saved = snapshot.of<CsiVolumes>().find(key);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/state/features.hpp"
 
 namespace drover::state {
 namespace {
@@ -91,6 +92,20 @@ const schema::CsiInfo* healthy_plugin(const Tables& tables, const Uuid& node,
             return serves_csi(tables, node) ? &info : nullptr;
     }
     return nullptr;
+}
+
+std::set<Uuid> busy_controllers(const Tables& tables) {
+    std::set<Uuid> nodes;
+    for (const auto& one : tables.derived.attachments_by_controller.all())
+        nodes.insert(to_uuid(one->controller_id()));
+    for (const auto& one : tables.of<CsiOperations>().all())
+        nodes.insert(to_uuid(one->controller_id()));
+    nodes.erase(Uuid{});
+    return nodes;
+}
+
+bool keeps_calls_after_purge(const Tables& tables, const Uuid& node) {
+    return tables.feature_level >= holders_level && !tables.of<Nodes>().contains(node);
 }
 
 CsiController choose_controller(const Tables& tables, const schema::CsiVolume& volume) {

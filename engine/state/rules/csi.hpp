@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,10 @@ namespace drover::state {
     return tables.of<CsiAttachments>().between({volume, Uuid{}}, {volume, greatest_id()});
 }
 [[nodiscard]] AttachmentsByNode::Range attachments_on(const Tables& tables, const Uuid& node);
+// Returns the nodes that have open controller calls.
+[[nodiscard]] std::set<Uuid> busy_controllers(const Tables& tables);
+// A purge does not end a node's lease, so the node keeps its controller calls until it is fenced.
+[[nodiscard]] bool keeps_calls_after_purge(const Tables& tables, const Uuid& node);
 // The nil ID finds the attachments that wait for a healthy controller.
 [[nodiscard]] AttachmentsByNode::Range attachments_assigned_to(const Tables& tables,
                                                                const Uuid& controller);
