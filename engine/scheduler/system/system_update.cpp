@@ -157,7 +157,8 @@ void SystemRun::count_recent_replacements() {
         const auto shape = shapes_.find(row->body.task_group());
         if (shape == shapes_.end() || row->body.job_version() != job_->version()) continue;
         const Duration stagger{shape->second.group->update().stagger()};
-        if (WallTime{row->body.create_time()} + stagger <= inputs_.wall) continue;
+        // A clock that was ahead has dated some allocations in the future.
+        if (std::chrono::abs(inputs_.wall - WallTime{row->body.create_time()}) >= stagger) continue;
         if (row->body.previous_allocation().empty()) continue;
         const auto previous = view_.allocation(state::to_uuid(row->body.previous_allocation()));
         const bool replaced_older =
