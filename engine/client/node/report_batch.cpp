@@ -156,7 +156,8 @@ void ReportBatch::servers_believe(const schema::Allocation& allocation, std::uin
 void ReportBatch::repeat(Instant now) {
     for (auto& [id, slot] : slots_) {
         const auto& status = slot.latest->client_status;
-        if (status != "pending" && status != "running") continue;
+        // The servers also write "lost" themselves, so their copy does not show that they have ours.
+        if (status != "pending" && status != "running" && status != "lost") continue;
         slot.repeated = true;
         refresh(slot, now);
         queue(id, slot);
