@@ -508,7 +508,7 @@ schema::Allocation Placer::whole(const Placement& placement, const Source& sourc
     }
     if (const state::AllocationPtr& old = placement.surge_for) {
         placed.set_surge_for(old->id.raw());
-        if (old->body.job_version() == placed.job_version() && old->body.has_reschedule_tracker())
+        if (placement.is_move && old->body.has_reschedule_tracker())
             *placed.mutable_reschedule_tracker() = old->body.reschedule_tracker();
     }
     if (placement.canary) placed.mutable_deployment_status()->set_canary(true);

@@ -66,6 +66,7 @@ struct Placement {
     bool destructive = false;  // the previous one is stopped where this one finds a place
     state::JobPtr kept_version;  // null: it gets the current version
     state::AllocationPtr surge_for;  // it runs on beside this one
+    bool is_move = false;  // that surge serves a drain or a rebalance, and not an update
 };
 
 // An allocation that stays, of which the servers note something.

@@ -142,6 +142,7 @@ void GroupRun::surge_moves() {
             state::surge_limit(job_.inputs.job, *row, state::Disruption::drain))
             continue;
         start_surge(row, is_updated || of_this_version(*row) ? nullptr : row->job);
+        placements_.back().is_move = true;
         desired_.set_migrate(desired_.migrate() + 1);
     }
 }
