@@ -166,6 +166,9 @@ private:
                 context_.tables().feature_level >= holders_level) {
                 claim.set_state(CsiClaim::GRANTED);
                 claim.clear_waits_for();
+                // A detach that has not fenced the node may still have detached the volume.
+                if (attachment.fence() == CsiAttachment::FENCE_FAILED)
+                    enter_state(attachment, CsiAttachment::ATTACHING);
                 attachment.clear_fence();
             }
         }
