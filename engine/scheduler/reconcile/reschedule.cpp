@@ -35,7 +35,9 @@ std::int64_t grown_delay(const schema::ReschedulePolicy& policy,
     return policy.delay();
 }
 
-std::int64_t next_delay(const state::AllocationRow& row, const schema::ReschedulePolicy& policy) {
+// `ended` counts for an allocation that has not ended itself, such as one whose node is away.
+std::int64_t next_delay(const state::AllocationRow& row, const schema::ReschedulePolicy& policy,
+                        WallTime ended) {
     const auto tracker = row.body.reschedule_tracker();
     if (tracker.events().empty()) return policy.delay();
     const std::int64_t delay = grown_delay(policy, tracker);
@@ -43,7 +45,7 @@ std::int64_t next_delay(const state::AllocationRow& row, const schema::Reschedul
     if (policy.max_delay() <= 0 || delay <= policy.max_delay()) return delay;
     // An allocation that lived longer than the cap has earned a fresh start.
     const std::int64_t rescheduled = tracker.events(tracker.events_size() - 1).reschedule_time();
-    const std::int64_t lived = fail_time_of(row).value() - rescheduled;
+    const std::int64_t lived = (row.client_terminal() ? fail_time_of(row) : ended).value() - rescheduled;
     return lived > policy.max_delay() ? policy.delay() : policy.max_delay();
 }
 
@@ -83,7 +85,7 @@ std::optional<RescheduleTime> next_reschedule_from(const state::AllocationRow& r
                                                    WallTime fail_time) {
     const auto* policy = reschedule_policy_of(row);
     if (!is_enabled(policy) || fail_time.value() <= 0) return std::nullopt;
-    const std::int64_t delay = next_delay(row, *policy);
+    const std::int64_t delay = next_delay(row, *policy, fail_time);
     return RescheduleTime{fail_time + Duration{delay},
                           has_attempt_left(row, *policy, fail_time, delay)};
 }
@@ -129,7 +131,8 @@ schema::RescheduleTracker tracker_after(const state::AllocationRow& previous, Wa
     event.set_reschedule_time(now.value());
     event.set_prev_alloc_id(previous.id.raw());
     event.set_prev_node_id(previous.node_id.raw());
-    event.set_delay(policy == nullptr ? 0 : next_delay(previous, *policy));
+    const WallTime ended = last_unknown(previous).value_or(fail_time_of(previous));
+    event.set_delay(policy == nullptr ? 0 : next_delay(previous, *policy, ended));
     tracker.set_last_reschedule("ok");
     return tracker;
 }

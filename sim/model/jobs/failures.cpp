@@ -28,7 +28,9 @@ Duration reschedule_delay(const Instance& one) {
     }
     const std::int64_t delay = saturating_add(last.delay(), growth);
     if (policy.max_delay() == 0 || delay <= policy.max_delay()) return Duration{delay};
-    const bool has_run_long = failed_at(one).value() - last.reschedule_time() > policy.max_delay();
+    const WallTime ended =
+        one.is_live() ? away_since(one).value_or(failed_at(one)) : failed_at(one);
+    const bool has_run_long = ended.value() - last.reschedule_time() > policy.max_delay();
     return Duration{has_run_long ? policy.delay() : policy.max_delay()};
 }
 
