@@ -105,26 +105,33 @@ void keep_attachments(Context& context, const Tables& before, const Tables& snap
     }
 }
 
+template <class Kind, class Row>
+void keep_row(Context& context, Row row) {
+    row.set_modify_index(context.index());
+    context.write.put<Kind>(std::make_shared<Row>(std::move(row)));
+}
+
 // Without its row, the storage could be registered again and get a second writer.
 void keep_volume(Context& context, const Tables& before, const schema::CsiVolume& volume) {
     SOMETIMES("state.restore_keeps_later_volume");
     if (const auto creation = pending_change(context.tables(), CsiVolumes::key(volume)))
         context.write.erase<CsiOperations>(to_uuid(creation->id()));
-    const auto keep = [&]<class Kind, class Row>(Kind, Row row) {
-        row.set_modify_index(context.index());
-        context.write.put<Kind>(std::make_shared<Row>(std::move(row)));
-    };
     const auto home = find_namespace(before, volume.namespace_());
-    if (home && !find_namespace(context.tables(), home->name())) keep(Namespaces{}, *home);
-    for (const std::string& id : sealing_keys_of(volume)) {
-        const auto key = borrowed_view(before).find<RootKeys>(to_uuid(id));
-        if (!key || context.tables().of<RootKeys>().contains(to_uuid(id))) continue;
+    if (home && !find_namespace(context.tables(), home->name()))
+        keep_row<Namespaces>(context, *home);
+    keep_row<CsiVolumes>(context, volume);
+}
+
+// The snapshot may have no key to which the secrets could move. The newest kept key then takes
+// them.
+void keep_root_keys(Context& context, const Tables& before, const std::set<Uuid>& ids) {
+    for (auto id = ids.rbegin(); id != ids.rend(); ++id) {
+        const auto key = borrowed_view(before).find<RootKeys>(*id);
+        if (!key || context.tables().of<RootKeys>().contains(*id)) continue;
         schema::RootKey outdated = *key;
-        // The snapshot may have no key to which the secrets could move.
         outdated.set_state(context.tables().of<RootKeys>().size() == 0 ? "active" : "rekeying");
-        keep(RootKeys{}, std::move(outdated));
+        keep_row<RootKeys>(context, std::move(outdated));
     }
-    keep(CsiVolumes{}, volume);
 }
 
 // A deletion that has ended since the snapshot may have failed, and the storage may hold new data.
@@ -156,14 +163,18 @@ void keep_holders(Context& context, const Tables& before, const Tables& snapshot
     if (!is_same_cluster) nodes.add_unknown_nodes(before, snapshot);
     nodes.store(context);
     drop_past_deletions(context, before, snapshot);
+    std::set<Uuid> root_keys;
     for (const auto& volume : before.of<CsiVolumes>().all()) {
         const JobKey key = CsiVolumes::key(*volume);
         const auto* const saved = snapshot.of<CsiVolumes>().find(key);
-        if (saved == nullptr && !attachments_of(before, key).empty())
+        if (saved == nullptr && !attachments_of(before, key).empty()) {
             keep_volume(context, before, *volume);
+            for (const std::string& id : sealing_keys_of(*volume)) root_keys.insert(to_uuid(id));
+        }
         if (saved == nullptr || (*saved)->uid() == volume->uid() || is_same_cluster)
             keep_attachments(context, before, snapshot, key);
     }
+    keep_root_keys(context, before, root_keys);
     // A volume that was removed after the snapshot is attached nowhere.
     for (const auto& volume : snapshot.of<CsiVolumes>().all()) {
         const JobKey key = CsiVolumes::key(*volume);

@@ -56,7 +56,7 @@ bool outlives_restore(const Store& before, std::string_view table, const Row& ro
            });
 }
 
-// So does the key of its secrets, until they are encrypted anew.
+// So does the key of its secrets, until they are encrypted anew. The newest one comes first.
 void keep_key_of_volume(const Restore& restore, Row row, std::vector<Row>& rows) {
     const auto key = std::make_shared<schema::RootKey>();
     key->CopyFrom(*row.body);
@@ -76,7 +76,9 @@ std::vector<Row> rows_after(const Restore& restore, std::string_view table) {
     if (table == "servers") return restore.before.rows(table);
     if (table == "restoration_pieces") return {};
     std::vector<Row> rows = restore.saved.rows(table);
-    for (const Row& row : restore.before.rows(table)) {
+    std::vector<Row> current = restore.before.rows(table);
+    std::ranges::reverse(current);
+    for (const Row& row : current) {
         if (outlives_restore(restore.before, table, row) &&
             restore.saved.find(table, row.id, row.space) == nullptr)
             rows.push_back(row);
