@@ -1,6 +1,7 @@
 // Follows the requests of one agent process: what it has heard from the servers, and when.
 #pragma once
 
+#include "engine/base/result.hpp"
 #include "engine/client/boundary.hpp"
 #include "engine/schema/request.pb.h"
 #include "sim/model/tasks/moment.hpp"
@@ -24,6 +25,7 @@ public:
         if (request.has_register_node()) registered_at_ = task_model::never;
         if (request.has_register_node() || request.has_update_node_status()) {
             heartbeat_ = effect.ticket;
+            is_registering_ = request.has_register_node();
             heartbeat_sent_at_ = now;
         }
     }
@@ -31,6 +33,11 @@ public:
     void received(const client::ResponseReceived& input, Instant now) {
         if (input.response->has_failure()) {
             registered_at_ = task_model::never;  // the servers may have forgotten the node
+            // The node then registers again, whatever the answer to an earlier heartbeat says.
+            if ((input.ticket == watch_ || input.ticket == report_) &&
+                static_cast<Errc>(input.response->failure().code()) == Errc::not_found &&
+                !is_registering_)
+                heartbeat_.reset();
             return;
         }
         if (input.ticket == report_) reported_at_ = now;
@@ -59,6 +66,7 @@ public:
 
 private:
     std::optional<client::Ticket> watch_, report_, heartbeat_;
+    bool is_registering_{};  // `heartbeat_` is a registration
     Instant heartbeat_sent_at_{}, reported_at_{};
     Instant registered_at_ = task_model::never, listed_at_ = task_model::never;
 };
