@@ -45,7 +45,7 @@ bool RollingRestart::add(const TaskKey& key, WallTime wall) {
 bool RollingRestart::set_job_restart(std::uint64_t index, WallTime wall) {
     if (index == 0) {
         if (phase_ == Record::COMPLETED) return false;
-        if (has_begun_) release_slot(wall);
+        if (has_begun_ && !is_for_templates_) release_slot(wall);
         phase_ = Record::COMPLETED;
         return true;
     }
@@ -80,6 +80,7 @@ RollingRestart::Step RollingRestart::advance(std::uint64_t granted,
     if (granted == request_id_ && is_due && (!has_begun_ || is_overdue_)) {
         step.is_job_restart = phase_ == Record::WAITING;
         if (step.is_job_restart) phase_ = Record::RESTARTING;
+        is_for_templates_ = !step.is_job_restart;
         for (const TaskFacts& task : tasks) {
             if (step.is_job_restart || outdated_.contains(task.name))
                 step.restarts.push_back(task.name);

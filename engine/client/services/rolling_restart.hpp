@@ -60,6 +60,7 @@ private:
     std::map<std::string, std::uint64_t> outdated_;  // task name -> attempt with outdated files
     bool has_begun_{};
     bool is_overdue_{};
+    bool is_for_templates_{};  // cancelling a job restart does not end the one that has begun
     std::optional<HealthTracker> health_;
     std::uint64_t job_restart_{};
     Record::JobRestartPhase phase_ = Record::COMPLETED;
