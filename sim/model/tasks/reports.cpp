@@ -55,7 +55,9 @@ void judge_rolling_restart(Allocation& allocation, const schema::ServiceReport& 
     const bool is_done =
         row.job_restart() != 0 && report.completed_job_restart() == row.job_restart();
     for (Task& task : allocation.tasks) {
-        if (task.serves() && task.process.has_outdated_files) {
+        // A restart that only waits for other tasks goes on after a cancel has released its slot.
+        if (task.serves() && task.process.has_outdated_files &&
+            task.process.stop_cause == StopCause::none) {
             moment.require(Rule::due, report.restart_wish() != 0, "task ", task.name(),
                            " has a changed template, but does not ask for a rolling restart");
         }
