@@ -102,6 +102,8 @@ std::string difference_of_task(const World& world, const state::StateView& view,
     const std::string name = "allocation " + row->id.text() + " of " + task.job;
     if (row->body.restart_wish() != 0 && !halts_rolling_restart(world, view, *row->job))
         return name + " is in a rolling restart";
+    // A task leaves the catalog before its stop. Templates may restart some task at all times.
+    if (node.tasks.find(task.key)->is_stopping) return {};
     std::size_t expected = 0, listed = 0, failing = 0;
     bool passes = true;
     for (const schema::Service* const service :

@@ -230,6 +230,7 @@ void NodeDriver::stop(World& world, const client::StopTask& effect) {
     if (retry_when_back(world, again)) return;
     const auto* const task = node.tasks.find(effect.key);
     if (task == nullptr) return;
+    node.tasks.note_kill_signal(effect.key);
     const Duration graceful = world.scenario.world.tasks.stop.draw(node.prng()) + task->stop_time;
     const bool killed = graceful > effect.kill_timeout;
     const client::ExitStatus status{killed ? 137 : 143, killed ? 9 : 15, false, {}};

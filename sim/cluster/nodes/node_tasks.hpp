@@ -37,12 +37,15 @@ public:
         std::optional<Instant> hangs_at{};
         std::shared_ptr<const schema::Task> definition{};  // only if it has a template or a token
         Duration stop_time{};  // beyond the time that the scenario draws
+        bool is_stopping{};    // it has received its kill signal
     };
 
     // Both return the number of the process. Use add() for a task that ran before the simulation.
     std::uint64_t add(World& world, const client::TaskKey& key, Task task);
     std::uint64_t start(World& world, const client::TaskKey& key, const Task& task,
                         const schema::Allocation& allocation);
+    // The task must exist.
+    void note_kill_signal(const client::TaskKey& key) { tasks_.at(key).is_stopping = true; }
     // Does nothing unless the process with this number still runs.
     void end(World& world, const client::TaskKey& key, std::uint64_t number,
              client::ExitStatus status);
