@@ -196,9 +196,10 @@ void Layout::put(Instance& instance, Position position) {
 
 bool Layout::may_move(const Instance& instance) const {
     const auto has_moved = [](const Instance* one) { return one->at.node != one->origin; };
-    return instance.is_movable &&
-           (!has_moved(&instance) ||
-            std::ranges::none_of(nodes_[instance.origin].residents, has_moved));
+    if (!instance.is_movable || !has_moved(&instance)) return instance.is_movable;
+    // Two moves become one, so the instance counts at its origin until the second one.
+    return instance.group->shape.distinct_properties.empty() &&
+           std::ranges::none_of(nodes_[instance.origin].residents, has_moved);
 }
 
 bool Layout::try_move(Instance& instance, std::uint32_t node, const std::string& reason) {
