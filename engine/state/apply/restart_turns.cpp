@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <tuple>
+#include <utility>
 
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/node.pb.h"
@@ -64,6 +65,7 @@ struct GroupTurns {
     std::int32_t taken{};
     std::vector<AllocationPtr> waiting;
     std::multimap<Uuid, AllocationPtr> failed;  // the failed holders, by their latest replacement
+    std::vector<AllocationPtr> lapsed;          // failed holders that await no replacement now
 };
 
 void set_granted(Context& context, const AllocationRow& row, std::uint64_t request_id) {
@@ -128,6 +130,10 @@ void grant_in_group(Context& context, const JobPtr& job, const std::string& name
         }
         ++turns.taken;
         set_granted(context, *row, row->body.restart_wish());
+        if (!budget) continue;
+        // A lost replacement may still get a successor, which must not bring the slot back.
+        for (const AllocationPtr& old : std::exchange(turns.lapsed, {}))
+            set_granted(context, *old, 0);
     }
 }
 
@@ -171,6 +177,8 @@ void grant_turns(Context& context, const JobKey& key) {
             SOMETIMES("state.restart_slot_held");
             ++turns.taken;
             if (row->terminal()) turns.failed.emplace(latest_replacement(view, row), row);
+        } else if (row->client_status == ClientStatus::failed) {
+            turns.lapsed.push_back(row);
         }
     }
     std::optional<DisruptionBudget> budget;  // computed when the first group needs it

@@ -83,12 +83,12 @@ void RollingRestartChecker::check_job(World& world, const state::StateView& view
     const bool is_same_job =
         std::exchange(rollout.job_modify_index, job->job_modify_index()) == job->job_modify_index();
     if (!is_same_job || job->status() == "dead") rollout.failed.clear();
-    std::map<std::string, std::int32_t> held;
+    std::map<std::string, std::vector<Uuid>> held;  // the holders, by group
     std::set<Uuid> broken;  // holders that have replaced each other are one instance
     for (auto at = rollout.failed.begin(); at != rollout.failed.end();) {
         const bool is_broken = is_still_broken(view, at->first, at->second);
         if (is_broken && broken.insert(at->second->id).second)
-            ++held[std::string{at->second->body.task_group()}];
+            held[std::string{at->second->body.task_group()}].push_back(at->first);
         at = is_broken ? std::next(at) : rollout.failed.erase(at);
     }
     std::set<std::string> with_new_slot;
@@ -98,7 +98,7 @@ void RollingRestartChecker::check_job(World& world, const state::StateView& view
         if (row->client_status == state::ClientStatus::failed) rollout.failed.emplace(row->id, row);
         if (row->terminal()) continue;
         const std::string group{row->body.task_group()};
-        ++held[group];
+        held[group].push_back(row->id);
         const std::uint64_t turn = row->body.restart_granted();
         if (std::exchange(rollout.granted[row->id], turn) != turn) with_new_slot.insert(group);
     }
@@ -107,11 +107,13 @@ void RollingRestartChecker::check_job(World& world, const state::StateView& view
         if (!is_same_job || group == nullptr) continue;
         const std::int32_t most = std::max(group->update().max_parallel(), 1);
         world.judge("rolling-restart");
-        if (held[name] <= most) continue;
+        if (std::ssize(held[name]) <= most) continue;
+        std::string holders;
+        for (const Uuid& id : held[name]) holders += " " + id.text().substr(0, 8);
         world.fail("rolling-restart", "the rolling restart of job " + job->id() + " occupies " +
-                                          std::to_string(held[name]) +
+                                          std::to_string(held[name].size()) +
                                           " allocations, but max_parallel is " +
-                                          std::to_string(most));
+                                          std::to_string(most) + ":" + holders);
     }
 }
 
