@@ -1,6 +1,7 @@
 // The life of a claim on a CSI volume: it waits, is granted, ends with its allocation, and is
 // released when the node has unmounted the volume or a controller has cut the node off.
 #include <algorithm>
+#include <tuple>
 
 #include "engine/base/sometimes.hpp"
 #include "engine/state/apply/apply_csi.hpp"
@@ -117,15 +118,21 @@ public:
     }
 
     // Claims are granted in the order of their allocations. So none starves, and two allocations
-    // that need the same two volumes cannot deadlock.
+    // that need the same two volumes cannot deadlock. A writer cannot share a read-only attachment,
+    // so from holders_level on no later reader attaches the volume on a waiting writer's node.
     void grant_waiting_claims() {
         EarlierClaims earlier;
-        std::map<std::pair<std::uint64_t, std::string>, EarlierClaims::Entry> waiting;
+        const auto yields = [&](const CsiClaim& claim) {
+            return context_.tables().feature_level >= holders_level &&
+                   schema::is_reader_only(claim.usage().access_mode());
+        };
+        std::map<std::tuple<std::uint64_t, bool, std::string>, EarlierClaims::Entry> waiting;
         for (const auto& row : attachments_of(context_.tables(), key_)) {
             for (int i = 0; i < row->claims_size(); ++i) {
                 const CsiClaim& claim = row->claims(i);
                 if (claim.state() == CsiClaim::WAITING) {
-                    waiting[{claim.create_index(), claim.alloc_id()}] = {row, &claim, i};
+                    waiting[{claim.create_index(), yields(claim), claim.alloc_id()}] = {row, &claim,
+                                                                                        i};
                 } else {
                     earlier.add({row, &claim});
                 }
@@ -133,11 +140,17 @@ public:
         }
         // An attachment may have thousands of claims, so it is copied and stored only once.
         std::map<std::string_view, CsiAttachment> edited;
+        std::map<std::string_view, const EarlierClaims::Entry*> writers;  // that wait, by node
         for (const auto& [order, entry] : waiting) {
             CsiAttachment& attachment =
                 edited.try_emplace(entry.attachment->node_id(), *entry.attachment).first->second;
-            try_to_grant(attachment, *attachment.mutable_claims(entry.position),
-                         earlier.conflict_with(entry));
+            CsiClaim& claim = *attachment.mutable_claims(entry.position);
+            const EarlierClaims::Entry*& writer = writers[entry.attachment->node_id()];
+            const EarlierClaims::Entry* rival = earlier.conflict_with(entry);
+            if (rival == nullptr && yields(claim) && attachment.state() == CsiAttachment::DETACHED)
+                rival = writer;
+            try_to_grant(attachment, claim, rival);
+            if (claim.state() == CsiClaim::WAITING && !yields(claim)) writer = &entry;
             earlier.add(entry);
         }
         for (auto& [node, attachment] : edited) put_attachment(context_, std::move(attachment));
