@@ -131,8 +131,8 @@ public:
             for (int i = 0; i < row->claims_size(); ++i) {
                 const CsiClaim& claim = row->claims(i);
                 if (claim.state() == CsiClaim::WAITING) {
-                    waiting[{claim.create_index(), yields(claim), claim.alloc_id()}] = {row, &claim,
-                                                                                        i};
+                    const std::tuple order{claim.create_index(), yields(claim), claim.alloc_id()};
+                    waiting[order] = {row, &claim, i};
                 } else {
                     earlier.add({row, &claim});
                 }

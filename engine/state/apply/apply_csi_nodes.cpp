@@ -54,8 +54,11 @@ void wake_csi_node(Context& context, const std::string& node_id) {
 void review_csi_node(Context& context, const Uuid& node) {
     const Tables& tables = context.tables();
     const auto stored = borrowed_view(tables).find<CsiNodes>(node);
-    // A restore keeps the attachments of a node whose plugins the snapshot lacks.
-    if (!stored && (tables.feature_level < holders_level || attachments_on(tables, node).empty()))
+    // A restore keeps the attachments of a node whose plugins the snapshot lacks, and a purged node
+    // may return without its plugins.
+    if (!stored &&
+        (tables.feature_level < holders_level ||
+         (attachments_on(tables, node).empty() && attachments_assigned_to(tables, node).empty())))
         return;
     if (stored && context.node(node)) {
         auto row = std::make_shared<schema::CsiNode>(*stored);

@@ -122,8 +122,7 @@ void keep_volume(Context& context, const Tables& before, const schema::CsiVolume
     keep_row<CsiVolumes>(context, volume);
 }
 
-// The snapshot may have no key to which the secrets could move. The newest kept key then takes
-// them.
+// If the snapshot has no key to which the secrets could move, the newest kept key becomes active.
 void keep_root_keys(Context& context, const Tables& before, const std::set<Uuid>& ids) {
     for (auto id = ids.rbegin(); id != ids.rend(); ++id) {
         const auto key = borrowed_view(before).find<RootKeys>(*id);

@@ -130,7 +130,7 @@ void grant_in_group(Context& context, const JobPtr& job, const std::string& name
         }
         ++turns.taken;
         set_granted(context, *row, row->body.restart_wish());
-        if (!budget) continue;
+        if (context.tables().feature_level < holders_level) continue;
         // A lost replacement may still get a successor, which must not bring the slot back.
         for (const AllocationPtr& old : std::exchange(turns.lapsed, {}))
             set_granted(context, *old, 0);
