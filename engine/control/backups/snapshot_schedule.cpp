@@ -63,7 +63,10 @@ void SnapshotSchedule::step(Instant now, WallTime wall, bool leads,
     if (!term_) term_ = Term{wall, now, now};
     if (now < term_->not_before) return;
     in_flight_ = next_work(*term_, now, wall);
-    if (in_flight_) effects.emplace_back(*in_flight_);
+    if (!in_flight_) return;
+    effects.emplace_back(*in_flight_);
+    if (in_flight_->kind == SnapshotWork::Kind::save)
+        term_->save_at = saturating_add(now, rules_.interval);
 }
 
 // The last leader may have died before it verified the newest snapshot.
@@ -97,6 +100,7 @@ void SnapshotSchedule::finish(Instant now, WallTime wall,
         term.error = std::string{"cannot "} + verbs.at(static_cast<std::size_t>(work.kind)) +
                      work.name + ": " + outcome.error().message;
         effects.emplace_back(Report{Severity::error, term.error});
+        if (work.kind == save || work.kind == verify) term.save_at = now;
         if (work.kind == verify && outcome.error().code == Errc::corrupt) term.damaged = second;
         term.not_before =
             now + (rules_.interval == Duration{} ? snapshot_retry_delay
@@ -112,13 +116,14 @@ void SnapshotSchedule::finish(Instant now, WallTime wall,
     if (work.kind != verify) return;
     term.verified = second;
     term.error.clear();
+    // Only the name dates another leader's snapshot. The wall clock may have jumped since our own.
     const Duration age =
         std::clamp(wall - WallTime{second * ns_per_second}, Duration{}, rules_.interval);
+    const Duration wait = term.save_at > now ? term.save_at - now : rules_.interval - age;
     // The pause lets the removals run even if a snapshot takes longer than the interval.
     term.save_at = rules_.interval == Duration{}
                        ? Instant::max()
-                       : saturating_add(now, std::max<Duration>(rules_.interval - age,
-                                                                std::chrono::seconds{1}));
+                       : saturating_add(now, std::max<Duration>(wait, std::chrono::seconds{1}));
     effects.emplace_back(Report{Severity::info, "verified " + work.name});
 }
 
