@@ -10,6 +10,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/state/disruptions/disruption_budget.hpp"
 #include "engine/state/disruptions/surge.hpp"
+#include "engine/state/rules/group_index.hpp"
 
 namespace drover::control {
 namespace {
@@ -50,6 +51,16 @@ bool was_halted(const state::DeploymentPtr& deployment, std::uint64_t planned_at
            (deployment->status() == "paused" || deployment->status() == "failed");
 }
 
+// A promotion releases only the canaries that exist, so this one would stay a canary.
+bool has_missed_promotion(const state::StateView& view, const schema::Allocation& placed,
+                          std::uint64_t planned_at) {
+    if (placed.create_index() != 0 || !placed.deployment_status().canary()) return false;
+    const state::DeploymentPtr deployment = view.deployment(state::to_uuid(placed.deployment_id()));
+    if (!deployment || deployment->modify_index() <= planned_at) return false;
+    const auto* const group = state::row_of_group(deployment->task_groups(), placed.task_group());
+    return group != nullptr && group->promoted();
+}
+
 }  // namespace
 
 bool is_rollout_overtaken(const state::StateView& view, const schema::Plan& plan,
@@ -63,6 +74,7 @@ bool is_rollout_overtaken(const state::StateView& view, const schema::Plan& plan
     PlannedStops stops = stops_of(plan);
     for (const schema::NodeAllocations& node : plan.placements()) {
         for (const schema::Allocation& one : node.allocations()) {
+            if (has_missed_promotion(view, one, planned_at)) return true;
             if (!one.surge_for().empty() &&
                 was_halted(view.deployment(state::to_uuid(one.deployment_id())), planned_at))
                 return true;
