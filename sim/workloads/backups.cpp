@@ -104,8 +104,11 @@ void Backups::step_performed(World& world, const Step& step, std::optional<std::
     if (step.verb != Verb::collect_allocations || !machine) return;
     const NodeProcess& node = world.nodes[*machine - world.servers.size()];
     if (!node.agent_runs()) return;
+    const ServerProcess* const server = world.most_advanced();
     for (const client::AllocationSummary& one : node.allocations()) {
-        if (unowned_.erase(one.id) > 0) collected_.insert(one.id);
+        // A task whose start was under way at a restore is not among the noted ones.
+        const bool is_dropped = server != nullptr && !server->view().allocation(one.id);
+        if (unowned_.erase(one.id) > 0 || is_dropped) collected_.insert(one.id);
     }
 }
 
