@@ -104,7 +104,9 @@ Filter filter_batch(const state::AllocationRow& row) {
         if (ran_successfully(row)) return Filter::keep;
         return last_reschedule_failed(row) ? Filter::consider : Filter::drop;
     }
-    if (row.desired_status == DesiredStatus::evict) return Filter::drop;
+    // After a restore, a node may report a desired allocation as lost. Its work is not done.
+    if (row.desired_status == DesiredStatus::evict || row.client_status == ClientStatus::lost)
+        return Filter::drop;
     const bool replaced =
         row.client_status == ClientStatus::failed || row.client_status == ClientStatus::unknown;
     return replaced ? Filter::consider : Filter::keep;
