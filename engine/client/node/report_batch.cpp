@@ -156,7 +156,7 @@ void ReportBatch::servers_believe(const schema::Allocation& allocation, std::uin
 void ReportBatch::repeat(Instant now) {
     for (auto& [id, slot] : slots_) {
         const auto& status = slot.latest->client_status;
-        // The servers also write "lost" themselves, so their copy does not show that they have ours.
+        // The servers also write "lost", so that status does not show that they have our report.
         if (status != "pending" && status != "running" && status != "lost") continue;
         slot.repeated = true;
         refresh(slot, now);

@@ -45,7 +45,8 @@ std::int64_t next_delay(const state::AllocationRow& row, const schema::Reschedul
     if (policy.max_delay() <= 0 || delay <= policy.max_delay()) return delay;
     // An allocation that lived longer than the cap has earned a fresh start.
     const std::int64_t rescheduled = tracker.events(tracker.events_size() - 1).reschedule_time();
-    const std::int64_t lived = (row.client_terminal() ? fail_time_of(row) : ended).value() - rescheduled;
+    if (row.client_terminal()) ended = fail_time_of(row);
+    const std::int64_t lived = ended.value() - rescheduled;
     return lived > policy.max_delay() ? policy.delay() : policy.max_delay();
 }
 

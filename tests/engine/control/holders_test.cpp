@@ -90,7 +90,8 @@ TEST_F(Holders, ANodeInContactIsNeverFencedWhileItStops) {
 TEST_F(Holders, OnlyAnOldNodeIsFencedAfterItsReturn) {
     hand_over(minute);
     harness_.set_status(0, "down");
-    harness_.report(harness_.view().allocation(first_), "lost");
+    harness_.report(harness_.view().allocation(first_), "lost",
+                    [](schema::Allocation& report) { report.clear_task_states(); });
     const auto fences_after_return = [&](const std::string& release) {
         schema::Node node = make_node(0);
         schema::set_attributes(node, {{schema::release_attribute, release}});
