@@ -32,6 +32,11 @@ void CommitChecker::server_stepped(World& world, const ServerProcess& server,
 void CommitChecker::judge(World& world, std::uint64_t index, const Proposal& proposal) {
     auto& states = world.part<CommittedStates>();
     const schema::Entry entry = states.entry_at(index);
+    if (WallTime{entry.register_job().periodic_launch_ns()} >
+        world.wall() + std::chrono::minutes{1})
+        early_launches_.insert(state::key_of(entry.register_job().job()));
+    // `system gc` goes on in further entries.
+    if (entry.reap().everything()) forced_collection_ends_ = world.now() + std::chrono::minutes{5};
     const state::StateView* const before = states.state_at(index - 1);
     if (entry.type() == 0 || entry.has_restore_state() || before == nullptr) return;
     // Only a fork shares its unchanged rows with `before`, which may be from another server.
@@ -43,11 +48,6 @@ void CommitChecker::judge(World& world, std::uint64_t index, const Proposal& pro
     for (auto base = proposal.applied_index; base < index; ++base) {
         if (const state::StateView* const view = states.state_at(base)) bases.push_back(*view);
     }
-    if (WallTime{entry.register_job().periodic_launch_ns()} >
-        world.wall() + std::chrono::minutes{1})
-        early_launches_.insert(state::key_of(entry.register_job().job()));
-    // `system gc` goes on in further entries.
-    if (entry.reap().everything()) forced_collection_ends_ = world.now() + std::chrono::minutes{5};
     const Commit commit{world,
                         entry,
                         *before,
