@@ -13,6 +13,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/scheduler/reconcile/changes.hpp"
 #include "engine/scheduler/reconcile/holders.hpp"
+#include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/entry.pb.h"
@@ -76,6 +77,8 @@ bool may_be_forgotten(const state::StateView& view, const state::AllocationRow& 
     if (policy == nullptr || (!policy->unlimited() && policy->attempts() == 0)) return true;
     const auto tracker = row.body.reschedule_tracker();
     if (policy->unlimited() || tracker.events().empty()) return false;
+    // It waits for its delay, and its replacement needs its history.
+    if (const auto next = scheduler::next_reschedule(row); next && next->eligible) return false;
     return is_old(tracker.events().rbegin()->reschedule_time(), Duration{policy->interval()}, wall);
 }
 
