@@ -126,8 +126,9 @@ void GroupRun::create_deployment() {
         result.create = true;
     }
     // If old allocations are running, the progress deadline starts now, even if nothing can be
-    // placed.
-    if (!destructive_.empty() && state_.progress_deadline() > 0) {
+    // placed, or if they fail before their update in place is applied.
+    const bool has_old = !destructive_.empty() || (!in_place_.empty() && !job_.awaits_turn);
+    if (has_old && state_.progress_deadline() > 0) {
         state_.set_require_progress_by(
             saturating_add(job_.inputs.now.value(), state_.progress_deadline()));
     }
