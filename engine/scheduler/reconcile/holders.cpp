@@ -90,10 +90,7 @@ struct Contender {
 
 Presence presence_of(const Contender& one, bool batch) {
     const auto& row = *one.row;
-    const bool has_done_its_work =
-        row.client_status == ClientStatus::complete ||
-        (row.server_terminal() && !failed_in_drain(row) && one.found != &Classes::lost);
-    if (batch && has_done_its_work) return Presence::done;
+    if (batch && row.client_status == ClientStatus::complete) return Presence::done;
     // An allocation that was disconnected counts as present only after it reports that it is
     // running.
     const bool has_reported = row.client_status == ClientStatus::running ||

@@ -94,8 +94,7 @@ bool has_cause(const PlanCase& plan, const Instance& one) {
         if (!competes || rival->id() == one->id() || rival->name() != one->name() ||
             (rival.is_canary() && !records.has_missed_promotion(rival)) != one.is_canary())
             continue;
-        if (is_drained_work(rival) || may_lose(one, rival, group->disconnect().reconcile()))
-            return true;
+        if (may_lose(one, rival, group->disconnect().reconcile())) return true;
     }
     return !one.is_canary() && is_surplus(plan, one, *group);
 }
