@@ -5,6 +5,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/window.hpp"
 
@@ -30,9 +31,7 @@ std::int32_t memory_percent(const NodeLoad& load) {
 }
 
 std::string_view release_of(const NodeLoad& load) {
-    const auto& attributes = (*load).attributes();
-    const auto found = std::ranges::find(attributes, "drover.version", &schema::StringPair::key);
-    return found == attributes.end() ? std::string_view{} : found->value();
+    return schema::attribute_of(*load, schema::release_attribute);
 }
 
 std::map<Uuid, state::Usage> visible_usage(Context& context) {

@@ -14,6 +14,7 @@
 #include "drivers/shared/fingerprint/fingerprint.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/node_attributes.hpp"
 #include "io/address_template/template.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/id_file.hpp"
@@ -224,7 +225,7 @@ Result<std::shared_ptr<schema::Node>> describe_node(const Config& config,
     facts.attributes["os.cgroups.usable"] = config.client.cgroup_parent.empty() ? "false" : "true";
     facts.attributes[advertise_attribute] = http_address;
     facts.attributes["nomad.version"] = std::string{claimed_version};
-    facts.attributes["drover.version"] = std::string{release};
+    facts.attributes[schema::release_attribute] = std::string{release};
     facts.attributes["nomad.service_discovery"] =
         config.client.service_discovery ? "true" : "false";
     for (const auto& [key, value] : facts.attributes) {

@@ -46,7 +46,7 @@ public:
     void registered_at(std::uint64_t index);
     void allow() { allowed_ = true; }
     [[nodiscard]] bool is_allowed() const { return allowed_; }
-    // They want to hear once more how everything stands that has not ended.
+    // They want to hear once more how everything stands that has not ended, or is lost.
     void repeat(Instant now);
 
     void advance(Post& post, Turn& turn);

@@ -140,7 +140,8 @@ Result<Findings> review_before_release(ApiClient& api) {
         const std::string subject = "node " + node->name();
         if (node->status() == "down") continue;
         all.insert({FindingKind::moves, subject, ""});
-        if (schema::attribute_of(*node, "drover.version").empty() || node->status() != "ready")
+        if (schema::attribute_of(*node, schema::release_attribute).empty() ||
+            node->status() != "ready")
             all.insert({FindingKind::blocks, subject,
                         "it has not been taken over, and its allocations would be replaced"});
     }
