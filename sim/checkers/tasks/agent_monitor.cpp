@@ -60,6 +60,10 @@ void AgentMonitor::step_begins(World& world, const NodeProcess& node,
     for (const client::Input& input : inputs_) {
         if (const auto* const response = std::get_if<client::ResponseReceived>(&input))
             take_response(node, *response);
+        if (const auto* const call = std::get_if<client::VolumePluginEnded>(&input)) {
+            int& failures = agent.volume_failures[call->volume.raw()];
+            failures = call->error.empty() ? 0 : failures + 1;
+        }
         if (std::holds_alternative<client::StateWriteFailed>(input)) agent.is_disk_failing = true;
         if (std::holds_alternative<client::StateWritten>(input)) agent.is_disk_failing = false;
     }

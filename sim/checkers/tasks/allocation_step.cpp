@@ -35,6 +35,7 @@ public:
             std::visit([this](const auto& one) { take(one); }, input);
         if (!is_followed_) return false;
         follow_silence(allocation_, moment_);
+        follow_volume_plugins(allocation_, moment_);
         for (Check& check : allocation_.checks) check.history.time_out(moment_);
         std::vector<Claim> claims;
         for (const auto& task : progress_.tasks)

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -52,6 +53,8 @@ struct Agent {
     // forward steps of the clock.
     Duration silence_min{}, silence_max{};
     Duration heartbeat_ttl{};
+    // The plugin's failures in a row, by the ID of the host volume.
+    std::map<std::string, int> volume_failures{};
 };
 
 struct Moment {

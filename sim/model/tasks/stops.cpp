@@ -163,6 +163,17 @@ void follow_host_volumes(Allocation& allocation, const schema::AllocationList& l
     }
 }
 
+// An allocation that waits for the restore of a volume fails after five attempts.
+void follow_volume_plugins(Allocation& allocation, const Moment& moment) {
+    constexpr int attempts_awaited = 5;
+    for (const auto& [volume, failures] : moment.agent.volume_failures) {
+        if (failures < attempts_awaited || allocation.any_task(&Task::has_process)) continue;
+        const auto& bindings = allocation.row->allocated_resources().shared().volumes();
+        if (std::ranges::count(bindings, volume, &schema::VolumeBinding::volume_id) != 0)
+            allow_abrupt_end(allocation, OrderKind::setup_failed, moment.now);
+    }
+}
+
 // An agent that starts or wakes up close to the limit gives the servers a last few seconds.
 void follow_silence(Allocation& allocation, const Moment& moment) {
     const Duration limit = stop_on_client_after(*allocation.group);

@@ -12,6 +12,7 @@ void follow_desired_status(Allocation& allocation, Instant now);
 void allow_abrupt_end(Allocation& allocation, StopOrder::Kind kind, Instant now);
 void follow_client_status(Allocation& allocation, const std::string& status, Instant now);
 void follow_host_volumes(Allocation& allocation, const schema::AllocationList& list, Instant now);
+void follow_volume_plugins(Allocation& allocation, const Moment& moment);
 void follow_claims(Allocation& allocation, const schema::CsiWork& work, Instant now);
 void follow_silence(Allocation& allocation, const Moment& moment);
 void follow_ended_tasks(Allocation& allocation, Instant now);
