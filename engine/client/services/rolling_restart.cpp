@@ -10,6 +10,7 @@ RollingRestart::RollingRestart(const schema::RollingRestartRecord& record)
     : request_id_{record.wish()},
       last_request_id_{record.wish()},
       has_begun_{record.has_begun()},
+      is_for_templates_{record.is_for_templates()},
       job_restart_{record.job_restart()},
       phase_{record.job_restart_phase()} {
     for (const auto& task : record.tasks()) {
@@ -21,6 +22,7 @@ schema::RollingRestartRecord RollingRestart::record() const {
     schema::RollingRestartRecord record;
     record.set_wish(request_id_);
     record.set_has_begun(has_begun_);
+    record.set_is_for_templates(is_for_templates_);
     record.set_job_restart(job_restart_);
     record.set_job_restart_phase(phase_);
     for (const auto& [name, attempt] : outdated_) {
@@ -57,7 +59,7 @@ bool RollingRestart::set_job_restart(std::uint64_t index, WallTime wall) {
 
 void RollingRestart::release_slot(WallTime wall) {
     health_.reset();
-    has_begun_ = is_overdue_ = false;
+    has_begun_ = is_overdue_ = is_for_templates_ = false;
     if (phase_ == Record::RESTARTING) phase_ = Record::COMPLETED;
     renew_request(wall);
 }

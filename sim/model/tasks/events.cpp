@@ -30,6 +30,7 @@ void take_version(Allocation& allocation, const schema::Allocation& row,
     allocation.row = std::make_shared<const schema::Allocation>(row);
 
     const bool restarts = row.job_restart() != 0;
+    if (restarts) allocation.job_restart_slot = row.restart_granted();
     if (restarts && std::exchange(allocation.job_restart, row.job_restart()) == row.job_restart())
         return;
     for (Task& task : allocation.tasks) {

@@ -40,7 +40,8 @@ struct Process {
     Instant stop_sent_at{};
     std::optional<bool> early_success;  // of an exit that was reported before the start
     Window restart;
-    bool has_outdated_files{};  // it waits for a rolling restart
+    bool has_outdated_files{};      // it waits for a rolling restart
+    std::uint64_t template_slot{};  // the restart slot in which it stops for a template alone
     bool predates_job_restart{}, predates_agent{};
     bool was_healthy_plugin{};
     Instant script_failed_at = never;  // with fail_on_error
@@ -159,6 +160,7 @@ struct Allocation {
     bool is_confirmed = true;              // the servers have listed it for the present agent
     bool resumes_checks{};
     std::uint64_t job_restart{}, used_restart_slot{};
+    std::uint64_t job_restart_slot{};  // the latest slot that it held during a job's restart
     bool has_registered_services{};
     std::set<std::string> owners_in_consul;  // of services, as in Check
     Instant report_due = never;

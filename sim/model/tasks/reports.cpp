@@ -61,6 +61,10 @@ void judge_rolling_restart(Allocation& allocation, const schema::ServiceReport& 
             moment.require(Rule::due, report.restart_wish() != 0, "task ", task.name(),
                            " has a changed template, but does not ask for a rolling restart");
         }
+        if (task.process.template_slot != 0 && task.has_process() && is_main(*task.block)) {
+            moment.require(Rule::health, report.restart_wish() == task.process.template_slot,
+                           "it releases its restart slot while task ", task.name(), " is stopping");
+        }
         if (!is_done) continue;
         moment.require(Rule::due, !task.process.predates_job_restart,
                        "the job's restart is reported as done, but task ", task.name(),

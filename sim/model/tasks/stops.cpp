@@ -66,6 +66,12 @@ bool has_restart_slot(const Allocation& allocation, const Task& task) {
            (task.process.has_outdated_files || task.owes_job_restart);
 }
 
+void begin_rolling_restart(const Allocation& allocation, Task& task) {
+    task.owes_job_restart = false;
+    const std::uint64_t slot = allocation.row->restart_granted();
+    if (slot != allocation.job_restart_slot) task.process.template_slot = slot;
+}
+
 // A restart without a delay shows no sign while it waits for the tasks that stop before it.
 void follow_held_restarts(Allocation& allocation, Instant now) {
     for (Task& task : allocation.tasks) {
@@ -228,7 +234,7 @@ void judge_leaving(const Allocation& allocation, Task& task, Moment& moment) {
     task.process.stop_cause = StopCause::restart;
     task.process.restart = {end, end};
     task.is_leaving = true;
-    if (!is_resumed) task.owes_job_restart = false;
+    if (!is_resumed) begin_rolling_restart(allocation, task);
 }
 
 void judge_stop(const Allocation& allocation, Task& task, const std::string& signal,
@@ -252,7 +258,7 @@ void judge_stop(const Allocation& allocation, Task& task, const std::string& sig
                    " is stopped before its turn, or before the end of its shutdown_delay");
     moment.count(Rule::due);
     if (cause == StopCause::restart && process.restart.earliest == never)
-        task.owes_job_restart = false;
+        begin_rolling_restart(allocation, task);
     if (cause != StopCause::order) process.restart = {now, now};
     process.stop_cause = cause;
     if (cause == StopCause::order) task.expect_event("Killing");
