@@ -102,7 +102,8 @@ private:
         if (const auto surge = surges.find(row.id); surge != surges.end())
             return status_by_health(*surge->second, move);
         for (const state::EvaluationPtr& one : view_.waiting_evaluations_of(state::job_of(row))) {
-            if (one->status() != "pending") continue;
+            // A delayed evaluation is for another allocation, and may be hours away.
+            if (one->status() != "pending" || one->wait_until() != 0) continue;
             arriving_[move.to_node_id()] += row.usage;
             return {"moving"};
         }

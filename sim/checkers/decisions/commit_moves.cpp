@@ -68,10 +68,11 @@ private:
         for (const model::Instance& one : records_.surges) {
             if (next == nullptr && one.is_wanted() && one->surge_for() == move_.id()) next = &one;
         }
+        const auto is_queued = [](const auto& one) {
+            return one->status() == "pending" && one->wait_until() == 0;
+        };
         if (next == nullptr)
-            return std::ranges::count(records_.waiting, "pending", &schema::Evaluation::status) > 0
-                       ? "moving"
-                       : "failed";
+            return std::ranges::any_of(records_.waiting, is_queued) ? "moving" : "failed";
         const bool is_unhealthy = (*next)->deployment_status().has_healthy() && !next->is_healthy();
         return !next->is_live() || next->is("unknown") || is_unhealthy ? "failed" : "moving";
     }
