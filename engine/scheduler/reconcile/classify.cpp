@@ -95,7 +95,9 @@ enum class Filter : std::uint8_t { keep, drop, consider };
 Filter filter_batch(const state::AllocationRow& row) {
     if (failed_in_drain(row)) return Filter::consider;
     const auto transition = row.body.desired_transition();
-    if (transition.migrate_disable_placement()) {
+    // A drain cannot stop the work of a disconnected node, so its disconnect block applies.
+    const bool is_away = row.client_status == ClientStatus::unknown && !row.server_terminal();
+    if (transition.migrate_disable_placement() && !is_away) {
         SOMETIMES("scheduler.drained_batch_not_replaced");
         return Filter::keep;
     }
