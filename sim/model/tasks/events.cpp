@@ -112,6 +112,10 @@ bool updated(Allocation& allocation, const schema::Allocation& row,
         allocation.health.watch_begins = {std::max(before.earliest, now),
                                           std::max(before.latest, now)};
     }
+    // A restore has undone an operator's verdict, which had ended the node's watch.
+    if (allocation.row->deployment_status().has_healthy() && !row.deployment_status().has_healthy())
+        allocation.health.watch_begins.latest =
+            std::max(allocation.health.watch_begins.latest, now);
     take_version(allocation, row, job);
     follow_desired_status(allocation, now);
     return true;
