@@ -79,15 +79,12 @@ AllocationSet Classes::* class_of(const state::AllocationRow& row, const Tainted
     const bool is_given_up =
         is_tainted && node == nullptr && row.client_status == ClientStatus::unknown;
     if (should_migrate(row) && !is_given_up) return &Classes::migrate;
-    if (!is_tainted || (node != nullptr && node->status() == "ready")) {
-        return reconnect ? &Classes::reconnecting : &Classes::untainted;
-    }
-    if (node == nullptr) {
+    if (is_tainted && node == nullptr) {
         SOMETIMES("scheduler.node_purged_under_allocation");
         return &Classes::lost;
     }
-    if (node->status() == "down") return class_on_down(row);
-    return &Classes::untainted;
+    if (is_tainted && node->status() == "down") return class_on_down(row);
+    return reconnect ? &Classes::reconnecting : &Classes::untainted;
 }
 
 enum class Filter : std::uint8_t { keep, drop, consider };
