@@ -95,9 +95,10 @@ Presence presence_of(const Contender& one, bool batch) {
     // running.
     const bool has_reported = row.client_status == ClientStatus::running ||
                               (row.client_status != ClientStatus::unknown && !last_unknown(row));
-    const bool is_there = has_reported && !row.terminal() &&
-                          (one.found == &Classes::untainted || one.found == &Classes::migrate ||
-                           one.found == &Classes::reconnecting);
+    // One that returns only to be migrated must not displace its replacement.
+    const bool may_hold = one.found == &Classes::untainted || one.is_back() ||
+                          (one.found == &Classes::migrate && !needs_to_reconnect(row));
+    const bool is_there = has_reported && !row.terminal() && may_hold;
     return is_there ? Presence::there : Presence::absent;
 }
 
