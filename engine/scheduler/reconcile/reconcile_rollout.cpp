@@ -194,6 +194,7 @@ void GroupRun::take_in_returned() {
 void GroupRun::note_unknown(const state::AllocationPtr& row) {
     constexpr const char* why = "alloc is unknown since its node is disconnected";
     job_.result.notes[row->id] = {row, "unknown", why, {}};
+    desired_.set_disconnect(desired_.disconnect() + 1);
     const Duration limit = lost_after(*row);
     if (limit > Duration::zero()) unknown_later_.push_back({row, job_.inputs.now + limit});
 }
@@ -208,7 +209,6 @@ void GroupRun::take_in_disconnecting() {
     reschedule_now_ = together(std::move(reschedule_now_), found.now);
     reschedule_later_.insert(reschedule_later_.end(), found.later.begin(), found.later.end());
     untainted_ = together(std::move(untainted_), without(classes_.disconnecting, found.now));
-    desired_.set_disconnect(classes_.disconnecting.size());
     for (const auto& [id, row] : classes_.disconnecting) note_unknown(row);
 }
 
