@@ -2,14 +2,14 @@
 # it fails, as the manual says, and its group's service leaves the catalog.
 format: sim/1
 name: an-allocation-gives-up-on-a-volume-after-a-reboot
-seed: 18
+seed: 2
 
 cluster: {servers: 1, nodes: [{count: 1}]}
 
 world: {tasks: {start: 5s, stop: 0s}}
 
 load:
-  - client: {kind: volume-operator, rate: 1/3s}
+  - client: {kind: volume-operator, rate: 1/2s}
   - job:
       may_wait: true
       hcl: |
