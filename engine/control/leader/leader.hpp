@@ -61,6 +61,7 @@ public:
     }
     // A client of this node was heard of: how long its next word may take.
     [[nodiscard]] Duration heard_of(const Uuid& node, Instant now);
+    void postpone_expiry(const Uuid& node, Instant now) { heartbeats_.postpone(node, now); }
 
     // Who can plan for it, beside itself.
     void offer(std::set<Worker> workers) { lanes_.offer(std::move(workers)); }

@@ -45,6 +45,12 @@ Duration Heartbeats::heard_of(const Uuid& node, Instant now) {
     return ttl;
 }
 
+void Heartbeats::postpone(const Uuid& node, Instant now) {
+    const auto timer = timers_.find(node);
+    const Instant at = saturating_add(now, saturating_add(least_ttl(), config_.heartbeat_grace));
+    if (timer != timers_.end() && timer->second < at) set(node, at);
+}
+
 std::vector<Uuid> Heartbeats::expired(Instant now) {
     std::vector<Uuid> nodes;
     while (!order_.empty() && order_.begin()->first <= now) {

@@ -27,6 +27,8 @@ public:
     void take_over(const Uuid& node, Instant now, std::size_t fleet_size = 0);
     // Returns the time to live that the node is told; its timer runs a grace longer.
     Duration heard_of(const Uuid& node, Instant now);
+    // Restarts a running timer without a response to the node. It never shortens the timer.
+    void postpone(const Uuid& node, Instant now);
     // The latest time at which the timer of a node that is heard of now could expire.
     [[nodiscard]] Instant latest_expiry(Instant now, std::size_t fleet_size = 0) const;
     void forget(const Uuid& node);

@@ -66,6 +66,20 @@ bool copies_outdated_job(const schema::Request& request, const state::StateView&
     return index_in(applied) != index_in(leader.future(applied));
 }
 
+// The entry for a node's disk event repeats the applied status. It would undo a change of that
+// status that is proposed and not yet applied.
+bool copies_outdated_status(const schema::Entry& entry, const state::StateView& applied,
+                            control::Leader& leader) {
+    if (!entry.has_change_node_status()) return false;
+    const schema::NodeStatusChange& change = entry.change_node_status();
+    const auto is_status_in = [&change](const state::StateView& view) {
+        const state::NodePtr node = view.node(state::to_uuid(change.node_id()));
+        return node && node->status() == change.status() &&
+               node->status_updated_at() == change.updated_at_s();
+    };
+    return is_status_in(applied) && !is_status_in(leader.future(applied));
+}
+
 bool nothing_was_proposed(const schema::Response& response) {
     if (!response.has_failure()) return false;
     const auto code = static_cast<Errc>(response.failure().code());
@@ -184,6 +198,9 @@ void Server::Core::execute(Step& step, RequestKey key) {
         return confirm_leadership(step, key);
     if (!drafted) return refuse(step, key, std::move(drafted.error()));
     pending.warnings = std::move(drafted->warnings);
+    if (drafted->entry && leadership_ &&
+        copies_outdated_status(*drafted->entry, view(), leadership_->leader))
+        drafted->entry = nullptr;  // a later heartbeat adds the event
     if (!drafted->entry) {
         SOMETIMES("server.write_changes_nothing");
         if (!pending.has_caught_up) return confirm_leadership(step, key);
@@ -195,6 +212,9 @@ void Server::Core::execute(Step& step, RequestKey key) {
     }
     if (request->check_only()) return answer_check(step, key, *drafted->entry);
     if (!pending.has_caught_up && is_ahead_of_view(*request)) return confirm_leadership(step, key);
+    // A heartbeat counts from its arrival, because its request may time out before the commit.
+    const auto node = Uuid::from_raw(request->update_node_status().node_id());
+    if (node && leadership_) leadership_->leader.postpone_expiry(*node, step.now);
     const auto receipt = propose(step, drafted->entry, key);
     if (receipt) {
         requests_.move(key, Phase::proposed);
