@@ -189,7 +189,7 @@ soak: build deps-engines ## ten minutes of faults against real processes, kills 
 	DROVER_CRASH_IMAGES=2500 $(BUILD)/bin/crash_images_test
 
 .PHONY: explore
-explore: build ## try every action and fault in the six waits, then pairs: CASES for each wait (5000), or all with CASES=0
+explore: build ## try every action and fault in each wait, then pairs: CASES for each (5000), or all with CASES=0
 	for file in scenarios/waits-of-*.yaml; do $(BUILD)/bin/sim explore $$file $(if $(CASES),--max $(CASES)) || exit; done
 
 .PHONY: real
