@@ -170,11 +170,14 @@ void GroupRun::stop_superseded_canaries() {
         SOMETIMES("scheduler.failed_deployment_reconciled");
         add_unpromoted(*current);
     }
-    // Their deployment may be gone, as after a purge.
     for (const auto& [id, row] : all_) {
-        const bool mine = current && row->body.deployment_id() == current->id();
-        if (is_canary(*row) && !mine) {
+        if (!is_canary(*row)) continue;
+        // Their deployment may be gone, as after a purge.
+        if (!current || row->body.deployment_id() != current->id()) {
             SOMETIMES("scheduler.canary_without_deployment");
+            superseded.emplace(id, row);
+        } else if (state_.promoted()) {  // it was not healthy then, and no promotion follows
+            SOMETIMES("scheduler.canary_missed_promotion");
             superseded.emplace(id, row);
         }
     }

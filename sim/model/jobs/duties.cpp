@@ -39,8 +39,7 @@ std::optional<Duty> duty_to_stop(const Fleet& fleet, const JobRecords& records,
     if (status != "ready") return std::nullopt;
     if (one.must_migrate()) return Duty{"migrate " + one.text()};
     if (one.is("running") && away_since(one)) return Duty{"take back or stop " + one.text()};
-    if (!is_per_node(*one.job) && one.is_canary() &&
-        (!records.is_deployed(one) || records.deployment_is("failed")))
+    if (!is_per_node(*one.job) && records.is_obsolete_canary(one))
         return Duty{"stop the canary " + one.text()};
     return std::nullopt;
 }

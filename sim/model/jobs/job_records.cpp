@@ -40,9 +40,11 @@ const schema::DeploymentState* JobRecords::progress_of(const schema::TaskGroup& 
     return nullptr;
 }
 
-bool JobRecords::has_missed_promotion(const Instance& one) const {
+bool JobRecords::is_obsolete_canary(const Instance& one) const {
+    if (!one.is_canary()) return false;
+    if (!is_deployed(one) || deployment_is("failed")) return true;
     const schema::DeploymentState* const progress = progress_of(one.group());
-    return one.is_canary() && is_deployed(one) && progress != nullptr && progress->promoted();
+    return progress != nullptr && progress->promoted();
 }
 
 bool JobRecords::is_halted(const schema::TaskGroup& group) const {

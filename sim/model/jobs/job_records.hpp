@@ -35,8 +35,8 @@ struct JobRecords {
     [[nodiscard]] bool deployment_is(std::string_view status) const {
         return deployment && deployment->status() == status;
     }
-    // The canary was not healthy when the others were promoted. It may stay or go.
-    [[nodiscard]] bool has_missed_promotion(const Instance& one) const;
+    // No promotion can come for this canary: its deployment is over, or has promoted the others.
+    [[nodiscard]] bool is_obsolete_canary(const Instance& one) const;
     // Returns null if the group is in no deployment.
     [[nodiscard]] const schema::DeploymentState* progress_of(const schema::TaskGroup& group) const;
     // The deployment is paused or has failed, or it awaits a promotion or its region's turn.

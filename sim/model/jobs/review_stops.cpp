@@ -86,13 +86,11 @@ bool has_cause(const PlanCase& plan, const Instance& one) {
         (is_absent || may_stay(plan.fleet, one, *records.job) != Fit::yes))
         return true;
     if (is_per_node(*records.job)) return has_cause_per_node(plan, one, *group);
-    if (one.is_canary() && (!records.is_deployed(one) || records.deployment_is("failed")))
-        return true;
-    if (records.has_missed_promotion(one)) return true;
+    if (records.is_obsolete_canary(one)) return true;
     for (const Instance& rival : records.instances_of(*group)) {
         const bool competes = rival.is_wanted() || is_drained_work(rival) || rival.is("complete");
         if (!competes || rival->id() == one->id() || rival->name() != one->name() ||
-            (rival.is_canary() && !records.has_missed_promotion(rival)) != one.is_canary())
+            rival.is_canary() != one.is_canary())
             continue;
         if (may_lose(one, rival, group->disconnect().reconcile())) return true;
     }

@@ -23,7 +23,7 @@ public:
     [[nodiscard]] Duties by_count() const {
         std::map<std::string, const Instance*> newest, holders;
         for (const Instance& one : all_) {
-            if (one.is_canary() && !records_.has_missed_promotion(one)) continue;
+            if (one.is_canary()) continue;
             newest[one->name()] = &one;
             if (!holds_name(one)) continue;
             const Instance*& holder = holders[one->name()];
