@@ -255,7 +255,7 @@ void GroupRun::reschedule_untainted() {
                              migrating.later.end());
 }
 
-// A canary that has to leave makes room for another one, which has its name from the next choice.
+// A canary that has to leave makes room for another one, which require_canaries() names.
 void GroupRun::take_out_lost_canaries() {
     const auto take_out = [&](AllocationSet& set, const char* why, const char* client_status) {
         for (const auto& [id, row] : trials_) {
@@ -438,14 +438,28 @@ void GroupRun::require_canaries() {
     NameSet taken, replaced;
     for (const auto& [id, row] : canaries_) taken.emplace(row->body.name());
     for (const auto& [id, row] : outdated) replaced.emplace(row->body.name());
+    // The replacements of these keep their old version until the promotion.
+    for (const auto& [id, row] : together(classes_.lost, reschedule_now_)) {
+        if (!of_this_version(*row)) replaced.emplace(row->body.name());
+    }
+    const std::size_t missing = wanted - canaries_.size();
+    // A canary that leaves passes on its name. Another name might be surplus after the promotion,
+    // and a disconnected canary with the first name would be replaced again.
+    std::vector<std::string> names;
+    for (const auto& row : in_name_order(trials_)) {
+        if (names.size() == missing || !taken.emplace(row->body.name()).second) continue;
+        SOMETIMES("scheduler.canary_passes_on_name");
+        names.emplace_back(row->body.name());
+    }
     // Its replacement will have this version too, so a canary could not take over from it.
     for (const auto& [index, row] : forgotten()) {
         if (of_this_version(*row)) taken.emplace(row->body.name());
     }
-    const std::size_t missing = wanted - canaries_.size();
+    std::ranges::move(names_.next_canaries(missing - names.size(), taken, replaced),
+                      std::back_inserter(names));
     desired_.set_canary(missing);
     SOMETIMES("scheduler.canaries_placed");
-    for (auto& name : names_.next_canaries(missing, taken, replaced)) {
+    for (auto& name : names) {
         Placement canary;
         canary.group = name_;
         canary.name = std::move(name);
