@@ -161,8 +161,7 @@ Verdict judge_allocations(const schema::Deployment& deployment, const Rows& rows
     return verdict;
 }
 
-// Nobody followed it; or whoever did, while it was out of reach, was lost when there was no room
-// for another one.
+// It has no replacement, or the last one that it got while it was disconnected is stopped.
 bool has_no_successor(const state::StateView& view, const state::AllocationRow& row) {
     std::set<Uuid> seen;
     state::AllocationPtr last;
@@ -172,7 +171,7 @@ bool has_no_successor(const state::StateView& view, const state::AllocationRow& 
         last = view.allocation(next);
         if (!last) return true;
     }
-    return !last || (last->server_terminal() && scheduler::is_missed(*last));
+    return !last || last->server_terminal();
 }
 
 // One that had proved itself may fail before the others have, and one whose client could not even

@@ -68,6 +68,11 @@ bool keeps_client_status(const Context& context, const AllocationRow& row) {
     return context.tables().feature_level >= report_order_level && has_final_status(row);
 }
 
+bool is_last_marked(const Allocation& allocation, std::string_view status) {
+    const auto& states = allocation.alloc_states();
+    return !states.empty() && states.rbegin()->value() == status;
+}
+
 void link_previous(Context& context, const Allocation& allocation) {
     if (allocation.previous_allocation().empty()) return;
     AllocationPtr previous = context.allocation(to_uuid(allocation.previous_allocation()));
@@ -190,7 +195,11 @@ void update(Context& context, const schema::Plan& plan, const std::string& node_
     body.set_modify_index(context.index());
     body.set_alloc_modify_index(context.index());
     body.set_modify_time(context.wall_ns);
-    link_previous(context, body);
+    if (context.tables().feature_level < release_0_5_level) {
+        link_previous(context, body);
+    } else if (is_last_marked(stored, "unknown") && is_last_marked(body, "running")) {
+        body.clear_next_allocation();  // it has reconnected, and holds its name again
+    }
     store_allocation(context, make_allocation_row(body, job), before);
 }
 

@@ -8,6 +8,7 @@
 #include "sim/checkers/decisions/model_reader.hpp"
 #include "sim/checkers/decisions/plan_checker.hpp"
 #include "sim/model/jobs/duties.hpp"
+#include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/surges.hpp"
 #include "sim/model/placement/quotas.hpp"
 #include "sim/model/placement/resources.hpp"
@@ -63,6 +64,19 @@ void check_takeover(const Commit& commit, const state::AllocationPtr& was,
             (!old || (old->server_terminal() && old->body.next_allocation() == surge->id())),
         surge.text(), "takes over, but does not replace the old allocation");
     if (model::is_ready_surge(surge)) commit.world.marks.add("allocation.surged");
+}
+
+// Drains, restarts and the garbage collection follow the link to a replacement.
+void check_reconnect(const Commit& commit, const state::AllocationPtr& was,
+                     const state::AllocationPtr& now) {
+    if (now->terminal() || now->body.next_allocation().empty() ||
+        commit.after.feature_level() < state::release_0_5_level)
+        return;
+    const auto& reader = commit.world.part<ModelReader>();
+    commit.require(
+        "records",
+        !model::away_since(reader.instance(was)) || model::away_since(reader.instance(now)),
+        now->body.name(), "is kept, but names a replacement");
 }
 
 void check_quotas(const Commit& commit) {
@@ -147,6 +161,7 @@ void check_allocation_changes(const Commit& commit) {
         commit.require("records", !was->server_terminal() || now->server_terminal(), name,
                        "was stopped, and is to run again");
         check_order_to_leave(commit, was, now);
+        check_reconnect(commit, was, now);
         if (was->body.surge_for() != now->body.surge_for()) check_takeover(commit, was, now);
     });
     if (commit.entry.has_apply_plan() && !commit.after.tables().of<state::Quotas>().empty())
