@@ -76,8 +76,9 @@ AllocationSet Classes::* class_of(const state::AllocationRow& row, const Tainted
     const bool is_tainted = taint != tainted.end();
     const schema::Node* node = is_tainted ? taint->second.get() : nullptr;
     if (node != nullptr && node->status() == "disconnected") return class_on_disconnected(row);
-    const bool is_given_up =
-        is_tainted && node == nullptr && row.client_status == ClientStatus::unknown;
+    const bool is_given_up = row.client_status == ClientStatus::unknown &&
+                             is_cut_off(row, tainted) &&
+                             (node == nullptr || replaced_on_disconnect(row));
     if (should_migrate(row) && !is_given_up) return &Classes::migrate;
     if (is_tainted && node == nullptr) {
         SOMETIMES("scheduler.node_purged_under_allocation");
