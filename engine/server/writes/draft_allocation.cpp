@@ -36,6 +36,14 @@ bool has_returned(const state::AllocationRow& row, const schema::Allocation& upd
            update.client_status() == "running" && scheduler::last_unknown(row).has_value();
 }
 
+// The reschedule delay depends on when the last task ended, and a poststop task ends after the
+// allocation has failed.
+bool ends_later(const state::AllocationRow& row, const schema::Allocation& update) {
+    const std::int64_t known = scheduler::fail_time_of(row).value();
+    return std::ranges::any_of(update.task_states(),
+                               [known](const auto& task) { return task.finished_at() > known; });
+}
+
 // Why this report makes the job worth another look; null where it does not.
 const char* trigger_of(const state::StateView& view, const state::AllocationRow& row,
                        const schema::Allocation& update, WallTime wall) {
@@ -60,7 +68,8 @@ const char* trigger_of(const state::StateView& view, const state::AllocationRow&
     if (update.client_status() != "failed") return nullptr;
     // Told once more. What was to look after it before it failed is no reason to leave it alone.
     const bool is_known = row.client_status == state::ClientStatus::failed;
-    if (is_known && !row.body.followup_eval_id().empty()) return nullptr;
+    if (is_known && !row.body.followup_eval_id().empty() && !ends_later(row, update))
+        return nullptr;
     return control::may_be_rescheduled(row, group, wall) ? "alloc-failure" : nullptr;
 }
 
