@@ -19,9 +19,10 @@ void PlanTracker::forget_lanes() {
 }
 
 void PlanTracker::ask(raft::RaftId leader, const PlanRequest& request) {
+    const auto begun = begun_.find(request.worker);
+    if (begun != begun_.end() && age_of(request) <= begun->second) return;
     Asked& asked = asked_[request.worker];
-    const auto age = [](const PlanRequest& one) { return std::pair{one.term, one.work}; };
-    if (age(asked.request) <= age(request)) asked = {leader, request};
+    if (age_of(asked.request) <= age_of(request)) asked = {leader, request};
 }
 
 // Within the leader's term, the state applied through the request's index is the state that the
@@ -36,7 +37,10 @@ std::vector<PlanTracker::Asked> PlanTracker::take_due(raft::Term term, std::uint
             ++at;
             continue;
         }
-        if (in_term) due.push_back(std::move(at->second));
+        if (in_term) {
+            begun_[at->first] = age_of(request);
+            due.push_back(std::move(at->second));
+        }
         at = asked_.erase(at);
     }
     return due;

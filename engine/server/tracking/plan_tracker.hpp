@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -51,8 +52,12 @@ public:
     std::vector<Asked> take_due(raft::Term term, std::uint64_t applied);
 
 private:
+    using Age = std::pair<raft::Term, std::uint64_t>;
+    static Age age_of(const PlanRequest& request) { return {request.term, request.work}; }
+
     std::map<WorkId, PlanPurpose> computing_;
     std::map<std::uint32_t, Asked> asked_;  // by worker
+    std::map<std::uint32_t, Age> begun_;    // each worker's newest request that was due
 };
 
 }  // namespace drover::server
