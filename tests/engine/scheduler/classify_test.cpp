@@ -64,6 +64,7 @@ Bucket expected(const Case& one) {
         {one.node == "disconnected" && !awaited, &Classes::lost},
         {one.node == "disconnected", &Classes::disconnecting},
         {one.node == "gone" && one.client == "unknown", &Classes::lost},
+        {one.node == "down" && one.client == "unknown" && one.replaced, &Classes::lost},
         {one.migrates, &Classes::migrate},
         {usable && returns, &Classes::reconnecting},
         {usable, &Classes::untainted},
