@@ -7,6 +7,7 @@
 
 #include "engine/base/sometimes.hpp"
 #include "engine/control/evaluations/quota_check.hpp"
+#include "engine/control/evaluations/removal_check.hpp"
 #include "engine/control/evaluations/rollout_check.hpp"
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/reconcile/deployment.hpp"
@@ -134,6 +135,10 @@ bool no_allocations(const Groups& groups) {
 
 CheckedPlan check_plan(const state::StateView& view, schema::Plan plan, std::uint64_t planned_at) {
     CheckedPlan checked;
+    if (refers_to_removed(view, plan)) {
+        checked.overtaken = true;
+        return checked;
+    }
     if (is_rollout_overtaken(view, plan, planned_at)) {
         SOMETIMES("control.rollout_step_overtaken");
         checked.overtaken = true;

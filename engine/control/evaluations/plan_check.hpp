@@ -21,7 +21,8 @@ struct CheckedPlan {
         std::string reason;
     };
     std::vector<Refusal> refusals;
-    bool overtaken = false;  // its batch work is done by now, or its rollout or quota must wait
+    // Its batch work is done by now, an object in it is removed, or its rollout or quota must wait.
+    bool overtaken = false;
 
     // All of it may be committed.
     [[nodiscard]] bool complete() const { return refusals.empty() && !overtaken; }

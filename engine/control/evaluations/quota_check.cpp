@@ -1,19 +1,10 @@
 // See quota_check.hpp.
 #include "engine/control/evaluations/quota_check.hpp"
 
+#include "engine/control/evaluations/removal_check.hpp"
 #include "engine/state/quotas/ledger.hpp"
 
 namespace drover::control {
-namespace {
-
-// Returns null if `apply` would drop the placement, because its version of the job is gone.
-state::JobPtr planned_version(const state::StateView& view, const schema::Allocation& planned) {
-    const state::AllocationJobKey key = state::job_key_of(planned);
-    const auto* const held = view.tables().of<state::AllocationJobs>().find(key);
-    return held != nullptr ? held->job : view.job_version(key.job, key.version);
-}
-
-}  // namespace
 
 bool exceeds_quota(const state::StateView& view, const schema::Plan& plan) {
     if (view.tables().of<state::Quotas>().empty()) return false;
