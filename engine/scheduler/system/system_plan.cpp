@@ -329,6 +329,8 @@ schema::SchedulerOutput SystemRun::run() {
     }
     write_stops(inputs, result);
     look_at_outdated(result);
+    // The repeated steps count against max_parallel before any new one is taken.
+    std::ranges::stable_partition(result.place, [&](const auto& one) { return repeats_step(one); });
     for (const auto& placement : result.place) fill(placement, result.desired[placement.group]);
     update(result);
     // An update in place starts from the stored row, so it would drop an earlier note.

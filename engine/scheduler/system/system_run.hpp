@@ -70,6 +70,7 @@ private:
     [[nodiscard]] NodeInputs node_inputs();
     void write_stops(const NodeInputs& inputs, NodeReconciliation& result);
     void look_at_outdated(const NodeReconciliation& result);
+    [[nodiscard]] bool repeats_step(const NodePlacement& placement) const;
     void fill(const NodePlacement& placement, schema::DesiredUpdates& desired);
     [[nodiscard]] state::JobPtr kept_version(const NodePlacement& placement);
     [[nodiscard]] Source source_of(state::JobPtr version, const std::string& group);

@@ -37,6 +37,11 @@ bool SystemRun::must_leave(const state::AllocationRow& row) {
     return node && !(class_objection(shape, *node) + node_objection(shape, *node)).empty();
 }
 
+// Its replacement has the new version whatever the rollout allows, and awaits its health again.
+bool SystemRun::repeats_step(const NodePlacement& placement) const {
+    return placement.previous && placement.previous->body.job_version() == job_->version();
+}
+
 // Places the job on a node that lacks it. The replacement of an earlier version gets the new one
 // only if the rollout can take it as one of its steps.
 void SystemRun::fill(const NodePlacement& placement, schema::DesiredUpdates& desired) {
@@ -50,7 +55,7 @@ void SystemRun::fill(const NodePlacement& placement, schema::DesiredUpdates& des
         if (is_settled) desired.set_place(desired.place() - 1);  // the job excludes the node
         return;
     }
-    if (is_step && rollout_) rollout_->replaced(group);
+    if ((is_step || repeats_step(placement)) && rollout_) rollout_->replaced(group);
     if (placement.previous) disruptions_.force(placement.previous);
 }
 
