@@ -47,7 +47,9 @@ public:
                 next = {"skipped", "the allocation is gone"};
             else
                 next = move.status() == "moving" ? follow(move, *row) : start(move, row);
-            if (next.status == "failed" && !row->terminal()) mark(*row, "");
+            const bool is_called_off = next.status == "failed" || next.status == "skipped";
+            if (move.status() == "moving" && is_called_off && row && !row->terminal())
+                mark(*row, "");
         }
         if (next.status == "failed") failed_.insert(key);
         if (next.status == "pending") waiting_.insert(key);
@@ -86,9 +88,9 @@ private:
 
     schema::DesiredTransition& mark(const state::AllocationRow& row, const std::string& target) {
         schema::AllocationTransition& body = *change_.mutable_allocations();
-        JobState& job = state_of(row);
-        if (!std::exchange(job.is_evaluated, true))
-            *body.add_evaluations() = new_evaluation(mint_, *job.job, "rebalance");
+        const state::JobPtr job = view_.job(state::job_of(row));  // a purge has its own evaluation
+        if (job && !std::exchange(state_of(row).is_evaluated, true))
+            *body.add_evaluations() = new_evaluation(mint_, *job, "rebalance");
         schema::AllocationTransition::One& one = *body.add_transitions();
         one.set_allocation_id(row.id.raw());
         one.mutable_transition()->set_move_to(target);
