@@ -25,6 +25,13 @@ bool is_stopped(const state::JobPtr& job) {
     return !job || (job->stop() && job->status() == "dead");
 }
 
+// An allocation is also pending during a restart, but it fetches its data before the first start.
+bool awaits_first_start(const state::AllocationRow& row) {
+    const auto has_started = [](const schema::TaskState& task) { return task.started_at() != 0; };
+    return !row.terminal() && row.client_status == state::ClientStatus::pending &&
+           std::ranges::none_of(row.body.unpack().task_states(), has_started);
+}
+
 Standing standing_of(const state::StateView& view, const state::AllocationRow& row) {
     const state::JobPtr job = view.job(state::job_of(row));
     const auto evaluation = view.evaluation(state::to_uuid(row.body.eval_id()));
@@ -33,8 +40,7 @@ Standing standing_of(const state::StateView& view, const state::AllocationRow& r
         *std::ranges::find(row.job->task_groups(), row.body.task_group(), &schema::TaskGroup::name);
     const bool has_awaited_data = group.ephemeral_disk().migrate() && job && !job->stop() &&
                                   job->create_index() == row.job->create_index() && next &&
-                                  !next->terminal() &&
-                                  next->client_status == state::ClientStatus::pending;
+                                  awaits_first_start(*next);
     const bool is_batch = job && evaluation && evaluation->type().ends_with("batch");
     return {
         !row.terminal() || row.client_status == state::ClientStatus::running || has_awaited_data,
