@@ -119,7 +119,7 @@ public:
 
     // Claims are granted in the order of their allocations. So none starves, and two allocations
     // that need the same two volumes cannot deadlock. A writer cannot share a read-only attachment,
-    // so from holders_level on no later reader attaches the volume on a waiting writer's node.
+    // so from holders_level on no later reader makes or joins one on a waiting writer's node.
     void grant_waiting_claims() {
         EarlierClaims earlier;
         const auto yields = [&](const CsiClaim& claim) {
@@ -147,8 +147,9 @@ public:
             CsiClaim& claim = *attachment.mutable_claims(entry.position);
             const EarlierClaims::Entry*& writer = writers[entry.attachment->node_id()];
             const EarlierClaims::Entry* rival = earlier.conflict_with(entry);
-            if (rival == nullptr && yields(claim) && attachment.state() == CsiAttachment::DETACHED)
-                rival = writer;
+            const bool shuts_out_writer =
+                attachment.state() == CsiAttachment::DETACHED || attachment.is_read_only();
+            if (rival == nullptr && yields(claim) && shuts_out_writer) rival = writer;
             try_to_grant(attachment, claim, rival);
             if (claim.state() == CsiClaim::WAITING && !yields(claim)) writer = &entry;
             earlier.add(entry);
