@@ -56,6 +56,11 @@ std::string wrong_failure(const PlanCase& plan, const schema::AllocMetricPair& f
         if (std::ranges::none_of(metrics.resources_exhausted(), has_amount))
             return "does not say how much " + dimension.key() + " it has lacked";
     }
+    // A replacement may have the version, and so the pool, of the allocation that it replaces.
+    for (const Instance& one : plan.records.instances) {
+        if (one->task_group() == failure.key() && one.job->node_pool() == metrics.node_pool())
+            return wrong_metrics(plan, *one.job, metrics);
+    }
     return wrong_metrics(plan, *plan.records.job, metrics);
 }
 
