@@ -58,7 +58,7 @@ void AllocationRunner::update_services() {
 void AllocationRunner::recover(Turn& turn) {
     for (auto& [name, task] : tasks_) task.recover(assignment_, turn);
     if (orphaned_ || is_quarantined()) return resume_set_aside(turn);
-    if (may_run_tasks()) server_wait_.doubt_record(turn.now);
+    if (may_run_tasks()) server_wait_.doubt_record(assignment_, turn.now);
     // A stop for lack of servers goes on in the tasks' order.
     if (tasks_.any(&TaskRunner::awaits_failing_kill)) {
         SOMETIMES("client.stop_without_servers_resumed");

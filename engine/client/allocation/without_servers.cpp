@@ -45,9 +45,12 @@ void ServerWait::begin_grace(Instant limit, WallTime last_contact, TaskSet& task
 // An agent whose disk has failed reports an end without storing it, and a successor then starts. So
 // a restarted agent starts no task before the servers list the allocation, or a running task shows
 // that it has not ended. After the heartbeat timeout, the servers have given the node up anyway.
-void ServerWait::doubt_record(Instant now) {
+// A stop under stop_on_client_after cannot wait that long: it must find an unconfirmed process.
+void ServerWait::doubt_record(const Assignment& assignment, Instant now) {
     constexpr Duration heartbeat_timeout = std::chrono::seconds{30};
-    doubt_end_ = after(now, heartbeat_timeout);
+    const bool must_stop_in_time =
+        !assignment.wants_run() && schema::stop_on_client_after(assignment.group());
+    doubt_end_ = after(now, must_stop_in_time ? restart_grace : heartbeat_timeout);
 }
 
 bool ServerWait::check_doubt(const TaskSet& tasks, Instant now) {

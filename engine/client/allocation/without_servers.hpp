@@ -20,7 +20,7 @@ public:
     [[nodiscard]] std::optional<Instant> grace_end() const { return grace_end_; }
 
     // The allocation may have ended although its stored record does not say so.
-    void doubt_record(Instant now);
+    void doubt_record(const Assignment& assignment, Instant now);
     void end_doubt() { doubt_end_.reset(); }
     // Ends the doubt if it has timed out or the tasks settle it. Returns whether it remains.
     [[nodiscard]] bool check_doubt(const TaskSet& tasks, Instant now);
