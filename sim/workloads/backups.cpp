@@ -39,6 +39,7 @@ void Backups::server_stepped(World& world, const ServerProcess& server,
     restore_index_ = restore_index_of(server);
     ++restore_count_;
     restored_at_ = world.now();
+    world.marks.add("cluster.restored");  // a node may act on it before the operator's response
 }
 
 void Backups::perform(World& world, Verb verb) {
@@ -73,7 +74,6 @@ void Backups::restored(World& world) {
     note_allocations(world);
     const state::StateView& view = world.most_advanced()->view();
     std::erase_if(unowned_, [&](const Uuid& id) { return view.allocation(id) != nullptr; });
-    world.marks.add("cluster.restored");
 }
 
 void Backups::replace_servers(World& world) {
@@ -107,7 +107,8 @@ void Backups::step_performed(World& world, const Step& step, std::optional<std::
     const ServerProcess* const server = world.most_advanced();
     for (const client::AllocationSummary& one : node.allocations()) {
         // A task whose start was under way at a restore is not among the noted ones.
-        const bool is_dropped = server != nullptr && !server->view().allocation(one.id);
+        const bool is_dropped =
+            server != nullptr ? !server->view().allocation(one.id) : restore_count_ > 0;
         if (unowned_.erase(one.id) > 0 || is_dropped) collected_.insert(one.id);
     }
 }
