@@ -15,6 +15,7 @@ using std::chrono::hours;
 struct Standing {
     bool is_in_use{}, is_garbage{};
     WallTime expires_at;
+    std::uint64_t job_modify_index{};  // an entry spares a job that has changed since the decision
 };
 
 bool is_finished(const schema::Evaluation& evaluation) {
@@ -76,7 +77,7 @@ Standing standing_of(const state::StateView& view, const schema::Job& job) {
     return {is_in_use,
             !is_in_use && job.stop() && view.feature_level() >= state::job_gc_level &&
                 std::ranges::all_of(view.evaluations_of(key), is_garbage),
-            WallTime{job.submit_time()} + hours{4}};
+            WallTime{job.submit_time()} + hours{4}, job.job_modify_index()};
 }
 
 Standing standing_of(const state::StateView& view, const schema::Node& node) {
@@ -113,7 +114,13 @@ void check_table(const Commit& commit, const auto& is_exempt) {
                            violation);
         };
         if (commit.after.tables().of<Kind>().find(row.key()) != nullptr) {
-            if (is_complete) require(std::not_fn(&Standing::is_garbage), "survives system gc");
+            if (!is_complete) continue;
+            const std::uint64_t latest = standing_of(commit.before, **row).job_modify_index;
+            require(
+                [&](const Standing& one) {
+                    return !one.is_garbage || one.job_modify_index != latest;
+                },
+                "survives system gc");
         } else if (!is_exempt(**row)) {
             // The entries of earlier levels must apply as they did, also after a race.
             const bool is_unused =
