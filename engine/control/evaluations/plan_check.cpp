@@ -58,15 +58,26 @@ void drop_batched(schema::Plan& plan, const std::set<Uuid>& refused) {
     plan.mutable_placement_batches()->Swap(&kept);
 }
 
+// Whether this batch allocation, or one that it has replaced, has completed since `planned_at`.
+bool has_finished_since(const state::StateView& view, const std::string& id,
+                        std::uint64_t planned_at) {
+    std::set<Uuid> seen;
+    for (auto row = id.empty() ? nullptr : view.allocation(state::to_uuid(id));
+         row && row->job->type() == "batch" && seen.insert(row->id).second;
+         row = view.allocation(state::to_uuid(row->body.previous_allocation()))) {
+        if (row->body.modify_index() > planned_at &&
+            row->client_status == state::ClientStatus::complete && !row->server_terminal())
+            return true;
+    }
+    return false;
+}
+
 // Takes batch allocations that have completed since the scheduler saw them out of the plan: it
 // would run their work again. Returns whether there were any.
 bool leave_finished_work(const state::StateView& view, schema::Plan& plan,
                          std::uint64_t planned_at) {
     const auto is_news = [&](const std::string& id) {
-        if (id.empty()) return false;
-        const state::AllocationPtr row = view.allocation(state::to_uuid(id));
-        return row && row->job->type() == "batch" && row->body.modify_index() > planned_at &&
-               row->client_status == state::ClientStatus::complete && !row->server_terminal();
+        return has_finished_since(view, id, planned_at);
     };
     bool any = false;
     const auto keep = [&](Groups& groups, auto&& leaves) {
@@ -100,6 +111,22 @@ void keep_final_statuses(const state::StateView& view, Groups& groups) {
             one.clear_client_status();
             one.clear_alloc_states();
             for (const auto& change : row->body.alloc_states()) *one.add_alloc_states() = change;
+        }
+    }
+}
+
+// A plan writes an updated allocation whole. That must not undo an order to stop or to move, a health
+// verdict or a promotion that came while the plan was computed.
+void keep_newer_decisions(const state::StateView& view, schema::Plan& plan) {
+    for (schema::NodeAllocations& group : *plan.mutable_placements()) {
+        for (schema::Allocation& one : *group.mutable_allocations()) {
+            const state::AllocationPtr row = view.allocation(state::to_uuid(one.id()));
+            if (!row || row->body.modify_index() == one.modify_index()) continue;
+            const schema::Allocation stored = row->body.unpack();
+            if (stored.has_desired_transition())
+                *one.mutable_desired_transition() = stored.desired_transition();
+            if (stored.has_deployment_status() && stored.deployment_id() == one.deployment_id())
+                *one.mutable_deployment_status() = stored.deployment_status();
         }
     }
 }
@@ -172,6 +199,7 @@ CheckedPlan check_plan(const state::StateView& view, schema::Plan plan, std::uin
     drop_ended_preemptions(view, plan);
     keep_final_statuses(view, *plan.mutable_stops());
     keep_final_statuses(view, *plan.mutable_placements());
+    keep_newer_decisions(view, plan);
     keep_status(view, plan);
     checked.plan = std::move(plan);
     return checked;

@@ -7,6 +7,14 @@
 #include "engine/schema/job.pb.h"
 
 namespace drover::control {
+namespace {
+
+bool would_revive(const state::StateView& view, const schema::Allocation& updated) {
+    const state::AllocationPtr row = view.allocation(state::to_uuid(updated.id()));
+    return !row || (row->server_terminal() && updated.desired_status() == "run");
+}
+
+}  // namespace
 
 state::JobPtr planned_version(const state::StateView& view, const schema::Allocation& planned) {
     const state::AllocationJobKey key = state::job_key_of(planned);
@@ -19,7 +27,7 @@ state::JobPtr planned_version(const state::StateView& view, const schema::Alloca
 
 bool refers_to_removed(const state::StateView& view, const schema::Plan& plan) {
     const auto is_removed = [&](const schema::Allocation& one) {
-        if (one.create_index() != 0 && !view.allocation(state::to_uuid(one.id()))) {
+        if (one.create_index() != 0 && would_revive(view, one)) {
             SOMETIMES("control.allocation_removed_during_plan");
             return true;
         }

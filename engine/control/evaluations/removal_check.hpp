@@ -1,5 +1,5 @@
-// Finds the plans that refer to an object which was collected or purged while they were computed.
-// `apply` would store a removed allocation again, and would drop a placement without its version.
+// Finds the plans that refer to an object which was collected, purged or preempted while they were
+// computed. `apply` would revive such an allocation, and drop a placement without its version.
 #pragma once
 
 #include "engine/schema/entry.pb.h"

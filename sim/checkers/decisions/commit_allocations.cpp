@@ -79,6 +79,22 @@ void check_reconnect(const Commit& commit, const state::AllocationPtr& was,
         now->body.name(), "is kept, but names a replacement");
 }
 
+// A plan may be older than an order, a health verdict or a promotion, and must not undo them.
+void check_newer_decisions(const Commit& commit, const state::AllocationRow& was,
+                           const state::AllocationRow& now) {
+    if (!commit.entry.has_apply_plan() || commit.after.feature_level() < state::release_0_5_level)
+        return;
+    commit.require("records",
+                   was.body.desired_transition().SerializeAsString() ==
+                       now.body.desired_transition().SerializeAsString(),
+                   now.body.name(), "gets an outdated desired transition from a plan");
+    if (was.body.deployment_id() != now.body.deployment_id()) return;
+    const auto before = was.body.deployment_status(), after = now.body.deployment_status();
+    commit.require("records",
+                   before.canary() == after.canary() && before.healthy() == after.healthy(),
+                   now.body.name(), "gets an outdated deployment status from a plan");
+}
+
 void check_quotas(const Commit& commit) {
     const auto& reader = commit.world.part<ModelReader>();
     const model::Fleet before = reader.fleet(commit.before), after = reader.fleet(commit.after);
@@ -161,6 +177,7 @@ void check_allocation_changes(const Commit& commit) {
         commit.require("records", !was->server_terminal() || now->server_terminal(), name,
                        "was stopped, and is to run again");
         check_order_to_leave(commit, was, now);
+        check_newer_decisions(commit, *was, *now);
         check_reconnect(commit, was, now);
         if (was->body.surge_for() != now->body.surge_for()) check_takeover(commit, was, now);
     });
