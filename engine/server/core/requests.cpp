@@ -80,6 +80,16 @@ bool copies_outdated_status(const schema::Entry& entry, const state::StateView& 
     return is_status_in(applied) && !is_status_in(leader.future(applied));
 }
 
+// A purge evaluates every job on its node, also one that a plan brings which is not yet applied.
+std::optional<state::StateView> view_for_purge(const schema::Request& request,
+                                               const state::StateView& applied,
+                                               control::Leader& leader) {
+    if (!request.has_purge_node()) return std::nullopt;
+    state::StateView future = leader.future(applied);
+    if (!future.node(state::to_uuid(request.purge_node()))) return std::nullopt;
+    return future;
+}
+
 bool nothing_was_proposed(const schema::Response& response) {
     if (!response.has_failure()) return false;
     const auto code = static_cast<Errc>(response.failure().code());
@@ -185,7 +195,9 @@ void Server::Core::execute(Step& step, RequestKey key) {
             return refuse(step, key, std::move(may.error()));
         }
     }
-    auto drafted = draft({view(),
+    const auto ahead =
+        leadership_ ? view_for_purge(*request, view(), leadership_->leader) : std::nullopt;
+    auto drafted = draft({ahead ? *ahead : view(),
                           *request,
                           {step.wall, id_prng_},
                           config_.control.zones.get(),
