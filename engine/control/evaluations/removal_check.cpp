@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/base/sometimes.hpp"
+#include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
 
 namespace drover::control {
@@ -12,6 +13,12 @@ namespace {
 bool would_revive(const state::StateView& view, const schema::Allocation& updated) {
     const state::AllocationPtr row = view.allocation(state::to_uuid(updated.id()));
     return !row || (row->server_terminal() && updated.desired_status() == "run");
+}
+
+bool joins_removed_deployment(const state::StateView& view, const schema::Plan& plan,
+                              const schema::Allocation& placed) {
+    const std::string& id = placed.deployment_id();
+    return !id.empty() && id != plan.deployment().id() && !view.deployment(state::to_uuid(id));
 }
 
 }  // namespace
@@ -27,8 +34,9 @@ state::JobPtr planned_version(const state::StateView& view, const schema::Alloca
 
 bool refers_to_removed(const state::StateView& view, const schema::Plan& plan) {
     const auto is_removed = [&](const schema::Allocation& one) {
-        if (one.create_index() != 0 && would_revive(view, one)) {
-            SOMETIMES("control.allocation_removed_during_plan");
+        const bool is_new = one.create_index() == 0;
+        if (is_new ? joins_removed_deployment(view, plan, one) : would_revive(view, one)) {
+            SOMETIMES("control.object_removed_during_plan");
             return true;
         }
         if (planned_version(view, one)) return false;
