@@ -23,7 +23,10 @@ bool TaskRunner::change_hours(HoursAsked::Wish wish, const Assignment& assignmen
 void TaskRunner::tell_hours(const std::string& told, Turn& turn) {
     const bool was_paused = std::exchange(paused_, keeps_from_running(told));
     // The pause has stopped the process. Its exit is no failure, even for a restarted agent.
-    if (was_paused && !paused_ && (is<Stopping>() || is<Recovering>() || is<Lost>())) {
+    // A recovered task still counts as running while its network is being restored.
+    const bool was_stopped =
+        is<Stopping>() || is<Recovering>() || is<Lost>() || (is<Running>() && restart_asked_);
+    if (was_paused && !paused_ && was_stopped) {
         restart_asked_ = true;
         note(events::restart_signaled("The pause ended before the task had exited"), turn);
     }
