@@ -115,8 +115,8 @@ void keep_final_statuses(const state::StateView& view, Groups& groups) {
     }
 }
 
-// A plan writes an updated allocation whole. That must not undo an order to stop or to move, a health
-// verdict or a promotion that came while the plan was computed.
+// A plan writes an updated allocation whole. That must not undo an order to stop or to move, a
+// health verdict or a promotion that came while the plan was computed.
 void keep_newer_decisions(const state::StateView& view, schema::Plan& plan) {
     for (schema::NodeAllocations& group : *plan.mutable_placements()) {
         for (schema::Allocation& one : *group.mutable_allocations()) {

@@ -10,14 +10,13 @@
 namespace drover::control {
 namespace {
 
-bool would_revive(const state::StateView& view, const schema::Allocation& updated) {
-    const state::AllocationPtr row = view.allocation(state::to_uuid(updated.id()));
-    return !row || (row->server_terminal() && updated.desired_status() == "run");
-}
-
-bool joins_removed_deployment(const state::StateView& view, const schema::Plan& plan,
-                              const schema::Allocation& placed) {
-    const std::string& id = placed.deployment_id();
+// An update needs its allocation as it was wanted, and a new placement needs its deployment.
+bool is_outdated(const state::StateView& view, const schema::Plan& plan,
+                 const schema::Allocation& planned) {
+    if (const state::AllocationPtr row = view.allocation(state::to_uuid(planned.id())))
+        return row->server_terminal() && planned.desired_status() == "run";
+    if (planned.create_index() != 0) return true;
+    const std::string& id = planned.deployment_id();
     return !id.empty() && id != plan.deployment().id() && !view.deployment(state::to_uuid(id));
 }
 
@@ -34,8 +33,7 @@ state::JobPtr planned_version(const state::StateView& view, const schema::Alloca
 
 bool refers_to_removed(const state::StateView& view, const schema::Plan& plan) {
     const auto is_removed = [&](const schema::Allocation& one) {
-        const bool is_new = one.create_index() == 0;
-        if (is_new ? joins_removed_deployment(view, plan, one) : would_revive(view, one)) {
+        if (is_outdated(view, plan, one)) {
             SOMETIMES("control.object_removed_during_plan");
             return true;
         }
