@@ -48,7 +48,8 @@ protected:
 };
 
 TEST_P(PlanCheck, what_still_fits_is_committed_whole) {
-    const auto checked = check_plan(harness.view(), planned(wide_job()));
+    const auto plan = planned(wide_job());
+    const auto checked = check_plan(harness.view(), plan);
     EXPECT_TRUE(checked.complete());
     EXPECT_EQ(placed(checked.plan), (std::map<Uuid, int>{{node_id(1), 2}, {node_id(2), 2}}));
 }

@@ -70,6 +70,9 @@ std::shared_ptr<const schema::SchedulerOutput> overfull(const PlanWanted& wanted
     list.set_node_id(node_id(1).raw());
     auto& allocation = *list.add_allocations();
     allocation.set_id(node_id(77).raw());
+    allocation.set_namespace_("default");
+    allocation.set_job_id("web");
+    allocation.set_job_create_index(wanted.view.job({"default", "web"})->create_index());
     auto& task = *allocation.mutable_allocated_resources()->add_tasks();
     task.mutable_cpu()->set_cpu_shares(1'000'000);
     return std::make_shared<const schema::SchedulerOutput>(std::move(output));
