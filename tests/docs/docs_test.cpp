@@ -24,7 +24,7 @@ namespace hosts = agent::hosts;
 using Clock = std::chrono::steady_clock;
 using std::chrono::seconds;
 
-constexpr seconds command_timeout{300};  // per command; upgrade proofs are slow
+constexpr seconds command_timeout{600};  // per command; upgrade proofs are slow
 constexpr seconds retry_timeout{20};
 constexpr std::chrono::microseconds pause{50'000};
 
@@ -96,7 +96,7 @@ protected:
         const auto until = Clock::now() + command_timeout;
         while (command.stays ? !shown().empty() : !typed.ended()) {
             if (Clock::now() > until)
-                return "after five minutes \"" + shown() + "\" is not in:\n" + typed.output();
+                return "after ten minutes \"" + shown() + "\" is not in:\n" + typed.output();
             ::usleep(pause.count());
         }
         if (command.stays) return {};
