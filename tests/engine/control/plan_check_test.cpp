@@ -54,6 +54,15 @@ TEST_P(PlanCheck, what_still_fits_is_committed_whole) {
     EXPECT_EQ(placed(checked.plan), (std::map<Uuid, int>{{node_id(1), 2}, {node_id(2), 2}}));
 }
 
+TEST_P(PlanCheck, a_job_that_is_registered_after_a_purge_needs_a_new_plan) {
+    const auto plan = planned(wide_job());
+    harness.deregister("wide", true);
+    harness.register_job(wide_job());
+    const auto checked = check_plan(harness.view(), plan);
+    EXPECT_TRUE(checked.overtaken);
+    EXPECT_TRUE(changes_nothing(checked.plan));
+}
+
 // A plan that only moves the numbers of a deployment was made from a view in which it ran.
 TEST_P(PlanCheck, the_status_of_a_deployment_is_not_for_a_plan_to_change) {
     auto job = make_job("agent", 1, "system");
