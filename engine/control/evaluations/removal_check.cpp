@@ -10,7 +10,8 @@
 namespace drover::control {
 namespace {
 
-// An update needs its allocation as it was wanted, and a new placement needs its deployment.
+// An update is outdated if its allocation is gone or was stopped. A new placement is outdated if
+// its deployment is gone.
 bool is_outdated(const state::StateView& view, const schema::Plan& plan,
                  const schema::Allocation& planned) {
     if (const state::AllocationPtr row = view.allocation(state::to_uuid(planned.id())))
