@@ -106,7 +106,12 @@ void TaskSet::advance_lifecycle(bool is_killing) {
         SOMETIMES("client.all_tasks_restart");
         lifecycle_.emplace();
     }
-    lifecycle_->advance(facts());
+    // A task's record still says "running" after a reboot, so only its recovery proves that.
+    std::vector<TaskFacts> all = facts();
+    for (TaskFacts& task : all) {
+        if (tasks_.at(task.name).is_recovering()) task.situation = Situation::pending;
+    }
+    lifecycle_->advance(all);
 }
 
 }  // namespace drover::client

@@ -75,10 +75,10 @@ void judge_ordered_end(const Allocation& allocation, Task& task, const Claim& cl
 
 bool holds_up(Stage stage, const Task& task) {
     if (stage == Stage::resetting) return task.has_process() || task.phase == Phase::starting;
-    if (stage == Stage::main)
-        return is_main(*task.block) && !task.has_process() && !task.has_ended();
+    const bool runs = task.phase == Phase::running;
+    if (stage == Stage::main) return is_main(*task.block) && !runs && !task.has_ended();
     if (!is_prestart(*task.block)) return false;
-    return is_sidecar(*task.block) ? !task.has_process() : !task.has_ended() || task.has_failed;
+    return is_sidecar(*task.block) ? !runs : !task.has_ended() || task.has_failed;
 }
 
 void advance_stage(Allocation& allocation) {
@@ -92,14 +92,6 @@ bool is_in_turn(const Allocation& allocation, const Task& task) {
     if (is_poststop(*task.block)) return !allocation.any_task(&Task::has_work);
     if (is_prestart(*task.block)) return allocation.stage >= Stage::prestart;
     return allocation.stage >= (is_main(*task.block) ? Stage::main : Stage::poststart);
-}
-
-// After a reboot, the tasks may start in the order of their first start again.
-bool follows_lost_task(const Allocation& allocation, const Task& task) {
-    return !is_prestart(*task.block) && allocation.any_task([&](const Task& other) {
-        return other.was_lost && (holds_up(Stage::prestart, other) ||
-                                  (!is_main(*task.block) && holds_up(Stage::main, other)));
-    });
 }
 
 // "An allocation fails after 10 minutes of waiting for plugins alone." That also ends a start which
@@ -153,7 +145,6 @@ void judge_claims(Allocation& allocation, std::span<const Claim> claims, Moment&
                 Rule::restart, allocation.is_confirmed || allocation.may_end(now) || claim.is_dead,
                 "the lost task ", task.name(), " restarts before a server has confirmed it");
             task_exited(allocation, task, false, now);
-            task.was_lost = true;
         }
         if (task.phase == Phase::running)
             allocation.doubted_until = std::min(allocation.doubted_until, now);
@@ -173,9 +164,8 @@ void judge_claims(Allocation& allocation, std::span<const Claim> claims, Moment&
             judge_start(allocation, task, moment);
         if (claim.is_leaving && task.serves()) judge_leaving(allocation, task, moment);
         if (task.is_paused && task.phase != Phase::running) task.is_leaving = false;
-        const bool is_startable = task.phase == Phase::waiting && !task.is_paused &&
-                                  is_in_turn(allocation, task) &&
-                                  !follows_lost_task(allocation, task);
+        const bool is_startable =
+            task.phase == Phase::waiting && !task.is_paused && is_in_turn(allocation, task);
         task.startable_since = is_startable ? std::min(task.startable_since, now) : never;
     });
 }

@@ -179,7 +179,6 @@ void task_runs(Allocation& allocation, Task& task, Instant now) {
     }
     task.phase = Phase::running;
     task.has_run = true;
-    task.was_lost = false;
     task.is_leaving = false;
     task.process.running_since = now;
     allocation.first_start = std::min(allocation.first_start, now);

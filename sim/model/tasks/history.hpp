@@ -63,7 +63,6 @@ struct Task {
     Instant startable_since = never, ended_at{};
     std::uint64_t restarts{};
     bool has_run{}, has_failed{};
-    bool was_lost{};  // and has not run since
     Pause pause{};
     bool is_paused{};
     Instant off_schedule_since = never;
