@@ -44,8 +44,9 @@ void SingleInstances::agent_step_begins(World&, const NodeProcess&,
         const auto* const received = std::get_if<client::ResponseReceived>(&input);
         if (received == nullptr) continue;
         for (const schema::Allocation& row : received->response->allocations().allocations()) {
-            if (!row.surge_for().empty())
-                surges_.emplace(state::to_uuid(row.id()), state::to_uuid(row.surge_for()));
+            const Uuid id = state::to_uuid(row.id());
+            if (!instances_.contains(id)) unstarted_.insert(id);
+            if (!row.surge_for().empty()) surges_.emplace(id, state::to_uuid(row.surge_for()));
         }
     }
 }
@@ -55,6 +56,7 @@ void SingleInstances::start_requested(World& world, const NodeProcess& node,
     if (start.task->lifecycle().hook() == "poststop")
         poststops_.emplace(start.key.allocation, start.key.task);
     if (instances_.contains(start.key.allocation)) return;
+    unstarted_.erase(start.key.allocation);
     const schema::Allocation& allocation = *start.allocation;
     instances_[start.key.allocation] = {
         .node = node.number(),
@@ -152,6 +154,7 @@ void SingleInstances::servers_replaced(World& world) {
     nodes_ = {};
     nodes_index_ = earlier_release_until_ = 0;
     for (const auto& [id, instance] : instances_) absences_[id] = {world.now()};
+    for (const Uuid& id : unstarted_) absences_[id] = {world.now()};
 }
 
 // A plan that was made while the node was away may still replace the allocation a little later.

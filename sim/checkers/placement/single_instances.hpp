@@ -56,6 +56,7 @@ private:
     void judge(World& world, const Pair& pair, const std::string& name) const;
 
     std::map<Uuid, Instance> instances_;
+    std::set<Uuid> unstarted_;  // a node has received them, and has requested no start
     std::map<std::string, std::set<Uuid>> started_;     // by name; some of them have ended
     std::set<std::pair<Uuid, std::string>> poststops_;  // by allocation and task
     std::map<Pair, std::string> overlaps_;              // with their names
