@@ -73,24 +73,23 @@ std::string nodes_ready(const World& world, const state::StateView& view) {
 }
 
 // What one node owes each group of a system job: one running allocation, of this version; of a
-// sysbatch job: one that ended well or still runs.
+// sysbatch job: one that has ended or still runs.
 std::string node_serves(const state::StateView& view, const schema::Job& job,
                         const schema::Node& node, std::optional<std::uint64_t> version) {
     const auto rows = view.allocations_on(state::to_uuid(node.id()));
     for (const auto& group : job.task_groups()) {
-        std::int32_t running = 0, complete = 0;
+        std::int32_t running = 0, ended = 0;
         for (const auto& row : rows) {
             if (row->body.job_id() != job.id() || row->body.task_group() != group.name()) continue;
-            if (row->client_status == state::ClientStatus::complete) ++complete;
+            if (row->client_terminal()) ++ended;
             const bool current =
                 job.type() == "sysbatch" || !version || row->body.job_version() == *version;
             const bool runs = row->client_status == state::ClientStatus::running;
             if (!row->terminal() && runs && current) ++running;
         }
-        if (running == group.count() || (job.type() == "sysbatch" && complete > 0)) continue;
+        if (running == group.count() || (job.type() == "sysbatch" && ended > 0)) continue;
         return "job " + job.id() + " runs " + std::to_string(running) + " times on node " +
-               state::to_uuid(node.id()).text() + ", where it completed " +
-               std::to_string(complete);
+               state::to_uuid(node.id()).text() + ", where it ended " + std::to_string(ended);
     }
     return {};
 }
