@@ -335,6 +335,10 @@ void TaskRunner::on(const TaskRecovered& news, const Assignment& assignment, Tur
     if (!is<Recovering>() || !is_latest(news.key)) return;
     variables_ = news.variables;
     phase_ = Running{};
+    if (state().state() != "running") {  // an earlier agent process did not find it
+        edit().set_state("running");
+        save(Record::STARTED, turn);
+    }
     if (paused_) restart_asked_ = true;  // the earlier agent may have told it to stop
     if (kill_) {
         begin_stop(assignment, turn);

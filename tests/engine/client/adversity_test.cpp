@@ -389,6 +389,25 @@ TEST(AgentNews, a_task_whose_loss_is_told_late_starts_anew) {
     EXPECT_TRUE(host.runs(1, "web"));
 }
 
+// As when an operator repairs a driver's configuration while no server is reachable.
+TEST(AgentNews, a_lost_task_that_the_next_agent_finds_is_reported_as_running) {
+    ScriptedHost host;
+    host.place_and_run(1, {});
+    const TaskKey first = host.last<StartTask>().key;
+    host.reachable = false;
+    host.recovers_late = true;
+    host.restart_agent();
+    host.happened.emplace_back(TaskRecoveryFailed{first, "no such driver"});
+    host.advance(seconds{1});
+    ASSERT_EQ(host.task_state(1, "web").state(), "pending");
+    host.reachable = true;
+    host.recovers_late = false;
+    host.restart_agent();
+    host.advance(seconds{60});
+    EXPECT_EQ(host.count<StartTask>(), 1);
+    EXPECT_EQ(host.reported(1), "running");
+}
+
 TEST(AgentNews, a_start_of_an_earlier_attempt_is_not_taken_for_the_latest) {
     JobSpec spec;
     spec.delay = seconds{1};
