@@ -106,7 +106,7 @@ void TaskSet::advance_lifecycle(bool is_killing) {
         SOMETIMES("client.all_tasks_restart");
         lifecycle_.emplace();
     }
-    // A task's record still says "running" after a reboot, so only its recovery proves that.
+    // The stored state still says "running" after a reboot, so the driver must find the task first.
     std::vector<TaskFacts> all = facts();
     for (TaskFacts& task : all) {
         if (tasks_.at(task.name).is_recovering()) task.situation = Situation::pending;
