@@ -53,6 +53,10 @@ void Faults::disturb_processes() {
         case 5:
             note("restart");
             ended_.insert(&server);
+            // The previous fault may have just started it. SIGTERM ends a program that is still
+            // being loaded, before it can catch any signal.
+            EXPECT_TRUE(eventually([&] { return server.api().get("/v1/agent/self").has_value(); }))
+                << server.name();
             EXPECT_EQ(server.stop(), 0) << server.name();
             return server.start();
         default:
