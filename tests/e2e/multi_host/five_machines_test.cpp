@@ -1,8 +1,7 @@
 // Tests the manual's multi-machine setup: agents with default settings and only join addresses
-// quickly form a cluster and run jobs.
+// form a cluster and run jobs. The scenario three-servers-form-a-cluster-in-five-seconds bounds the
+// time that this takes.
 #include <gtest/gtest.h>
-
-#include <iostream>
 
 #include "tests/e2e/harness/cluster.hpp"
 
@@ -32,15 +31,11 @@ Json greeting() {
 
 class FiveMachines : public testing::TestWithParam<HostOptions> {};
 
-TEST_P(FiveMachines, with_only_join_addresses_form_a_cluster_in_five_seconds_and_run_a_job) {
+TEST_P(FiveMachines, with_only_join_addresses_form_a_cluster_and_run_a_job) {
     if (!Site::refusal().empty()) GTEST_SKIP() << Site::refusal();
     Cluster cluster{AsTheyCome{GetParam(), ""}};
-    const auto started = Clock::now();
     cluster.start();
     ASSERT_TRUE(eventually([&] { return cluster.is_ready(); }));
-    const double seconds = std::chrono::duration<double>(Clock::now() - started).count();
-    std::cout << "a leader and two ready nodes after " << seconds << " s" << std::endl;
-    EXPECT_LT(seconds, 5.0);
     EXPECT_TRUE(eventually([&] { return cluster.know_each_other(); }));
 
     ASSERT_EQ(cluster.client(0).api().register_job(greeting()).fate, Written::Fate::done);
