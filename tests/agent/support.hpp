@@ -5,14 +5,17 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <string>
 
 namespace drover::agent::cluster {
 
 using Clock = std::chrono::steady_clock;
 
-// Only a failing test waits this long.
-constexpr auto patience = std::chrono::seconds{60};
+inline bool program_is_sanitized() { return std::getenv("DROVER_PROGRAM_IS_SANITIZED") != nullptr; }
+
+// Only a failing test waits this long. ThreadSanitizer makes the program about ten times slower.
+inline const std::chrono::seconds patience{program_is_sanitized() ? 300 : 60};
 
 inline void pause_for(std::chrono::milliseconds time) {
     ::poll(nullptr, 0, static_cast<int>(time.count()));

@@ -84,7 +84,7 @@ void TargetCluster::bootstrap() {
 void TargetCluster::start(Machine& machine) {
     machine.start();
     // Do not limit the memory of a sanitized build, which reserves terabytes of address space.
-    if (std::getenv("DROVER_PROGRAM_IS_SANITIZED") != nullptr) return;
+    if (cluster::program_is_sanitized()) return;
     const rlimit limit{agent_memory_max, agent_memory_max};
     ::prlimit(machine.pid(), RLIMIT_DATA, &limit, nullptr);
 }

@@ -59,8 +59,7 @@ pid_t getter_of(pid_t agent) {
 }
 
 TEST(DevAgent, has_16_threads_when_idle_and_32_while_500_tasks_wait_for_a_download) {
-    if (std::getenv("DROVER_PROGRAM_IS_SANITIZED") != nullptr)
-        GTEST_SKIP() << "sanitizers have threads of their own";
+    if (program_is_sanitized()) GTEST_SKIP() << "sanitizers have threads of their own";
     std::vector<io::HttpResponder> unanswered;
     io::HttpServerOptions options;
     options.threads = 1;
