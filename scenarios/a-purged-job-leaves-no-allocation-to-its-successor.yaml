@@ -8,7 +8,7 @@ cluster: {servers: 1, nodes: [{count: 1, cpu: 4}]}
 world: {scheduler: {plan: 2s}}
 
 load:
-  # Its plan keeps the scheduler busy during the purge.
+  # This job's plan keeps the scheduler busy during the purge.
   - job: {id: other, at: 29500ms}
   - job:
       at: 3s
@@ -35,4 +35,9 @@ timeline:
 phases: [{name: chaos, for: 45s}, {name: liveness, converge: 15m}]
 
 check:
-  sometimes: ["alloc.complete(web) == 1"]
+  sometimes:
+    # The new web exists while the scheduler still works on the other job.
+    - >-
+      job.exists(web) && deployment.successful(web) == 0 &&
+      job.exists(other) && alloc.total(other) == 0
+    - alloc.complete(web) == 1
