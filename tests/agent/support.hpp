@@ -14,7 +14,8 @@ using Clock = std::chrono::steady_clock;
 
 inline bool program_is_sanitized() { return std::getenv("DROVER_PROGRAM_IS_SANITIZED") != nullptr; }
 
-// Only a failing test waits this long. ThreadSanitizer makes the program about ten times slower.
+// The timeout of a test's waits, commands and requests. Only a failing test waits this long.
+// A sanitized program gets longer, because ThreadSanitizer makes it about ten times slower.
 inline const std::chrono::seconds patience{program_is_sanitized() ? 300 : 60};
 
 inline void pause_for(std::chrono::milliseconds time) {
