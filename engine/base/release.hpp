@@ -5,6 +5,6 @@
 
 namespace drover {
 
-inline constexpr std::string_view own_release = "0.5.0";
+inline constexpr std::string_view own_release = "0.6.0";
 
 }  // namespace drover

@@ -40,7 +40,7 @@ constexpr std::array table{
           "name count constraints affinities spreads tasks volumes restart_policy disconnect "
           "reschedule_policy ephemeral_disk update migrate networks meta shutdown_delay "
           "max_run_duration stop_after_client_disconnect max_client_disconnect scaling "
-          "prevent_reschedule_on_lost services consul",
+          "prevent_reschedule_on_lost allow_overlap services consul",
           ""},
     Parts{
         "Task",

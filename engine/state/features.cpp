@@ -20,7 +20,7 @@ namespace drover::state {
 namespace {
 
 // feature_levels() adds the entry types, which entry.proto declares.
-constexpr std::array<FeatureLevel, 6> levels{
+constexpr std::array<FeatureLevel, 7> levels{
     FeatureLevel{1, "0.1.0", "all that the first release has", {}},
     FeatureLevel{
         2,
@@ -56,8 +56,13 @@ constexpr std::array<FeatureLevel, 6> levels{
                  "a restore waits for the nodes to confirm what they hold, and rolling restarts "
                  "share the disruption budget of their group",
                  {}},
+    FeatureLevel{6,
+                 "0.6.0",
+                 "allow_overlap is available, the servers know the results of checks in Consul, "
+                 "and rolling restarts wait for an instance that has stopped serving",
+                 {}},
     FeatureLevel{rehearsal_level,
-                 "after 0.5.0",
+                 "after 0.6.0",
                  "the rehearsal entry, which tests stand behind this level",
                  {}}};
 
@@ -109,6 +114,15 @@ bool has_parts_of_fifth_level(const schema::Entry& entry) {
            schema::is_sealed(csi.start().request().volume()) ||
            std::ranges::any_of(entry.apply_plan().plan().placement_batches(),
                                &schema::PlacementBatch::ports_size);
+}
+
+bool has_parts_of_sixth_level(const schema::Entry& entry) {
+    const schema::AllocationClientUpdate& reports = entry.update_allocations();
+    return std::ranges::any_of(entry.register_job().job().task_groups(),
+                               &schema::TaskGroup::has_allow_overlap) ||
+           entry.change_scheduler_configuration().configuration().has_allow_overlap() ||
+           std::ranges::any_of(reports.allocations(), &schema::Allocation::has_check_results) ||
+           std::ranges::any_of(reports.with_known_tasks(), &schema::Allocation::has_check_results);
 }
 
 static_assert(levels.back().level == rehearsal_level && rehearsal_level == newest_level + 1);
@@ -168,6 +182,7 @@ std::uint32_t level_of_entry_type(std::uint32_t type) {
 std::uint32_t level_of_contents(const schema::Entry& entry) {
     if (entry.rehearse().level() != 0) return entry.rehearse().level();
     const std::uint32_t by_type = level_of_entry_type(entry.type());
+    if (has_parts_of_sixth_level(entry)) return std::max(by_type, release_0_6_level);
     if (has_parts_of_fifth_level(entry)) return std::max(by_type, release_0_5_level);
     if (has_parts_of_fourth_level(entry)) return std::max(by_type, release_0_4_level);
     if (has_parts_of_third_level(entry)) return std::max(by_type, release_0_3_level);

@@ -33,7 +33,7 @@ struct FeatureLevel {
 [[nodiscard]] std::span<const FeatureLevel> feature_levels();
 
 inline constexpr std::uint32_t oldest_level = 1;     // below it, this release cannot work
-inline constexpr std::uint32_t newest_level = 5;     // this release's own
+inline constexpr std::uint32_t newest_level = 6;     // this release's own
 inline constexpr std::uint32_t batches_level = 2;    // plans hold placements in batches
 inline constexpr std::uint32_t reports_level = 2;    // entries say of a report what is new
 inline constexpr std::uint32_t names_level = 2;      // node pools and namespaces are objects
@@ -69,13 +69,16 @@ inline constexpr std::uint32_t sealed_volumes_level = 5;  // CSI secrets are enc
 inline constexpr std::uint32_t hold_level = 5;            // a cluster can be held
 inline constexpr std::uint32_t connect_level = 5;         // connect blocks get their proxies
 inline constexpr std::uint32_t compact_ports_level = 5;   // batches hold ports as numbers
-inline constexpr std::uint32_t rehearsal_level = 6;  // always newest_level + 1
+inline constexpr std::uint32_t serving_level = 6;  // checks are stored; restarts ask serving.hpp
+inline constexpr std::uint32_t overlap_level = 6;  // a group can decline the wait for its name
+inline constexpr std::uint32_t rehearsal_level = 7;  // always newest_level + 1
 
 // The level that each release introduced.
 inline constexpr std::uint32_t release_0_2_level = 2;
 inline constexpr std::uint32_t release_0_3_level = 3;
 inline constexpr std::uint32_t release_0_4_level = 4;
 inline constexpr std::uint32_t release_0_5_level = 5;
+inline constexpr std::uint32_t release_0_6_level = 6;
 
 // The level that a configuration asks for: 0 stands for this release's own.
 [[nodiscard]] Result<std::uint32_t> supported_level(std::uint32_t configured);

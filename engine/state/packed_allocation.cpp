@@ -301,6 +301,12 @@ bool PackedAllocation::has_deployment_status() const {
 bool PackedAllocation::has_reschedule_tracker() const {
     return has(Allocation::kRescheduleTrackerFieldNumber);
 }
+bool PackedAllocation::has_check_results() const {
+    return has(Allocation::kCheckResultsFieldNumber);
+}
+schema::CheckResults PackedAllocation::check_results() const {
+    return message<schema::CheckResults>(Allocation::kCheckResultsFieldNumber);
+}
 std::string_view PackedAllocation::encoded_resources() const {
     return text(Allocation::kAllocatedResourcesFieldNumber);
 }

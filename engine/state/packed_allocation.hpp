@@ -26,6 +26,7 @@ class AllocDeploymentStatus;
 class Allocation;
 class AllocMetric;
 class AllocState;
+class CheckResults;
 class DesiredTransition;
 class RescheduleTracker;
 class TaskState;
@@ -96,6 +97,8 @@ public:
     [[nodiscard]] bool has_job() const;
     [[nodiscard]] bool has_deployment_status() const;
     [[nodiscard]] bool has_reschedule_tracker() const;
+    [[nodiscard]] bool has_check_results() const;
+    [[nodiscard]] schema::CheckResults check_results() const;
     [[nodiscard]] schema::AllocatedResources allocated_resources() const;
     [[nodiscard]] std::string_view encoded_resources() const;
     [[nodiscard]] schema::AllocMetric metrics() const;

@@ -127,6 +127,8 @@ struct Derived {
     UsageByNode usage_by_node;  // sums over allocations that are not terminal; no row: nothing
     UsageByNode stopping_by_node;  // likewise over those for which is_stopping() holds
     ConsumptionSums consumption;
+    // The allocations whose share of a quota depends on other rows of their job: few.
+    CowTree<OwnedKey<JobKey>, Present> unsettled_by_job;
     WorkByNode work_by_node;
     FactsByNode node_facts;
     ScalingPolicies scaling_policies;  // what the jobs say of their own scaling

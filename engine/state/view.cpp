@@ -36,6 +36,7 @@ void Tables::freeze() {
     derived.waiting_by_job.freeze();
     derived.deployments_by_job.freeze();
     derived.active_deployments.freeze();
+    derived.unsettled_by_job.freeze();
     derived.usage_by_node.freeze();
     derived.work_by_node.freeze();
     derived.node_facts.freeze();

@@ -70,6 +70,7 @@ const std::map<std::string_view, Change> changes{
     {"TaskGroup.scaling", Change::in_place},
     {"TaskGroup.consul", Change::special},
     {"TaskGroup.prevent_reschedule_on_lost", Change::in_place},
+    {"TaskGroup.allow_overlap", Change::in_place},
     {"Task.name", Change::nothing},
     {"Task.driver", Change::replaces},
     {"Task.user", Change::replaces},
