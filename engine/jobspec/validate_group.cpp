@@ -121,6 +121,12 @@ void validate_surge(const schema::Job& job, const schema::TaskGroup& group, std:
                                            obstacle + "; set it to 0 for this group");
 }
 
+void validate_overlap(const schema::TaskGroup& group, Findings findings) {
+    const std::string obstacle = group.allow_overlap() ? schema::overlap_obstacle(group) : "";
+    findings.require(obstacle.empty(), "allow_overlap runs two allocations of one name together, "
+                                       "but " + obstacle + "; remove it from this group");
+}
+
 void validate_policies(const schema::Job& job, const schema::TaskGroup& group, Findings findings) {
     const bool system = is_one_of(job.type(), {"system", "sysbatch"});
     validate_restart(group.restart_policy(), Level::group, findings.at("restart"));
@@ -147,6 +153,7 @@ void validate_policies(const schema::Job& job, const schema::TaskGroup& group, F
                      "migrate is for service jobs only");
     findings.require(!group.has_migrate() || group.migrate().max_parallel() >= 0,
                      "migrate.max_parallel must not be negative");
+    validate_overlap(group, findings);
     validate_surge(job, group, group.migrate().max_surge(), findings.at("migrate"));
     validate_surge(job, group, group.update().max_surge(), findings.at("update"));
     findings.require(group.update().max_surge() <= 0 || group.update().max_parallel() > 0,

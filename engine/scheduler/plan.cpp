@@ -129,7 +129,7 @@ void Run::note_awaited_clients(ReconcileInputs& inputs) const {
 void Run::note_looks(ReconcileInputs& inputs) const {
     const bool anyone_waits =
         std::any_of(inputs.allocations.begin(), inputs.allocations.end(), [](const auto& row) {
-            if (failed_in_drain(*row)) return true;
+            if (failed_in_drain(*row) || state::is_unhealthy_surge(*row)) return true;
             return !row->server_terminal() && (row->client_status == state::ClientStatus::unknown ||
                                                row->client_status == state::ClientStatus::failed);
         });

@@ -65,7 +65,10 @@ void AllocationRunner::recover(Turn& turn) {
         server_wait_.end_doubt();
         shutdown_.request_now({.skips_delays = true}, turn.now);
     }
-    if (!assignment_.wants_run()) shutdown_.request(tasks_, assignment_, turn.now);
+    // A failed allocation has no order to stop, but its poststop tasks can be forced to end.
+    const bool is_forced = assignment_.is_stop_forced() &&
+                           is_terminal_client_status(assignment_.allocation()->client_status());
+    if (!assignment_.wants_run() || is_forced) shutdown_.request(tasks_, assignment_, turn.now);
     setup_.recover(tasks_, assignment_, turn);
 }
 
@@ -209,6 +212,9 @@ void AllocationRunner::settle(bool clear, Turn& turn) {
         if (!shutdown_.has_begun()) services()->restart_for_checks(tasks_, assignment_, turn);
     }
     tasks_.continue_restarts(assignment_, turn);
+    if (!assignment_.wants_run() || client_status_ == "failed") {
+        for (auto& [name, task] : tasks_) task.bound_poststop(assignment_, turn);
+    }
     settle_tasks(turn);
     if (services() != nullptr) settle_services(*services(), turn);
     conclude(tasks_.facts());
@@ -231,6 +237,8 @@ void AllocationRunner::settle_services(AllocationServices& services, Turn& turn)
     // This deregisters the tasks whose rolling restart has just begun.
     services.reconcile(setup_, shutdown_, tasks_, assignment_, turn);
     if (services.update_report(assignment_, is_quarantined(), turn)) ++revision_;
+    if (!shutdown_.has_begun() && services.update_check_results(assignment_, turn.wall))
+        ++revision_;
 }
 
 std::optional<Uuid> AllocationRunner::awaits_data_of() const {

@@ -158,6 +158,22 @@ bool AllocationServices::update_report(const Assignment& assignment, bool is_sta
     return true;
 }
 
+bool AllocationServices::update_check_results(const Assignment& assignment, WallTime wall) {
+    const auto failing = set_.failing_check();
+    if (!failing) return false;
+    // Most groups have no checks, and their rows stay without results.
+    if (!check_results_ && !set_.has_checks() && !assignment.allocation()->has_check_results())
+        return false;
+    if (check_results_ && check_results_->failing() == *failing) return false;
+    schema::CheckResults& results = check_results_ ? *check_results_ : check_results_.emplace();
+    if (results.since() == 0 || results.pass() != failing->empty()) results.set_since(wall.value());
+    results.set_pass(failing->empty());
+    results.set_failing(*failing);
+    // A task without a process has no checks, which proves nothing.
+    if (results.pass() && set_.has_checks()) results.set_has_passed(true);
+    return true;
+}
+
 bool AllocationServices::servers_have_sequence(std::uint64_t sequence) {
     if (sequence <= report_.sequence()) return false;
     report_.set_sequence(sequence);
@@ -167,6 +183,7 @@ bool AllocationServices::servers_have_sequence(std::uint64_t sequence) {
 
 void AllocationServices::report(schema::Allocation& update) const {
     if (report_epoch_) *update.mutable_service_report() = report_;
+    if (check_results_) *update.mutable_check_results() = *check_results_;
 }
 
 std::optional<Instant> AllocationServices::deadline(const Shutdown& shutdown) const {

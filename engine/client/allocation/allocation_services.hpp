@@ -47,6 +47,8 @@ public:
     // Returns true if there is a new report to send.
     [[nodiscard]] bool update_report(const Assignment& assignment, bool is_stand_in,
                                      const Turn& turn);
+    // The same for the results of the checks, by which the servers know whether it serves.
+    [[nodiscard]] bool update_check_results(const Assignment& assignment, WallTime wall);
     // The servers have applied a report with this sequence. Returns true if ours must overtake it.
     bool servers_have_sequence(std::uint64_t sequence);
     void report(schema::Allocation& update) const;
@@ -56,7 +58,8 @@ private:
     RollingRestart restart_;
     std::uint64_t assignment_revision_{};
     schema::ServiceReport report_;
-    std::optional<std::uint64_t> report_epoch_;  // empty if report_ must not be sent
+    std::optional<std::uint64_t> report_epoch_;          // empty if report_ must not be sent
+    std::optional<schema::CheckResults> check_results_;  // empty while there is nothing to report
     bool has_wished_{};
     bool has_begun_{};  // the tasks have waited for the registration, or need not
     std::optional<Instant> registration_deadline_;

@@ -12,6 +12,7 @@ namespace drover::client {
 namespace {
 
 KillStage kill_stage_of(const TaskFacts& task, KillOptions options) {
+    if (options.is_forced) return KillStage::main;
     if (is_poststop(task)) return options.includes_poststop ? KillStage::main : KillStage::never;
     return kill_stage(task.kind, task.leader);
 }
@@ -57,6 +58,7 @@ std::optional<schema::TaskEvent> reason_to_kill(const std::vector<TaskFacts>& ta
 }  // namespace
 
 void Shutdown::request(const TaskSet& tasks, const Assignment& assignment, Instant now) {
+    if (assignment.is_stop_forced()) return request_now({.is_forced = true}, now);
     const bool skips =
         assignment.skips_shutdown_delay() || !tasks.any(&TaskRunner::process_expected);
     const Duration delay{skips ? 0 : assignment.group().shutdown_delay()};
@@ -67,6 +69,7 @@ void Shutdown::request_now(KillOptions options, Instant now) {
     KillOptions& combined = request_at(now);
     if (options.includes_poststop) combined.includes_poststop = true;
     if (options.skips_delays) combined.skips_delays = true;
+    if (options.is_forced) combined.is_forced = true;
 }
 
 KillOptions& Shutdown::request_at(Instant at) {
@@ -115,7 +118,9 @@ void Shutdown::advance(const std::vector<TaskFacts>& facts, TaskSet& tasks,
     }
     const KillOptions options = std::get<Killing>(state_).options;
     const bool skips = options.skips_delays || assignment.skips_shutdown_delay();
-    const ShutdownDelay delay = skips ? ShutdownDelay::skip : ShutdownDelay::wait;
+    const ShutdownDelay delay = options.is_forced ? ShutdownDelay::force
+                                : skips           ? ShutdownDelay::skip
+                                                  : ShutdownDelay::wait;
     KillStage stage = KillStage::never;
     for (const TaskFacts& task : facts) {
         if (is_live(task)) stage = std::min(stage, kill_stage_of(task, options));

@@ -14,11 +14,13 @@ namespace drover::client {
 struct KillOptions {
     bool includes_poststop{};
     bool skips_delays{};  // the tasks' shutdown delays
+    bool is_forced{};     // all tasks are killed together, without their kill_timeout
 };
 
 class Shutdown {
 public:
-    // Requests a stop after the group's shutdown delay. Repeating it never postpones the kill.
+    // Requests a stop after the group's shutdown delay, or at once if an operator has forced it.
+    // Repeating it never postpones the kill.
     void request(const TaskSet& tasks, const Assignment& assignment, Instant now);
     // Requests a stop without that delay. The options add to those of earlier requests.
     void request_now(KillOptions options, Instant now);

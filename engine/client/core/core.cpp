@@ -476,11 +476,12 @@ void Client::Core::store_last_contact(Turn& turn) {
 // The directory of the previous allocation may hold data for this one, so its removal must not be
 // half done.
 bool Client::Core::is_clear(AllocationRunner& runner, Turn& turn) {
-    if (!gate_.admits(runner, turn)) return false;
-    if (runner.setup().may_have_files()) return true;
     const Assignment& assignment = runner.assignment();
+    const bool has_files = runner.setup().may_have_files();
+    const auto writer = has_files ? std::nullopt : volumes_.other_writer(assignment.id());
+    if (!gate_.admits(runner, writer, turn)) return false;
+    if (has_files) return true;
     const auto previous = Uuid::from_raw(assignment.allocation()->previous_allocation());
-    if (volumes_.has_other_writer(assignment.id())) return false;
     return !cleanups_.in_progress(assignment.id()) &&
            !(previous && cleanups_.in_progress(*previous));
 }

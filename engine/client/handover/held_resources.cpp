@@ -7,6 +7,21 @@
 namespace drover::client {
 namespace {
 
+std::string name_unit(const schema::Allocation& allocation) {
+    return "the name " + allocation.namespace_() + "/" + allocation.name();
+}
+
+schema::NameUse name_use_of(const Assignment& assignment, bool allow_overlap) {
+    const schema::Allocation& allocation = *assignment.allocation();
+    // The canary of a system job replaces the allocation on its node.
+    const bool is_extra =
+        !allocation.surge_for().empty() ||
+        (allocation.deployment_status().canary() && assignment.job()->type() == "service");
+    return schema::name_use(assignment.group(), is_extra,
+                            {allocation.job_create_index(), allocation.job_version()},
+                            allow_overlap);
+}
+
 // A port counts on all addresses, because most tasks bind all of them.
 std::vector<std::string> exclusive_units(const schema::Allocation& allocation) {
     std::vector<std::string> units;
@@ -33,12 +48,12 @@ std::vector<std::string> exclusive_units(const schema::Allocation& allocation) {
                 units.push_back("device " + device.name() + "/" + id);
         }
     }
-    units.push_back("the name " + allocation.namespace_() + "/" + allocation.name());
+    units.push_back(name_unit(allocation));
     return units;
 }
 
-std::string waits_for_end_of(const Uuid& id) {
-    return "waits for allocation " + id.text().substr(0, 8) + " to end";
+StartObstacle end_of(const Uuid& id, const std::string& detail = {}) {
+    return {id, "waits for allocation " + id.text().substr(0, 8) + " to end" + detail};
 }
 
 }  // namespace
@@ -56,8 +71,9 @@ void HeldResources::observe(const AllocationRunner& runner, const Cleanups& clea
     }
     if (!is_ending || ending_.contains(id)) return;
     if (runner.is_quarantined()) quarantined_.insert(id);
-    for (const std::string& unit : ending_[id] = exclusive_units(*assignment.allocation()))
-        ending_by_unit_.emplace(unit, id);
+    const Ending& ending =
+        ending_[id] = {exclusive_units(*assignment.allocation()), name_use_of(assignment, false)};
+    for (const std::string& unit : ending.units) ending_by_unit_.emplace(unit, id);
 }
 
 void HeldResources::release(const Uuid& id) {
@@ -67,39 +83,64 @@ void HeldResources::release(const Uuid& id) {
     has_released_ = true;
     quarantined_.erase(id);
     if (const auto ending = ending_.extract(id)) {
-        for (const std::string& unit : ending.mapped()) ending_by_unit_.erase({unit, id});
+        for (const std::string& unit : ending.mapped().units) ending_by_unit_.erase({unit, id});
     }
 }
 
-std::string HeldResources::obstacle(const Assignment& assignment, const schema::Node& node) const {
-    if (ending_.empty()) return {};
-    if (!quarantined_.empty()) return waits_for_end_of(*quarantined_.begin());
+std::optional<StartObstacle> HeldResources::holder_of_unit(const Assignment& assignment,
+                                                           const schema::NameUse& own) const {
+    const std::string name = name_unit(*assignment.allocation());
+    for (const std::string& unit : exclusive_units(*assignment.allocation())) {
+        for (auto holder = ending_by_unit_.lower_bound({unit, Uuid{}});
+             holder != ending_by_unit_.end() && holder->first == unit; ++holder) {
+            if (unit == name && !schema::waits_for_name(own, ending_.at(holder->second).name_use))
+                continue;
+            SOMETIMES("client.start_awaits_holder");
+            return end_of(holder->second, ", which holds " + unit);
+        }
+    }
+    return std::nullopt;
+}
+
+std::optional<StartObstacle> HeldResources::replaced_holder(const Assignment& assignment,
+                                                            const schema::NameUse& own) const {
     const schema::Allocation& allocation = *assignment.allocation();
-    for (const std::string& unit : exclusive_units(allocation)) {
-        const auto holder = ending_by_unit_.lower_bound({unit, Uuid{}});
-        if (holder == ending_by_unit_.end() || holder->first != unit) continue;
-        SOMETIMES("client.start_awaits_holder");
-        return waits_for_end_of(holder->second) + ", which holds " + unit;
-    }
-    std::vector<std::string> replaced{allocation.preempted_allocations().begin(),
-                                      allocation.preempted_allocations().end()};
-    replaced.push_back(allocation.previous_allocation());
-    for (const std::string& raw : replaced) {
+    for (const std::string& raw : allocation.preempted_allocations()) {
         const auto id = Uuid::from_raw(raw);
-        if (id && is_ending(*id)) return waits_for_end_of(*id);
+        if (id && is_ending(*id)) return end_of(*id);
     }
+    const auto previous =
+        ending_.find(Uuid::from_raw(allocation.previous_allocation()).value_or(Uuid{}));
+    if (previous == ending_.end()) return std::nullopt;
+    // Such a group may take over the data or the volumes of its predecessor.
+    if (!own.forbids_overlap && !schema::waits_for_name(own, previous->second.name_use))
+        return std::nullopt;
+    return end_of(previous->first);
+}
+
+std::optional<StartObstacle> HeldResources::obstacle(const Assignment& assignment,
+                                                     const schema::Node& node,
+                                                     bool allow_overlap) const {
+    if (ending_.empty()) return std::nullopt;
+    if (!quarantined_.empty()) return end_of(*quarantined_.begin());
+    const schema::NameUse own = name_use_of(assignment, allow_overlap);
+    if (auto holder = holder_of_unit(assignment, own)) return holder;
+    if (auto holder = replaced_holder(assignment, own)) return holder;
+    const schema::Allocation& allocation = *assignment.allocation();
     schema::ResourceAmounts free = schema::allocatable_amounts(node);
     free.add(total_, -1);
     free.add(schema::peak_amounts(allocation.allocated_resources()), -1);
-    if (free.memory_mb >= 0 && free.cpu_mhz >= 0 && free.disk_mb >= 0) return {};
+    if (free.memory_mb >= 0 && free.cpu_mhz >= 0 && free.disk_mb >= 0) return std::nullopt;
     SOMETIMES("client.start_awaits_capacity");
     const char* const lacking = free.memory_mb < 0 ? "memory" : free.cpu_mhz < 0 ? "CPU" : "disk";
-    return std::string{"waits for stopping allocations on its node to release "} + lacking;
+    return StartObstacle{
+        ending_.begin()->first,
+        std::string{"waits for stopping allocations on its node to release "} + lacking};
 }
 
 std::vector<Uuid> HeldResources::ending() const {
     std::vector<Uuid> ids;
-    for (const auto& [id, units] : ending_) ids.push_back(id);
+    for (const auto& [id, ending] : ending_) ids.push_back(id);
     return ids;
 }
 

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -13,9 +14,17 @@
 
 #include "engine/base/invariant.hpp"
 #include "engine/client/allocation/allocation_runner.hpp"
+#include "engine/schema/objects/overlap.hpp"
 #include "engine/schema/objects/resource_amounts.hpp"
 
 namespace drover::client {
+
+// Why an allocation must not start yet.
+struct StartObstacle {
+    Uuid holder;  // the allocation whose end it waits for, or the first of several
+    std::string reason;
+    friend bool operator==(const StartObstacle&, const StartObstacle&) = default;
+};
 
 class HeldResources {
 public:
@@ -24,9 +33,10 @@ public:
     // Returns true once after an allocation has released its resources.
     [[nodiscard]] bool take_release() { return std::exchange(has_released_, false); }
 
-    // Says what the allocation must wait for. It is empty if the allocation may start.
-    [[nodiscard]] std::string obstacle(const Assignment& assignment,
-                                       const schema::Node& node) const;
+    // Returns nothing if the allocation may start. `allow_overlap` is the cluster's default.
+    [[nodiscard]] std::optional<StartObstacle> obstacle(const Assignment& assignment,
+                                                        const schema::Node& node,
+                                                        bool allow_overlap) const;
 
     [[nodiscard]] bool is_ending(const Uuid& id) const { return ending_.contains(id); }
     [[nodiscard]] std::vector<Uuid> ending() const;
@@ -35,12 +45,20 @@ public:
     [[nodiscard]] BrokenInvariant broken_invariant() const;
 
 private:
+    struct Ending {
+        std::vector<std::string> units;  // what only one may have: "port 80", "core 3"
+        schema::NameUse name_use;
+    };
+
     void release(const Uuid& id);
+    [[nodiscard]] std::optional<StartObstacle> holder_of_unit(const Assignment& assignment,
+                                                              const schema::NameUse& own) const;
+    [[nodiscard]] std::optional<StartObstacle> replaced_holder(const Assignment& assignment,
+                                                               const schema::NameUse& own) const;
 
     std::map<Uuid, schema::ResourceAmounts> held_;
     schema::ResourceAmounts total_;  // of held_
-    // Of held_, those that are ending, with what only one may have: "port 80", "core 3".
-    std::map<Uuid, std::vector<std::string>> ending_;
+    std::map<Uuid, Ending> ending_;  // of held_
     std::set<std::pair<std::string, Uuid>> ending_by_unit_;
     std::set<Uuid> quarantined_;  // of ending_; their stand-ins do not say what they hold
     bool has_released_{};

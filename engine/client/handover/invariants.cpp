@@ -10,9 +10,9 @@ BrokenInvariant HeldResources::broken_invariant() const {
     if (rest.cpu_mhz != 0 || rest.memory_mb != 0 || rest.disk_mb != 0)
         return "the held resources are summed wrongly";
     std::set<std::pair<std::string, Uuid>> by_unit;
-    for (const auto& [id, units] : ending_) {
+    for (const auto& [id, ending] : ending_) {
         if (!held_.contains(id)) return "a released allocation still delays others";
-        for (const std::string& unit : units) by_unit.emplace(unit, id);
+        for (const std::string& unit : ending.units) by_unit.emplace(unit, id);
     }
     if (by_unit != ending_by_unit_) return "the index of held units differs from their holders";
     return std::nullopt;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -25,7 +26,9 @@ public:
     }
 
     // Returns whether the allocation may start. Each new reason to wait becomes a task event.
-    [[nodiscard]] bool admits(AllocationRunner& runner, Turn& turn);
+    // `other_writer` is an allocation on this node that still uses one of its exclusive volumes.
+    [[nodiscard]] bool admits(AllocationRunner& runner, std::optional<Uuid> other_writer,
+                              Turn& turn);
     // Adds the waiting allocations if something has changed for them.
     void wake(std::set<Uuid>& allocations);
 
@@ -33,10 +36,15 @@ public:
     [[nodiscard]] const HeldResources& held() const { return held_; }
 
 private:
+    [[nodiscard]] std::optional<StartObstacle> obstacle(const Assignment& assignment,
+                                                        std::optional<Uuid> other_writer,
+                                                        const Turn& turn) const;
+
     HeldResources held_;
     std::map<Uuid, schema::StartWait> remote_waits_;
-    std::map<Uuid, std::string> waiting_;  // with the reason of the last event
+    std::map<Uuid, std::optional<StartObstacle>> waiting_;  // as the last event says
     bool has_list_{}, has_new_list_{};
+    bool allow_overlap_{};  // the cluster's default
 };
 
 }  // namespace drover::client

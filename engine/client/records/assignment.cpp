@@ -104,6 +104,8 @@ void Assignment::set_network(const schema::AllocNetworkStatus& status) {
     bytes_ = {};
 }
 
+bool Assignment::is_stop_forced() const { return allocation()->desired_transition().force(); }
+
 bool Assignment::skips_shutdown_delay() const {
     const schema::DesiredTransition& transition = allocation()->desired_transition();
     return transition.no_shutdown_delay() || transition.fenced();

@@ -62,6 +62,7 @@ public:
     // What the servers want and believe.
     [[nodiscard]] bool wants_run() const { return wants_run_; }
     [[nodiscard]] bool skips_shutdown_delay() const;
+    [[nodiscard]] bool is_stop_forced() const;
     [[nodiscard]] bool runs_to_completion() const;  // batch and sysbatch
 
 private:

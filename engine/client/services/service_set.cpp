@@ -151,6 +151,20 @@ std::string ServiceSet::complaint() const {
     return {};
 }
 
+std::optional<std::string> ServiceSet::failing_check() const {
+    if (!serving_) return std::nullopt;
+    bool is_unknown = false;
+    for (const auto& [id, check] : checks_) {
+        const CheckSummary& state = check.summary();
+        if (!check.blocks_health() || (!state.target->task.empty() && !check.deadline())) continue;
+        is_unknown = true;
+        if (state.status != CheckStatus::unknown)
+            return "check " + quoted(state.target->check.name()) + " of service " +
+                   quoted(state.target->service);
+    }
+    return is_unknown ? std::nullopt : std::optional<std::string>{""};
+}
+
 void ServiceSet::report(schema::ServiceReport& report) const {
     for (const ServiceInstancePtr& instance : instances_) {
         const schema::Service& service = instance->service;

@@ -58,6 +58,10 @@ public:
     [[nodiscard]] std::vector<CheckTargetPtr> needing_restart() const;
     // Returns why the services make the allocation unhealthy, or an empty string if they do not.
     [[nodiscard]] std::string complaint() const;
+    // Names a check that keeps the allocation from serving, and is empty if none does. Returns
+    // nothing while a result is unknown, as after a restart of the agent.
+    [[nodiscard]] std::optional<std::string> failing_check() const;
+    [[nodiscard]] bool has_checks() const { return !checks_.empty(); }
     // Adds the services whose provider is "nomad" to `report`.
     void report(schema::ServiceReport& report) const;
     [[nodiscard]] std::vector<CheckSummary> checks() const;

@@ -16,7 +16,7 @@ RestartDecision RestartTracker::decide(const RestartRules& rules, Ending ending,
         if (finished) return {Kind::finished, {}, {}};
         return {Kind::give_up, {}, "Policy allows no restarts"};
     }
-    if (now - interval_start_ > rules.interval) {
+    if (now - interval_start_ > rules.interval && !rules.is_last_interval) {
         count_ = 0;
         interval_start_ = now;
     }
@@ -25,13 +25,15 @@ RestartDecision RestartTracker::decide(const RestartRules& rules, Ending ending,
         return {Kind::give_up, {}, "Error was unrecoverable"};
     }
     if (finished) return {Kind::finished, {}, {}};
-    if (count_ > rules.attempts) {
+    is_exhausted_ = count_ > rules.attempts;
+    if (is_exhausted_) {
         if (rules.mode == OnExhausted::fail) {
             return {Kind::give_up,
                     {},
                     "Exceeded allowed attempts " + std::to_string(rules.attempts) +
                         " in interval " + duration_text(rules.interval) + " and mode is \"fail\""};
         }
+        if (rules.is_last_interval) return {Kind::give_up, {}, std::string{last_attempt_reason}};
         const Duration remainder = rules.interval - (now - interval_start_);
         return {Kind::restart, std::max(remainder, Duration{}),
                 "Exceeded allowed attempts, applying a delay"};

@@ -4,11 +4,15 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "engine/base/prng.hpp"
 #include "engine/base/time.hpp"
 
 namespace drover::client {
+
+inline constexpr std::string_view last_attempt_reason =
+    "Exceeded allowed attempts, and the allocation must end";
 
 enum class OnExhausted : std::uint8_t { fail, delay };
 
@@ -18,6 +22,7 @@ struct RestartRules {
     Duration delay{};
     OnExhausted mode = OnExhausted::fail;
     bool on_success{};  // a good exit is no reason to stay down
+    bool is_last_interval{};  // no new interval begins, so the attempts run out in either mode
 };
 
 enum class Ending : std::uint8_t {
@@ -40,10 +45,13 @@ public:
 
     [[nodiscard]] RestartDecision decide(const RestartRules& rules, Ending ending, Instant now,
                                          Prng& prng);
+    // The task waits for a new interval.
+    [[nodiscard]] bool is_exhausted() const { return is_exhausted_; }
 
 private:
     std::uint64_t count_{};  // of the ends in the current interval
     Instant interval_start_;
+    bool is_exhausted_{};
 };
 
 }  // namespace drover::client

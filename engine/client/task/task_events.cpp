@@ -263,6 +263,18 @@ schema::TaskEvent progress(const TaskProgress& news) {
     return with_message(news.event_type, news.message);
 }
 
+schema::TaskEvent waiting(const std::string& reason, const Uuid& holder) {
+    auto made = event("Waiting", "The task " + reason);
+    made.set_message(made.display_message());
+    if (holder != Uuid{}) detail(made, std::string{schema::holder_detail}, holder.text());
+    detail(made, "message", made.message());
+    return made;
+}
+
+schema::TaskEvent forced_stop() {
+    return with_message("Forced Stop", "`alloc stop -force` ends the task at once");
+}
+
 schema::TaskEvent service_problem(const std::string& problem) {
     return with_message("Service", problem);
 }

@@ -47,6 +47,9 @@ constexpr const char* by_user = "User requested a restart";
 [[nodiscard]] schema::TaskEvent unhealthy(const std::string& reason);
 
 [[nodiscard]] schema::TaskEvent progress(const TaskProgress& news);
+// `holder` is nil if the wait is for no single allocation.
+[[nodiscard]] schema::TaskEvent waiting(const std::string& reason, const Uuid& holder);
+[[nodiscard]] schema::TaskEvent forced_stop();
 [[nodiscard]] schema::TaskEvent service_problem(const std::string& problem);
 [[nodiscard]] schema::TaskEvent awaiting_turn();
 [[nodiscard]] schema::TaskEvent keeping_turn(const std::string& reason);

@@ -247,7 +247,10 @@ void TaskRunner::on(const TaskStarted& news, const Assignment& assignment, Turn&
 
 void TaskRunner::on(const TaskProgress& news, const Assignment&, Turn& turn) {
     const bool counts = news.event_type == output_gap_event ? process_expected() : is<Starting>();
-    if (counts && is_latest(news.key)) note(events::progress(news), turn);
+    if (!counts || !is_latest(news.key)) return;
+    note(events::progress(news), turn);
+    auto* const starting = std::get_if<Starting>(&phase_);
+    if (starting != nullptr && news.message.starts_with("Missing: ")) starting->lacks_data = true;
 }
 
 void TaskRunner::on(const TaskFilesChanged& news, Turn& turn) {
@@ -390,7 +393,8 @@ void TaskRunner::finish_attempt(const ExitStatus& status, const Assignment& assi
 }
 
 void TaskRunner::decide(Ending ending, const Assignment& assignment, Turn& turn) {
-    const auto rules = rules_of(assignment, *assignment.task(name_), kind_);
+    auto rules = rules_of(assignment, *assignment.task(name_), kind_);
+    rules.is_last_interval = is_bounded_;
     const auto decision = restarts_.decide(rules, ending, turn.now, turn.prng);
     const std::uint32_t kept = turn.config.task_events_max;
     switch (decision.kind) {
@@ -452,14 +456,17 @@ void TaskRunner::die(bool failed, Turn& turn) {
 
 void TaskRunner::kill(ShutdownDelay delay, const Assignment& assignment, Turn& turn) {
     if (is<Dead>()) return;
-    const bool hurried = kill_ && *kill_ == ShutdownDelay::wait && delay == ShutdownDelay::skip;
-    if (kill_ && !hurried) return;
+    if (kill_ && delay <= *kill_) return;
     kill_ = delay;
+    if (delay == ShutdownDelay::force) note(events::forced_stop(), turn);
     if (is<Running>()) {
         begin_stop(assignment, turn);
     } else if (is<DelayingStop>()) {
         if (delay == ShutdownDelay::wait) return;  // it waits for a rolling restart already
         note(events::skipping_shutdown_delay(), turn);
+        send_stop(assignment, turn);
+    } else if (is<Stopping>() && delay == ShutdownDelay::force) {
+        phase_ = Running{};  // a new stop, whose retries do not inherit the earlier backoff
         send_stop(assignment, turn);
     } else if (is<Starting>()) {
         SOMETIMES("client.kill_during_start");
@@ -475,7 +482,7 @@ void TaskRunner::begin_stop(const Assignment& assignment, Turn& turn) {
     const Duration delay{task->shutdown_delay()};
     if (delay <= Duration{}) {
         send_stop(assignment, turn);
-    } else if (*kill_ == ShutdownDelay::skip) {
+    } else if (*kill_ != ShutdownDelay::wait) {
         SOMETIMES("client.shutdown_delay_skipped");
         note(events::skipping_shutdown_delay(), turn);
         send_stop(assignment, turn);
@@ -487,7 +494,8 @@ void TaskRunner::begin_stop(const Assignment& assignment, Turn& turn) {
 
 void TaskRunner::send_stop(const Assignment& assignment, Turn& turn) {
     const auto task = assignment.task(name_);
-    const Duration timeout = kill_timeout_of(*task, turn.config);
+    const Duration timeout =
+        kill_ == ShutdownDelay::force ? Duration{} : kill_timeout_of(*task, turn.config);
     const auto* before = std::get_if<Stopping>(&phase_);
     Duration patience = std::max(turn.config.stop_retry, Duration{std::chrono::milliseconds{100}});
     if (before != nullptr) patience = std::min(2 * before->patience, 64 * patience);
@@ -533,6 +541,7 @@ void TaskRunner::advance(bool admitted, const Assignment& assignment, Turn& turn
         }
     }
     continue_setup(assignment, turn);
+    if (is_bounded_) watch_poststop_setup(assignment, turn);
     if (is_running()) identities_.renew_due(turn);
     follow_files(assignment, turn);
     if (const auto* delaying = std::get_if<DelayingStop>(&phase_)) {
@@ -557,6 +566,7 @@ std::optional<Instant> TaskRunner::deadline() const {
 
 std::optional<Instant> TaskRunner::own_deadline() const {
     if (const auto* back = std::get_if<BackingOff>(&phase_)) return back->until;
+    if (const auto* starting = std::get_if<Starting>(&phase_)) return starting->give_up_at;
     const auto* const delaying = std::get_if<DelayingStop>(&phase_);
     if (delaying != nullptr && (kill_ || !awaits_stage_)) return delaying->until;
     if (const auto* stopping = std::get_if<Stopping>(&phase_)) return stopping->again_at;

@@ -23,7 +23,8 @@
 
 namespace drover::client {
 
-enum class ShutdownDelay : std::uint8_t { wait, skip };
+// In order of haste. `force` also skips the kill_timeout.
+enum class ShutdownDelay : std::uint8_t { wait, skip, force };
 
 class TaskRunner {
 public:
@@ -93,6 +94,9 @@ public:
 
     // Ends the task for good, politely; asking again changes at most the delay.
     void kill(ShutdownDelay delay, const Assignment& assignment, Turn& turn);
+    // Others may wait for the end of its allocation. From now on this poststop task is given up
+    // when it has used its attempts, or cannot start.
+    void bound_poststop(const Assignment& assignment, Turn& turn);
     // Somebody wants it to begin anew, whatever its policy says. False where it has ended, or waits
     // for its turn.
     bool restart(Turn& turn);
@@ -145,6 +149,9 @@ private:
         std::optional<ExitStatus> early_exit;  // told before the start was
         std::size_t environment_bytes{};
         std::optional<TaskSetup> setup{};  // until StartTask
+        // A bounded poststop task is given up then, unless its setup has gone on.
+        std::optional<Instant> give_up_at{};
+        bool lacks_data{};  // a template has reported what it misses
     };
     struct Recovering {};
     struct Lost {  // until the servers say whether it is still wanted
@@ -201,6 +208,9 @@ private:
     void die(bool failed, Turn& turn);
     // Has the driver free the latest attempt that has run. Returns true once that is done.
     bool destroy_attempt(Turn& turn);
+    // task_poststop.cpp
+    void watch_poststop_setup(const Assignment& assignment, Turn& turn);
+    void give_up(const std::string& reason, const Assignment& assignment, Turn& turn);
     // task_setup.cpp
     void continue_setup(const Assignment& assignment, Turn& turn);
     void abort_setup(const std::string& reason, const Assignment& assignment, Turn& turn);
@@ -246,6 +256,7 @@ private:
     bool is_leaving_{};
     bool awaits_stage_{};   // its restart waits for the end of other tasks
     bool is_destroying_{};  // the attempt that has the handle
+    bool is_bounded_{};     // see bound_poststop()
     TaskIdentities identities_;
     Phase phase_;
 };

@@ -228,15 +228,16 @@ Result<bool> HostVolumes::is_available(const Uuid& id) const {
     return are_all_ready;
 }
 
-bool HostVolumes::has_other_writer(const Uuid& id) const {
+std::optional<Uuid> HostVolumes::other_writer(const Uuid& id) const {
     const auto own = users_.find(id);
-    if (own == users_.end()) return false;
-    return std::ranges::any_of(users_, [&](const auto& other) {
+    if (own == users_.end()) return std::nullopt;
+    const auto found = std::ranges::find_if(users_, [&](const auto& other) {
         const auto& theirs = other.second.bindings;
         return other.first != id && other.second.is_active &&
                std::ranges::find_first_of(theirs, own->second.bindings,
                                           schema::exclude_each_other) != theirs.end();
     });
+    return found == users_.end() ? std::nullopt : std::optional{found->first};
 }
 
 std::vector<Uuid> HostVolumes::take_woken() {

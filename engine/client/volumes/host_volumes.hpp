@@ -39,7 +39,7 @@ public:
     void note_running_task(const Uuid& id);
     // Returns false while the allocation must wait for a volume, and an error if it must fail.
     [[nodiscard]] Result<bool> is_available(const Uuid& id) const;
-    [[nodiscard]] bool has_other_writer(const Uuid& id) const;
+    [[nodiscard]] std::optional<Uuid> other_writer(const Uuid& id) const;
     // Returns the allocations for which the last two results may have changed.
     [[nodiscard]] std::vector<Uuid> take_woken();
 

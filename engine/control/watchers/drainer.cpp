@@ -8,7 +8,6 @@
 #include "engine/base/saturating.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/control/watchers/node_changes.hpp"
-#include "engine/scheduler/reconcile/holders.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
@@ -74,53 +73,27 @@ Remaining remaining_on(const state::StateView& view, const schema::Node& node) {
 // Those of one job that are still where they must not stay, by group.
 using Leaving = std::map<std::string, std::vector<state::AllocationPtr>>;
 
-// The allocations of a job that stay and have a health verdict, by group. One that turned out
-// unhealthy counts as well: else a broken job would never move.
-Leaving judged_by_group(const state::StateView& view, const state::JobKey& key,
-                        const Marks& marks) {
-    Leaving judged;
-    for (const state::AllocationPtr& row : view.allocations_of(key)) {
-        if (row->terminal() || is_marked(*row) || marks.contains(row->id)) continue;
-        if (!row->body.deployment_status().has_healthy() || state::is_surge(*row)) continue;
-        judged[std::string{row->body.task_group()}].push_back(row);
-    }
-    return judged;
-}
-
-// How many of the group may go now, so that at least count - max_parallel stay that have proved
-// themselves.
-std::int64_t may_go(const schema::TaskGroup& group,
-                    const std::vector<state::AllocationPtr>& judged) {
-    // One that is out of reach and the one that stands in for it are one.
-    const auto staying = static_cast<std::int64_t>(scheduler::count_names(judged));
-    return staying - (group.count() - group.migrate().max_parallel());
-}
-
 void mark_by_group(const state::StateView& view, const state::JobKey& key, const Leaving& leaving,
                    Marks& marks) {
     const state::JobPtr job = view.job(key);
     if (!job || job->stop()) return;  // all of it is stopped anyway
-    Leaving judged = judged_by_group(view, key, marks);
     state::DisruptionBudget budget{view, job, state::Disruption::drain};
     for (const state::AllocationPtr& row : view.allocations_of(key)) {
         if (marks.contains(row->id) && !row->terminal()) budget.force(row);  // at a deadline
     }
     for (const auto& group : job->task_groups()) {
         const auto here = leaving.find(group.name());
-        if (here == leaving.end() || !group.has_migrate()) continue;
-        std::int64_t left = may_go(group, judged[group.name()]);
+        if (here == leaving.end() || group.migrate().max_parallel() <= 0) continue;
         std::vector<state::AllocationPtr> rows = here->second;
         budget.sort(rows);
         for (const state::AllocationPtr& row : rows) {
-            if (is_marked(*row) || marks.contains(row->id)) continue;
+            if (row->terminal() || is_marked(*row) || marks.contains(row->id)) continue;
             // The scheduler moves these, at the requests of SurgeWatcher.
             if (state::is_surge(*row) || state::moves_by_surge(view, job, *row)) continue;
-            if (left <= 0) break;
-            if (!row->terminal() && !budget.take(row)) {
+            if (!budget.take(row)) {
                 SOMETIMES("control.drain_awaits_budget");
                 continue;
             }
-            --left;
             mark(marks, row);
         }
     }

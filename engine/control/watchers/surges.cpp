@@ -18,10 +18,10 @@ SurgeWatcher::Facts SurgeWatcher::facts_of(const state::StateView& view, const s
         if (state::moves_by_surge(view, job, *row)) facts.try_emplace(row->id);
         if (!state::is_surge(*row)) continue;
         const state::AllocationPtr old = view.allocation(state::to_uuid(row->body.surge_for()));
-        facts[row->id] = {state::is_ready_to_take_over(*row), row->terminal(),
-                          state::is_on_draining_node(view, *row),
-                          old && state::is_worth_keeping(*old),
-                          old && old->job->version() == row->job->version()};
+        facts[row->id] = {
+            state::is_ready_to_take_over(*row), row->terminal() || state::is_unhealthy_surge(*row),
+            state::is_on_draining_node(view, *row), old && state::is_worth_keeping(*old),
+            old && old->job->version() == row->job->version()};
     }
     return facts;
 }

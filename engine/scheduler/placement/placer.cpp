@@ -9,6 +9,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
+#include "engine/state/disruptions/surge.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "engine/schema/objects/placement_scores.hpp"
@@ -199,7 +200,8 @@ Wish Placer::wish_of(const Placement& placement, const Source& source) const {
         wish.preferred = Uuid::from_raw(moved->body.desired_transition().move_to());
     if (placement.previous == nullptr) return wish;
     const auto& previous = *placement.previous;
-    if (previous.client_status == state::ClientStatus::failed) {
+    if (previous.client_status == state::ClientStatus::failed ||
+        state::is_unhealthy_surge(previous)) {
         SOMETIMES("scheduler.failed_node_avoided");
         wish.penalised.push_back(previous.node_id);
     }

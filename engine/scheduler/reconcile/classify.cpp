@@ -71,6 +71,11 @@ AllocationSet Classes::* class_of(const state::AllocationRow& row, const Tainted
         return &Classes::expiring;
     }
     if (reconnect && failed && row.desired_status == DesiredStatus::stop) return &Classes::ignore;
+    if (row.client_status == ClientStatus::unknown && should_migrate(row) &&
+        row.body.desired_transition().force_reschedule()) {
+        SOMETIMES("scheduler.unknown_stopped_by_operator");
+        return &Classes::lost;
+    }
 
     const auto taint = tainted.find(row.node_id);
     const bool is_tainted = taint != tainted.end();

@@ -147,11 +147,12 @@ void GroupRun::surge_moves() {
     }
 }
 
-// A failed surge is rescheduled by the group's policy, and its replacement is a surge too.
+// A failed or unhealthy surge is rescheduled by the group's policy. Its replacement is a surge too.
 void GroupRun::retry_surges() {
     AllocationSet failed;
     for (const auto& [old, surge] : surges_) {
-        if (surge && surge->terminal() && all_.contains(old)) failed.emplace(surge->id, surge);
+        if (surge && (surge->terminal() || state::is_unhealthy_surge(*surge)) && all_.contains(old))
+            failed.emplace(surge->id, surge);
     }
     if (failed.empty()) return;
     const Rescheduling due = reschedule(failed, reschedule_inputs());

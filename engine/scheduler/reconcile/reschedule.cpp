@@ -6,6 +6,7 @@
 #include "engine/base/saturating.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
@@ -67,6 +68,7 @@ bool has_attempt_left(const state::AllocationRow& row, const schema::RescheduleP
 }  // namespace
 
 WallTime fail_time_of(const state::AllocationRow& row) {
+    if (state::is_unhealthy_surge(row)) return WallTime{row.body.deployment_status().timestamp()};
     std::int64_t last = 0;
     for (const auto& task : row.body.task_states()) last = std::max(last, task.finished_at());
     return WallTime{last > 0 ? last : row.body.modify_time()};
@@ -99,7 +101,8 @@ std::optional<RescheduleTime> next_reschedule(const state::AllocationRow& row) {
     // A batch allocation that somebody asked to be placed anew need not have failed.
     const bool asked = row.body.desired_transition().reschedule() && row.job != nullptr &&
                        row.job->type() == "batch";
-    if (!asked && row.client_status != state::ClientStatus::failed &&
+    if (!asked && !state::is_unhealthy_surge(row) &&
+        row.client_status != state::ClientStatus::failed &&
         row.client_status != state::ClientStatus::lost) {
         return std::nullopt;
     }

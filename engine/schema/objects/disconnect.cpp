@@ -28,19 +28,22 @@ std::optional<Duration> stop_on_client_after(const TaskGroup& group) {
     return limit > Duration::zero() ? std::optional{limit} : std::nullopt;
 }
 
-std::optional<Duration> time_to_stop_alone(const TaskGroup& group) {
-    const auto limit = stop_on_client_after(group);
-    if (!limit) return std::nullopt;
-    constexpr Duration least = std::chrono::seconds{5};
+Duration time_to_stop(const TaskGroup& group) {
     Duration leader{}, others{}, sidecars{};
-    // The delays count because a stop that the servers have ordered may be under way.
     for (const Task& task : group.tasks()) {
         Duration& stage = task.leader() ? leader : task.lifecycle().sidecar() ? sidecars : others;
         const Duration own = sum({Duration{task.shutdown_delay()}, Duration{task.kill_timeout()}});
         stage = std::max(stage, own);
     }
-    const Duration stop = sum({Duration{group.shutdown_delay()}, leader, others, sidecars});
-    return sum({*limit, std::max(least, stop)});
+    return sum({Duration{group.shutdown_delay()}, leader, others, sidecars});
+}
+
+std::optional<Duration> time_to_stop_alone(const TaskGroup& group) {
+    const auto limit = stop_on_client_after(group);
+    if (!limit) return std::nullopt;
+    constexpr Duration least = std::chrono::seconds{5};
+    // The delays count because a stop that the servers have ordered may be under way.
+    return sum({*limit, std::max(least, time_to_stop(group))});
 }
 
 bool replaces_unknown(const TaskGroup& group) {

@@ -10,6 +10,9 @@ namespace drover::schema {
 class Allocation;
 class TaskEvent;
 
+// The detail of the event "Waiting" that holds the ID of the allocation whose end is awaited.
+inline constexpr std::string_view holder_detail = "holder";
+
 // As a node tells it, without its time. There must be one of this type: Received, Task Setup,
 // Started, Killed, Leader Task Dead, Main Tasks Dead.
 [[nodiscard]] const TaskEvent& usual_event(std::string_view type);

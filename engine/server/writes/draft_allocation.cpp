@@ -11,6 +11,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/allocation_ends.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/objects/task_events.hpp"
 #include "engine/server/writes/draft.hpp"
 #include "engine/server/writes/writes.hpp"
@@ -180,6 +181,7 @@ Result<std::optional<schema::Allocation>> checked_report(const DraftContext& con
     if (!stores_sequence) report.clear_report_sequence();
     report.clear_job();
     if (context.view.feature_level() < state::catalog_level) report.clear_service_report();
+    if (context.view.feature_level() < state::serving_level) report.clear_check_results();
     report.set_modify_time(context.mint.wall.value());
     return report;
 }
@@ -203,6 +205,37 @@ void note_report(schema::AllocationClientUpdate& body, schema::Allocation report
     }
 }
 
+Result<void> check_forced_stop(const state::StateView& view, const state::AllocationRow& row) {
+    const state::NodePtr node = view.node(row.node_id);
+    if (!node || !schema::predates(*node, 6)) return {};
+    return fail(Errc::conflict, "node " + node->name() +
+                                    " runs a release before 0.6.0, which cannot force a stop; "
+                                    "upgrade its agent, or use `alloc stop -no-shutdown-delay` "
+                                    "and `alloc signal -s SIGKILL`");
+}
+
+// Says why a stop has no effect yet. It is empty if nothing is in its way.
+std::string stop_warning(const state::StateView& view, const state::AllocationRow& row) {
+    const auto& settings = view.scheduler_configuration();
+    if (!row.terminal() && settings && settings->held())
+        return "the stop waits for `drover operator migrate release`";
+    if (!row.terminal() && settings && settings->pause_eval_broker())
+        return "the stop waits for the scheduler, which an operator has paused";
+    if (state::has_final_status(row) || !state::is_away(view.tables(), row.node_id)) return {};
+    return "node " + std::string{row.body.node_name()} +
+           " is unreachable, so the allocation's tasks stop only when that node returns";
+}
+
+void fill_stop_response(const AppliedWrite& written) {
+    fill_stopped_allocation_response(written);
+    for (const auto& one : written.entry.transition_allocations().transitions()) {
+        schema::AllocationStopped& stopped = *written.response.mutable_allocation_stopped();
+        stopped.set_is_forced(one.transition().force());
+        if (const auto row = written.after.allocation(state::to_uuid(one.allocation_id())))
+            stopped.set_warning(stop_warning(written.after, *row));
+    }
+}
+
 }  // namespace
 
 Result<Draft> draft_stop_allocation(const DraftContext& context) {
@@ -210,11 +243,20 @@ Result<Draft> draft_stop_allocation(const DraftContext& context) {
     const Uuid id = state::to_uuid(request.allocation_id());
     const state::AllocationPtr row = context.view.allocation(id);
     if (!row) return fail(Errc::not_found, "allocation not found: " + id.text());
+    if (request.force()) {
+        if (auto checked = check_forced_stop(context.view, *row); !checked)
+            return tl::unexpected{checked.error()};
+    }
     auto entry = entry_for(context);
     auto& body = *entry->mutable_transition_allocations();
     auto& one = *body.add_transitions();
     one.set_allocation_id(row->id.raw());
-    one.mutable_transition()->set_migrate(true);
+    // Hurrying a stop must not turn it into a migration, which would bring the allocation back.
+    if (!request.force() || !row->terminal()) one.mutable_transition()->set_migrate(true);
+    if (request.force()) one.mutable_transition()->set_force(true);
+    // A drain also marks it for migration, but only an operator overrules `replace = false`.
+    if (row->client_status == state::ClientStatus::unknown && !row->terminal())
+        one.mutable_transition()->set_force_reschedule(true);
     if (request.reschedule()) one.mutable_transition()->set_reschedule(true);
     if (request.no_shutdown_delay()) one.mutable_transition()->set_no_shutdown_delay(true);
     const state::JobPtr job = context.view.job(state::key_of(*row->job));
@@ -268,8 +310,7 @@ Result<Draft> draft_update_allocations(const DraftContext& context) {
 
 std::span<const Write> allocation_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kStopAllocation, draft_stop_allocation,
-              fill_stopped_allocation_response},
+        Write{schema::Request::kStopAllocation, draft_stop_allocation, fill_stop_response},
         Write{schema::Request::kUpdateAllocations, draft_update_allocations},
     };
     return table;

@@ -66,6 +66,16 @@ std::optional<schema::AllocDeploymentStatus> merged_deployment_status(
     return known;
 }
 
+// A restarted agent knows neither since when its checks have passed, nor whether they ever did.
+schema::CheckResults merged_check_results(const PackedAllocation& body,
+                                          schema::CheckResults reported) {
+    if (!body.has_check_results()) return reported;
+    const schema::CheckResults stored = body.check_results();
+    if (stored.pass() == reported.pass()) reported.set_since(stored.since());
+    if (stored.has_passed()) reported.set_has_passed(true);
+    return reported;
+}
+
 // The first report after a missed heartbeat tells that the client is up to date again.
 void note_report(Context& context, const Uuid& node_id) {
     NodePtr stored = context.node(node_id);
@@ -106,6 +116,10 @@ void apply_report(Context& context, const schema::Allocation& report, Tasks task
     if (report.has_network_status()) {
         SOMETIMES("state.network_reported");
         change.set(Allocation::kNetworkStatusFieldNumber, report.network_status());
+    }
+    if (report.has_check_results() && context.tables().feature_level >= serving_level) {
+        change.set(Allocation::kCheckResultsFieldNumber,
+                   merged_check_results(before->body, report.check_results()));
     }
     const auto status = merged_deployment_status(before->body, report);
     if (status && !(keeps_order && has_outdated_health(report, *before))) {

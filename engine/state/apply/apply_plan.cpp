@@ -41,6 +41,8 @@ void keep_known(Allocation& allocation, const Allocation& stored) {
     allocation.set_create_time(stored.create_time());
     allocation.set_next_allocation(stored.next_allocation());
     allocation.set_service_sequence(stored.service_sequence());
+    allocation.clear_check_results();
+    if (stored.has_check_results()) *allocation.mutable_check_results() = stored.check_results();
     allocation.set_report_sequence(stored.report_sequence());
     allocation.set_restart_wish(stored.restart_wish());
     allocation.set_restart_granted(stored.restart_granted());

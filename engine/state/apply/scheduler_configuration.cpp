@@ -33,6 +33,10 @@ bool is_held(const StateView& view) {
     return view.scheduler_configuration() && view.scheduler_configuration()->held();
 }
 
+bool allows_overlap_by_default(const StateView& view) {
+    return view.scheduler_configuration() && view.scheduler_configuration()->allow_overlap();
+}
+
 Result<void> apply_body(Context& context, const schema::SchedulerConfigurationChange& body) {
     const auto& stored = context.tables().scheduler_configuration;
     const std::uint64_t stands_at = stored ? stored->modify_index() : 0;
@@ -47,6 +51,8 @@ Result<void> apply_body(Context& context, const schema::SchedulerConfigurationCh
         if (!row->has_held()) row->set_held(true);
         for (const auto& job : context.tables().of<Jobs>().all()) context.touch_turns(key_of(*job));
     }
+    if (stored && stored->allow_overlap() && !row->has_allow_overlap())
+        row->set_allow_overlap(true);
     row->set_create_index(stored ? stored->create_index() : context.index());
     row->set_modify_index(context.index());
     context.write.set_scheduler_configuration(std::move(row));

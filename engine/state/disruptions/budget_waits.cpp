@@ -46,7 +46,9 @@ UpdateWaits update_waits(const StateView& view, const JobPtr& job,
         const AllocationPtr user = budget.user(group);
         const bool is_own_step = user->body.deployment_id() == deployment.id() &&
                                  !user->body.deployment_status().healthy();
-        if (!is_own_step) waits.users.push_back(user);
+        if (is_own_step) continue;
+        waits.users.push_back(user);
+        waits.waiters.push_back(rows.front());
     }
     return waits;
 }

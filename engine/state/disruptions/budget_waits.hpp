@@ -14,6 +14,7 @@ class StateView;
 struct UpdateWaits {
     // For each group that waits for a drain or a restart, the allocation that it waits for.
     std::vector<AllocationPtr> users;
+    std::vector<const AllocationRow*> waiters;  // for each of those groups, one that is outdated
     // If the budget allows another step, the index of the latest change to an allocation. Else 0.
     std::uint64_t allowed_at{};
     // The index of the servers' latest order, and the sum of the budget's costs. A report that

@@ -9,38 +9,12 @@
 #include "engine/schema/job.pb.h"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/features.hpp"
-#include "engine/state/rules/catalog.hpp"
 #include "engine/state/rules/group_index.hpp"
+#include "engine/state/rules/serving.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::state {
 namespace {
-
-enum class CheckResults : std::uint8_t { none, passing, failing };
-
-// Such a check may fail on a healthy instance, for example on a standby.
-bool has_readiness_check(const schema::TaskGroup& group) {
-    const auto in_services = [](const auto& owner) {
-        return std::ranges::any_of(owner.services(), [](const schema::Service& service) {
-            return std::ranges::any_of(
-                service.checks(), [](const auto& check) { return check.on_update() == "ignore"; });
-        });
-    };
-    return in_services(group) || std::ranges::any_of(group.tasks(), in_services);
-}
-
-CheckResults check_results(const StateView& view, const AllocationRow& row,
-                           const schema::TaskGroup& group) {
-    using schema::ServiceRegistration;
-    CheckResults results = CheckResults::none;
-    for (const auto& one : instances_of(view.tables(), row.id)) {
-        if (one->health() == ServiceRegistration::PENDING ||
-            one->health() == ServiceRegistration::FAILING)
-            return has_readiness_check(group) ? CheckResults::none : CheckResults::failing;
-        results = CheckResults::passing;
-    }
-    return results;
-}
 
 // One plan may place a canary and a replacement with the same name. The one stopped last counts.
 std::pair<std::uint64_t, std::uint64_t> age_order(const AllocationRow& row) {
@@ -61,7 +35,10 @@ bool holds_restart_slot(const AllocationRow& row) {
 
 DisruptionBudget::DisruptionBudget(const StateView& view, JobPtr job, Disruption kind,
                                    const std::set<Uuid>& stopped)
-    : job_{std::move(job)}, kind_{kind}, is_system_{job_->type() == "system"} {
+    : job_{std::move(job)},
+      kind_{kind},
+      is_system_{job_->type() == "system"},
+      trusts_past_health_{kind == Disruption::restart && view.feature_level() < serving_level} {
     // At feature level 1, a system job has no deployments, and only its stagger paces an update.
     if (is_system_ ? view.feature_level() < system_jobs_level : job_->type() != "service") return;
     std::map<InstanceId, AllocationPtr> ended;  // the newest one of each instance
@@ -75,27 +52,46 @@ DisruptionBudget::DisruptionBudget(const StateView& view, JobPtr job, Disruption
             // A healthy canary counts, because a promotion can put it in service at any moment.
             if (!is_extra(*row) || row->body.deployment_status().healthy())
                 lower(row, availability_of(view, *row));
+        } else if (kind_ == Disruption::drain && !is_extra(*row)) {
+            ended[id_of(*row)] = row;  // it may not be replaced, so it explains a missing instance
         }
     }
     for (const auto& [id, row] : ended) {
         if (leaves_gap(*row, row->server_terminal() || stopped.contains(row->id))) add_gap(row);
     }
+    if (kind_ == Disruption::drain && !is_system_) add_missing(ended);
+}
+
+// A drain repairs nothing, so it must leave `count - max_parallel` instances whatever took the
+// rest.
+void DisruptionBudget::add_missing(const std::map<InstanceId, AllocationPtr>& ended) {
+    for (const auto& [id, row] : ended) {
+        const bool was_desired =
+            !row->server_terminal() || row->client_status == ClientStatus::lost;
+        if (was_desired) add_gap(row);
+    }
+    for (auto& [name, group] : groups_) {
+        if (const schema::TaskGroup* const spec = indexed_group(job_, name))
+            group.down += std::max<std::int64_t>(
+                spec->count() - (std::ssize(group.instances) - group.canaries), 0);
+    }
 }
 
 DisruptionBudget::Availability DisruptionBudget::availability_of(const StateView& view,
-                                                                 const AllocationRow& row) {
+                                                                 const AllocationRow& row) const {
+    if (!trusts_past_health_ && !serves(view.tables(), row)) return Availability::down;
     if (holds_restart_slot(row) || row.body.desired_transition().migrate())
         return Availability::down;
     const schema::AllocDeploymentStatus health = row.body.deployment_status();
     if (health.healthy()) return Availability::serving;
     const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
     if (row.client_status != ClientStatus::running || group == nullptr) return Availability::down;
-    const CheckResults checks = check_results(view, row, *group);
-    if (checks == CheckResults::failing) return Availability::down;
+    const ChecksSay checks = checks_in_catalog(view.tables(), row, *group);
+    if (trusts_past_health_ && checks == ChecksSay::fail) return Availability::down;
     const bool is_deployed = !row.body.deployment_id().empty();
     // A node never withdraws the verdict "unhealthy", so only the checks can show a recovery.
     if (health.has_healthy())
-        return is_deployed && checks == CheckResults::none ? Availability::unproven
+        return is_deployed && checks == ChecksSay::nothing ? Availability::unproven
                                                            : Availability::serving;
     const bool awaits_verdict =
         is_deployed ? group->has_update() && group->update().health_check() != "manual"

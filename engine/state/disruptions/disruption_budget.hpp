@@ -50,7 +50,8 @@ public:
     [[nodiscard]] int cost(const AllocationRow& row) const;
     // Sorts by cost, and otherwise keeps the order.
     void sort(std::vector<AllocationPtr>& rows) const;
-    // Returns one allocation that uses the budget of the group, or null.
+    // Returns one allocation that uses the budget of the group. It is null if none does, or if only
+    // instances that were never placed do.
     [[nodiscard]] AllocationPtr user(std::string_view group) const;
 
 private:
@@ -67,18 +68,20 @@ private:
         AllocationPtr user;
     };
 
-    [[nodiscard]] static Availability availability_of(const StateView& view,
-                                                      const AllocationRow& row);
+    [[nodiscard]] Availability availability_of(const StateView& view,
+                                               const AllocationRow& row) const;
     [[nodiscard]] bool is_extra(const AllocationRow& row) const;
     [[nodiscard]] bool leaves_gap(const AllocationRow& row, bool is_stopped) const;
     [[nodiscard]] InstanceId id_of(const AllocationRow& row) const;
     [[nodiscard]] const Instance* find(const AllocationRow& row) const;
     void add_gap(const AllocationPtr& row);
+    void add_missing(const std::map<InstanceId, AllocationPtr>& ended);
     void lower(const AllocationPtr& row, Availability to);
 
     JobPtr job_;
     Disruption kind_{};
     bool is_system_{};
+    bool trusts_past_health_{};  // as release 0.5.0 does when it grants restart slots
     std::map<std::string_view, Group> groups_;
 };
 

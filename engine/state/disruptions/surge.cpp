@@ -7,6 +7,13 @@
 
 namespace drover::state {
 
+bool is_unhealthy_surge(const AllocationRow& row) {
+    if (!is_surge(row) || row.terminal() || row.client_status == ClientStatus::unknown)
+        return false;
+    const schema::AllocDeploymentStatus health = row.body.deployment_status();
+    return health.has_healthy() && !health.healthy();
+}
+
 bool is_ready_to_take_over(const AllocationRow& surge) {
     return is_worth_keeping(surge) && surge.client_status == ClientStatus::running &&
            surge.body.deployment_status().healthy() && !holds_restart_slot(surge);

@@ -11,6 +11,8 @@ namespace drover::state {
 [[nodiscard]] inline bool is_surge(const AllocationRow& row) {
     return !row.body.surge_for().empty();
 }
+// It still runs, but its node has given up on its health. It is rescheduled like a failed one.
+[[nodiscard]] bool is_unhealthy_surge(const AllocationRow& row);
 // Whether the surge is healthy and in service.
 [[nodiscard]] bool is_ready_to_take_over(const AllocationRow& surge);
 // Whether an old allocation serves, so that keeping it until its replacement is healthy helps.

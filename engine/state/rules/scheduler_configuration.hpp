@@ -19,5 +19,6 @@ namespace drover::state {
 
 // See SchedulerConfiguration.held.
 [[nodiscard]] bool is_held(const StateView& view);
+[[nodiscard]] bool allows_overlap_by_default(const StateView& view);
 
 }  // namespace drover::state

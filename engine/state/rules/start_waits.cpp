@@ -6,7 +6,10 @@
 #include "engine/base/duration.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/objects/csi_rules.hpp"
+#include "engine/schema/objects/overlap.hpp"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/holding.hpp"
+#include "engine/state/rules/scheduler_configuration.hpp"
 
 namespace drover::state {
 namespace {
@@ -18,6 +21,15 @@ std::string fence_remedy(const Uuid& node) {
 
 bool has_one_name_per_node(const AllocationRow& row) { return row.job->type().starts_with("sys"); }
 
+schema::NameUse name_use_of(const StateView& view, const AllocationRow& row) {
+    const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
+    const bool is_extra = !row.body.surge_for().empty() ||
+                          (row.body.deployment_status().canary() && row.job->type() == "service");
+    return schema::name_use(group != nullptr ? *group : schema::TaskGroup::default_instance(),
+                            is_extra, {row.body.job_create_index(), row.body.job_version()},
+                            allows_overlap_by_default(view));
+}
+
 AllocationPtr earlier_holder(const StateView& view, const AllocationRow& row) {
     const AllocationsByName& ending = view.tables().derived.ending_by_name;
     if (ending.empty() || row.client_status == ClientStatus::running || has_one_name_per_node(row))
@@ -26,7 +38,8 @@ AllocationPtr earlier_holder(const StateView& view, const AllocationRow& row) {
     for (auto at = candidates.begin(); at != candidates.end(); ++at) {
         AllocationPtr other = view.allocation(at.key().id);
         if (other->node_id != row.node_id && other->body.name() == row.body.name() &&
-            job_of(*other) == job_of(row) && may_still_run(view.tables(), *other))
+            job_of(*other) == job_of(row) && may_still_run(view.tables(), *other) &&
+            waits_for_name(view, row, *other))
             return other;
     }
     return nullptr;
@@ -45,19 +58,24 @@ UnconfirmedNodes::Pointer unconfirmed_holder(const StateView& view, const Alloca
     if (nodes.empty()) return nullptr;
     const bool is_exclusive = needs_exclusive_claim(row);
     const bool runs_alone = time_to_stop_alone(row).has_value();
+    const bool needs_name = schema::waits_for_name(name_use_of(view, row), {});
     const std::pair job{row.body.namespace_(), row.body.job_id()};
     const auto key = [](const auto& one) { return decltype(job){one.namespace_(), one.id()}; };
     for (const auto& node : nodes.all()) {
         if (is_exclusive && node->may_hold_any_volume()) return node;
         if (has_one_name_per_node(row) || to_uuid(node->id()) == row.node_id) continue;
         if ((runs_alone && node->may_run_any_job()) ||
-            std::ranges::binary_search(node->jobs(), job, {}, key))
+            ((needs_name || runs_alone) && std::ranges::binary_search(node->jobs(), job, {}, key)))
             return node;
     }
     return nullptr;
 }
 
 }  // namespace
+
+bool waits_for_name(const StateView& view, const AllocationRow& row, const AllocationRow& holder) {
+    return schema::waits_for_name(name_use_of(view, row), name_use_of(view, holder));
+}
 
 std::string wait_reason(const StateView& view, const AllocationRow& holder) {
     const std::string text = "waits for allocation " + holder.id.text().substr(0, 8) +
@@ -91,6 +109,7 @@ std::optional<schema::StartWait> start_wait(const StateView& view, const Allocat
 }
 
 bool has_changed_wait(const StateView& view, const schema::NodeWork& query) {
+    if (query.awaits_overlap() && allows_overlap_by_default(view)) return true;
     return std::ranges::any_of(query.waits(), [&](const schema::StartWait& known) {
         const AllocationPtr row = view.allocation(to_uuid(known.allocation_id()));
         const auto wait = row ? start_wait(view, *row) : std::nullopt;

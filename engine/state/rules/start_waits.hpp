@@ -13,6 +13,9 @@ namespace drover::state {
 
 [[nodiscard]] std::optional<schema::StartWait> start_wait(const StateView& view,
                                                           const AllocationRow& row);
+// Both have the same name. See schema/objects/overlap.hpp.
+[[nodiscard]] bool waits_for_name(const StateView& view, const AllocationRow& row,
+                                  const AllocationRow& holder);
 // Whether a wait that the node names has ended, or has another reason now.
 [[nodiscard]] bool has_changed_wait(const StateView& view, const schema::NodeWork& query);
 

@@ -156,6 +156,8 @@ void list_work(const ReadContext& context) {
     if (!context.view.node(id)) return refuse(context.response, Errc::not_found, "node not found");
     fill_origin(context.view, *context.response.mutable_allocations()->mutable_origin());
     context.response.mutable_allocations()->set_is_held(is_held(context.view));
+    context.response.mutable_allocations()->set_allow_overlap(
+        allows_overlap_by_default(context.view));
     add_host_volumes(context, id);
     add_csi_work(context.view, id, *context.response.mutable_allocations());
     // Below feature level 2 a restore keeps the snapshot's old indexes, so deltas are unsafe.
@@ -200,6 +202,7 @@ std::vector<WatchKey> work_keys(const ReadRequest& question) {
     std::vector keys{watch_by(Table::allocations, WatchScope::work, node),
                      watch_by(Table::host_volumes, WatchScope::node, node),
                      watch_row(Table::csi_nodes, node)};
+    if (question.query.node_work().awaits_overlap()) keys.push_back(watch_any(Table::settings));
     for (const schema::StartWait& wait : question.query.node_work().waits()) {
         const Uuid holder_node = to_uuid(wait.holder_node_id());
         keys.push_back(watch_row(Table::nodes, holder_node));

@@ -15,12 +15,14 @@ std::vector<Table> tables_shown_by(schema::ViewQuery::Kind kind) {
         case View::OVERVIEW:
         case View::JOB:
         case View::JOBS:
-            return {jobs,        job_versions, job_summaries, allocations, evaluations,
-                    deployments, nodes,        services,      settings,    periodic_launches};
+        case View::NODE:
+        case View::WAITS:
+            return {jobs,   job_versions, job_summaries,   allocations,      evaluations,
+                    nodes,  deployments,  services,        settings,         periodic_launches,
+                    quotas, moves,        csi_attachments, unconfirmed_nodes};
         case View::ALLOCATION:
         case View::ALLOCATIONS:
             return {allocations, evaluations, services};
-        case View::NODE:
         case View::NODES:
         case View::NODE_MAP:
             return {nodes, allocations};
