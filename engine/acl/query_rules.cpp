@@ -128,6 +128,7 @@ Missing for_view(const Access& access, const schema::ViewQuery& view) {
         case View::DEPLOYMENTS:
         case View::EVALUATIONS:
         case View::SERVICES:
+        case View::WAITS:
             return access.for_list(read_job);
         case View::CSI_VOLUMES:
             return access.for_list(NamespaceCapability::csi_read_volume);

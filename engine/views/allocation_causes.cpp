@@ -3,13 +3,16 @@
 
 #include <algorithm>
 
+#include "engine/base/quoted.hpp"
 #include "engine/base/saturating.hpp"
+#include "engine/scheduler/reconcile/classify.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/evaluation.pb.h"
-#include "engine/state/rules/csi.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/holding.hpp"
+#include "engine/state/rules/serving.hpp"
 #include "engine/state/rules/start_waits.hpp"
+#include "engine/views/waits/holder_waits.hpp"
 #include "engine/views/words.hpp"
 
 namespace drover::views {
@@ -71,6 +74,29 @@ std::optional<Cause> task_failure(const state::AllocationRow& row, const schema:
     return cause;
 }
 
+// A failed deployment replaces none of the allocations that it has failed on.
+bool is_halted_by_deployment(const state::StateView& view, const state::AllocationRow& row) {
+    const state::DeploymentPtr deployment = view.latest_deployment(state::job_of(row));
+    const state::JobPtr job = view.job(state::job_of(row));
+    return deployment && job && deployment->status() == "failed" &&
+           deployment->job_version() == job->version() &&
+           deployment->id() == row.body.deployment_id() && !row.body.deployment_status().healthy();
+}
+
+void add_reschedule_wait(Cause& cause, const state::StateView& view,
+                         const state::AllocationRow& row) {
+    // Batch work without a retry is over. A placement that has failed is a wait of its own.
+    const bool is_over = row.job->type().ends_with("batch") && cause.retry_at() == 0;
+    if (is_over || scheduler::last_reschedule_failed(row) || is_halted_by_deployment(view, row))
+        return;
+    *cause.mutable_wait() =
+        allocation_wait(row, {.kind = WaitKind::reschedule,
+                              .reason = "waits for a replacement: " + cause.text(),
+                              .remedy = remedies::reschedule(*row.job),
+                              .since = scheduler::fail_time_of(row),
+                              .until = WallTime{cause.retry_at()}});
+}
+
 Cause of_failed(const state::StateView& view, const state::AllocationRow& row) {
     std::optional<Cause> cause;
     for (const schema::TaskState& task : row.body.task_states()) {
@@ -89,6 +115,7 @@ Cause of_failed(const state::StateView& view, const state::AllocationRow& row) {
     } else if (const auto next = scheduler::next_reschedule(row); !next || !next->eligible) {
         cause->mutable_text()->append(", no retry is left");
     }
+    add_reschedule_wait(*cause, view, row);
     return *cause;
 }
 
@@ -103,6 +130,35 @@ std::string with_variable_names(std::string text) {
         text.replace(at, call.size(), "the variable ");
     }
     return text;
+}
+
+// Returns nothing unless the first thing that a template misses is a variable that does not exist.
+std::optional<Remedy> variable_remedy(const std::string& message) {
+    constexpr std::string_view call = "Missing: nomad.var.block(";
+    const std::size_t space = message.find('@'), region = message.find('.', space);
+    const bool has_failed = message.find("): ") != std::string::npos;
+    if (!message.starts_with(call) || region == std::string::npos || has_failed)
+        return std::nullopt;
+    return remedies::put_variable(message.substr(space + 1, region - space - 1),
+                                  message.substr(call.size(), space - call.size()));
+}
+
+Wait task_wait(const state::AllocationRow& row, const schema::TaskState& task, const Cause& cause) {
+    WaitSpec spec{.kind = WaitKind::start,
+                  .reason = "task " + quoted(task.task()) + ": " + cause.text(),
+                  .remedy = remedies::try_again(row),
+                  .until = WallTime{cause.retry_at()}};
+    if (task.events().empty()) return allocation_wait(row, std::move(spec));
+    const schema::TaskEvent& last = *task.events().rbegin();
+    spec.since = WallTime{last.time()};
+    if (cause.kind() == Cause::TASK_FAILED) spec.reason = "waits for a restart of " + spec.reason;
+    if (auto remedy = variable_remedy(last.display_message())) spec.remedy = std::move(*remedy);
+    if (cause.kind() == Cause::RESTART) spec.kind = WaitKind::budget;
+    if (last.type() == "Paused") {
+        spec.kind = WaitKind::pause;
+        spec.remedy = remedies::resume_task(row, task.task());
+    }
+    return allocation_wait(row, std::move(spec));
 }
 
 bool must_end_first(const state::AllocationRow& row, const std::string& task) {
@@ -162,25 +218,37 @@ bool may_have_pending_task(const state::AllocationRow& row) {
     return row.body.task_states_contain("pending");
 }
 
-std::optional<Cause> of_csi_claims(const state::StateView& view, const state::AllocationRow& row) {
-    if (row.client_status != ClientStatus::pending) return std::nullopt;
-    for (const auto& attachment : state::attachments_on(view.tables(), row.node_id)) {
-        const schema::CsiClaim* const claim = schema::claim_of(*attachment, row.id.raw());
-        const std::string delay = claim != nullptr ? schema::delay_of(*attachment, *claim) : "";
-        if (!delay.empty())
-            return make_cause(Cause::WAITING, Cause::TASK_BLOCKED,
-                              "CSI volume " + attachment->volume_id() + ": " + delay);
+std::optional<Cause> of_holders(const state::StateView& view, const state::AllocationRow& row) {
+    if (auto held = holder_wait(view, row)) {
+        Cause cause = make_cause(held->needs_operator ? Cause::WAITING : Cause::UPDATING,
+                                 Cause::TASK_BLOCKED, std::move(held->wait));
+        // Programs that read only the text have always found the fence in it.
+        if (cause.wait().kind() != name_of(WaitKind::predecessor))
+            cause.set_text(one_sentence(state::start_wait(view, row)->reason()));
+        return cause;
     }
-    return std::nullopt;
+    auto claim = claim_wait(view, row);
+    if (!claim) return std::nullopt;
+    return make_cause(Cause::WAITING, Cause::TASK_BLOCKED, std::move(*claim));
 }
 
-std::optional<Cause> of_start_wait(const state::StateView& view, const state::AllocationRow& row) {
-    const auto wait =
-        row.client_status == ClientStatus::pending ? state::start_wait(view, row) : std::nullopt;
-    if (!wait) return std::nullopt;
-    const bool is_away = state::is_away(view.tables(), state::to_uuid(wait->holder_node_id()));
-    return make_cause(is_away ? Cause::WAITING : Cause::UPDATING, Cause::TASK_BLOCKED,
-                      wait->reason());
+Cause of_unknown(const state::AllocationRow& row) {
+    constexpr const char* reason = "waits for a disconnected node";
+    // It has a replacement, so nothing is held back.
+    if (!row.body.next_allocation().empty() || row.server_terminal())
+        return make_cause(Cause::WAITING, Cause::NODE_DOWN, reason);
+    const WallTime since = scheduler::last_unknown(row).value_or(WallTime{});
+    const Duration limit = scheduler::lost_after(row);
+    const std::int64_t until =
+        limit > Duration{} ? saturating_add(since.value(), limit.count()) : 0;
+    return make_cause(
+        Cause::WAITING, Cause::NODE_DOWN,
+        allocation_wait(row, {.kind = WaitKind::disconnect,
+                              .reason = reason,
+                              .remedy = remedies::replace(
+                                  row, "replaces it, although its tasks may still run there"),
+                              .since = since,
+                              .until = WallTime{until}}));
 }
 
 std::optional<Cause> of_live(const state::AllocationRow& row) {
@@ -191,6 +259,7 @@ std::optional<Cause> of_live(const state::AllocationRow& row) {
             task.state() == "pending" ? of_pending_task(row, task) : of_running_task(row, task);
         if (!cause || (worst && worst->severity() <= cause->severity())) continue;
         cause->set_task(task.task());
+        *cause->mutable_wait() = task_wait(row, task, *cause);
         worst = std::move(cause);
     }
     return worst;
@@ -208,6 +277,17 @@ std::string failure_text(const schema::TaskEvent& event) {
     return is_failure ? event.display_message() : "";
 }
 
+Wait serving_wait(const state::AllocationRow& row) {
+    WaitSpec spec{WaitKind::start, "waits for its tasks to start", remedies::try_again(row)};
+    if (row.client_status == ClientStatus::running) {
+        const schema::CheckResults checks = row.body.check_results();
+        spec.since = state::served_until(row);
+        spec.reason = checks.failing().empty() ? "waits for its tasks to run and its checks to pass"
+                                               : "waits for " + checks.failing() + " to pass";
+    }
+    return allocation_wait(row, std::move(spec));
+}
+
 std::optional<Cause> allocation_cause(const state::StateView& view,
                                       const state::AllocationRow& row) {
     std::optional<Cause> cause;
@@ -216,10 +296,9 @@ std::optional<Cause> allocation_cause(const state::StateView& view,
     } else if (row.client_status == ClientStatus::lost) {
         cause = make_cause(Cause::FAILING, Cause::NODE_DOWN, "was lost with its node");
     } else if (row.client_status == ClientStatus::unknown) {
-        cause = make_cause(Cause::WAITING, Cause::NODE_DOWN, "waits for a disconnected node");
+        cause = of_unknown(row);
     } else if (!row.terminal()) {
-        cause = of_start_wait(view, row);
-        if (!cause) cause = of_csi_claims(view, row);
+        cause = of_holders(view, row);
         if (!cause) cause = of_live(row);
     }
     if (!cause) return std::nullopt;

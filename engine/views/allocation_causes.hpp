@@ -13,6 +13,9 @@ namespace drover::views {
 [[nodiscard]] std::optional<Cause> allocation_cause(const state::StateView& view,
                                                     const state::AllocationRow& row);
 
+// The wait of a live allocation that does not serve, and has no cause.
+[[nodiscard]] schema::Wait serving_wait(const state::AllocationRow& row);
+
 // Returns an empty string if the event is no failure.
 [[nodiscard]] std::string failure_text(const schema::TaskEvent& event);
 

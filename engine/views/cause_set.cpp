@@ -15,7 +15,24 @@ Cause make_cause(Cause::Severity severity, Cause::Kind kind, std::string_view te
     return cause;
 }
 
+Cause make_cause(Cause::Severity severity, Cause::Kind kind, schema::Wait wait) {
+    Cause cause = make_cause(severity, kind, wait.reason());
+    *cause.mutable_wait() = std::move(wait);
+    return cause;
+}
+
+void CauseSet::add_wait(schema::Wait wait) {
+    if (!keeps_waits_) return;
+    wait.set_reason(one_sentence(wait.reason()));
+    waits_.push_back(std::move(wait));
+}
+
 void CauseSet::add(Cause cause, std::vector<Uuid> nodes) {
+    if (cause.has_wait() && keeps_waits_) add_wait(cause.wait());
+    fold(std::move(cause), std::move(nodes));
+}
+
+void CauseSet::fold(Cause cause, std::vector<Uuid> nodes) {
     std::string key = cause.text();
     // Each promotion is a separate decision.
     if (cause.kind() == Cause::PROMOTION) key += cause.namespace_() + '/' + cause.job_id();
@@ -35,7 +52,8 @@ void CauseSet::add(Cause cause, std::vector<Uuid> nodes) {
 }
 
 void CauseSet::merge(CauseSet other) {
-    for (auto& [key, entry] : other.entries_) add(std::move(entry.cause), std::move(entry.nodes));
+    for (auto& [key, entry] : other.entries_) fold(std::move(entry.cause), std::move(entry.nodes));
+    std::ranges::move(other.waits_, std::back_inserter(waits_));
 }
 
 void CauseSet::assign_to(const schema::Job& job) {

@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "engine/base/uuid.hpp"
@@ -14,9 +15,19 @@ namespace drover::views {
 using schema::Cause;
 
 [[nodiscard]] Cause make_cause(Cause::Severity severity, Cause::Kind kind, std::string_view text);
+// Its text is the wait's reason.
+[[nodiscard]] Cause make_cause(Cause::Severity severity, Cause::Kind kind, schema::Wait wait);
 
 class CauseSet {
 public:
+    // A folded cause keeps only one of its waits. `keeps_waits` keeps all of them.
+    explicit CauseSet(bool keeps_waits = false) : keeps_waits_{keeps_waits} {}
+
+    [[nodiscard]] bool keeps_waits() const { return keeps_waits_; }
+    // Adds a wait that has no cause of its own.
+    void add_wait(schema::Wait wait);
+    [[nodiscard]] std::vector<schema::Wait> take_waits() { return std::exchange(waits_, {}); }
+
     // `nodes` are the nodes on which the cause occurs, and may hold duplicates.
     void add(Cause cause, std::vector<Uuid> nodes = {});
     // Adds the causes of another job.
@@ -35,7 +46,12 @@ private:
         Cause cause;
         std::vector<Uuid> nodes;
     };
+
+    void fold(Cause cause, std::vector<Uuid> nodes);
+
     std::map<std::tuple<Cause::Severity, Cause::Kind, std::string>, Entry> entries_;
+    std::vector<schema::Wait> waits_;
+    bool keeps_waits_;
 };
 
 }  // namespace drover::views

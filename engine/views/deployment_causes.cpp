@@ -2,8 +2,25 @@
 #include "engine/views/deployment_causes.hpp"
 
 #include "engine/state/rules/group_index.hpp"
+#include "engine/views/waits/wait.hpp"
 
 namespace drover::views {
+namespace {
+
+Cause halted_deployment(const schema::Job& job, const schema::Deployment& deployment,
+                        Cause::Severity severity, WaitKind kind, const std::string& text,
+                        Remedy remedy) {
+    return make_cause(
+        severity, kind == WaitKind::promotion ? Cause::PROMOTION : Cause::DEPLOYMENT,
+        job_wait(job, {}, 0,
+                 {.kind = kind,
+                  .reason = text,
+                  .remedy = std::move(remedy),
+                  .since = WallTime{deployment.modify_time()},
+                  .subject = "version " + std::to_string(job.version()) + " of " + job.id()}));
+}
+
+}  // namespace
 
 std::optional<Cause> deployment_cause(const state::StateView& view, const state::JobPtr& job) {
     const state::DeploymentPtr deployment = view.latest_deployment(state::key_of(*job));
@@ -31,21 +48,29 @@ std::optional<Cause> deployment_cause(const state::StateView& view, const state:
     const std::string progress =
         std::to_string(healthy) + " of " + std::to_string(desired) + " healthy";
     if (status == "failed")
-        return make_cause(Cause::FAILING, Cause::DEPLOYMENT,
-                          "the deployment of " + version + " ended with " + progress + ": " +
-                              deployment->status_description());
-    if (status == "pending" || status == "blocked")
-        return make_cause(Cause::WAITING, Cause::DEPLOYMENT, deployment->status_description());
+        return halted_deployment(*job, *deployment, Cause::FAILING, WaitKind::deployment,
+                                 "the deployment of " + version + " ended with " + progress + ": " +
+                                     deployment->status_description(),
+                                 remedies::leave_failed_version(view, *job));
+    const auto waiting = [&](const std::string& text, const char* action, const char* effect,
+                             WaitKind kind = WaitKind::deployment) {
+        return halted_deployment(*job, *deployment, Cause::WAITING, kind, text,
+                                 remedies::on_deployment(*deployment, action, effect));
+    };
+    if (status == "pending")
+        return waiting(deployment->status_description(), "fail", "gives up the new version");
+    if (status == "blocked")
+        return waiting(deployment->status_description(), "unblock",
+                       "completes it without the other regions");
     if (status == "paused")
-        return make_cause(Cause::WAITING, Cause::DEPLOYMENT,
-                          "the deployment is paused with " + progress);
+        return waiting("the deployment is paused with " + progress, "resume", "continues it");
     if (canaries > 0 && are_canaries_healthy && !promotes_itself)
-        return make_cause(Cause::WAITING, Cause::PROMOTION,
-                          "waits for promotion; " + std::to_string(canaries) +
-                              (canaries == 1 ? " canary is" : " canaries are") + " healthy");
+        return waiting("waits for promotion; " + std::to_string(canaries) +
+                           (canaries == 1 ? " canary is" : " canaries are") + " healthy",
+                       "promote", "updates the other instances", WaitKind::promotion);
     if (is_health_manual)
-        return make_cause(Cause::WAITING, Cause::DEPLOYMENT,
-                          "waits to be marked healthy by hand; " + progress);
+        return waiting("waits to be marked healthy by hand; " + progress, "fail",
+                       "gives up the new version");
     return make_cause(Cause::UPDATING, Cause::DEPLOYMENT, "deploys " + version + "; " + progress);
 }
 

@@ -8,10 +8,13 @@
 #include "engine/state/rules/children.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/holding.hpp"
+#include "engine/state/rules/serving.hpp"
 #include "engine/state/rules/start_waits.hpp"
 #include "engine/views/allocation_causes.hpp"
 #include "engine/views/budget_causes.hpp"
 #include "engine/views/deployment_causes.hpp"
+#include "engine/views/downtime.hpp"
+#include "engine/views/waits/holder_waits.hpp"
 #include "engine/views/words.hpp"
 
 namespace drover::views {
@@ -31,10 +34,30 @@ std::string_view group_name(const state::AllocationRow& row) {
                                             : row.body.task_group();
 }
 
+Cause scheduler_cause(const state::StateView& view, const schema::Job& job, WallTime since) {
+    const auto halted = [&](const char* reason, const char* command, const char* effect) {
+        return make_cause(
+            Cause::WAITING, Cause::SCHEDULER,
+            job_wait(job, {}, 0, {WaitKind::scheduler, reason, {command, effect}, since}));
+    };
+    const auto& settings = view.scheduler_configuration();
+    if (settings && settings->held())
+        return halted("waits for `drover operator migrate release`",
+                      "drover operator migrate release", "ends the hold of the whole cluster");
+    if (settings && settings->pause_eval_broker())
+        return halted("waits for the scheduler, which an operator has paused",
+                      "drover operator scheduler set-config -pause-eval-broker=false",
+                      "resumes the scheduler for all jobs");
+    return make_cause(Cause::UPDATING, Cause::SCHEDULER, "waits for the scheduler");
+}
+
 class JobExaminer {
 public:
-    JobExaminer(const state::StateView& view, const state::JobPtr& job, Amounts amounts)
-        : view_{view}, job_{job}, key_{state::key_of(*job)}, amounts_{amounts} {}
+    JobExaminer(const state::StateView& view, const state::JobPtr& job, Amounts amounts,
+                bool keeps_waits = false)
+        : view_{view}, job_{job}, key_{state::key_of(*job)}, amounts_{amounts} {
+        result_.causes = CauseSet{keeps_waits};
+    }
 
     Diagnosis run() && {
         for (const schema::TaskGroup& group : job_->task_groups()) {
@@ -60,6 +83,7 @@ public:
             if (auto cause = deployment_cause(view_, job_)) result_.causes.add(std::move(*cause));
         }
         add_totals();
+        if (!is_finite_) add_downtime(rows);
         result_.causes.assign_to(*job_);
         return std::move(result_);
     }
@@ -81,6 +105,7 @@ private:
         if (found == result_.groups.end()) return;
         schema::GroupStatus& group = found->second;
         const bool is_current = row.job->version() == job_->version();
+        bool is_serving = false;
         switch (row.client_status) {
             case ClientStatus::failed:
             case ClientStatus::lost:
@@ -90,6 +115,8 @@ private:
             case ClientStatus::running:
                 group.set_running(group.running() + 1);
                 examine_checks(row);
+                is_serving = state::serves(view_.tables(), row);
+                if (is_serving) group.set_serving(group.serving() + 1);
                 break;
             case ClientStatus::pending:
                 group.set_pending(group.pending() + 1);
@@ -102,20 +129,33 @@ private:
         if (auto cause = allocation_cause(view_, row))
             return result_.causes.add(std::move(*cause), {row.node_id});
         if (row.client_status == ClientStatus::pending) ++starting_;
+        if (!is_serving && result_.causes.keeps_waits()) result_.causes.add_wait(serving_wait(row));
+    }
+
+    void add_failing_check(const state::AllocationRow& row, const std::string& text) {
+        Cause cause = make_cause(Cause::FAILING, Cause::CHECK_FAILED, text);
+        cause.set_allocations(1);
+        cause.set_allocation_id(row.id.raw());
+        result_.causes.add(std::move(cause), {row.node_id});
     }
 
     void examine_checks(const state::AllocationRow& row) {
-        if (row.body.service_sequence() == 0) return;
+        // The catalog has no check that runs in Consul. One that has never passed is still
+        // starting.
+        if (row.body.service_sequence() == 0) {
+            if (!row.body.has_check_results()) return;
+            const schema::CheckResults checks = row.body.check_results();
+            const schema::AllocDeploymentStatus health = row.body.deployment_status();
+            if (!checks.pass() && (checks.has_passed() || health.has_healthy()))
+                add_failing_check(row, "the " + checks.failing() + " fails");
+            return;
+        }
         for (const auto& service :
              view_.tables().derived.services_by_allocation.from({row.id, {}})) {
             if (state::to_uuid(service->alloc_id()) != row.id) return;
             if (service->health() != schema::ServiceRegistration::FAILING) continue;
-            Cause cause =
-                make_cause(Cause::FAILING, Cause::CHECK_FAILED,
-                           "a health check of the service " + service->service_name() + " fails");
-            cause.set_allocations(1);
-            cause.set_allocation_id(row.id.raw());
-            return result_.causes.add(std::move(cause), {row.node_id});
+            return add_failing_check(
+                row, "a health check of the service " + service->service_name() + " fails");
         }
     }
 
@@ -166,26 +206,18 @@ private:
 
     void examine_evaluations() {
         bool is_blocked = false, is_queued = false;
+        WallTime queued_at{};
         for (const auto& one : view_.waiting_evaluations_of(key_)) {
             if (one->status() == "blocked") {
                 is_blocked = true;
+                blocked_at_ = WallTime{one->create_time()};
             } else if (one->wait_until() == 0) {
-                is_queued = true;
+                if (!std::exchange(is_queued, true)) queued_at = WallTime{one->create_time()};
             } else if (next_evaluation_ == 0 || one->wait_until() < next_evaluation_) {
                 next_evaluation_ = one->wait_until();
             }
         }
-        if (is_queued) {
-            const auto& settings = view_.scheduler_configuration();
-            result_.causes.add(
-                settings && settings->held()
-                    ? make_cause(Cause::WAITING, Cause::SCHEDULER,
-                                 "waits for `drover operator migrate release`")
-                : settings && settings->pause_eval_broker()
-                    ? make_cause(Cause::WAITING, Cause::SCHEDULER,
-                                 "waits for the scheduler, which an operator has paused")
-                    : make_cause(Cause::UPDATING, Cause::SCHEDULER, "waits for the scheduler"));
-        }
+        if (is_queued) result_.causes.add(scheduler_cause(view_, *job_, queued_at));
         // A system job that matches no node has no blocked evaluation.
         const bool is_nowhere = job_->type() == "system" && !is_queued && has_nothing();
         if (is_blocked || is_nowhere) examine_placement(is_blocked);
@@ -210,6 +242,7 @@ private:
                                cause.text());
             cause.set_group(group.name());
             cause.set_allocations(count);
+            *cause.mutable_wait() = placement_wait(group, metrics, count, cause.text());
             if (metrics != nullptr) (*cause.mutable_metrics() = *metrics).clear_placement_scores();
             result_.causes.add(std::move(cause));
         };
@@ -230,6 +263,35 @@ private:
         }
     }
 
+    [[nodiscard]] Wait placement_wait(const schema::TaskGroup& group,
+                                      const schema::AllocMetric* metrics, std::int64_t count,
+                                      const std::string& reason) const {
+        (void)metrics;
+        const std::int64_t present = placed(result_.groups.at(group.name()));
+        return job_wait(*job_, group.name(), count,
+                        {WaitKind::capacity, reason,
+                         remedies::give_up_placements(view_, *job_, group, present), blocked_at_});
+    }
+
+    void add_downtime(std::span<const state::AllocationRow* const> rows) {
+        std::map<std::string_view, std::vector<const state::AllocationRow*>> down;
+        for (const auto& [name, group] : result_.groups) {
+            if (group.desired() > 0 && group.serving() == 0) down[name];
+        }
+        if (down.empty()) return;
+        for (const auto* const row : rows) {
+            const auto group = down.find(row->body.task_group());
+            if (group != down.end()) group->second.push_back(row);
+        }
+        for (const auto& [name, own] : down) {
+            if (std::ranges::any_of(own, [](const auto* row) { return state::is_paused(*row); }))
+                continue;
+            const std::int64_t since = down_since(view_, job_, name, own).value();
+            result_.groups.at(name).set_down_since(since);
+            if (result_.down_since == 0 || since < result_.down_since) result_.down_since = since;
+        }
+    }
+
     void add_progress(Cause::Kind kind, const char* verb, std::int64_t allocations) {
         if (allocations != 0)
             result_.causes.add(
@@ -241,6 +303,7 @@ private:
         for (auto& [name, group] : result_.groups) {
             if (is_on_all_nodes_) group.set_desired(placed(group) + group.failed());
             result_.running += group.running();
+            result_.serving += group.serving();
             result_.desired += group.desired();
             result_.outdated += group.outdated();
             missing += std::max<std::int64_t>(group.desired() - placed(group), 0);
@@ -249,6 +312,13 @@ private:
             Cause cause =
                 make_cause(Cause::WAITING, Cause::NODE_DOWN, state::wait_reason(view_, *unfenced_));
             cause.set_retry_at(next_evaluation_);
+            *cause.mutable_wait() = job_wait(*job_, unfenced_->body.task_group(), missing,
+                                             {.kind = WaitKind::fence,
+                                              .reason = without_remedy(cause.text()),
+                                              .remedy = remedies::fence_node(unfenced_->node_id),
+                                              .since = WallTime{unfenced_->body.modify_time()},
+                                              .until = WallTime{next_evaluation_},
+                                              .holder_node = unfenced_->node_id});
             result_.causes.add(std::move(cause), {unfenced_->node_id});
         }
         if (missing == 0 || !result_.causes.empty()) return;
@@ -263,6 +333,10 @@ private:
                                               "lacks " + counted(missing, "allocation") +
                                                   " until its next evaluation");
         cause.set_retry_at(next_evaluation_);
+        *cause.mutable_wait() = job_wait(
+            *job_, {}, missing,
+            {WaitKind::reschedule, cause.text(), remedies::reschedule(*job_),
+             WallTime{last != nullptr ? last->modify_time() : 0}, WallTime{next_evaluation_}});
         result_.causes.add(std::move(cause));
     }
 
@@ -277,6 +351,7 @@ private:
     const state::AllocationRow* unfenced_{};             // a lost one that delays its replacement
     std::int64_t starting_{}, stopping_{}, restarting_{};
     std::int64_t next_evaluation_{};  // when the first delayed evaluation is due
+    WallTime blocked_at_{};
 };
 
 Diagnosis diagnose_children(const state::StateView& view, const schema::Job& job, Amounts amounts) {
@@ -295,6 +370,7 @@ Diagnosis diagnose_children(const state::StateView& view, const schema::Job& job
             diagnose(view, child, std::ssize(children) <= node_scans_max ? amounts : Amounts::none);
         sum.causes.merge(std::move(one.causes));
         sum.running += one.running;
+        sum.serving += one.serving;
     }
     return sum;
 }
@@ -321,6 +397,18 @@ Diagnosis diagnose(const state::StateView& view, const state::JobPtr& job, Amoun
                                           : JobExaminer{view, job, amounts}.run();
     diagnosis.state = state_of(*job, diagnosis);
     return diagnosis;
+}
+
+std::vector<Wait> waits_of(const state::StateView& view, const state::JobKey& key,
+                           Amounts amounts) {
+    std::vector<Wait> waits;
+    if (const state::JobPtr job = view.job(key); job && !is_parent(*job))
+        waits = JobExaminer{view, job, amounts, true}.run().causes.take_waits();
+    for (const state::AllocationPtr& row : view.allocations_of(key)) {
+        if (state::is_stopping(*row) && !state::is_away(view.tables(), row->node_id))
+            waits.push_back(stop_wait(*row));
+    }
+    return waits;
 }
 
 }  // namespace drover::views

@@ -14,7 +14,8 @@ struct Diagnosis {
     std::string_view state;
     CauseSet causes;
     std::map<std::string_view, schema::GroupStatus> groups;
-    std::int64_t running{}, desired{}, outdated{};
+    std::int64_t running{}, serving{}, desired{}, outdated{};
+    std::int64_t down_since{};  // the earliest one of its groups; 0 if none is down
     // A periodic or parameterized job stands for its live children and its latest one.
     std::int64_t children{}, last_run{};
 };
@@ -25,5 +26,9 @@ struct Diagnosis {
 // pass over the nodes for each of the first few groups that are not placed.
 [[nodiscard]] Diagnosis diagnose(const state::StateView& view, const state::JobPtr& job,
                                  Amounts amounts);
+
+// Returns all waits of the job's own allocations and evaluations. The job may have been purged.
+[[nodiscard]] std::vector<schema::Wait> waits_of(const state::StateView& view,
+                                                 const state::JobKey& key, Amounts amounts);
 
 }  // namespace drover::views

@@ -1,10 +1,13 @@
 // The window of jobs and the view of one job.
 #include "engine/views/jobs.hpp"
 
+#include <set>
+
 #include "engine/cron/schedule.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/state/rules/children.hpp"
+#include "engine/state/rules/holding.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/timeline.hpp"
 #include "engine/views/window.hpp"
@@ -13,7 +16,7 @@ namespace drover::views {
 namespace {
 
 constexpr std::size_t cost_of_job = 20, cost_of_examined_allocation = 3;
-constexpr std::size_t shown_causes_max = 20;
+constexpr std::size_t shown_causes_max = 20, shown_waits_max = 20;
 constexpr int shown_addresses_max = 12;
 
 std::int64_t next_run(const Context& context, const schema::Job& job) {
@@ -47,6 +50,36 @@ void add_addresses(const state::StateView& view, const state::JobKey& key, schem
             address.set_port(port.value());
         }
     }
+}
+
+// A purged job may still have allocations that are stopping.
+std::set<state::JobKey> jobs_that_may_wait(const state::StateView& view, std::optional<Uuid> node) {
+    std::set<state::JobKey> keys;
+    // Any job may wait for a node that has yet to confirm a restore.
+    if (node && !view.find<state::UnconfirmedNodes>(*node)) {
+        for (const state::AllocationPtr& row : view.allocations_on(*node))
+            keys.insert(state::job_of(*row));
+        return keys;
+    }
+    for (const state::JobPtr& job : view.jobs()) keys.insert(state::key_of(*job));
+    for (const state::AllocationPtr& row : state::ending_allocations(view.tables()))
+        keys.insert(state::job_of(*row));
+    return keys;
+}
+
+std::vector<state::JobKey> named_with_children(const state::StateView& view, const Context& context,
+                                               const std::string& job_id) {
+    if (job_id.empty()) return {};
+    std::vector<state::JobKey> keys{{std::string{context.namespace_}, job_id}};
+    if (context.namespace_ == "*") keys = context.named_jobs();
+    for (const state::JobKey& parent : std::vector{keys}) {
+        const state::JobPtr job = view.job(parent);
+        if (!job || !is_parent(*job)) continue;
+        for (const state::JobPtr& child : state::children_of(view.tables(), parent)) {
+            if (child->status() != "dead") keys.push_back(state::key_of(*child));
+        }
+    }
+    return keys;
 }
 
 }  // namespace
@@ -87,6 +120,33 @@ Diagnosis JobReader::diagnosis(const state::JobPtr& job, Amounts amounts) {
     return result;
 }
 
+std::vector<Wait> JobReader::waits(const std::string& job_id, std::optional<Uuid> node) {
+    const state::StateView& view = context_.view;
+    std::vector<Wait> found;
+    std::set<state::JobKey> keys;
+    if (job_id.empty()) keys = jobs_that_may_wait(view, node);
+    for (const state::JobKey& key : named_with_children(view, context_, job_id)) keys.insert(key);
+    std::size_t explained = 0;
+    for (const state::JobKey& key : keys) {
+        // The view of a node shows all namespaces.
+        const bool is_selected =
+            context_.query.kind() == schema::ViewQuery::NODE || context_.selects(key.namespace_);
+        if (!is_selected || !context_.acl.may_read_jobs(key.namespace_)) continue;
+        const state::JobInUse* const use = view.tables().derived.jobs_in_use.find(key);
+        const bool scans_nodes =
+            !view.waiting_evaluations_of(key).empty() && ++explained <= shown_causes_max;
+        if (!context_.charge(cost_of_job + (scans_nodes ? view.node_count() : 0) +
+                             (use != nullptr ? use->stored * 2 * cost_of_examined_allocation : 0)))
+            return {};
+        for (Wait& wait : waits_of(view, key, scans_nodes ? amounts_ : Amounts::none)) {
+            if (!node || wait.node_id() == node->raw() || wait.holder_node_id() == node->raw())
+                found.push_back(std::move(wait));
+        }
+    }
+    std::ranges::stable_sort(found, {}, &Wait::since);
+    return found;
+}
+
 schema::JobRow JobReader::row(const schema::Job& job, const Diagnosis& diagnosis) const {
     schema::JobRow row;
     row.set_id(job.id());
@@ -100,6 +160,8 @@ schema::JobRow JobReader::row(const schema::Job& job, const Diagnosis& diagnosis
     for (Cause& cause : diagnosis.causes.sorted(1))
         (*row.mutable_cause() = std::move(cause)).clear_metrics();
     row.set_running(diagnosis.running);
+    row.set_serving(diagnosis.serving);
+    row.set_down_since(diagnosis.down_since);
     row.set_desired(diagnosis.desired);
     row.set_outdated(diagnosis.outdated);
     row.set_is_parent(is_parent(job));
@@ -107,6 +169,11 @@ schema::JobRow JobReader::row(const schema::Job& job, const Diagnosis& diagnosis
     row.set_last_run(diagnosis.last_run);
     if (context_.acl.may_read_jobs(job.namespace_())) row.set_next_run(next_run(context_, job));
     return row;
+}
+
+void add_oldest_waits(std::vector<Wait> waits, google::protobuf::RepeatedPtrField<Wait>& out) {
+    waits.resize(std::min(waits.size(), shown_waits_max));
+    for (Wait& wait : waits) *out.Add() = std::move(wait);
 }
 
 Result<Json> job_window(Context& context) {
@@ -134,6 +201,7 @@ Result<Json> job_window(Context& context) {
         .number("Version", &Job::version)
         .number("SubmitTime", &Job::submit_time)
         .number("Running", [&](const auto& job) { return reader.quick_diagnosis(job).running; })
+        .number("Serving", [&](const auto& job) { return reader.quick_diagnosis(job).serving; })
         .answer(context, "State", [&](const state::JobPtr& job) {
             return reader.row(*job, reader.full_diagnosis(job));
         });
@@ -151,6 +219,7 @@ Result<Json> job_view(Context& context) {
     *out.mutable_row() = reader.row(*job, diagnosis);
     for (Cause& cause : diagnosis.causes.sorted(shown_causes_max))
         *out.add_causes() = std::move(cause);
+    add_oldest_waits(reader.waits(key.id, std::nullopt), *out.mutable_waits());
     for (const auto& [name, group] : diagnosis.groups) *out.add_groups() = group;
     const state::DeploymentPtr deployment = context.view.latest_deployment(key);
     if (deployment && deployment->job_create_index() == job->create_index())

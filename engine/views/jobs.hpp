@@ -3,6 +3,7 @@
 
 #include "engine/views/context.hpp"
 #include "engine/views/diagnosis.hpp"
+#include "engine/views/waits/wait.hpp"
 
 namespace drover::views {
 
@@ -20,6 +21,10 @@ public:
     [[nodiscard]] Diagnosis full_diagnosis(const state::JobPtr& job) {
         return diagnosis(job, amounts_);
     }
+    // The waits of the selected jobs that the caller may read, the oldest first. An empty `job_id`
+    // selects all jobs. `node` keeps the waits of work on that node, and those for that node.
+    [[nodiscard]] std::vector<Wait> waits(const std::string& job_id, std::optional<Uuid> node);
+
     [[nodiscard]] schema::JobRow row(const schema::Job& job, const Diagnosis& diagnosis) const;
 
 private:
@@ -28,5 +33,8 @@ private:
     Context& context_;
     Amounts amounts_;
 };
+
+// Adds the first few. The window of waits has all of them.
+void add_oldest_waits(std::vector<Wait> waits, google::protobuf::RepeatedPtrField<Wait>& out);
 
 }  // namespace drover::views

@@ -48,6 +48,7 @@ constexpr std::array view_kinds{
     ViewKind{"node-pools", View::NODE_POOLS, node_pool_window},
     ViewKind{"quotas", View::QUOTAS, quota_window},
     ViewKind{"moves", View::MOVES, move_window, "job"},
+    ViewKind{"waits", View::WAITS, wait_window, "job node"},
     ViewKind{"tokens", View::TOKENS, token_window},
     ViewKind{"policies", View::POLICIES, policy_window},
     ViewKind{"roles", View::ROLES, role_window},

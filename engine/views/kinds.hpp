@@ -36,6 +36,7 @@ Result<Json> namespace_window(Context& context);
 Result<Json> node_pool_window(Context& context);
 Result<Json> quota_window(Context& context);
 Result<Json> move_window(Context& context);
+Result<Json> wait_window(Context& context);
 Result<Json> token_window(Context& context);
 Result<Json> policy_window(Context& context);
 Result<Json> role_window(Context& context);

@@ -6,6 +6,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/views/jobs.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/window.hpp"
 
@@ -144,6 +145,7 @@ Result<Json> node_view(Context& context) {
     schema::NodeView out;
     (*out.mutable_node() = *load).clear_secret_id();
     *out.mutable_row() = load.row();
+    add_oldest_waits(JobReader{context}.waits({}, id), *out.mutable_waits());
     return schema::to_json_value(out);
 }
 

@@ -22,6 +22,17 @@ void write_counts(const StateCounts& counts,
     }
 }
 
+// Keeps the jobs that have been down longest.
+void add_down(schema::JobRow row, schema::Overview& out) {
+    out.set_down_count(out.down_count() + 1);
+    auto& rows = *out.mutable_down();
+    *rows.Add() = std::move(row);
+    for (int at = rows.size() - 1; at > 0 && rows[at].down_since() < rows[at - 1].down_since();
+         --at)
+        rows.SwapElements(at, at - 1);
+    if (rows.size() > shown_problems_max) rows.RemoveLast();
+}
+
 void summarise_jobs(Context& context, CauseSet& problems, schema::Overview& out) {
     JobReader reader{context};
     StateCounts counts;
@@ -31,8 +42,15 @@ void summarise_jobs(Context& context, CauseSet& problems, schema::Overview& out)
         Diagnosis diagnosis = troubled < shown_problems_max ? reader.full_diagnosis(job)
                                                             : reader.quick_diagnosis(job);
         ++counts[diagnosis.state];
-        if (diagnosis.state == "updating" && out.updates_size() < shown_rows_max)
+        if (!job->type().ends_with("batch")) {
+            out.set_serving(out.serving() + std::min(diagnosis.serving, diagnosis.desired));
+            out.set_desired(out.desired() + diagnosis.desired);
+        }
+        if (diagnosis.down_since != 0) {
+            add_down(reader.row(*job, diagnosis), out);
+        } else if (diagnosis.state == "updating" && out.updates_size() < shown_rows_max) {
             *out.add_updates() = reader.row(*job, diagnosis);
+        }
         if (diagnosis.causes.problem_count() == 0) continue;
         ++troubled;
         problems.merge(std::move(diagnosis.causes));

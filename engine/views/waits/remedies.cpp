@@ -1,0 +1,129 @@
+// See remedies.hpp.
+#include "engine/views/waits/remedies.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+#include <optional>
+
+namespace drover::views {
+namespace {
+
+std::string command_line(std::string_view verb, std::string_view namespace_,
+                         std::initializer_list<std::string_view> arguments) {
+    std::string line = "drover " + std::string{verb};
+    if (!namespace_.empty() && namespace_ != "default")
+        line += " -namespace=" + shell_word(namespace_);
+    if (std::ranges::any_of(arguments, [](auto one) { return one.starts_with('-'); }))
+        line += " --";
+    for (const std::string_view argument : arguments) line += " " + shell_word(argument);
+    return line;
+}
+
+std::string on_allocation(std::string_view verb, const state::AllocationRow& row) {
+    return command_line(verb, row.body.namespace_(), {row.id.text()});
+}
+
+std::string on_job(std::string_view verb, const schema::Job& job) {
+    return command_line(verb, job.namespace_(), {job.id()});
+}
+
+}  // namespace
+
+std::string shell_word(std::string_view text) {
+    const auto is_plain = [](char one) {
+        return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') ||
+               (one >= '0' && one <= '9') ||
+               std::string_view{"-_./:=@%+,"}.find(one) != std::string_view::npos;
+    };
+    if (!text.empty() && std::ranges::all_of(text, is_plain)) return std::string{text};
+    std::string word = "'";
+    for (const char one : text) word += one == '\'' ? std::string{"'\\''"} : std::string(1, one);
+    return word + "'";
+}
+
+namespace remedies {
+
+Remedy force_stop(const state::AllocationRow& row) {
+    return {on_allocation("alloc stop -force", row),
+            "kills its tasks, and skips its poststop tasks"};
+}
+
+Remedy replace(const state::AllocationRow& row, std::string effect) {
+    return {on_allocation("alloc stop", row), std::move(effect)};
+}
+
+Remedy try_again(const state::AllocationRow& row) {
+    return replace(row, "replaces the allocation, and the new one may wait in the same way");
+}
+
+Remedy resume_task(const state::AllocationRow& row, std::string_view task) {
+    return {on_allocation("alloc pause -state=run -task=" + shell_word(task), row),
+            "runs the task whatever its schedule says"};
+}
+
+Remedy put_variable(std::string_view namespace_, std::string_view path) {
+    return {command_line("var put", namespace_, {path, "KEY=VALUE"}),
+            "creates the variable; write the items that the template reads"};
+}
+
+Remedy fence_node(const Uuid& node) {
+    return {command_line("node fence", {}, {node.text()}),
+            "declares that nothing runs there; switch the machine off first"};
+}
+
+Remedy force_drain(const Uuid& node) {
+    return {command_line("node drain -enable -force", {}, {node.text()}),
+            "stops all allocations on the node at once"};
+}
+
+Remedy detach_volume(const state::JobKey& volume, const Uuid& node) {
+    return {command_line("volume detach", volume.namespace_, {volume.id, node.text()}),
+            "takes the volume from that node; switch the machine off first"};
+}
+
+Remedy reschedule(const schema::Job& job) {
+    return {on_job("job eval -force-reschedule", job), "replaces the failed allocations now"};
+}
+
+Remedy on_deployment(const schema::Deployment& deployment, std::string_view action,
+                     std::string effect) {
+    return {command_line("deployment " + std::string{action}, deployment.namespace_(),
+                         {state::to_uuid(deployment.id()).text()}),
+            std::move(effect)};
+}
+
+Remedy leave_failed_version(const state::StateView& view, const schema::Job& job) {
+    std::optional<std::uint64_t> stable;
+    for (const state::JobPtr& version : view.job_versions(state::key_of(job))) {
+        if (version->stable() && !version->stop() && version->version() < job.version())
+            stable = std::max(stable.value_or(0), version->version());
+    }
+    if (!stable)
+        return {on_job("job stop", job) + " && " + on_job("job start", job),
+                "stops all allocations, and deploys this version again"};
+    const std::string number = std::to_string(*stable);
+    return {command_line("job revert", job.namespace_(), {job.id(), number}),
+            "returns to the stable version " + number};
+}
+
+Remedy give_up_placements(const state::StateView& view, const schema::Job& job,
+                          const schema::TaskGroup& group, std::int64_t placed) {
+    const state::DeploymentPtr deployment = view.latest_deployment(state::key_of(job));
+    const bool deploys =
+        !state::owned(view.tables().derived.active_deployments, state::key_of(job)).empty();
+    // The group is complete, so what lacks room belongs to the new version.
+    if (deploys && placed >= group.count())
+        return on_deployment(*deployment, "fail", "gives up the new version");
+    const bool is_in_range = !group.has_scaling() || placed >= group.scaling().min();
+    if (job.type() != "service" || placed >= group.count() || !is_in_range)
+        return {on_job("job stop", job), "stops the whole job; adding a node gives up nothing"};
+    // A job cannot be scaled during a deployment.
+    const std::string first =
+        deploys ? on_deployment(*deployment, "fail", {}).command + " && " : "";
+    return {first + command_line("job scale", job.namespace_(),
+                                 {job.id(), group.name(), std::to_string(placed)}),
+            "gives up the missing instances; adding a node gives up nothing"};
+}
+
+}  // namespace remedies
+}  // namespace drover::views
