@@ -39,6 +39,7 @@ void copy_allocations(const state::StateView& from, Scrubber& scrubber, state::T
         // The simulated agent numbers its reports from the start.
         copy.clear_report_sequence();
         copy.clear_service_sequence();
+        copy.clear_check_results();
         copy.clear_restart_wish();
         copy.clear_restart_granted();
         keep_allowed_fields(copy);

@@ -12,6 +12,7 @@
 #include "sim/checkers/decisions/heartbeat_log.hpp"
 #include "sim/checkers/decisions/model_reader.hpp"
 #include "sim/checkers/decisions/plan_checker.hpp"
+#include "sim/checkers/decisions/wait_checker.hpp"
 #include "sim/checkers/late_reports.hpp"
 #include "sim/checkers/placement/failure_log.hpp"
 #include "sim/checkers/placement/machine_resources.hpp"
@@ -81,6 +82,7 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(CsiOperators{scenario, root});
     parts.add(MachineResources{});
     parts.add(SingleInstances{});
+    parts.add(WaitChecker{});
     if (scenario.cluster.knobs.snapshot_interval) parts.add(ScheduledSnapshots{root});
     // The narrator reads whole tables, which would take too long in a large world.
     if (trace.is_written() && !scenario.large) parts.add(Narrator{write_note_to_trace});

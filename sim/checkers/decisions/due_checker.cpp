@@ -24,23 +24,6 @@ namespace {
 constexpr Duration sample_interval = std::chrono::seconds{2};
 constexpr Duration reaction_time = std::chrono::seconds{8};
 
-// A leader that wrongly claims to be busy only postpones its verdict to the check "converge".
-bool is_idle(const World& world, const ServerProcess& server) {
-    const control::Leader* const leader = server.leader_work();
-    if (leader == nullptr || server.paused(world.now()) ||
-        server.view().applied_index() < server.last_index().value())
-        return false;
-    if (const auto& settings = server.view().scheduler_configuration();
-        settings && (settings->pause_eval_broker() || settings->held()))
-        return false;
-    for (const auto& one : server.view().tables().derived.waiting_by_job.all()) {
-        const bool is_delayed =
-            one->status() == "pending" && WallTime{one->wait_until()} > world.wall(server.number());
-        if (!is_delayed && !leader->blocked().knows(state::to_uuid(one->id()))) return false;
-    }
-    return true;
-}
-
 std::optional<model::Duty> next_launch(const state::StateView& view, const schema::Job& job) {
     const auto last = view.periodic_launch(state::key_of(job));
     const auto schedule = cron::Schedule::of(job.periodic(), {});
@@ -107,6 +90,23 @@ bool awaits_retry(const model::JobRecords& records) {
 }
 
 }  // namespace
+
+// A leader that wrongly claims to be busy only postpones its verdict to the check "converge".
+bool is_idle(const World& world, const ServerProcess& server) {
+    const control::Leader* const leader = server.leader_work();
+    if (leader == nullptr || server.paused(world.now()) ||
+        server.view().applied_index() < server.last_index().value())
+        return false;
+    if (const auto& settings = server.view().scheduler_configuration();
+        settings && (settings->pause_eval_broker() || settings->held()))
+        return false;
+    for (const auto& one : server.view().tables().derived.waiting_by_job.all()) {
+        const bool is_delayed =
+            one->status() == "pending" && WallTime{one->wait_until()} > world.wall(server.number());
+        if (!is_delayed && !leader->blocked().knows(state::to_uuid(one->id()))) return false;
+    }
+    return true;
+}
 
 model::JobRecords remembered_records(const World& world, const state::StateView& view,
                                      const state::JobKey& key) {

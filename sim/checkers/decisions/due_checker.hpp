@@ -19,6 +19,8 @@ namespace drover::sim {
 // Returns the job's records, with the failed allocations that garbage collection has removed.
 [[nodiscard]] model::JobRecords remembered_records(const World& world, const state::StateView& view,
                                                    const state::JobKey& key);
+// The server leads, has applied its log, and has no evaluation to process now.
+[[nodiscard]] bool is_idle(const World& world, const ServerProcess& server);
 [[nodiscard]] bool has_blocked_evaluation(const model::JobRecords& records);
 
 class DueChecker final : public Observer {

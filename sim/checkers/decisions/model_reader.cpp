@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/state/rules/catalog.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/model/placement/quotas.hpp"
 
@@ -84,9 +85,12 @@ model::JobRecords ModelReader::records(const state::StateView& view,
     model::JobRecords records;
     records.job = view.job(key);
     for (const state::JobPtr& version : view.job_versions(key)) records.versions.push_back(version);
-    for (const state::AllocationPtr& row : view.allocations_of(key))
+    for (const state::AllocationPtr& row : view.allocations_of(key)) {
         (row->body.surge_for().empty() ? records.instances : records.surges)
             .push_back(instance(row));
+        for (const auto& entry : state::instances_of(view.tables(), row->id))
+            records.catalog.push_back(entry);
+    }
     std::ranges::stable_sort(records.instances, {},
                              [](const auto& one) { return one->create_index(); });
     for (const state::EvaluationPtr& one : view.waiting_evaluations_of(key))

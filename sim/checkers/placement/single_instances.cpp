@@ -9,6 +9,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/request.pb.h"
 #include "sim/cluster/world.hpp"
+#include "sim/model/jobs/overlap.hpp"
 
 namespace drover::sim {
 namespace {
@@ -43,11 +44,15 @@ void SingleInstances::agent_step_begins(World&, const NodeProcess&,
     for (const client::Input& input : inputs) {
         const auto* const received = std::get_if<client::ResponseReceived>(&input);
         if (received == nullptr) continue;
-        for (const schema::Allocation& row : received->response->allocations().allocations()) {
+        const schema::AllocationList& list = received->response->allocations();
+        for (const schema::Allocation& row : list.allocations()) {
             const Uuid id = state::to_uuid(row.id());
             if (!instances_.contains(id)) unstarted_.insert(id);
-            if (!row.surge_for().empty()) surges_.emplace(id, state::to_uuid(row.surge_for()));
+            if (!row.surge_for().empty()) surges_.insert(id);
+            const schema::TaskGroup* const group = model::listed_group(list.jobs(), row);
+            if (group != nullptr && group->allow_overlap()) overlapping_.insert(id);
         }
+        if (list.allow_overlap()) has_default_overlap_ = true;
     }
 }
 
@@ -58,6 +63,8 @@ void SingleInstances::start_requested(World& world, const NodeProcess& node,
     if (instances_.contains(start.key.allocation)) return;
     unstarted_.erase(start.key.allocation);
     const schema::Allocation& allocation = *start.allocation;
+    const schema::TaskGroup group =
+        start.job->group(allocation.task_group()).value_or(schema::TaskGroup{});
     instances_[start.key.allocation] = {
         .node = node.number(),
         .create_index = allocation.create_index(),
@@ -66,8 +73,10 @@ void SingleInstances::start_requested(World& world, const NodeProcess& node,
         .has_earlier_release =
             !node.release().empty() || allocation.create_index() <= earlier_release_until_,
         .is_on_every_node = start.job->type().starts_with("sys"),
-        .self_stop =
-            SelfStop::of(start.job->group(allocation.task_group()).value_or(schema::TaskGroup{}))};
+        .allows_overlap = overlapping_.contains(start.key.allocation) ||
+                          model::allows_overlap(group, has_default_overlap_),
+        .forbids_overlap = model::forbids_overlap(group),
+        .self_stop = SelfStop::of(group)};
 }
 
 void SingleInstances::task_started(World& world, const NodeProcess& node,
@@ -98,8 +107,10 @@ bool SingleInstances::runs(const World& world, const Uuid& id) const {
 bool SingleInstances::may_run_beside(const World& world, const Uuid& id, const Uuid& other) const {
     const Instance& own = instances_.at(id);
     const Instance& theirs = instances_.at(other);
-    if (surges_.contains({id, other})) return true;
-    if (own.is_canary && own.version > theirs.version) return true;
+    const bool is_extra = surges_.contains(id) || (own.is_canary && !own.is_on_every_node);
+    if (is_extra && (own.version != theirs.version || !own.forbids_overlap)) return true;
+    if (own.allows_overlap && !theirs.forbids_overlap && own.create_index >= theirs.create_index)
+        return true;
     if (own.has_earlier_release && own.create_index >= theirs.create_index &&
         !was_promised_by_earlier_releases(world, other))
         return true;

@@ -39,6 +39,7 @@ private:
         bool is_canary{};
         bool has_earlier_release{};  // an agent before 0.5.0 may have decided on its start
         bool is_on_every_node{};
+        bool allows_overlap{}, forbids_overlap{};
         std::optional<SelfStop> self_stop{};
     };
     // An allocation whose node the servers have given up.
@@ -60,7 +61,9 @@ private:
     std::map<std::string, std::set<Uuid>> started_;     // by name; some of them have ended
     std::set<std::pair<Uuid, std::string>> poststops_;  // by allocation and task
     std::map<Pair, std::string> overlaps_;              // with their names
-    std::set<Pair> surges_;  // as their nodes received them, each with its old allocation
+    std::set<Uuid> surges_;                             // as their nodes received them
+    std::set<Uuid> overlapping_;  // a version that their node has received had allow_overlap
+    bool has_default_overlap_{};  // at any time
     std::map<Uuid, Absence> absences_;
     std::uint64_t nodes_index_{};
     state::FactsByNode nodes_;  // at that index

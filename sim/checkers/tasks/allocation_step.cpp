@@ -130,6 +130,14 @@ private:
     void take(const client::TaskStarted& input) {
         if (Task* const task = launched_task(input.key)) task_runs(allocation_, *task, now_);
     }
+    void take(const client::TaskProgress& input) {
+        Task* const task = launched_task(input.key);
+        if (task != nullptr && input.message.starts_with("Missing: "))
+            task->process.lacks_data_since = std::min(task->process.lacks_data_since, now_);
+    }
+    void take(const client::SetupStepEnded& input) {
+        if (Task* const task = launched_task(input.key)) task->process.lacks_data_since = never;
+    }
     void take(const client::TaskRecovered& input) {
         if (Task* const task = task_at(input.key, Phase::recovering))
             task_runs(allocation_, *task, now_);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/model/jobs/failures.hpp"
+#include "sim/model/jobs/serving.hpp"
 #include "sim/model/jobs/surges.hpp"
 #include "sim/model/jobs/updates.hpp"
 #include "sim/model/jobs/vacancies.hpp"
@@ -13,9 +14,9 @@
 namespace drover::sim::model {
 namespace {
 
-bool is_in_service(const Instance& one) {
+bool is_in_service(const JobRecords& records, const Instance& one) {
     const bool is_judged = one.job->type() == "service" || !one->deployment_id().empty();
-    return one.is("running") && (one.is_healthy() || !is_judged) && !one.must_migrate() &&
+    return serves(records, one) && (one.is_healthy() || !is_judged) && !one.must_migrate() &&
            !away_since(one) && one->restart_wish() == 0 && one->job_restart() == 0;
 }
 
@@ -77,7 +78,8 @@ public:
     [[nodiscard]] bool has_healthy_canaries() const {
         return progress_ == nullptr || std::ranges::count_if(all_, [&](const Instance& one) {
                                            return one.is_live() && one.is_canary() &&
-                                                  records_.is_deployed(one) && is_in_service(one);
+                                                  records_.is_deployed(one) &&
+                                                  is_in_service(records_, one);
                                        }) >= progress_->desired_canaries();
     }
 
@@ -95,9 +97,9 @@ public:
             return one.is_wanted() && one->task_group() == group_.name();
         };
         if (std::ranges::any_of(records_.surges, is_open)) return false;
-        return std::ranges::all_of(all_, [](const Instance& one) {
+        return std::ranges::all_of(all_, [&](const Instance& one) {
             return one.is_live()
-                       ? is_in_service(one)
+                       ? is_in_service(records_, one)
                        : !one.is("failed") || !one.is_wanted() || !one->next_allocation().empty();
         });
     }
@@ -194,7 +196,7 @@ private:
         for (const Instance& one : records_.instances) {
             const bool is_new = one->modify_index() > records_.deployment->create_index();
             if (records_.is_deployed(one) ? one.must_migrate() || one->restart_granted() != 0
-                                          : is_new || !is_in_service(one))
+                                          : is_new || !is_in_service(records_, one))
                 duty.grace += 2 * Duration{progress_->progress_deadline()};
         }
         duties.push_back(duty);

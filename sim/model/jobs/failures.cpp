@@ -7,7 +7,13 @@
 
 namespace drover::sim::model {
 
+bool is_unhealthy_surge(const Instance& one) {
+    return one.is_surge() && one.is_live() && !one.is("unknown") &&
+           one->deployment_status().has_healthy() && !one.is_healthy();
+}
+
 WallTime failed_at(const Instance& one) {
+    if (is_unhealthy_surge(one)) return WallTime{one->deployment_status().timestamp()};
     std::int64_t last = 0;
     for (const schema::TaskState& task : one->task_states())
         last = std::max(last, task.finished_at());
@@ -63,6 +69,10 @@ std::optional<WallTime> lost_from(const Fleet& fleet, const Instance& one) {
     constexpr WallTime at_once{};
     const Host* const host = fleet.host_of(one);
     if (host == nullptr) return at_once;
+    // "`alloc stop` replaces an unknown allocation, also with `replace = false`."
+    if (one.is("unknown") && one.must_migrate() && one->desired_transition().force_reschedule() &&
+        !is_per_node(*one.job))
+        return at_once;
     const std::string& status = host->node->status();
     const DisconnectRules rules = disconnect_rules_of(one);
     const bool replaces = rules.replaces || is_per_node(*one.job);

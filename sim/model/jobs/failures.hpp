@@ -8,6 +8,8 @@
 
 namespace drover::sim::model {
 
+// It counts as failed for its reschedule policy.
+[[nodiscard]] bool is_unhealthy_surge(const Instance& one);
 [[nodiscard]] WallTime failed_at(const Instance& one);
 // Returns the delay before the allocation's replacement.
 [[nodiscard]] Duration reschedule_delay(const Instance& one);

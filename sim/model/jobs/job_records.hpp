@@ -18,7 +18,8 @@ struct JobRecords {
     Instances instances;                    // the oldest first, also those of a purged job
     Instances surges;                       // these hold no name, and are not among `instances`
     Shared<schema::Deployment> deployment;  // of the current version; may be null
-    std::vector<Shared<schema::Evaluation>> waiting;  // the pending and the blocked ones
+    std::vector<Shared<schema::Evaluation>> waiting;           // the pending and the blocked ones
+    std::vector<Shared<schema::ServiceRegistration>> catalog;  // the entries of its allocations
 
     // The job exists, is not stopped, and is no parent of periodic or dispatched jobs.
     [[nodiscard]] bool should_run() const;

@@ -56,7 +56,7 @@ void review_replacement(const PlanCase& plan, const Instance& next, const Instan
         if (previous.has_ended()) wrong = "repeats work that has ended";
     } else if (is_per_node(*next.job)) {
         return;
-    } else if (previous.is("failed")) {
+    } else if (previous.is("failed") || is_unhealthy_surge(previous)) {
         wrong = wrong_reschedule(plan, next, previous);
     } else if (previous.is_live() && !plan.stops(previous) &&
                !disconnect_rules_of(previous).replaces) {

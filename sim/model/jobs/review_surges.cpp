@@ -49,6 +49,7 @@ bool may_stop_surge(const PlanCase& plan, const Instance& surge) {
     const Host* const host = plan.fleet.host_of(surge);
     if (!has_purpose(plan.fleet, plan.records, surge) || surge.must_migrate() || host == nullptr)
         return true;
+    if (is_unhealthy_surge(surge) && plan.replaces(surge)) return true;
     return host->node->status() != "ready" || host->node->has_drain_strategy() ||
            !plan.records.is_current(surge) || plan.stops(*plan.records.find(surge->surge_for()));
 }

@@ -54,7 +54,7 @@ Duties surge_duties(const Fleet& fleet, const JobRecords& records) {
             if (surge.is_live()) duties.push_back({"end the surge " + surge.text()});
         } else if (is_ready_surge(surge)) {
             duties.push_back({"let " + surge.text() + " take over"});
-        } else if (surge.is("failed") &&
+        } else if ((surge.is("failed") || is_unhealthy_surge(surge)) &&
                    has_attempt_left(surge,
                                     std::min(failed_at(surge), WallTime{surge->modify_time()}))) {
             duties.push_back({"retry the surge " + surge.text(),

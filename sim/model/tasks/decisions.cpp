@@ -2,6 +2,7 @@
 #include "sim/model/tasks/decisions.hpp"
 
 #include "sim/model/tasks/events.hpp"
+#include "sim/model/tasks/poststop.hpp"
 #include "sim/model/tasks/stops.hpp"
 
 namespace drover::sim::task_model {
@@ -63,11 +64,11 @@ void judge_ordered_end(const Allocation& allocation, Task& task, const Claim& cl
     moment.require(Rule::restart, claim.is_dead, "task ", task.name(), " returns after its end");
     moment.require(Rule::restart, !task.has_process(), "task ", task.name(),
                    " counts as dead while its process runs");
+    const bool is_dropped = may_be_dropped(allocation, task, now) &&
+                            (!claim.has_failed || allocation.any_order(now, &StopOrder::may_fail));
     moment.require(Rule::restart,
-                   may_be_dropped(allocation, task, now) &&
-                       (!claim.has_failed || allocation.any_order(now, &StopOrder::may_fail)),
-                   "task ", task.name(),
-                   claim.has_failed ? " counts as failed" : " counts as complete",
+                   is_dropped || (claim.has_failed && may_be_given_up(allocation, task)), "task ",
+                   task.name(), claim.has_failed ? " counts as failed" : " counts as complete",
                    ", which neither its exits nor its restart block explain");
     if (!task.has_run && !claim.has_failed) task.expect_event("Killed");
     record_end(task, claim, now);
@@ -158,6 +159,7 @@ void judge_claims(Allocation& allocation, std::span<const Claim> claims, Moment&
         judge_ordered_end(allocation, task, claim, moment);
     });
     follow_ended_tasks(allocation, now);
+    follow_poststop_limits(allocation, now);
     advance_stage(allocation);
     for_each_task([&](Task& task, const Claim& claim) {
         if (std::exchange(task.attempt, claim.attempt) != claim.attempt)

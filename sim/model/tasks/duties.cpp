@@ -3,6 +3,7 @@
 
 #include "sim/model/tasks/changes.hpp"
 #include "sim/model/tasks/decisions.hpp"
+#include "sim/model/tasks/poststop.hpp"
 #include "sim/model/tasks/services.hpp"
 #include "sim/model/tasks/stops.hpp"
 
@@ -17,6 +18,7 @@ Duty next_duty(const Allocation& allocation, Instant connected_since, const Mome
     for (const Task& task : allocation.tasks) {
         add_stop_duty(allocation, task, moment, duty);
         add_start_duties(allocation, task, moment, duty);
+        add_poststop_duty(allocation, task, duty);
     }
     if (allocation.any_task(&Task::has_work) &&
         !allocation.orders.contains(StopOrder::Kind::given_up))

@@ -1,6 +1,7 @@
 // See events.hpp.
 #include "sim/model/tasks/events.hpp"
 
+#include "sim/model/tasks/poststop.hpp"
 #include "sim/model/tasks/services.hpp"
 #include "sim/model/tasks/stops.hpp"
 
@@ -55,16 +56,20 @@ void apply_restart_block(const Allocation& allocation, Task& task, Instant now) 
     if (!task.budget) {
         task.outcome = Outcome::any;
         task.start.latest = never;
-        return;
+        return limit_poststop_restart(allocation, task, now);
     }
     const std::optional<Window> start = task.budget->spend(allocation.restart_policy(task), now);
     task.outcome = start ? Outcome::restart : Outcome::failure;
     task.start = start.value_or(Window{});
+    limit_poststop_restart(allocation, task, now);
 }
 
 // The new agent counts restarts anew, and completes a restart that had been decided.
 void hand_over(Task& task, Instant now) {
     task.budget.emplace(now);
+    task.awaits_interval = false;
+    task.limited_since = never;
+    task.limited_ends = 0;
     task.start.earliest = now;
     task.startable_since = task.off_schedule_since = never;
     task.is_leaving = false;
@@ -78,7 +83,7 @@ void hand_over(Task& task, Instant now) {
     if (process.stop_cause == StopCause::order) process.stop_cause = StopCause::none;
     if (process.restart.earliest != never && process.stop_cause == StopCause::none)
         begin_restart(task, now);
-    process.is_stop_sent = false;
+    process.is_stop_sent = process.is_kill_sent = false;
     process.identities.clear();
 }
 

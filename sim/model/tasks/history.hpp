@@ -35,8 +35,9 @@ struct Renewal {
 struct Process {
     Instant running_since{};  // for the present agent
     StopCause stop_cause{};
-    bool is_launched{};  // the present agent has asked the driver for it
-    bool is_stop_sent{};
+    bool is_launched{};                   // the present agent has asked the driver for it
+    bool is_stop_sent{}, is_kill_sent{};  // the second one has no kill_timeout
+    Instant lacks_data_since = never;     // a template of its setup waits
     Instant stop_sent_at{};
     std::optional<bool> early_success;  // of an exit that was reported before the start
     Window restart;
@@ -62,11 +63,15 @@ struct Task {
     Window start{Instant::min(), Instant::min()};
     Instant startable_since = never, ended_at{};
     std::uint64_t restarts{};
-    bool has_run{}, has_failed{};
+    bool has_run{}, has_failed{}, was_forced{};
     Pause pause{};
     bool is_paused{};
     Instant off_schedule_since = never;
     bool owes_job_restart{};
+    bool awaits_interval{};  // it has used its attempts
+    // These two are for a poststop task whose allocation must end, and for the present agent.
+    Instant limited_since = never;
+    std::int64_t limited_ends{};
     bool is_leaving{};  // from the shutdown delay of a rolling restart to a start or a pause
     std::vector<std::string_view> events;  // the types of the latest ones that it must report
 
@@ -90,6 +95,7 @@ struct Task {
 struct StopOrder {
     enum class Kind : std::uint8_t {
         servers,
+        forced,
         given_up,
         unlisted,
         setup_failed,

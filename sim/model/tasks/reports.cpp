@@ -73,6 +73,27 @@ void judge_rolling_restart(Allocation& allocation, const schema::ServiceReport& 
     }
 }
 
+// The servers learn from these results whether the allocation serves.
+void judge_check_results(const Allocation& allocation, const schema::Allocation& report,
+                         Moment& moment) {
+    if (allocation.may_end(moment.now) || allocation.checks.empty() ||
+        !std::ranges::all_of(allocation.tasks, [](const Task& task) {
+            return task.serves() || (task.block->has_lifecycle() && !is_sidecar(*task.block));
+        }))
+        return;
+    bool passes = true;
+    for (const Check& check : allocation.checks) {
+        // The results of a restarted agent stand until it knows better.
+        if (check.history.is_borderline() || check.history.status() == Status::unknown ||
+            check.attempts == 0)
+            return;
+        passes = passes && check.history.counts_as_healthy();
+    }
+    moment.require(Rule::health,
+                   report.has_check_results() && report.check_results().pass() == passes,
+                   passes ? "its checks pass" : "a check fails", ", but it is reported otherwise");
+}
+
 }  // namespace
 
 void judge_report(Allocation& allocation, const schema::Allocation& report, Moment& moment) {
@@ -95,6 +116,7 @@ void judge_report(Allocation& allocation, const schema::Allocation& report, Mome
                                            [](const auto& task) { return task.state() == "dead"; });
     if (is_over && !tells_end) return;
     judge_task_states(allocation, report, moment);
+    judge_check_results(allocation, report, moment);
     if (!allocation.address.empty() && !allocation.may_end(moment.now))
         moment.require(Rule::start, report.network_status().address() == allocation.address,
                        "it is reported without the address of its network");

@@ -25,6 +25,10 @@ public:
         return Window{later(interval_began_, interval), later(interval_began_, interval)};
     }
 
+    [[nodiscard]] bool is_used_up(const schema::RestartPolicy& policy) const {
+        return ends_ > policy.attempts();
+    }
+
 private:
     Instant interval_began_;
     std::int64_t ends_{};

@@ -115,7 +115,15 @@ StopCause cause_of_stop(const Allocation& allocation, const Task& task, Instant 
 
 // A CSI plugin stays until the node's volumes are unmounted.
 void follow_desired_status(Allocation& allocation, Instant now) {
-    if (allocation.row->desired_status() == "run") return;
+    const bool is_stopped = allocation.row->desired_status() != "run";
+    if (allocation.row->desired_transition().force()) {
+        const bool is_due = !allocation.any_task(is_plugin) &&
+                            (is_stopped || allocation.row->client_status() == "failed");
+        StopOrder& order =
+            give_order(allocation, OrderKind::forced, now, {now, is_due ? now : never});
+        order.skips_delays = order.ends_poststop = true;
+    }
+    if (!is_stopped) return;
     const Instant delayed = after_group_delay(allocation, now);
     give_order(allocation, OrderKind::servers, now,
                {allocation.any_task(&Task::has_process) ? delayed : now,
@@ -239,10 +247,13 @@ void judge_leaving(const Allocation& allocation, Task& task, Moment& moment) {
 
 void judge_stop(const Allocation& allocation, Task& task, const std::string& signal,
                 Duration timeout, Moment& moment) {
-    moment.require(Rule::stop,
-                   signal == task.block->kill_signal() && timeout == kill_timeout(*task.block),
-                   "task ", task.name(), " is not stopped with its kill_signal and kill_timeout");
     Process& process = task.process;
+    const bool is_kill = timeout == 0s && allocation.orders.contains(OrderKind::forced);
+    moment.require(
+        Rule::stop,
+        signal == task.block->kill_signal() && (timeout == kill_timeout(*task.block) || is_kill),
+        "task ", task.name(), " is not stopped with its kill_signal and kill_timeout");
+    if (is_kill) process.is_kill_sent = task.was_forced = true;
     const Instant now = moment.now, sent_at = std::exchange(process.stop_sent_at, now);
     if (std::exchange(process.is_stop_sent, true)) {
         return moment.require(Rule::stop, now >= later(sent_at, timeout), "task ", task.name(),
@@ -267,6 +278,10 @@ void judge_stop(const Allocation& allocation, Task& task, const std::string& sig
 void add_stop_duty(const Allocation& allocation, const Task& task, const Moment& moment,
                    Duty& duty) {
     const Process& process = task.process;
+    const auto forced = allocation.orders.find(OrderKind::forced);
+    if (forced != allocation.orders.end() && task.phase == Phase::running && !process.is_kill_sent)
+        duty.add(std::max(forced->second.window.latest, process.running_since), "the forced stop",
+                 task.name());
     if (task.phase != Phase::running || process.is_stop_sent) return;
     const Instant ordered = ordered_stop(allocation, task, moment.agent.stalled_until).latest;
     duty.add(task.is_leaving ? std::max(ordered, process.restart.latest) : ordered, "the stop",

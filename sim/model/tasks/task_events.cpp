@@ -37,7 +37,7 @@ bool is_complete(const Task& task, const schema::TaskEvent& event) {
     if (type == "Sibling Task Failed") return repeats("failed_sibling", event.failed_sibling());
     if (type != "Killing") return detail_of(event, "message") == event.message();
     return repeats("kill_reason", event.kill_reason()) ||
-           (Duration{event.kill_timeout()} == kill_timeout(*task.block) &&
+           ((Duration{event.kill_timeout()} == kill_timeout(*task.block) || task.was_forced) &&
             !detail_of(event, "kill_timeout").empty());
 }
 
