@@ -18,6 +18,7 @@
 #include "engine/state/disruptions/budget_waits.hpp"
 #include "engine/state/rules/future_times.hpp"
 #include "engine/state/rules/group_index.hpp"
+#include "engine/state/rules/serving.hpp"
 
 namespace drover::control {
 namespace {
@@ -85,6 +86,22 @@ int healthy_canaries(const RowsByGroup& rows, const schema::DeploymentState& gro
     });
 }
 
+bool promotes_itself(const schema::Deployment& deployment) {
+    const auto& groups = deployment.task_groups();
+    return std::ranges::any_of(groups, awaits_promotion) &&
+           std::ranges::all_of(groups, [](const auto& group) {
+               return group.desired_canaries() == 0 || group.auto_promote();
+           });
+}
+
+// A promotion stops the old version, so a canary that was healthy once is not enough.
+RowsByGroup serving_by_group(const state::StateView& view, Rows rows) {
+    std::erase_if(rows, [&](const auto& row) {
+        return !state::serves(view.tables(), *row) && !state::is_paused(*row);
+    });
+    return by_group(rows);
+}
+
 bool is_done(const schema::DeploymentState& group, const RowsByGroup& rows) {
     return !awaits_promotion(group) && healthy_count(rows, group.group()) >= group.desired_total();
 }
@@ -129,8 +146,9 @@ bool has_dead_end(const RowsByGroup& rows, const schema::DeploymentState& group,
 }
 
 // Judged when the progress deadline has passed.
-Verdict judge_progress(const schema::Deployment& deployment, const RowsByGroup& rows,
-                       WallTime wall) {
+Verdict judge_progress(const state::StateView& view, const schema::Deployment& deployment,
+                       const Rows& all, WallTime wall) {
+    const RowsByGroup rows = by_group(all), serving = serving_by_group(view, all);
     Verdict verdict;
     for (const auto& group : deployment.task_groups()) {
         const int wanted =
@@ -138,7 +156,10 @@ Verdict judge_progress(const schema::Deployment& deployment, const RowsByGroup& 
         const auto ever = [](const state::AllocationRow&) { return true; };
         const int healthy = awaits_promotion(group) ? healthy_canaries(rows, group)
                                                     : healthy_count(rows, group.group());
-        const bool is_stuck = healthy < wanted && has_dead_end(rows, group, wall);
+        // Canaries that are healthy and do not serve would hold up their promotion for ever.
+        const bool has_relapsed = awaits_promotion(group) && promotes_itself(deployment) &&
+                                  healthy >= wanted && healthy_canaries(serving, group) < wanted;
+        const bool is_stuck = has_relapsed || (healthy < wanted && has_dead_end(rows, group, wall));
         if (!is_stuck && healthy_names(rows, group.group(), ever) >= wanted) continue;
         verdict.fails = true;
         verdict.roll_back = verdict.roll_back || group.auto_revert();
@@ -191,16 +212,14 @@ Rows replaceable(const state::StateView& view, const Rows& rows) {
     return found;
 }
 
-bool may_be_promoted(const schema::Deployment& deployment, const RowsByGroup& rows) {
-    bool needed = false;
-    for (const auto& group : deployment.task_groups()) {
-        if (group.desired_canaries() == 0) continue;
-        if (!group.auto_promote()) return false;
-        if (group.placed_canaries_size() < group.desired_canaries()) return false;
-        if (healthy_canaries(rows, group) < group.desired_canaries()) return false;
-        needed = needed || !group.promoted();
-    }
-    return needed;
+bool may_be_promoted(const state::StateView& view, const schema::Deployment& deployment,
+                     const Rows& rows) {
+    if (!promotes_itself(deployment)) return false;
+    const RowsByGroup serving = serving_by_group(view, rows);
+    return std::ranges::all_of(deployment.task_groups(), [&](const auto& group) {
+        return group.placed_canaries_size() >= group.desired_canaries() &&
+               healthy_canaries(serving, group) >= group.desired_canaries();
+    });
 }
 
 // Whether an evaluation of the job has seen the state of this index, or will. The search begins
@@ -431,7 +450,7 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
         } else {
             watch.deadline_was_hit = true;  // also where all is well and a promotion is awaited
             SOMETIMES("control.progress_deadline_passes");
-            verdict = judge_progress(deployment, groups, moment.wall);
+            verdict = judge_progress(view, deployment, rows, moment.wall);
         }
     }
     if (!verdict.fails) verdict = judge_allocations(deployment, rows, moment.wall);
@@ -449,7 +468,7 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
         SOMETIMES("control.deployment_paused");
         return nullptr;
     }
-    if (may_be_promoted(deployment, groups)) {
+    if (may_be_promoted(view, deployment, rows)) {
         SOMETIMES("control.canaries_promote_themselves");
         return promotion(deployment, *job, mint);
     }

@@ -7,6 +7,7 @@
 #include "sim/checkers/decisions/commit.hpp"
 #include "sim/checkers/decisions/model_reader.hpp"
 #include "sim/model/jobs/failures.hpp"
+#include "sim/model/jobs/serving.hpp"
 #include "sim/model/jobs/updates.hpp"
 
 namespace drover::sim {
@@ -136,11 +137,15 @@ private:
     [[nodiscard]] bool may_fail(const state::StateView& view) const {
         const state::DeploymentPtr seen = view.deployment(state::to_uuid(now_.id()));
         if (!seen) return false;
+        const model::JobRecords records = commit_.world.part<ModelReader>().records(view, key_);
         bool is_late = false, lacks_health = false;
         for (const schema::DeploymentState& group : seen->task_groups()) {
             std::set<std::string> healthy;
             for (const model::Instance& one : members(view, group.group())) {
-                const bool counts = one.is_canary() || !model::awaits_promotion(group);
+                // "With `auto_promote`, the canaries must also serve."
+                const bool counts =
+                    !model::awaits_promotion(group) ||
+                    (one.is_canary() && (!group.auto_promote() || model::serves(records, one)));
                 if (one.is_live() && one.is_healthy() && counts)
                     healthy.insert(one->name() +
                                    (model::is_per_node(*one.job) ? one->node_id() : ""));
