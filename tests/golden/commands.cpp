@@ -9,6 +9,8 @@
 #include "engine/schema/objects/placement_scores.hpp"
 #include "engine/schema/objects/services.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/state.hpp"
+#include "tests/golden/samples.hpp"
 
 namespace drover::golden {
 namespace {
@@ -388,6 +390,146 @@ void add_fourth(std::vector<schema::Entry>& log) {
     change.mutable_rows()->add_namespaces()->set_name("replicated");
 }
 
+schema::Entry sealed(schema::Entry entry) {
+    entry.set_type(static_cast<std::uint32_t>(entry.body_case()));
+    entry.set_level(state::level_of_contents(entry));
+    entry.set_wall_ns(written_at);
+    entry.set_request_id(id_of(7).raw());
+    entry.mutable_actor()->set_kind(schema::Actor::SERVER);
+    return entry;
+}
+
+state::State state_after(const std::vector<schema::Entry>& log) {
+    state::State state;
+    std::uint64_t index = first_index;
+    for (const schema::Entry& entry : log) state.apply(index++, sealed(entry));
+    return state;
+}
+
+// The region replicates a quota and becomes the authority, so that it may write its own.
+void add_authority(std::vector<schema::Entry>& log) {
+    const schema::Region region =
+        *state_after(log).view().find<state::OwnRegion>(state::OnlyRow::only);
+    schema::RegionChange& change = *log.emplace_back().mutable_change_region();
+    *change.mutable_region() = region;
+    change.mutable_region()->mutable_authority()->set_region("global");
+    change.mutable_region()->mutable_authority()->set_epoch(1);
+    change.mutable_rows()->add_quotas()->set_name("replicated");
+}
+
+// Adds a quota, and an allocation that uses it and has its port in a batch.
+void add_quota(std::vector<schema::Entry>& log) {
+    schema::QuotaSpec& quota = *log.emplace_back().mutable_change_quota()->mutable_quota();
+    quota.set_name("small");
+    quota.add_limits()->set_region("global");
+    quota.mutable_limits(0)->mutable_region_limit()->set_memory_mb(1024);
+    log.emplace_back().mutable_change_quota()->mutable_quota()->set_name("unused");
+    log.emplace_back().mutable_change_quota()->set_remove("unused");
+    schema::Namespace& team = *log.emplace_back().mutable_change_namespace()->mutable_namespace_();
+    team.set_name("team");
+    team.set_quota("small");
+    team.mutable_node_pool_configuration()->add_denied("edge");
+    schema::Job job = make_job();
+    job.set_namespace_("team");
+    *log.emplace_back().mutable_register_job()->mutable_job() = job;
+    schema::Plan& plan = *log.emplace_back().mutable_apply_plan()->mutable_plan();
+    *plan.mutable_job() = job;
+    schema::PlacementBatch& batch = *plan.add_placement_batches();
+    schema::Allocation& common = *batch.mutable_common();
+    common.set_namespace_("team");
+    common.set_job_id("web");
+    common.set_task_group("front");
+    common.set_name("web.front");
+    common.set_desired_status("run");
+    auto& resources = *common.mutable_allocated_resources();
+    resources.add_tasks()->set_task("server");
+    resources.mutable_tasks(0)->mutable_memory()->set_memory_mb(256);
+    resources.mutable_shared()->add_networks()->add_dynamic_ports()->set_label("http");
+    resources.mutable_shared()->add_ports()->set_label("http");
+    const std::vector<std::int32_t> ports{20'000};
+    schema::add_to_batch(
+        batch, {id_of(0xa0).raw(), id_of(1).raw(), "node-1", 0, {}, nullptr, ports, "10.0.0.2"});
+}
+
+// A rebalance moves two allocations. One surge takes its name over, and the other still waits.
+void add_moves(std::vector<schema::Entry>& log) {
+    *log.emplace_back().mutable_register_node()->mutable_node() = make_node(5, "node-3");
+    schema::Job job = make_job();
+    job.mutable_task_groups(0)->mutable_migrate()->set_max_surge(1);
+    schema::RebalanceChange start, progress;
+    start.set_kind(schema::RebalanceChange::START);
+    std::vector<schema::Entry> surges;
+    for (const std::uint8_t id : {std::uint8_t{0xb0}, std::uint8_t{0xb2}}) {
+        schema::Allocation surge = add_placed_job(log, job, "mover-" + std::to_string(id), id);
+        schema::Move& move = *start.add_moves();
+        move.set_id(surge.id());
+        move.set_namespace_("default");
+        move.set_job_id(surge.job_id());
+        move.set_from_node_id(id_of(1).raw());
+        move.set_to_node_id(id_of(5).raw());
+        move.set_status("pending");
+        *progress.add_moves() = move;
+        progress.mutable_moves()->rbegin()->set_status("moving");
+        auto& marked = *progress.mutable_allocations()->add_transitions();
+        marked.set_allocation_id(surge.id());
+        marked.mutable_transition()->set_move_to(id_of(5).raw());
+        surge.set_surge_for(surge.id());
+        surge.set_id(id_of(static_cast<std::uint8_t>(id + 1)).raw());
+        surge.set_node_id(id_of(5).raw());
+        auto& placed = *surges.emplace_back(log.back()).mutable_apply_plan()->mutable_plan();
+        placed.mutable_placements(0)->set_node_id(id_of(5).raw());
+        *placed.mutable_placements(0)->mutable_allocations(0) = surge;
+    }
+    *log.emplace_back().mutable_change_rebalance() = start;
+    *log.emplace_back().mutable_change_rebalance() = progress;
+    log.insert(log.end(), surges.begin(), surges.end());
+    schema::Plan& takeover = *log.emplace_back(surges.front()).mutable_apply_plan()->mutable_plan();
+    takeover.clear_placements();
+    takeover.add_takeovers(id_of(0xb1).raw());
+}
+
+// A restore drops an allocation on each of two nodes. One node is fenced, and so is an allocation.
+void add_restore(std::vector<schema::Entry>& log) {
+    schema::StateRestoration restoration;
+    for (const auto& section : state::write_snapshot(state_after(log).view())) {
+        auto& saved = *restoration.add_sections();
+        saved.set_name(section.name);
+        for (const std::string& record : section.records) saved.add_records(record);
+    }
+    add_placed_job(log, make_job(), "late", 0xc0);
+    add_placed_job(log, make_job(), "later", 0xc1).set_node_id(id_of(5).raw());
+    auto& placed = *log.back().mutable_apply_plan()->mutable_plan()->mutable_placements(0);
+    placed.set_node_id(id_of(5).raw());
+    const std::uint64_t restore_index = first_index + log.size();
+    *log.emplace_back().mutable_restore_state() = restoration;
+    schema::NodeFence& fence = *log.emplace_back().mutable_fence_node();
+    fence.set_node_id(id_of(5).raw());
+    fence.set_evidence(schema::NodeFence::POWERED_OFF);
+    fence.set_restore_index(restore_index);
+    auto& fenced = *fence.mutable_allocations()->add_transitions();
+    fenced.set_allocation_id(id_of(0xb3).raw());
+    fenced.mutable_transition()->set_fenced(true);
+}
+
+// Release 0.5.0: entries of feature level 5.
+void add_fifth(std::vector<schema::Entry>& log) {
+    *log.emplace_back().mutable_register_server()->mutable_server() = make_server(5);
+    log.emplace_back().mutable_change_feature_level()->set_level(5);
+    add_authority(log);
+    add_quota(log);
+    add_moves(log);
+    schema::CsiVolume volume =
+        *state_after(log).view().find<state::CsiVolumes>({"default", "data"});
+    volume.add_sealed_secrets()->set_key_id(id_of(0x41).raw());
+    volume.mutable_sealed_secrets(0)->set_sealed("sealed");
+    *log.emplace_back().mutable_change_csi()->mutable_reseal() = volume;
+    add_restore(log);
+    auto& scheduler =
+        *log.emplace_back().mutable_change_scheduler_configuration()->mutable_configuration();
+    scheduler.set_scheduler_algorithm("binpack");
+    scheduler.set_held(true);
+}
+
 }  // namespace
 
 Uuid id_of(std::uint8_t kind) {
@@ -432,13 +574,8 @@ std::vector<schema::Entry> make_commands() {
     add_second(log);
     add_third(log);
     add_fourth(log);
-    for (schema::Entry& entry : log) {
-        entry.set_type(static_cast<std::uint32_t>(entry.body_case()));
-        entry.set_level(state::level_of_contents(entry));
-        entry.set_wall_ns(written_at);
-        entry.set_request_id(id_of(7).raw());
-        entry.mutable_actor()->set_kind(schema::Actor::SERVER);
-    }
+    add_fifth(log);
+    for (schema::Entry& entry : log) entry = sealed(entry);
     return log;
 }
 
