@@ -39,5 +39,9 @@ private:
 
 // Returns the highest feature level that the release supports.
 [[nodiscard]] std::uint32_t level_of_release(std::string_view release);
+// Whether the release came before the one that introduced the level. An empty name is this build.
+[[nodiscard]] inline bool is_release_before(std::string_view release, std::uint32_t level) {
+    return !release.empty() && level_of_release(release) < level;
+}
 
 }  // namespace drover::sim

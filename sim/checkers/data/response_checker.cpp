@@ -114,7 +114,7 @@ std::vector<const model::access::Store*> ResponseChecker::stores(World& world, s
     std::vector<const model::access::Store*> found;
     for (std::uint64_t index = first; index <= last; ++index) {
         const state::StateView* const view = world.part<CommittedStates>().state_at(index);
-        if (view == nullptr || view->feature_level() < state::newest_level) return {};
+        if (view == nullptr || view->feature_level() < state::release_0_5_level) return {};
         found.push_back(&cached_stores_.try_emplace(index, stored_objects(*view)).first->second);
     }
     return found;

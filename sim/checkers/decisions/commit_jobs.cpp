@@ -67,7 +67,7 @@ bool counts_children(const state::StateView& view, const state::JobKey& parent) 
 
 // A lower feature level may have left wrong counts.
 void check_children(const Commit& commit, const state::JobKey& parent) {
-    if (commit.after.feature_level() < state::newest_level) return;
+    if (commit.after.feature_level() < state::release_0_5_level) return;
     commit.require("summary",
                    counts_children(commit.after, parent) || !counts_children(commit.before, parent),
                    "the summary of job " + parent.id, "differs from its children");

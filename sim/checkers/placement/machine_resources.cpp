@@ -5,6 +5,7 @@
 #include "engine/schema/node.pb.h"
 #include "sim/cluster/world.hpp"
 #include "sim/import/imported_state.hpp"
+#include "sim/releases/releases.hpp"
 
 namespace drover::sim {
 
@@ -93,7 +94,8 @@ MachineResources::Process MachineResources::process_of(const schema::Allocation&
 
 void MachineResources::start_requested(World&, const NodeProcess& node,
                                        const client::StartTask& start) {
-    if (!node.release().empty()) of_earlier_release_.insert(start.key.allocation);
+    if (is_release_before(node.release(), state::release_0_5_level))
+        of_earlier_release_.insert(start.key.allocation);
 }
 
 void MachineResources::task_started(World& world, const NodeProcess& node,

@@ -10,6 +10,7 @@
 #include "engine/schema/request.pb.h"
 #include "sim/cluster/world.hpp"
 #include "sim/model/jobs/overlap.hpp"
+#include "sim/releases/releases.hpp"
 
 namespace drover::sim {
 namespace {
@@ -70,8 +71,8 @@ void SingleInstances::start_requested(World& world, const NodeProcess& node,
         .create_index = allocation.create_index(),
         .version = {allocation.job_create_index(), allocation.job_version()},
         .is_canary = was_placed_as_canary(world, allocation),
-        .has_earlier_release =
-            !node.release().empty() || allocation.create_index() <= earlier_release_until_,
+        .has_earlier_release = is_release_before(node.release(), state::release_0_5_level) ||
+                               allocation.create_index() <= earlier_release_until_,
         .is_on_every_node = start.job->type().starts_with("sys"),
         .allows_overlap = overlapping_.contains(start.key.allocation) ||
                           model::allows_overlap(group, has_default_overlap_),
@@ -134,7 +135,9 @@ void SingleInstances::judge(World& world, const Pair& pair, const std::string& n
 void SingleInstances::server_stepped(World& world, const ServerProcess& server,
                                      const std::vector<server::Effect>&) {
     const state::StateView& view = server.view();
-    const auto is_earlier = [](const ServerProcess& one) { return !one.release().empty(); };
+    const auto is_earlier = [](const ServerProcess& one) {
+        return is_release_before(one.release(), state::release_0_5_level);
+    };
     if (view.applied_index() > earlier_release_until_ &&
         std::ranges::any_of(world.servers, is_earlier))
         earlier_release_until_ = view.applied_index();

@@ -30,6 +30,10 @@ constexpr std::pair<std::string_view, std::uint32_t> gated_fields[]{
     {"change_namespace.namespace.quota", 5},
     {"change_region.rows.quotas", 5},
     {"change_csi.reseal", 5},
+    {"change_scheduler_configuration.configuration.allow_overlap", 6},
+    {"register_job.job.task_groups.allow_overlap", 6},
+    {"update_allocations.allocations.check_results", 6},
+    {"update_allocations.with_known_tasks.check_results", 6},
 };
 
 bool has_path(const google::protobuf::Message& message, std::string_view path) {

@@ -62,7 +62,7 @@ void Tenants::act_later(World& world, Duration interval) {
 
 void Tenants::act(World& world) {
     const ServerProcess& server = world.servers[prng_.below(world.servers.size())];
-    if (!server.runs() || server.view().feature_level() < state::newest_level) return;
+    if (!server.runs() || server.view().feature_level() < state::release_0_5_level) return;
     const auto store = stored_objects(server.view());
     const Chooser choose{prng_, store, world.wall()};
     write(world, choose);
