@@ -27,7 +27,13 @@ struct CheckTarget {
     // If set, this Consul cluster runs the check, and a probe fetches the result. Script checks
     // still run on the node, which sends their results to Consul.
     std::optional<std::string> consul_cluster{};
+    // The check is not the job's. Consul creates it from the registration of the service's sidecar.
+    bool is_of_sidecar{};
 };
+
+// The check that asks whether a sidecar proxy accepts connections. Both values are Nomad's.
+inline constexpr const char* sidecar_check_name = "Connect Sidecar Listening";
+inline constexpr Duration sidecar_check_interval = std::chrono::seconds{10};
 
 struct ServiceInstance {
     std::string id;

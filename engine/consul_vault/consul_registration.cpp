@@ -98,7 +98,8 @@ bool includes_json(const Json& listed, const Json& expected) {
 }  // namespace
 
 std::string consul_check_id(const client::CheckTarget& target) {
-    return "_nomad-check-" + target.id;
+    return target.is_of_sidecar ? sidecar_check_id(target.instance_id)
+                                : "_nomad-check-" + target.id;
 }
 
 Json registration_of(const client::ServiceInstance& instance) {
@@ -122,7 +123,9 @@ Json registration_of(const client::ServiceInstance& instance) {
                                          {"Warning", service.weights().warning()}});
     }
     Json::Array checks;
-    for (const auto& target : instance.checks) checks.push_back(check_registration(*target));
+    for (const auto& target : instance.checks) {
+        if (!target->is_of_sidecar) checks.push_back(check_registration(*target));
+    }
     json.set("Checks", std::move(checks));
     add_mesh_registration(instance, json);
     return json;

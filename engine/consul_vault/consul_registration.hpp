@@ -24,6 +24,9 @@ namespace drover::consul_vault {
 inline constexpr const char* sidecar_suffix = "-sidecar-proxy";
 
 void add_mesh_registration(const client::ServiceInstance& instance, Json& registration);
+// Returns the ID that Consul gives to the check of whether the service's sidecar listens.
+[[nodiscard]] std::string sidecar_check_id(const std::string& instance_id);
+[[nodiscard]] bool has_sidecar_check(const Json& registration);
 
 struct GatewayEntry {
     std::string cluster, space;

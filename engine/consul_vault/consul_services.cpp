@@ -220,7 +220,9 @@ void ConsulServices::begin_pass(Turn& turn) {
 void ConsulServices::compare(Turn& turn, const Json& services, const Json& checks) {
     Listing listed = by_id(services);
     std::map<std::string, Listing> checks_of;
+    std::set<std::string> check_ids;
     for (const auto& [id, check] : members_of(checks)) {
+        check_ids.insert(id);
         if (id.starts_with("_nomad-check-")) checks_of[text_in(check, "ServiceID")][id] = check;
     }
     const Instant now = turn.now;
@@ -240,6 +242,9 @@ void ConsulServices::compare(Turn& turn, const Json& services, const Json& check
         } else {
             if (member(entry.registration, "Connect").find("SidecarService") != nullptr &&
                 !listed.contains(id + sidecar_suffix))
+                entry.is_proxy_written = false;
+            // The allocation cannot become healthy without this check.
+            if (has_sidecar_check(entry.registration) && !check_ids.contains(sidecar_check_id(id)))
                 entry.is_proxy_written = false;
             put(turn, id, entry, listed[id], std::move(checks_of[id]));
         }

@@ -2,6 +2,8 @@
 // Consul refuses those that it does not know.
 #include <algorithm>
 
+#include "engine/base/duration.hpp"
+#include "engine/client/service_instance.hpp"
 #include "engine/consul_vault/consul_registration.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/objects/mesh.hpp"
@@ -74,9 +76,10 @@ Json sidecar_registration(const client::ServiceInstance& instance) {
     const std::string host =
         port.host_ip().find(':') == std::string::npos ? port.host_ip() : "[" + port.host_ip() + "]";
     if (!block.disable_default_tcp_check())
-        checks.emplace_back(Json::Object{{"Name", "Connect Sidecar Listening"},
-                                         {"TCP", host + ":" + std::to_string(port.value())},
-                                         {"Interval", "10s"}});
+        checks.emplace_back(
+            Json::Object{{"Name", client::sidecar_check_name},
+                         {"TCP", host + ":" + std::to_string(port.value())},
+                         {"Interval", duration_text(client::sidecar_check_interval)}});
     return without_unset(Json::Object{{"Address", port.host_ip()},
                                       {"Port", port.value()},
                                       {"Tags", schema::to_json_member(block, "Tags")},
@@ -131,6 +134,16 @@ void add_mesh_registration(const client::ServiceInstance& instance, Json& regist
                                 Json::Object{{"SidecarService", sidecar_registration(instance)}});
     registration.set("Kind", role + "-gateway");
     registration.set("Proxy", Json::Object{{"Config", gateway_config(instance)}});
+}
+
+// Consul numbers the checks that have no ID, and sidecar_registration() puts this one second.
+std::string sidecar_check_id(const std::string& instance_id) {
+    return "service:" + instance_id + sidecar_suffix + ":2";
+}
+
+bool has_sidecar_check(const Json& registration) {
+    const Json& sidecar = member(member(registration, "Connect"), "SidecarService");
+    return items_of(member(sidecar, "Checks")).size() > 1;
 }
 
 std::vector<GatewayEntry> gateway_entries(const schema::Job& job) {

@@ -10,6 +10,7 @@
 #include "engine/state/features.hpp"
 #include "engine/state/rules/catalog.hpp"
 #include "sim/checkers/placement/stored_job.hpp"
+#include "sim/cluster/external/simulated_proxies.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -89,7 +90,8 @@ bool halts_rolling_restart(const World& world, const state::StateView& view,
             return true;
         if (row->client_status == state::ClientStatus::failed ||
             std::ranges::any_of(row->body.task_states(), awaits_retry) ||
-            !world.node_with_id(row->node_id).checks.passes(world, row->id))
+            !world.node_with_id(row->node_id).checks.passes(world, row->id) ||
+            has_deaf_proxy(world, world.node_with_id(row->node_id).number(), row->id))
             return true;
     }
     return false;

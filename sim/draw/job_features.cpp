@@ -98,10 +98,16 @@ constexpr JobFeature feature_table[]{
     {"scaling", 6, "service", Scope::group, "scaling {;min = 0;max = 20;}"},
     {"group delay", 20, "", Scope::group, "shutdown_delay = '<1..8>s'"},
     {"run limit", 25, "finite", Scope::group, "max_run_duration = '<3..40>s'"},
-    {"consul", 6, "current,!finite,!rolling,!crowded", Scope::group,
-     "network {;mode = 'bridge';};service {;name = 'meshed';port = '80';"
-     "connect {;<sidecar_service {;}|sidecar_service {;}|gateway {;terminating {;"
-     "service {;name = 'db';};};}>;};}"},
+    {"consul", 6, "current,!finite,!rolling,!crowded", Scope::group, "network {;mode = 'bridge';}"},
+    {"proxy", 75, "consul", Scope::group,
+     "service {;name = 'meshed';port = '80';"
+     "connect {;sidecar_service {;<15%disable_default_tcp_check = true>;};};}"},
+    {"gateway", 100, "consul,!proxy", Scope::group,
+     "service {;name = 'meshed';port = '80';"
+     "connect {;gateway {;terminating {;service {;name = 'db';};};};};}"},
+    {"deaf proxy", 60, "proxy", Scope::load,
+     "tasks: [{name: connect-proxy-meshed, "
+     "<hangs_after: 0s|hangs_after: <5..90>s|ready_after: <2..40>s>}]"},
     {"port", 15, "!consul", Scope::group,
      "network {;mode = 'bridge';<20%hostname = 'app';dns {;servers = ['10.0.0.53'];}>;"
      "port 'http' {;to = 80;<30%static = 8080>;};}"},

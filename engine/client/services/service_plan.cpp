@@ -121,6 +121,7 @@ public:
             if (!target) return tl::unexpected{target.error()};
             made.checks.push_back(std::make_shared<const CheckTarget>(std::move(*target)));
         }
+        add_sidecar_check(made);
         return made;
     }
 
@@ -139,6 +140,31 @@ private:
             made.address = made.service.address();
     }
 
+    // Consul's other check of a sidecar only mirrors the service's own checks. It is left out,
+    // because it would count those that have `on_update = "ignore"`.
+    void add_sidecar_check(ServiceInstance& made) const {
+        const schema::ConsulConnect& block = made.service.connect();
+        if (!config_.runs_checks || made.mesh_task.empty() || !block.has_sidecar_service() ||
+            block.sidecar_service().disable_default_tcp_check())
+            return;
+        schema::ServiceCheck check;
+        check.set_name(sidecar_check_name);
+        check.set_type("tcp");
+        check.set_interval(sidecar_check_interval.count());
+        check.set_timeout(sidecar_check_interval.count());
+        CheckTarget target = unaddressed_target(made, check);
+        target.task.clear();  // the service's task says nothing about its proxy
+        target.is_of_sidecar = true;
+        const auto& ports = networks_.allocation.allocated_resources().shared().ports();
+        const auto port = std::ranges::find(ports, made.mesh_port, &schema::PortMapping::label);
+        if (port != ports.end()) {
+            target.address = port->host_ip();
+            target.port = port->value();
+        }
+        target.id = check_id(target);
+        made.checks.push_back(std::make_shared<const CheckTarget>(std::move(target)));
+    }
+
     void choose_consul(ServiceInstance& made) const {
         const schema::TaskGroup& group = assignment_.group();
         made.service.set_cluster(schema::consul_cluster_of(made.service, group, task_.get()));
@@ -153,8 +179,8 @@ private:
                               &schema::StringPair::key) != attributes.end();
     }
 
-    [[nodiscard]] Result<CheckTarget> target_of(const ServiceInstance& instance,
-                                                const schema::ServiceCheck& written) const {
+    [[nodiscard]] CheckTarget unaddressed_target(const ServiceInstance& instance,
+                                                 const schema::ServiceCheck& written) const {
         const schema::Service& service = instance.service;
         CheckTarget target{assignment_.id(),
                            {},
@@ -164,10 +190,17 @@ private:
                            instance.owner,
                            service.task_name(),
                            written};
+        if (instance.is_in_consul) target.consul_cluster = service.cluster();
+        return target;
+    }
+
+    [[nodiscard]] Result<CheckTarget> target_of(const ServiceInstance& instance,
+                                                const schema::ServiceCheck& written) const {
+        const schema::Service& service = instance.service;
+        CheckTarget target = unaddressed_target(instance, written);
         schema::ServiceCheck& check = target.check;
         fill_in_check(interpolation_, check);
         if (!check.task_name().empty()) target.task = check.task_name();
-        if (instance.is_in_consul) target.consul_cluster = service.cluster();
         if (check.type() != "script") {
             const std::string& label =
                 check.port_label().empty() ? service.port_label() : check.port_label();

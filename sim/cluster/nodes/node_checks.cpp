@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/client/service_instance.hpp"
+#include "sim/cluster/external/simulated_proxies.hpp"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -34,6 +35,11 @@ void NodeChecks::run_probe(World& world, const client::RunProbe& effect) {
     Outcome outcome = listens ? Outcome::critical : Outcome::refused;
     if (listens && effect.target->check.command() == "warn") outcome = Outcome::warning;
     if (passes(world, effect.key.allocation)) outcome = Outcome::passing;
+    if (effect.target->is_of_sidecar) {
+        outcome = proxy_listens(world, node_, effect.key.allocation, effect.target->service)
+                      ? Outcome::passing
+                      : Outcome::refused;
+    }
     world.marks.add(outcome == Outcome::passing ? MarkName{"task.check.passed"}
                                                 : MarkName{"task.check.failed"});
     node.tell_later(world, round_trip, client::ProbeEnded{effect.key, {outcome}});

@@ -21,6 +21,28 @@ bool may_become(const std::string& written, const std::string& actual) {
     return written == actual || is_interpolated(written);
 }
 
+// "Consul connects to each sidecar every 10 seconds, and this check counts like one of the group."
+const schema::ServiceCheck& sidecar_check() {
+    static const schema::ServiceCheck block = [] {
+        constexpr Duration interval = std::chrono::seconds{10};
+        schema::ServiceCheck made;
+        made.set_name("Connect Sidecar Listening");
+        made.set_type("tcp");
+        made.set_interval(interval.count());
+        made.set_timeout(interval.count());
+        return made;
+    }();
+    return block;
+}
+
+// A job from before release 0.5.0 has the block without the proxy.
+bool has_checked_sidecar(const schema::TaskGroup& group, const schema::Service& service) {
+    return service.connect().has_sidecar_service() &&
+           !service.connect().sidecar_service().disable_default_tcp_check() &&
+           std::ranges::count(group.tasks(), "connect-proxy:" + service.name(),
+                              &schema::Task::kind) != 0;
+}
+
 bool is_probe_of(const Check& check, const ProbeRequest& probe) {
     const schema::ServiceCheck &block = check.history.block(), &sent = probe.check;
     return check.owner == probe.owner && may_become(check.service->name(), probe.service) &&
@@ -102,6 +124,11 @@ bool has_right_target(const schema::Allocation& row, const Check& check,
                       const ProbeRequest& probe) {
     const schema::ServiceCheck& block = check.history.block();
     schema::Service meant;
+    if (&block == &sidecar_check()) {
+        const std::string& label = check.service->connect().sidecar_service().port();
+        meant.set_port_label(label.empty() ? "connect-proxy-" + check.service->name() : label);
+        return is_right_endpoint(row, meant, probe.address, probe.port);
+    }
     meant.set_port_label(block.port_label().empty() ? check.service->port_label()
                                                     : block.port_label());
     meant.set_address_mode(block.address_mode());
@@ -120,6 +147,8 @@ std::vector<Check> checks_of(const schema::TaskGroup& group) {
             if (!block.expose() || service.connect().sidecar_service().proxy().has_expose())
                 checks.push_back({owner, subject, &service, CheckHistory{block}});
         }
+        if (has_checked_sidecar(group, service))
+            checks.push_back({owner, "", &service, CheckHistory{sidecar_check()}});
     });
     return checks;
 }
