@@ -154,7 +154,7 @@ fuzz: deps-clang ## every fuzz target for SECONDS=60 each
 	bash fuzz/run build/fuzz/bin $${SECONDS_EACH:-60}
 
 .PHONY: engine
-engine: deps ## the engine (a shared library) and the program of a recorded release (RELEASE=0.4.0)
+engine: deps ## the engine (a shared library) and the program of a recorded release (RELEASE=0.5.0)
 	bash engine/host/build_release "$(RELEASE)" $(BUILD) $(JOBS)
 
 .PHONY: bench

@@ -3,7 +3,7 @@ format: sim/1
 name: crash-points-of-an-upgrade
 
 cluster:
-  servers: {count: 3, level: 4}
+  servers: {count: 3, level: 5}
   nodes: [{count: 2}]
   knobs: {election_timeout: 500ms, tick: 50ms, heartbeat_ttl: 5s}
 
@@ -11,7 +11,7 @@ load:
   - job: {id: web, count: 3, at: 1s}
 
 timeline:
-  - {at: 4s, do: upgrade, target: servers, gap: 2s, level: 5}
+  - {at: 4s, do: upgrade, target: servers, gap: 2s, level: 6}
   - {at: 11s, every: 2s, do: finalize, target: leader}
   - {at: 7s, do: register-job, job: web}
 
@@ -21,4 +21,4 @@ phases:
 
 check:
   eventually:
-    - "alloc.running(web) == 3 && cluster.level == 5"
+    - "alloc.running(web) == 3 && cluster.level == 6"

@@ -43,7 +43,7 @@ inline std::string exit_codes_text() {
 
 inline void describe_engines(CLI::App& command, Arguments& arguments) {
     command.add_option("--engines", arguments.engines,
-                       "directory with the engines that `make engine RELEASE=0.4.0` builds "
+                       "directory with the engines that `make engine RELEASE=0.5.0` builds "
                        "(default: the engines installed or built with this program)");
 }
 
@@ -51,7 +51,7 @@ inline void describe_proof(CLI::App& app, Arguments& arguments) {
     auto* const proof = app.add_subcommand(
         "upgrade-proof",
         "Upgrade a cluster in every order, with crashes and rollbacks, and print verdicts");
-    proof->add_option("OLD", arguments.from, "the release to upgrade from, such as 0.4.0")
+    proof->add_option("OLD", arguments.from, "the release to upgrade from, such as 0.5.0")
         ->required();
     proof->add_option("NEW", arguments.to, "the release to upgrade to, or HEAD for this build")
         ->required();

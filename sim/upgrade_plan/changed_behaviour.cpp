@@ -4,10 +4,9 @@
 #include <algorithm>
 #include <set>
 
-#include "engine/schema/csi.pb.h"
+#include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
-#include "engine/schema/objects/csi_fencing.hpp"
-#include "engine/schema/objects/disconnect.hpp"
+#include "engine/schema/namespace.pb.h"
 #include "engine/schema/objects/mesh.hpp"
 
 namespace drover::sim {
@@ -24,68 +23,31 @@ struct TaskRule {
     const char* change;
 };
 
-bool has_static_port(const schema::NetworkResource& network) {
-    return !network.reserved_ports().empty();
+bool has_checked_sidecar(const TaskInJob& in) {
+    const schema::Service* const service = schema::mesh_service_of(in.group, in.task);
+    return service != nullptr && service->connect().has_sidecar_service() &&
+           !service->connect().sidecar_service().disable_default_tcp_check();
 }
 
-// Any task may be slow to stop, but only these settings let a stop take more than a few seconds.
-bool may_stop_slowly(const TaskInJob& in) {
-    return in.group.shutdown_delay() > 0 || in.task.shutdown_delay() > 0 ||
-           Duration{in.task.kill_timeout()} > std::chrono::seconds{5} ||
-           in.task.lifecycle().hook() == "poststop";
-}
-
-bool migrates_data(const TaskInJob& in) { return in.group.ephemeral_disk().migrate(); }
-
-bool reads_pem_bundle(const schema::Template& block) {
-    const std::string& text = block.embedded_tmpl();
-    return text.find("pkiCert") != std::string::npos &&
-           text.find("pem_bundle") != std::string::npos;
-}
-
-bool has_no_path(const schema::TaskArtifact& artifact) {
-    return artifact.getter_source().starts_with("http") &&
-           std::ranges::count(artifact.getter_source(), '/') == 2;
+bool has_surges(const TaskInJob& in) {
+    return in.group.update().max_surge() > 0 || in.group.migrate().max_surge() > 0;
 }
 
 constexpr TaskRule task_rules[]{
-    {[](auto& in) { return in.job.type() == "service" && in.group.count() == 1; },
-     "A replacement on another node waits until the old instance has ended, so a drain or an "
-     "update interrupts the service for that time."},
-    {may_stop_slowly,
-     "Its replacements, and other jobs that need its ports, devices or memory, wait until a "
-     "stopping allocation has ended."},
-    {[](auto& in) { return schema::stop_on_client_after(in.group).has_value(); },
-     "Every replacement of a cut-off allocation waits for stop_on_client_after and all stages of "
-     "the stop. `drover node fence` ends the wait."},
+    {has_checked_sidecar,
+     "An allocation is healthy only if Consul can connect to its sidecar, which Consul tries every "
+     "10 seconds. Set disable_default_tcp_check where Consul cannot reach the proxy."},
+    {[](auto& in) { return in.task.lifecycle().hook() == "poststop"; },
+     "A stopping allocation gives its poststop task up when the task has used its attempts or "
+     "cannot start."},
+    {[](auto& in) { return in.group.update().canary() > 0 || has_surges(in); },
+     "A canary or a surge starts at once, even while an older allocation of its name is stopping."},
+    {has_surges, "A surge that is unhealthy is tried again on another node."},
     {[](auto& in) {
          return in.job.type() == "system" || (in.job.type() == "service" && in.group.count() > 1);
      },
-     "Deployments, drains and rolling restarts wait for one disruption budget. While a rollout is "
-     "halted, a replacement keeps its version."},
-    {[](auto& in) { return in.job.type().ends_with("batch"); },
-     "Work that a drain's deadline stops is failed, and runs again by its reschedule policy."},
-    {[](auto& in) { return in.group.max_run_duration() > 0; },
-     "max_run_duration counts from the start of the first task."},
-    {[](auto& in) { return std::ranges::any_of(in.group.networks(), has_static_port); },
-     "A node with IPv4 and IPv6, or several default addresses, offers a static port only once."},
-    {migrates_data,
-     "A node keeps the data until the replacement has fetched it, even on a full disk."},
-    {[](auto& in) {
-         return in.job.type() == "service" && in.job.spreads_size() + in.group.spreads_size() > 0;
-     },
-     "Canaries and scaling down keep the spread, so an allocation's index may exceed the count."},
-    {[](auto& in) {
-         return in.task.lifecycle().sidecar() || (in.task.leader() && in.group.tasks_size() > 1);
-     },
-     "Tasks that restart together end in the order of a stop."},
-    {[](auto& in) { return in.job.type() == "system"; },
-     "An update leaves the allocation on an ineligible node running."},
-    {[](auto& in) { return std::ranges::any_of(in.task.templates(), reads_pem_bundle); },
-     "The .Cert of pkiCert no longer holds the key and the chain. The template renders "
-     "differently, and its change_mode applies when the node is upgraded."},
-    {[](auto& in) { return std::ranges::any_of(in.task.artifacts(), has_no_path); },
-     "An artifact URL without a path is saved as its destination."},
+     "An instance that has stopped serving uses the disruption budget, so drains and deployments "
+     "wait for it. After finalizing, rolling restarts wait too, and checks in Consul count."},
 };
 
 std::vector<std::string> jobs_where(const state::StateView& view,
@@ -104,26 +66,23 @@ std::vector<std::string> jobs_where(const state::StateView& view,
     return names;
 }
 
-// Returns the volumes that may have an exclusive writer, and whose plugin is not known to fence.
-std::vector<std::string> unfenced_volumes(const state::StateView& view) {
-    std::set<std::string> fencing;
-    for (const auto& node : view.tables().of<state::CsiNodes>().all()) {
-        for (const schema::CsiInfo& one : node->plugins()) {
-            if (one.controller_info().detach_fences() || schema::is_known_to_fence(one.provider()))
-                fencing.insert(one.plugin_id());
-        }
-    }
-    const auto is_exclusive = [](const schema::CsiCapability& one) {
-        return one.access_mode().ends_with("writer") &&
-               one.access_mode() != "multi-node-multi-writer";
-    };
+std::vector<std::string> jobs_past_their_deadline(const state::StateView& view) {
     std::vector<std::string> names;
-    for (const auto& volume : view.tables().of<state::CsiVolumes>().all()) {
-        if (!fencing.contains(volume->plugin_id()) &&
-            std::ranges::any_of(volume->requested_capabilities(), is_exclusive))
-            names.push_back(volume->namespace_() + "/" + volume->id());
+    for (const auto& job : view.jobs()) {
+        const auto deployment = view.latest_deployment(state::key_of(*job));
+        if (!job->stop() && deployment && deployment->job_version() == job->version() &&
+            deployment->status_description().starts_with("Failed due to progress deadline"))
+            names.push_back(job->namespace_() + "/" + job->id());
     }
     return names;
+}
+
+std::vector<std::string> quotas_in_use(const state::StateView& view) {
+    std::set<std::string> names;
+    for (const auto& space : view.tables().of<state::Namespaces>().all()) {
+        if (!space->quota().empty()) names.insert(space->quota());
+    }
+    return {names.begin(), names.end()};
 }
 
 }  // namespace
@@ -136,17 +95,14 @@ std::vector<ChangedBehaviour> changed_behaviour(const state::StateView& view) {
         {"job",
          jobs_where(view, [](const TaskInJob& in) { return schema::has_idle_connect(in.group); }),
          std::string{"It keeps running as it is. Its connect blocks take effect when it is "
-                     "submitted after finalizing. "} +
+                     "submitted again. "} +
              schema::connect_needs});
-    all.push_back({"volume", unfenced_volumes(view),
-                   "Its plugin is not known to fence, so after finalizing, the writer of a lost "
-                   "node is replaced only after `drover node fence`. Set csi_plugin.detach_fences "
-                   "if a detach ends a running node's access."});
-    if (!jobs_where(view, migrates_data).empty())
-        all.push_back({"configuration key",
-                       {"client.drain_on_shutdown"},
-                       "If it is set, the agent stays until its ephemeral disks have been "
-                       "migrated, or until the deadline."});
+    all.push_back({"job", jobs_past_their_deadline(view),
+                   "Its deployment has missed progress_deadline. Work that only waited for "
+                   "capacity or for a quota now starts when there is room."});
+    all.push_back({"quota", quotas_in_use(view),
+                   "An allocation counts until it has ended, and a replacement that is due keeps "
+                   "its room, so new work may wait longer."});
     std::erase_if(all, [](const auto& one) { return one.names.empty(); });
     return all;
 }

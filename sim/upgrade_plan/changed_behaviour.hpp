@@ -9,12 +9,11 @@
 namespace drover::sim {
 
 struct ChangedBehaviour {
-    std::string kind;  // job, volume or configuration key
+    std::string kind;  // job or quota
     std::vector<std::string> names;
     std::string change;
 };
 
-// A snapshot holds no agent configuration, so a key is listed if it would affect a job.
 [[nodiscard]] std::vector<ChangedBehaviour> changed_behaviour(const state::StateView& view);
 [[nodiscard]] std::vector<std::string> jobs_with_templates(const state::StateView& view);
 

@@ -132,7 +132,8 @@ TEST(Releases, each_release_has_its_highest_feature_level) {
     EXPECT_EQ(level_of_release("0.2.7"), 2);
     EXPECT_EQ(level_of_release("0.3.0"), 3);
     EXPECT_EQ(level_of_release("0.4.0"), 4);
-    EXPECT_EQ(level_of_release("10.0.0"), 5);
+    EXPECT_EQ(level_of_release("0.5.0"), 5);
+    EXPECT_EQ(level_of_release("10.0.0"), 6);
 }
 
 }  // namespace

@@ -3,34 +3,68 @@
 
 #include <gtest/gtest.h>
 
-#include "engine/schema/csi.pb.h"
+#include "engine/schema/entry.pb.h"
+#include "engine/state/features.hpp"
+#include "engine/state/state.hpp"
 
 namespace drover::sim {
 namespace {
 
-TEST(ChangedBehaviour, NamesExclusiveVolumesWhoseProviderIsNotKnownToFence) {
-    const auto tables = std::make_shared<state::Tables>();
-    const auto node = std::make_shared<schema::CsiNode>();
-    const auto add = [&](const char* id, const char* provider, const char* mode) {
-        schema::CsiInfo& plugin = *node->add_plugins();
-        plugin.set_plugin_id(id);
-        plugin.set_provider(provider);
-        const auto volume = std::make_shared<schema::CsiVolume>();
-        volume->set_namespace_("default");
-        volume->set_id(id);
-        volume->set_plugin_id(id);
-        volume->add_requested_capabilities()->set_access_mode(mode);
-        tables->of<state::CsiVolumes>().put({"default", id}, {volume, std::nullopt});
-    };
-    add("cloud", "ebs.csi.aws.com", "single-node-writer");
-    add("exclusive", "csi.example.com", "single-node-writer");
-    add("shared", "csi.example.com", "multi-node-multi-writer");
-    tables->of<state::CsiNodes>().put(Uuid{}, {node, std::nullopt});
+using Names = std::vector<std::string>;
 
-    const auto changes = changed_behaviour(state::StateView{tables});
-    const auto volumes = std::ranges::find(changes, "volume", &ChangedBehaviour::kind);
-    ASSERT_NE(volumes, changes.end());
-    EXPECT_EQ(volumes->names, std::vector<std::string>{"default/exclusive"});
+class ChangedBehaviourTest : public testing::Test {
+protected:
+    void apply(schema::Entry entry) {
+        entry.set_type(static_cast<std::uint32_t>(entry.body_case()));
+        entry.set_level(state::level_of_contents(entry));
+        const auto result = state_.apply(state_.applied_index() + 1, entry);
+        ASSERT_EQ(result.outcome, state::Applied::done) << result.error.message;
+    }
+
+    void add_job_with_sidecar(const char* id, bool has_proxy, bool is_checked) {
+        schema::Entry entry;
+        schema::Job& job = *entry.mutable_register_job()->mutable_job();
+        job.set_namespace_("default");
+        job.set_id(id);
+        job.set_type("service");
+        schema::TaskGroup& group = *job.add_task_groups();
+        group.set_count(1);
+        group.add_tasks()->set_kind(has_proxy ? "connect-proxy:web" : "");
+        schema::Service& service = *group.add_services();
+        service.set_name("web");
+        auto& sidecar = *service.mutable_connect()->mutable_sidecar_service();
+        sidecar.set_disable_default_tcp_check(!is_checked);
+        apply(entry);
+    }
+
+    [[nodiscard]] Names named_for(std::string_view words) const {
+        for (const ChangedBehaviour& one : changed_behaviour(state_.view())) {
+            if (one.change.find(words) != std::string::npos) return one.names;
+        }
+        return {};
+    }
+
+    state::State state_;
+};
+
+TEST_F(ChangedBehaviourTest, NamesTheJobsWhoseSidecarIsChecked) {
+    add_job_with_sidecar("checked", true, true);
+    add_job_with_sidecar("declined", true, false);
+    add_job_with_sidecar("older", false, true);
+    EXPECT_EQ(named_for("its sidecar"), Names{"default/checked"});
+    EXPECT_EQ(named_for("submitted again"), Names{"default/older"});
+}
+
+TEST_F(ChangedBehaviourTest, NamesTheQuotasThatANamespaceUses) {
+    schema::Entry entry;
+    for (const char* const name : {"unused", "used"}) {
+        entry.mutable_change_quota()->mutable_quota()->set_name(name);
+        apply(entry);
+    }
+    entry.mutable_change_namespace()->mutable_namespace_()->set_name("team");
+    entry.mutable_change_namespace()->mutable_namespace_()->set_quota("used");
+    apply(entry);
+    EXPECT_EQ(named_for("keeps its room"), Names{"used"});
 }
 
 }  // namespace
