@@ -95,7 +95,7 @@ private:
         if ((row.server_terminal() && !was_cut_short) || job_->stop()) {
             if (!row.client_terminal() && row.client_status != ClientStatus::unknown) ++stopping_;
             if (row.client_status == ClientStatus::lost && state::needs_fence(row))
-                unfenced_ = &row;
+                unfenced_[row.body.task_group()] = &row;
             return;
         }
         if (row.client_terminal() && (row.job->create_index() != job_->create_index() ||
@@ -298,6 +298,24 @@ private:
                 make_cause(Cause::UPDATING, kind, verb + counted(allocations, "allocation")));
     }
 
+    void examine_fence(std::string_view name, const state::AllocationRow& lost) {
+        const auto group = result_.groups.find(name);
+        if (group == result_.groups.end() || next_evaluation_ == 0) return;
+        const std::int64_t missing = group->second.desired() - placed(group->second);
+        if (missing <= 0) return;
+        const auto follow_up = view_.evaluation(state::to_uuid(lost.body.followup_eval_id()));
+        Cause cause = make_cause(Cause::WAITING, Cause::NODE_DOWN, state::wait_reason(view_, lost));
+        cause.set_retry_at(follow_up ? follow_up->wait_until() : next_evaluation_);
+        *cause.mutable_wait() = job_wait(*job_, name, missing,
+                                         {.kind = WaitKind::fence,
+                                          .reason = without_remedy(state::wait_reason(view_, lost)),
+                                          .remedy = remedies::fence_node(lost.node_id),
+                                          .since = WallTime{lost.body.modify_time()},
+                                          .until = WallTime{cause.retry_at()},
+                                          .holder_node = lost.node_id});
+        result_.causes.add(std::move(cause), {lost.node_id});
+    }
+
     void add_totals() {
         std::int64_t missing = 0;
         for (auto& [name, group] : result_.groups) {
@@ -308,19 +326,7 @@ private:
             result_.outdated += group.outdated();
             missing += std::max<std::int64_t>(group.desired() - placed(group), 0);
         }
-        if (missing != 0 && unfenced_ != nullptr && next_evaluation_ != 0) {
-            Cause cause =
-                make_cause(Cause::WAITING, Cause::NODE_DOWN, state::wait_reason(view_, *unfenced_));
-            cause.set_retry_at(next_evaluation_);
-            *cause.mutable_wait() = job_wait(*job_, unfenced_->body.task_group(), missing,
-                                             {.kind = WaitKind::fence,
-                                              .reason = without_remedy(cause.text()),
-                                              .remedy = remedies::fence_node(unfenced_->node_id),
-                                              .since = WallTime{unfenced_->body.modify_time()},
-                                              .until = WallTime{next_evaluation_},
-                                              .holder_node = unfenced_->node_id});
-            result_.causes.add(std::move(cause), {unfenced_->node_id});
-        }
+        for (const auto& [name, row] : unfenced_) examine_fence(name, *row);
         if (missing == 0 || !result_.causes.empty()) return;
         const auto* const last =
             latest_evaluation([](const auto& one) { return one.status() != "pending"; });
@@ -348,7 +354,8 @@ private:
     const bool is_finite_ = job_->type().ends_with("batch");
     Diagnosis result_;
     std::vector<const state::AllocationRow*> failures_;  // without a replacement
-    const state::AllocationRow* unfenced_{};             // a lost one that delays its replacement
+    // By group, a lost allocation that delays its replacement.
+    std::map<std::string_view, const state::AllocationRow*> unfenced_;
     std::int64_t starting_{}, stopping_{}, restarting_{};
     std::int64_t next_evaluation_{};  // when the first delayed evaluation is due
     WallTime blocked_at_{};

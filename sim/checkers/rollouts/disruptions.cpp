@@ -49,12 +49,14 @@ public:
             }
             return;
         }
+        if (&before == &after && has_stopped_serving(after)) relapsed_.push_back(&after);
         if (before.terminal() || before.client_status != state::ClientStatus::running ||
             after.client_status != state::ClientStatus::running || is_out(before) ||
             !before.body.deployment_status().healthy() ||
             !after.body.deployment_status().healthy() || !serves(after))
             return;
-        const auto limit = limit_of_order(after);
+        const auto limit =
+            may_be_reported_down(before, after) ? std::nullopt : limit_of_order(after);
         if (!limit || std::ranges::count_if(change_.before.rows, [&](const auto& row) {
                           return !row->terminal() && row->body.name() == after.body.name() &&
                                  (!runs_on_every_node(*row->job) || row->node_id == after.node_id);
@@ -62,6 +64,8 @@ public:
             return;
         limit_ = std::max(limit_, *limit);
         out_.insert(stopped_ = instance_name(after));
+        if (!is_told_to_restart(after) || change_.level >= state::serving_level)
+            ordered_at_ = WallTime{after.body.modify_time()};
     }
 
     void judge() {
@@ -77,6 +81,11 @@ public:
         for (const std::string& name : unreplaced_) {
             if (std::ssize(names) < group_.count() && names.insert(name).second) out_.insert(name);
         }
+        // A decision may not have seen the reports that were on their way through the log.
+        for (const auto* const row : relapsed_) {
+            if (WallTime{row->body.modify_time()} + std::chrono::seconds{10} < ordered_at_)
+                out_.insert(instance_name(*row));
+        }
         if (std::ssize(out_) <= limit_) return;
         std::string text = stopped_ + " is stopped although max_parallel is " +
                            std::to_string(limit_) + ", and these are out of service:";
@@ -89,6 +98,32 @@ private:
     [[nodiscard]] bool serves(const state::AllocationRow& row) const {
         return change_.view.node(row.node_id) &&
                world_.node_with_id(row.node_id).checks.passes(world_, row.id);
+    }
+
+    // It was healthy, and its node has since reported that it does not serve.
+    [[nodiscard]] static bool has_stopped_serving(const state::AllocationRow& row) {
+        if (row.terminal() || !row.body.deployment_status().healthy()) return false;
+        return row.client_status == state::ClientStatus::pending ||
+               (row.client_status == state::ClientStatus::running && row.body.has_check_results() &&
+                !row.body.check_results().pass());
+    }
+
+    // "An instance that is already out of service may be stopped without budget." The servers know
+    // only its latest report, which may be older than its recovery.
+    [[nodiscard]] bool may_be_reported_down(const state::AllocationRow& before,
+                                            const state::AllocationRow& after) const {
+        const auto has_waiting_task = [&](const state::AllocationRow& row) {
+            const auto& tasks = group_named(*row.job, group_.name())->tasks();
+            return std::ranges::any_of(row.body.task_states(), [&](const auto& state) {
+                const auto task = std::ranges::find(tasks, state.task(), &schema::Task::name);
+                return state.state() != "running" &&
+                       (!task->has_lifecycle() || task->lifecycle().sidecar());
+            });
+        };
+        return change_.before.failing.contains(before.id) || has_stopped_serving(before) ||
+               has_waiting_task(before) || has_waiting_task(after) ||
+               before.body.service_sequence() != after.body.service_sequence() ||
+               before.body.check_results().since() != after.body.check_results().since();
     }
 
     // The allocation has an order to go down, or is a replacement that has not come up yet.
@@ -162,6 +197,8 @@ private:
     const JobChange& change_;
     const schema::TaskGroup& group_;
     std::set<std::string> out_, unreplaced_;
+    std::vector<const state::AllocationRow*> relapsed_;  // see has_stopped_serving()
+    WallTime ordered_at_{};                              // of an order that must count those
     std::string stopped_;   // one of the instances that this change tells to stop
     std::int32_t limit_{};  // the highest limit of these orders
 };

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/schema/job.pb.h"
+#include "engine/state/rules/catalog.hpp"
 #include "sim/checkers/rollouts/disruptions.hpp"
 #include "sim/checkers/rollouts/replacement_versions.hpp"
 #include "sim/cluster/world.hpp"
@@ -52,6 +53,10 @@ void JobChangeChecker::server_stepped(World& world, const ServerProcess& server)
         for (const state::AllocationPtr& row : view.allocations_of(key)) {
             if (row->job->create_index() != job->create_index()) continue;
             now.rows.push_back(row);
+            for (const auto& entry : state::instances_of(view.tables(), row->id)) {
+                if (entry->health() == entry->PENDING || entry->health() == entry->FAILING)
+                    now.failing.insert(row->id);
+            }
             has_orders = has_orders || row->body.alloc_modify_index() > since;
         }
         const auto before = earlier.find(key);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "engine/server/boundary.hpp"
@@ -18,6 +19,7 @@ struct JobSnapshot {
     state::JobPtr job;
     state::DeploymentPtr deployment;         // the latest one
     std::vector<state::AllocationPtr> rows;  // sorted by ID
+    std::set<Uuid> failing{};                // the catalog shows a check of theirs that fails
 
     // Returns null if the job had no such allocation.
     [[nodiscard]] const state::AllocationRow* find(const Uuid& id) const;

@@ -184,7 +184,7 @@ const NeedTable view_needs{
     {"OVERVIEW RIGHTS VARIABLES NAMESPACES NODE_POOLS POLICIES ROLES", is_known_caller},
     {"JOB", in_namespace("read-job")},
     {"JOBS", to_list("list-jobs")},
-    {"ALLOCATIONS DEPLOYMENTS EVALUATIONS SERVICES", to_list("read-job")},
+    {"ALLOCATIONS DEPLOYMENTS EVALUATIONS SERVICES WAITS", to_list("read-job")},
     {"NODE NODES NODE_MAP", in_block("node", "policy=read")},
     {"CSI_VOLUMES", to_list("csi-read-volume")},
     {"QUOTAS", in_block("quota", "policy=read")},
