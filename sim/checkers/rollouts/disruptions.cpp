@@ -10,6 +10,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/services.hpp"
 #include "engine/schema/rebalance.pb.h"
 #include "engine/state/features.hpp"
 #include "sim/checkers/placement/stored_job.hpp"
@@ -120,8 +121,13 @@ private:
                        (!task->has_lifecycle() || task->lifecycle().sidecar());
             });
         };
-        return change_.before.failing.contains(before.id) || has_stopped_serving(before) ||
-               has_waiting_task(before) || has_waiting_task(after) ||
+        // The services of a node that was marked down are out of the catalog until it reports.
+        const bool is_unlisted =
+            schema::has_native_services(*group_named(*after.job, group_.name())) &&
+            !change_.before.listed.contains(before.id);
+        const bool is_down = change_.view.node(after.node_id)->status() == "down";
+        return is_unlisted || is_down || change_.before.failing.contains(before.id) ||
+               has_stopped_serving(before) || has_waiting_task(before) || has_waiting_task(after) ||
                before.body.service_sequence() != after.body.service_sequence() ||
                before.body.check_results().since() != after.body.check_results().since();
     }

@@ -54,6 +54,7 @@ void JobChangeChecker::server_stepped(World& world, const ServerProcess& server)
             if (row->job->create_index() != job->create_index()) continue;
             now.rows.push_back(row);
             for (const auto& entry : state::instances_of(view.tables(), row->id)) {
+                now.listed.insert(row->id);
                 if (entry->health() == entry->PENDING || entry->health() == entry->FAILING)
                     now.failing.insert(row->id);
             }

@@ -19,7 +19,7 @@ struct JobSnapshot {
     state::JobPtr job;
     state::DeploymentPtr deployment;         // the latest one
     std::vector<state::AllocationPtr> rows;  // sorted by ID
-    std::set<Uuid> failing{};                // the catalog shows a check of theirs that fails
+    std::set<Uuid> listed{}, failing{};      // in the catalog; and with a check that fails
 
     // Returns null if the job had no such allocation.
     [[nodiscard]] const state::AllocationRow* find(const Uuid& id) const;

@@ -10,7 +10,9 @@ class Causes : public ::testing::Test {
 protected:
     void start(std::uint32_t count) {
         world_.register_node(1);
-        world_.register_job(state::testing::make_job("shop", static_cast<int>(count)));
+        schema::Job job = state::testing::make_job("shop", static_cast<int>(count));
+        job.mutable_task_groups(0)->mutable_migrate()->set_max_parallel(1);
+        world_.register_job(job);
         for (std::uint32_t i = 0; i < count; ++i) {
             auto allocation = state::testing::make_allocation(i + 1, "shop");
             allocation.set_name("shop.web[" + std::to_string(i) + "]");

@@ -94,8 +94,9 @@ TEST_F(Waits, AStartNamesThePoststopTaskOfItsPredecessorAndTheCommand) {
     report(1, "running", {{"server", "dead"}, {"tidy", "running"}});
     place(2, 0, 2);
     const Json found = waits({{"state", "predecessor"}});
-    EXPECT_TRUE(column(found, "Rows", "Reason").at(0).ends_with(
-        "its poststop task \"tidy\" has not ended"));
+    EXPECT_TRUE(column(found, "Rows", "Reason")
+                    .at(0)
+                    .ends_with("its poststop task \"tidy\" has not ended"));
     EXPECT_EQ(column(found, "Rows", "Command"),
               Lines{"drover alloc stop -force " + allocation_id(1).text()});
     EXPECT_EQ(*found.find("Rows")->array()->at(0).find("Until")->integer(), 0);
