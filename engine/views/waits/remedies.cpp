@@ -45,7 +45,7 @@ namespace remedies {
 
 Remedy force_stop(const state::AllocationRow& row) {
     return {on_allocation("alloc stop -force", row),
-            "kills its tasks, and skips its poststop tasks"};
+            "kills the tasks of that allocation, and skips its poststop tasks"};
 }
 
 Remedy replace(const state::AllocationRow& row, std::string effect) {
@@ -72,7 +72,7 @@ Remedy fence_node(const Uuid& node) {
 }
 
 Remedy force_drain(const Uuid& node) {
-    return {command_line("node drain -enable -force", {}, {node.text()}),
+    return {command_line("node drain -enable -force -yes", {}, {node.text()}),
             "stops all allocations on the node at once"};
 }
 
