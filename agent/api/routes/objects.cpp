@@ -202,6 +202,25 @@ void route_allocations(const ExchangePtr& exchange, const Rest& rest) {
     query_allocations(exchange, std::move(request));
 }
 
+namespace {
+
+void answer_stop(Exchange& exchange, const schema::Response& response, bool wants_force) {
+    const schema::AllocationStopped& stopped = response.allocation_stopped();
+    if (wants_force && !stopped.is_forced()) {
+        return exchange.fail(
+            501, "the leader runs a release before 0.6.0, which cannot force a stop, and has "
+                 "ordered an ordinary one; upgrade the servers, or use "
+                 "`alloc stop -no-shutdown-delay` and `alloc signal -s SIGKILL`");
+    }
+    JsonValue::Object answer{{"EvalID", id_text(stopped.evaluation_id())},
+                             {"Index", response.index()}};
+    if (stopped.is_forced()) answer.emplace_back("IsForced", true);
+    if (!stopped.warning().empty()) answer.emplace_back("Warning", stopped.warning());
+    exchange.answer(std::move(answer), &response);
+}
+
+}  // namespace
+
 void route_allocation(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.size() == 2 && rest[1] == "checks") return route_checks(exchange, rest[0]);
     if (rest.size() == 2 && rest[1] == "services")
@@ -227,11 +246,11 @@ void route_allocation(const ExchangePtr& exchange, const Rest& rest) {
     const auto reschedule = exchange->truth("reschedule");
     if (!reschedule) return;
     request->mutable_stop_allocation()->set_reschedule(*reschedule);
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(
-            JsonValue::Object{{"EvalID", id_text(response.allocation_stopped().evaluation_id())},
-                              {"Index", response.index()}},
-            &response);
+    const auto force = exchange->truth("force");
+    if (!force) return;
+    request->mutable_stop_allocation()->set_force(*force);
+    exchange->ask(std::move(request), [force](Exchange& one, const schema::Response& response) {
+        answer_stop(one, response, *force);
     });
 }
 

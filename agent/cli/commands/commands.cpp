@@ -40,6 +40,7 @@ std::vector<Command> in_table_order() {
                                 operator_upgrade_commands,
                                 operator_region_commands,
                                 operator_rebalance_commands,
+                                operator_waits_commands,
                                 operator_simulate_commands,
                                 operator_flight_recorder_commands,
                                 operator_autopilot_commands,

@@ -36,6 +36,7 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> operator_upgrade_commands();
 [[nodiscard]] std::vector<Command> operator_region_commands();
 [[nodiscard]] std::vector<Command> operator_rebalance_commands();
+[[nodiscard]] std::vector<Command> operator_waits_commands();
 [[nodiscard]] std::vector<Command> operator_simulate_commands();
 [[nodiscard]] std::vector<Command> operator_flight_recorder_commands();
 [[nodiscard]] std::vector<Command> agent_look_commands();

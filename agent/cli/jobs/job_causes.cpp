@@ -1,6 +1,10 @@
 // See job_causes.hpp.
 #include "agent/cli/jobs/job_causes.hpp"
 
+#include <algorithm>
+
+#include "agent/cli/jobs/waits.hpp"
+#include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/base/saturating.hpp"
@@ -25,19 +29,47 @@ std::string failing_check_text(ApiClient& api, const std::string& allocation) {
     return {};
 }
 
+// The view has only the oldest waits, so that of a cause may be missing from them.
+WaitList waits_in(const schema::JsonValue::Array& causes, const schema::JsonValue& view) {
+    WaitList waits = list(view, "Waits");
+    for (const schema::JsonValue& cause : causes) {
+        const schema::JsonValue& own = at(cause, "Wait");
+        const auto is_same = [&](const auto& one) { return text(one, "ID") == text(own, "ID"); };
+        if (!own.is_null() && std::ranges::none_of(waits, is_same)) waits.push_back(own);
+    }
+    return waits;
+}
+
+bool repeats_cause(const schema::JsonValue& wait, const schema::JsonValue& cause) {
+    const schema::JsonValue& own = at(cause, "Wait");
+    const std::string reason = text(wait, "Reason"), said = text(cause, "Text");
+    const bool is_its_wait =
+        text(wait, "ID") == text(own, "ID") ||
+        (text(wait, "Kind") == text(own, "Kind") && reason == text(own, "Reason"));
+    return is_its_wait &&
+           (reason.find(said) != std::string::npos || said.find(reason) != std::string::npos);
+}
+
 }  // namespace
 
-Result<schema::JsonValue> fetch_causes(ApiClient& api, const schema::JsonValue& job) {
-    const auto reply =
-        api.get("/v1/view/job", {{"id", text(job, "ID")}, {"namespace", text(job, "Namespace")}});
-    if (!reply) return tl::unexpected{reply.error()};
-    schema::JsonValue::Array causes = list(reply->json, "Causes");
+Result<Reply> fetch_job_view(ApiClient& api, const schema::JsonValue& job) {
+    return api.get("/v1/view/job",
+                   {{"id", text(job, "ID")}, {"namespace", text(job, "Namespace")}});
+}
+
+schema::JsonValue::Array causes_in(ApiClient& api, const schema::JsonValue& view) {
+    schema::JsonValue::Array causes = list(view, "Causes");
     for (schema::JsonValue& cause : causes) {
         if (text(cause, "Kind") != "CHECK_FAILED") continue;
         cause.set("Text",
                   text(cause, "Text") + failing_check_text(api, text(cause, "AllocationID")));
     }
-    return schema::JsonValue{std::move(causes)};
+    return causes;
+}
+
+Result<schema::JsonValue> fetch_causes(ApiClient& api, const schema::JsonValue& job) {
+    return fetch_job_view(api, job).map(
+        [&](const Reply& view) { return schema::JsonValue{causes_in(api, view.json)}; });
 }
 
 std::string cause_line(const schema::JsonValue& cause) {
@@ -53,6 +85,28 @@ std::string cause_line(const schema::JsonValue& cause) {
     if (const std::int64_t count = integer(cause, "Allocations"); count > 1)
         line += " (" + views::counted(count, "allocation") + ")";
     return line;
+}
+
+std::string causes_and_waits(const schema::JsonValue::Array& causes, const schema::JsonValue& view,
+                             const std::string& region) {
+    const WaitList all = waits_in(causes, view);
+    WaitList waits = screenful_of(all);
+    const bool has_more = waits.size() < all.size();
+    std::string out = causes.empty() ? "" : "\nCauses\n";
+    for (const schema::JsonValue& cause : causes) {
+        out += "  * " + on_one_line(cause_line(cause)) + "\n";
+        const auto is_repeated = [&](const auto& wait) { return repeats_cause(wait, cause); };
+        for (const schema::JsonValue& wait : waits) {
+            if (is_repeated(wait)) out += wait_details(wait, region, text(wait, "Subject"));
+        }
+        std::erase_if(waits, is_repeated);
+    }
+    if (!waits.empty()) out += "\nWaits\n";
+    for (const schema::JsonValue& wait : waits) out += wait_item(wait, region);
+    const schema::JsonValue& row = at(view, "Row");
+    if (has_more)
+        out += more_waits_line({{"namespace", text(row, "Namespace")}, {"job", text(row, "ID")}});
+    return out;
 }
 
 }  // namespace drover::agent::cli

@@ -3,6 +3,7 @@
 #include <iostream>
 #include <set>
 
+#include "agent/cli/jobs/waits.hpp"
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
 
@@ -27,6 +28,7 @@ public:
                 line("Monitoring next evaluation \"" + short_id(next, options_.verbose) + "\"");
         }
         const int code = conclude();
+        if (options_.stopping) waits_of(last_).await_stops(*options_.stopping);
         const std::string deployment = text(last_, "DeploymentID");
         if (code == 1 || deployment.empty() || !options_.deployment) return code;
         const int outcome = follow_deployment(deployment);
@@ -47,12 +49,17 @@ private:
         return 1;
     }
 
+    // An evaluation and its deployment belong to the same job.
+    WaitMonitor& waits_of(const JsonValue& object) {
+        return waits_ ? *waits_ : waits_.emplace(api_, job_scope(object));
+    }
+
     Result<JsonValue> follow_one(const std::string& id) {
         std::uint64_t index = 0;
         bool announced = false;
         while (true) {
             auto reply = api_.get("/v1/evaluation/" + id,
-                                  {{"index", std::to_string(index)}, {"wait", "5s"}});
+                                  {{"index", std::to_string(index)}, {"wait", "1s"}});
             if (!reply) return tl::unexpected{reply.error()};
             index = reply->index;
             const JsonValue& evaluation = reply->json;
@@ -71,6 +78,7 @@ private:
                 status == "blocked") {
                 return evaluation;
             }
+            waits_of(evaluation).poll();
         }
     }
 
@@ -131,6 +139,7 @@ private:
     ApiClient& api_;
     const MonitorOptions& options_;
     JsonValue last_;
+    std::optional<WaitMonitor> waits_;
     std::string deployment_;
     std::set<std::string> allocations_, statuses_;
 };
@@ -141,7 +150,7 @@ int Monitor::follow_deployment(const std::string& id) {
     std::string shown, waits_for;
     while (true) {
         const auto reply =
-            api_.get("/v1/deployment/" + id, {{"index", std::to_string(index)}, {"wait", "5s"}});
+            api_.get("/v1/deployment/" + id, {{"index", std::to_string(index)}, {"wait", "1s"}});
         if (!reply) {
             std::cerr << "Error reading deployment: " << reply.error().message << "\n";
             return 1;
@@ -151,6 +160,7 @@ int Monitor::follow_deployment(const std::string& id) {
         if (progress != shown) line(progress);
         shown = progress;
         const std::string status = text(reply->json, "Status");
+        waits_of(reply->json).poll();
         if (status == "pending" || status == "blocked") {
             const std::string reason = text(reply->json, "StatusDescription");
             if (std::exchange(waits_for, reason) != reason) line(reason);
@@ -159,6 +169,7 @@ int Monitor::follow_deployment(const std::string& id) {
         if (status == "running" || status == "initializing") continue;
         title("Deployment \"" + short_id(id, options_.verbose) + "\" " + status + ": " +
               text(reply->json, "StatusDescription"));
+        if (status == "failed" || status == "paused") waits_->print_remaining("deployment");
         return status == "successful" || status == "paused" ? 0 : 2;
     }
 }

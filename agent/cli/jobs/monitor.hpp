@@ -1,6 +1,7 @@
 // Following an evaluation, and the deployment that came of it, until they end.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "agent/cli/api_client.hpp"
@@ -10,6 +11,8 @@ namespace drover::agent::cli {
 struct MonitorOptions {
     bool verbose{};
     bool deployment{true};  // follow the deployment too
+    // Stay for a few seconds while this allocation stops, to print its wait. Empty selects all.
+    std::optional<std::string> stopping{};
 };
 
 // Exit code: 0 complete and healthy; 1 could not be followed; 2 placed only in part, blocked, or

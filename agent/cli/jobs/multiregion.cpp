@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "agent/cli/jobs/narrow_token.hpp"
+#include "agent/cli/jobs/waits.hpp"
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
 
@@ -125,6 +126,14 @@ int monitor_regions(ApiClient& api, const JsonValue& job, bool verbose) {
               << "\" in its regions\n"
               << std::flush;
     RegionMonitor monitor;
+    std::vector<WaitMonitor> waits;
+    waits.reserve(regions.size());
+    for (const std::string& region : regions) {
+        Parameters scope{{"region", region}, {"job", text(job, "ID")}};
+        if (const std::string name = text(job, "Namespace"); !name.empty())
+            scope.emplace_back("namespace", name);
+        waits.emplace_back(api, std::move(scope));
+    }
     for (int stalled = 0;; std::this_thread::sleep_for(region_poll_interval)) {
         RegionMonitor::Round round;
         for (const std::string& region : regions) {
@@ -134,6 +143,8 @@ int monitor_regions(ApiClient& api, const JsonValue& job, bool verbose) {
                 return 0;
             }
             monitor.note(state, round);
+            // A region that does not answer would delay each round twice.
+            if (state.job) waits[static_cast<std::size_t>(&region - regions.data())].poll();
         }
         stalled = round.is_running ? 0 : stalled + 1;
         if (round.is_running || (round.is_waiting && stalled < stalled_polls_max)) continue;

@@ -10,6 +10,7 @@
 #include "agent/cli/jobs/monitor.hpp"
 #include "agent/cli/jobs/narrow_token.hpp"
 #include "agent/cli/jobs/preemptions.hpp"
+#include "agent/cli/jobs/waits.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
@@ -133,6 +134,16 @@ void print_tasks(const Invocation& invocation, const JsonValue& allocation) {
         print_task(allocation, task, state, usage);
 }
 
+void print_allocation_waits(ApiClient& api, const JsonValue& allocation) {
+    Parameters scope = job_scope(allocation);
+    scope.emplace_back("node", text(allocation, "NodeID"));
+    WaitList waits = fetch_waits(api, scope).value_or(WaitList{});
+    std::erase_if(waits, [&](const JsonValue& wait) {
+        return text(wait, "AllocationID") != text(allocation, "ID");
+    });
+    print_waits(waits, scope, api.region());
+}
+
 int alloc_status(const Invocation& invocation) {
     const bool verbose = invocation.flags.on("verbose");
     if (invocation.arguments().empty()) {
@@ -187,6 +198,7 @@ int alloc_status(const Invocation& invocation) {
     }
     if (!preempted.empty()) pairs.emplace_back("Preempted Allocs", preempted);
     std::cout << key_values(pairs);
+    print_allocation_waits(*invocation.api, *allocation);
     print_tasks(invocation, *allocation);
     if (verbose)
         std::cout << "\nPlacement Metrics\n"
@@ -201,15 +213,26 @@ int alloc_stop(const Invocation& invocation) {
     if (invocation.flags.on("no-shutdown-delay"))
         parameters.emplace_back("no_shutdown_delay", "true");
     if (invocation.flags.on("reschedule")) parameters.emplace_back("reschedule", "true");
+    if (invocation.flags.on("force")) parameters.emplace_back("force", "true");
     const auto reply = invocation.api->put("/v1/allocation/" + text(*allocation, "ID") + "/stop",
                                            JsonValue{}, parameters);
     if (!reply) return report_error("Error stopping allocation: " + reply.error().message);
+    // An agent that does not know the parameter passes an ordinary stop on.
+    if (invocation.flags.on("force") && !truth(reply->json, "IsForced")) {
+        return report_error(
+            "Error stopping allocation: the agent at " + invocation.api->address() +
+            " cannot force a stop, and has ordered an ordinary one. Ask an agent of Drover 0.6.0 "
+            "or later, or use `alloc stop -no-shutdown-delay` and `alloc signal -s SIGKILL`");
+    }
+    if (const std::string warning = text(reply->json, "Warning"); !warning.empty())
+        std::cerr << "Warning: " << on_one_line(warning) << "\n";
     const std::string evaluation = text(reply->json, "EvalID");
     if (invocation.flags.on("detach")) {
         std::cout << evaluation << "\n";
         return 0;
     }
-    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
+    return monitor_if_allowed(*invocation.api, evaluation,
+                              {invocation.flags.on("verbose"), false, text(*allocation, "ID")});
 }
 
 }  // namespace
@@ -231,7 +254,11 @@ std::vector<Command> alloc_commands() {
         {.names = {"alloc stop"},
          .usage = "[options] <allocation>",
          .summary = "Stop an allocation and replace it",
+         .help = "-force also hurries an allocation that is already stopping, even one of a "
+                 "purged job. Volumes are still unmounted, and a successor starts only after the "
+                 "node has reported the end.",
          .flags = {detach_flag,
+                   {"force", false, "kill the tasks at once, and skip delays and poststop tasks"},
                    no_shutdown_delay_flag,
                    verbose_flag,
                    {"reschedule", false,

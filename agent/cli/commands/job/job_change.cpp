@@ -191,7 +191,8 @@ int stop_one(const Invocation& invocation, const std::string& given) {
         std::cout << evaluation << "\n";
         return 0;
     }
-    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
+    return monitor_if_allowed(*invocation.api, evaluation,
+                              {invocation.flags.on("verbose"), false, std::string{}});
 }
 
 int job_start(const Invocation& invocation) {

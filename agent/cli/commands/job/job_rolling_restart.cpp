@@ -6,6 +6,7 @@
 
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/jobs/job_causes.hpp"
+#include "agent/cli/jobs/waits.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/text.hpp"
 
@@ -14,6 +15,7 @@ namespace {
 
 int watch_rolling_restart(ApiClient& api, const schema::JsonValue& job) {
     std::set<std::string> printed;
+    WaitMonitor waits{api, {{"namespace", text(job, "Namespace")}, {"job", text(job, "ID")}}};
     while (true) {
         const auto causes = fetch_causes(api, job);
         if (!causes)
@@ -30,11 +32,14 @@ int watch_rolling_restart(ApiClient& api, const schema::JsonValue& job) {
             is_running = is_running || is_restart;
             is_failing = is_failing || is_failure;
         }
-        if (is_failing)
+        if (is_failing) {
+            waits.print_remaining();
             return report_error(
                 "The job is not healthy. A restart waits at an unhealthy allocation; -cancel ends "
                 "it.");
+        }
         if (!is_running) break;
+        waits.poll();
         std::this_thread::sleep_for(std::chrono::milliseconds{500});
     }
     std::cout << "==> The rolling restart has ended\n";

@@ -11,6 +11,7 @@
 #include "agent/cli/jobs/multiregion.hpp"
 #include "agent/cli/jobs/narrow_token.hpp"
 #include "agent/cli/jobs/preemptions.hpp"
+#include "agent/cli/jobs/waits.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
@@ -52,11 +53,33 @@ void print_jobs(const Invocation& invocation, const JsonValue& jobs) {
 
 namespace {
 
-void print_causes(ApiClient& api, const JsonValue& job) {
-    const auto causes = fetch_causes(api, job);
-    if (!causes || elements(*causes).empty()) return;
-    std::cout << "\nCauses\n";
-    for (const auto& cause : elements(*causes)) std::cout << "  * " << cause_line(cause) << "\n";
+// Batch work does not serve, and servers before release 0.6.0 do not count what does.
+bool shows_serving(const JsonValue& job, const JsonValue& view) {
+    return !text(job, "Type").ends_with("batch") && !at(at(view, "Row"), "Serving").is_null();
+}
+
+// `counts` is the row of a job, or one of its groups.
+std::string serving_text(const JsonValue& counts) {
+    const std::int64_t down_since = integer(counts, "DownSince");
+    return std::to_string(integer(counts, "Serving")) + " of " +
+           std::to_string(integer(counts, "Desired")) +
+           (down_since == 0 ? "" : ", down since " + since_text(down_since));
+}
+
+// With several groups, one may be down while the others serve.
+std::string job_serving_text(const JsonValue& view) {
+    JsonValue row = at(view, "Row");
+    const std::int64_t down_since = integer(row, "DownSince");
+    if (down_since == 0 || integer(row, "Serving") == 0) return serving_text(row);
+    row.set("DownSince", std::int64_t{0});
+    return serving_text(row) + ", with a group down since " + since_text(down_since);
+}
+
+void print_serving(const JsonValue& view) {
+    std::vector<Row> rows{{"Task Group", "Serving"}};
+    for (const auto& group : list(view, "Groups"))
+        rows.push_back({text(group, "Name"), serving_text(group)});
+    std::cout << "\nServing\n" << columns(rows);
 }
 
 void print_summary(ApiClient& api, const std::string& path) {
@@ -195,12 +218,15 @@ int job_status(const Invocation& invocation) {
         {"Parameterized", at(*job, "ParameterizedJob").is_null() ? "false" : "true"}};
     const std::string launch = next_launch_text(*job);
     if (!launch.empty()) facts.emplace_back("Next Periodic Launch", launch);
+    const JsonValue view = fetch_job_view(*invocation.api, *job).value_or(Reply{}).json;
+    if (shows_serving(*job, view)) facts.emplace_back("Serving", job_serving_text(view));
     std::cout << key_values(facts);
     if (invocation.flags.on("short")) return 0;
     const std::string path = "/v1/job/" + segment(text(*job, "ID"));
-    print_causes(*invocation.api, *job);
+    std::cout << causes_and_waits(causes_in(*invocation.api, view), view, invocation.api->region());
     if (is_parent(*job)) return print_children(*invocation.api, *job, path);
     print_summary(*invocation.api, path);
+    if (shows_serving(*job, view)) print_serving(view);
     const auto allocations = invocation.api->get(
         path + "/allocations", {{"all", invocation.flags.on("all-allocs") ? "true" : "false"}});
     if (const auto evaluations = invocation.api->get(path + "/evaluations")) {

@@ -8,6 +8,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/jobs/waits.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/simulator.hpp"
 #include "agent/cli/text/output.hpp"
@@ -57,6 +58,7 @@ public:
 
     int follow() {
         line("Monitoring node \"" + id_ + "\": Ctrl-C to detach monitoring");
+        WaitMonitor waits{api_, node_scope(id_), ""};
         while (true) {
             const auto node = api_.get("/v1/node/" + id_);
             const auto allocations = api_.get("/v1/node/" + id_ + "/allocations");
@@ -71,6 +73,7 @@ public:
                 return 0;
             }
             if (canceled_) return 0;
+            waits.poll();
             std::this_thread::sleep_for(poll_interval);
         }
     }

@@ -3,6 +3,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/jobs/waits.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/text.hpp"
 
@@ -202,6 +203,8 @@ int show_node(const Invocation& invocation, const JsonValue& node) {
     }
     print_head(node, usage, verbose);
     if (!brief) {
+        if (const auto waits = fetch_waits(*invocation.api, node_scope(id)))
+            print_waits(*waits, node_scope(id), invocation.api->region());
         print_events(node);
         print_allocated(node, allocations->json);
         print_used_by_allocations(invocation, node, allocations->json);

@@ -7,6 +7,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text/text.hpp"
+#include "engine/state/features.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -37,6 +38,7 @@ struct Switch {
 constexpr Switch switches[]{{"memory-oversubscription", "MemoryOversubscriptionEnabled"},
                             {"reject-job-registration", "RejectJobRegistration"},
                             {"pause-eval-broker", "PauseEvalBroker"}};
+constexpr Switch overlap_switch[]{{"allow-overlap", "AllowOverlap"}};
 constexpr Switch preemptions[]{{"preempt-batch-scheduler", "BatchSchedulerEnabled"},
                                {"preempt-service-scheduler", "ServiceSchedulerEnabled"},
                                {"preempt-sysbatch-scheduler", "SysBatchSchedulerEnabled"},
@@ -73,6 +75,12 @@ Result<JsonValue> wanted(const JsonValue& standing, const Flags& flags) {
     if (!members) return tl::unexpected{members.error()};
     auto preemption = changed(at(standing, "PreemptionConfig"), preemptions, flags);
     if (!preemption) return tl::unexpected{preemption.error()};
+    // The field needs feature level 6, and the servers keep its value if it is left out.
+    if (flags.value("allow-overlap") != nullptr) {
+        const auto overlap = changed(standing, overlap_switch, flags);
+        if (!overlap) return tl::unexpected{overlap.error()};
+        members->push_back(overlap->front());
+    }
     const std::string* const algorithm = flags.value("scheduler-algorithm");
     members->emplace_back("SchedulerAlgorithm",
                           algorithm ? *algorithm : text(standing, "SchedulerAlgorithm"));
@@ -102,12 +110,23 @@ int scheduler_get_config(const Invocation& invocation) {
          {"Memory Oversubscription", word_of(config, "MemoryOversubscriptionEnabled")},
          {"Reject Job Registration", word_of(config, "RejectJobRegistration")},
          {"Pause Eval Broker", word_of(config, "PauseEvalBroker")},
+         {"Allow Overlap", word_of(config, "AllowOverlap")},
          {"Preemption System Scheduler", word_of(preemption, "SystemSchedulerEnabled")},
          {"Preemption Service Scheduler", word_of(preemption, "ServiceSchedulerEnabled")},
          {"Preemption Batch Scheduler", word_of(preemption, "BatchSchedulerEnabled")},
          {"Preemption SysBatch Scheduler", word_of(preemption, "SysBatchSchedulerEnabled")},
          {"Modify Index", std::to_string(integer(config, "ModifyIndex"))}});
     return 0;
+}
+
+// Nomad and earlier releases do not refuse the field: they drop it, or store it without an effect.
+Result<void> check_overlap_level(ApiClient& api) {
+    const auto status = api.get("/v1/operator/upgrade/status");
+    if (!status && status.error().code != Errc::not_found) return tl::unexpected{status.error()};
+    if (status && integer(status->json, "Level") >= state::release_0_6_level) return {};
+    return fail(Errc::unsupported,
+                "-allow-overlap needs feature level 6; upgrade the servers to Drover 0.6.0 or "
+                "later, and run `drover operator upgrade finalize`");
 }
 
 int scheduler_set_config(const Invocation& invocation) {
@@ -123,6 +142,10 @@ int scheduler_set_config(const Invocation& invocation) {
     }
     const auto told = wanted(at(standing->json, "SchedulerConfig"), flags);
     if (!told) return report_error(told.error().message);
+    if (flags.value("allow-overlap") != nullptr) {
+        if (const auto checked = check_overlap_level(*invocation.api); !checked)
+            return report_error(checked.error().message);
+    }
     // Without an index of the caller's, what was read just now must still stand.
     const std::string* const index = flags.value("check-index");
     if (index != nullptr && !is_index(*index)) {
@@ -168,6 +191,8 @@ std::vector<Command> operator_scheduler_commands() {
                     "if true, requests to register, dispatch or scale jobs are rejected"},
                    {"pause-eval-broker", true,
                     "if true, the scheduler stops processing evaluations"},
+                   {"allow-overlap", true,
+                    "the default of allow_overlap, for the groups that do not set it"},
                    {"preempt-batch-scheduler", true,
                     "if true, batch jobs may preempt other allocations"},
                    {"preempt-service-scheduler", true,
