@@ -7,6 +7,9 @@
 #include "agent/metrics/task_labels.hpp"
 #include "agent/server/server_host.hpp"
 #include "engine/state/quotas/ledger.hpp"
+#include "engine/state/rules/holding.hpp"
+#include "engine/views/diagnosis.hpp"
+#include "engine/views/waits/wait_kinds.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::metrics {
@@ -69,6 +72,41 @@ void gather_summary(const schema::Job& job, const schema::JobSummary& summary, R
         add("lost", group.lost());
         add("unknown", group.unknown());
     }
+}
+
+void gather_serving(const state::StateView& view, const state::JobPtr& job, Report& to) {
+    const views::Diagnosis diagnosis = views::diagnose(view, job, views::Amounts::none);
+    for (const auto& [name, group] : diagnosis.groups) {
+        const auto labels = std::make_shared<Labels>(labels_of_job(*job));
+        labels->emplace_back("task_group", name);
+        const auto add = [&](const std::string& figure, std::int64_t value) {
+            to.gauges.push_back(
+                {"nomad.job_summary." + figure, static_cast<double>(value), labels});
+        };
+        add("serving", group.serving());
+        add("desired", group.desired());
+        add("down_since", group.down_since() / 1'000'000'000);
+    }
+}
+
+void gather_waits_by_kind(const state::StateView& view, Report& to) {
+    // Finished batch jobs are the most numerous, and only their stops can wait.
+    std::set<state::JobKey> jobs;
+    for (const state::JobPtr& job : view.jobs()) {
+        if (job->status() != "dead" || !job->type().ends_with("batch"))
+            jobs.insert(state::key_of(*job));
+    }
+    for (const state::AllocationPtr& row : state::ending_allocations(view.tables()))
+        jobs.insert(state::job_of(*row));
+    std::map<std::string, double> counts;
+    for (const views::WaitRule& rule : views::wait_rules()) counts.emplace(rule.name, 0);
+    for (const state::JobKey& job : jobs) {
+        for (const schema::Wait& wait : views::waits_of(view, job, views::Amounts::none))
+            ++counts[wait.kind()];
+    }
+    for (const auto& [kind, count] : counts)
+        to.gauges.push_back(
+            {"nomad.waits", count, std::make_shared<const Labels>(Labels{{"kind", kind}})});
 }
 
 // The resources that failed placements requested, in MHz and MB.
@@ -195,10 +233,12 @@ void gather_state(const state::StateView& view, const Telemetry& telemetry, Repo
         if (job->dispatched() && telemetry.disable_dispatched_job_summary_metrics) continue;
         if (const auto summary = view.job_summary({job->namespace_(), job->id()}))
             gather_summary(*job, *summary, to);
+        if (!job->type().ends_with("batch")) gather_serving(view, job, to);
     }
     for (const auto& [status, count] : jobs)
         to.gauges.push_back({"nomad.job_status." + status, count});
     gather_evaluations(view, to);
+    gather_waits_by_kind(view, to);
 }
 
 }  // namespace
