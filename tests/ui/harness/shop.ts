@@ -94,6 +94,7 @@ export class Shop {
       allocations: "allocations",
       allocation: `allocations/${ID}`,
       files: `allocations/${ID}/fs/alloc/logs`,
+      waits: "waits",
       deployments: `deployments?open=${deployment?.ID}`,
       evaluations: `evaluations?open=${evaluation?.ID}`,
       services: `services?open=${instance?.ID}`,

@@ -30,7 +30,7 @@ export interface Action<Result = unknown> {
   command(values: Values): string;
   preview?(values: Values): ComponentChildren;
   run(values: Values): Promise<Result>;
-  /** Keeps the dialog open to show the result. */
+  /** Keeps the dialog open to show the result, unless that is empty. */
   result?(result: Result): ComponentChildren;
 }
 

@@ -2,7 +2,7 @@
 import type { AllocRow } from "@schema";
 import { put, route } from "@/api/http";
 import { lacks } from "@/api/session";
-import { counted, shortId } from "@/lib/format";
+import { capitalized, counted, shortId } from "@/lib/format";
 import { type Action, drover } from "./action";
 
 const about = (row: AllocRow, label: string, task = "") => ({
@@ -26,15 +26,32 @@ export const signalTask = (row: AllocRow, task: string): Action => ({
   run: (values) => put(route(`client/allocation/${row.ID}/signal`), { Task: task, Signal: values("signal") }),
 });
 
-const replace = (row: AllocRow): Action => ({
+interface Stopped {
+  Warning?: string;
+}
+
+const warningOf = ({ Warning }: Stopped) => Warning && `${capitalized(Warning)}.`;
+
+const replace = (row: AllocRow): Action<Stopped> => ({
   ...about(row, "Replace"),
   isDangerous: true,
   reach: () => `stops the allocation on ${row.NodeName}, and lets the scheduler place another`,
   command: () => drover("alloc stop", { namespace: row.Namespace }, shortId(row.ID)),
-  run: () => put(route(`allocation/${row.ID}/stop`)),
+  run: () => put<Stopped>(route(`allocation/${row.ID}/stop`)),
+  result: warningOf,
+});
+
+const forceStop = (row: AllocRow): Action<Stopped> => ({
+  ...about(row, "Force stop"),
+  isDangerous: true,
+  reach: () => `kills the allocation's tasks on ${row.NodeName} at once, and skips their delays and poststop tasks`,
+  command: () => drover("alloc stop", { namespace: row.Namespace, force: true }, shortId(row.ID)),
+  run: () => put<Stopped>(route(`allocation/${row.ID}/stop`, { force: true })),
+  result: warningOf,
 });
 
 export function allocationActions(row: AllocRow): Action[] {
-  if (row.State === "running") return [restartTasks(row), replace(row)];
-  return ["pending", "unknown"].includes(row.State) ? [replace(row)] : [];
+  if (row.State === "running") return [restartTasks(row), replace(row), forceStop(row)];
+  if (row.State === "stopping") return [forceStop(row)];
+  return ["pending", "unknown"].includes(row.State) ? [replace(row), forceStop(row)] : [];
 }

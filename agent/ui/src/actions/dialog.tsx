@@ -74,7 +74,8 @@ function Form({ first, actions, onDone }: { first: Action; actions: Action[]; on
 
   async function runOne() {
     const outcome = await first.run(values);
-    if (first.result) return setResult(first.result(outcome));
+    const shown = first.result?.(outcome);
+    if (shown) return setResult(shown);
     close();
     announce(`✓ ${title}`);
   }

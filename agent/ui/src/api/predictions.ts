@@ -12,6 +12,9 @@ export interface PredictedJob {
   running_range: [number, number];
   outage_seconds: number;
   down: boolean;
+  /** It is not 0 if the job was down before the change. */
+  down_since: number;
+  down_before_seconds: number;
   reason: string;
 }
 

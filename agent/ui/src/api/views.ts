@@ -21,6 +21,7 @@ export interface Rows {
   "node-pools": schema.NodePool;
   quotas: schema.QuotaRow;
   moves: schema.Move;
+  waits: schema.Wait;
   tokens: schema.AclToken;
   policies: schema.AclPolicy;
   roles: schema.AclRole;

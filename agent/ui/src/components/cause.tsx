@@ -8,6 +8,7 @@ import { ColoredText } from "@/logs/colored_text";
 import { Funnel } from "./funnel";
 import { Code, Loaded, Needs } from "./layout";
 import { State, Time, toneOf } from "./values";
+import { WaitDetails } from "./waits";
 
 export const Sentence = ({ cause }: { cause: Cause }) => (
   <span title={cause.Text}>
@@ -74,6 +75,7 @@ export function CauseCard({
         </div>
         <div class="buttons">{children}</div>
       </div>
+      {cause.Wait && <WaitDetails wait={cause.Wait} />}
       {cause.Metrics && <Funnel metrics={cause.Metrics} />}
       {logsOf && cause.Kind === "TASK_FAILED" && cause.Task && (
         <Needs right="read-logs" namespace={logsOf}>

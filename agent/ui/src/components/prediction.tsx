@@ -14,12 +14,18 @@ export const Verdict = ({ of }: { of: PredictedCase }) => (
   <State is={STATES[of.verdict]}>{of.verdict.replace("-", " ")}</State>
 );
 
+function outageOf(job: PredictedJob) {
+  const caused = job.outage_seconds > 0 && duration(Math.ceil(job.outage_seconds) * 1000);
+  if (!job.down_since) return job.down ? "permanent" : caused;
+  return [caused, `already down for ${duration(job.down_before_seconds * 1000)}`].filter(Boolean).join(", and ");
+}
+
 const cellsOf = (job: PredictedJob) => [
   <a href={jobLink(job.namespace, job.id)}>{job.id}</a>,
   String(job.before),
   String(job.lowest),
   [...new Set(job.running_range)].join(" to "),
-  job.down ? "permanent" : job.outage_seconds > 0 && duration(Math.ceil(job.outage_seconds) * 1000),
+  outageOf(job),
   job.reason,
 ];
 

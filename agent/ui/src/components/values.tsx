@@ -41,14 +41,37 @@ export function Meter({ value, of, children }: { value: number; of: number; chil
   );
 }
 
-/** Canaries and replacements can run beside the desired number. */
-export const Running = ({ of: { Running: running, Desired } }: { of: { Running: number; Desired: number } }) => (
-  <Meter value={running} of={Desired}>
-    {running > Desired
-      ? `${number(Desired)} + ${number(running - Desired)}`
-      : `${number(running)} of ${number(Desired)}`}
-  </Meter>
-);
+interface Counts {
+  Running: number;
+  Desired: number;
+  /** Servers before release 0.6.0 leave it out. */
+  Serving?: number;
+}
+
+/** Canaries and replacements can serve beside the desired number. Batch work only runs. */
+export function Instances({ of, type }: { of: Counts; type: string }) {
+  const count = type.endsWith("batch") ? of.Running : (of.Serving ?? of.Running);
+  return (
+    <Meter value={count} of={of.Desired}>
+      {count > of.Desired
+        ? `${number(of.Desired)} + ${number(count - of.Desired)}`
+        : `${number(count)} of ${number(of.Desired)}`}
+    </Meter>
+  );
+}
+
+/** `isPartial` says that other groups of the job serve. */
+export function Down({ since, isPartial }: { since?: number; isPartial?: boolean }) {
+  if (!since) return null;
+  const time = milliseconds(since);
+  return (
+    <State is="down">
+      <time title={`since ${new Date(time).toISOString()}`}>
+        {isPartial && "a group is "}down for {duration(Math.max(now.value - time, 0))}
+      </time>
+    </State>
+  );
+}
 
 /** An address that is neither http nor https stays text. */
 export const ExternalLink = ({ url, children }: { url: string; children: ComponentChildren }) =>

@@ -28,6 +28,7 @@ import { AccountPage } from "@/pages/sign_in";
 import { NewVariablePage, VariablePage } from "@/pages/variable";
 import { VariablesPage } from "@/pages/variables";
 import { VolumesPage } from "@/pages/volumes";
+import { WaitsPage } from "@/pages/waits";
 
 const JOB_TAB = "definition|versions|deployments|allocations|evaluations|clients|services|variables|dispatch";
 
@@ -74,6 +75,7 @@ const ROUTES: [string, (...parts: string[]) => ComponentChildren][] = [
   ["(clients|topology)", (path) => <NodesPage tab={path === "clients" ? "list" : "map"} />],
   ["nodes", () => <Redirect to={link("clients")} />],
   ["clients/([^/]+)/?(.*)", (id, tab) => <NodePage key={id} id={id} tab={tab} />],
+  ["waits", () => <WaitsPage />],
   ["deployments", () => <DeploymentsPage />],
   [
     "evaluations",

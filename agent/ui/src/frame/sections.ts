@@ -12,6 +12,7 @@ export const SECTIONS: Section[][] = [
     { title: "Overview", path: "" },
     { title: "Jobs", path: "jobs", also: "exec" },
     { title: "Allocations", path: "allocations" },
+    { title: "Waits", path: "waits" },
     { title: "Deployments", path: "deployments" },
     { title: "Evaluations", path: "evaluations" },
     { title: "Services", path: "services" },

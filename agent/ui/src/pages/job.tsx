@@ -18,7 +18,7 @@ import { JobDefinition } from "./job_editor";
 import { JobRegions } from "./job_regions";
 import { JobStatus } from "./job_status";
 import { JobVersionList } from "./job_versions";
-import { JobShellButton, JobState } from "./jobs";
+import { JobDown, JobShellButton, JobState } from "./jobs";
 import { serviceTable } from "./services";
 import { variableTable } from "./variables";
 
@@ -113,7 +113,13 @@ function TabContent({ view, tab }: { view: JobView; tab: string }) {
 
 const Subtitle = ({ view: { Row: job, Job } }: { view: JobView }) => (
   <>
-    {job.Cause ? <State is={job.State} /> : <JobState job={job} />}
+    <JobDown job={job} />
+    {job.Cause || job.DownSince ? <State is={job.State} /> : <JobState job={job} />}
+    {!job.Type.endsWith("batch") && job.Desired > 0 && job.Serving !== undefined && (
+      <span>
+        {job.Serving} of {job.Desired} serving
+      </span>
+    )}
     <span>{job.Type}</span>
     <span>version {job.Version}</span>
     <span>namespace {job.Namespace}</span>

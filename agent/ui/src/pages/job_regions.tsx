@@ -6,11 +6,11 @@ import { stopEverywhere } from "@/actions/jobs";
 import { regions } from "@/api/regions";
 import { useSummary } from "@/api/views";
 import { Panel } from "@/components/layout";
-import { Running, State } from "@/components/values";
+import { Instances, State } from "@/components/values";
 import { jobLink } from "@/lib/links";
 import { JobState } from "./jobs";
 
-const HEAD = ["Region", "State", "Version", "Running"];
+const HEAD = ["Region", "State", "Version", "Serving"];
 
 function RegionRow({ region, namespace, id }: { region: string; namespace: string; id: string }) {
   const { data, error } = useSummary("job", { namespace, id, region });
@@ -23,7 +23,7 @@ function RegionRow({ region, namespace, id }: { region: string; namespace: strin
       <td>{job ? <a href={jobLink(namespace, id, "", { region })}>{region}</a> : region}</td>
       <td>{state}</td>
       <td>{job?.Version}</td>
-      <td>{job && <Running of={job} />}</td>
+      <td>{job && <Instances of={job} type={job.Type} />}</td>
     </tr>
   );
 }

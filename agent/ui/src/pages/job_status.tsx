@@ -6,7 +6,8 @@ import { cancelRestart, retry, revert, scale } from "@/actions/jobs";
 import { useWindow } from "@/api/views";
 import { CauseCard } from "@/components/cause";
 import { Facts, Grid, Panel } from "@/components/layout";
-import { Address, ExternalLink, Running, State, Time } from "@/components/values";
+import { Address, Down, ExternalLink, Instances, State, Time } from "@/components/values";
+import { WaitsPanel } from "@/components/waits";
 import { DockButton, shellTab } from "@/dock/tabs";
 import { counted, mebibytes, megahertz, number, shortId, sum, withWholeSeconds } from "@/lib/format";
 import { allocationLink, jobLink } from "@/lib/links";
@@ -69,11 +70,15 @@ function Remedies({ view, cause }: Props & { cause: Cause }) {
 }
 
 function Groups({ view: { Row: job, Job, Groups: groups } }: Props) {
+  const isBatch = job.Type.endsWith("batch");
+  const head = ["Group", isBatch ? "Running" : "Serving", "Outage", "Running"];
   const rows = groups.map((group) => [
     <a key="name" href={jobLink(job.Namespace, job.ID, "allocations", { group: group.Name })}>
       {group.Name}
     </a>,
-    <Running key="running" of={group} />,
+    <Instances key="instances" of={group} type={job.Type} />,
+    group.DownSince && <Down key="down" since={group.DownSince} />,
+    !isBatch && group.Running > group.Serving && group.Running,
     group.Pending,
     group.Failed && (
       <State key="failed" is="failed">
@@ -86,7 +91,7 @@ function Groups({ view: { Row: job, Job, Groups: groups } }: Props) {
   ]);
   return (
     <Panel title="Groups">
-      <Grid head={["Group", "Running", "Pending", "Failed", "Unknown", "Complete", ""]} rows={rows} />
+      <Grid head={[...head, "Pending", "Failed", "Unknown", "Complete", ""]} rows={rows} />
     </Panel>
   );
 }
@@ -254,6 +259,7 @@ export function JobStatus({ view }: Props) {
   const job = view.Row;
   // The panels show ordinary progress.
   const causes = view.Causes.filter((cause, i) => i === 0 || cause.Severity !== "UPDATING" || cause.Kind === "RESTART");
+  const waits = view.Waits?.filter((wait) => !causes.some((cause) => cause.Wait?.ID === wait.ID));
   return (
     <>
       {causes.map((cause, i) => (
@@ -261,6 +267,7 @@ export function JobStatus({ view }: Props) {
           <Remedies view={view} cause={cause} />
         </CauseCard>
       ))}
+      <WaitsPanel waits={waits} scope={{ namespace: job.Namespace, job: job.ID }} />
       {job.IsParent ? (
         <>
           <div class="columns">

@@ -4,7 +4,7 @@ import { jobActions } from "@/actions/jobs";
 import { lacks } from "@/api/session";
 import { Sentence } from "@/components/cause";
 import { Header, Needs } from "@/components/layout";
-import { Running, State, Time } from "@/components/values";
+import { Down, Instances, State, Time } from "@/components/values";
 import { DockButton, shellTab } from "@/dock/tabs";
 import { counted, number } from "@/lib/format";
 import { jobLink } from "@/lib/links";
@@ -12,7 +12,15 @@ import { link, selectedNamespace } from "@/lib/router";
 import { namespaceColumn, type TableSpec } from "@/table/spec";
 import { Table } from "@/table/table";
 
+export const JobDown = ({ job }: { job: JobRow }) => <Down since={job.DownSince} isPartial={job.Serving > 0} />;
+
 export function JobState({ job }: { job: JobRow }) {
+  if (job.DownSince)
+    return (
+      <>
+        <JobDown job={job} /> {job.Cause && <Sentence cause={job.Cause} />}
+      </>
+    );
   if (job.Cause) return <Sentence cause={job.Cause} />;
   return (
     <State is={job.State}>
@@ -57,7 +65,7 @@ export const JobShellButton = ({ job }: { job: JobRow }) =>
 function runningOf(job: JobRow) {
   if (job.IsParent)
     return job.Children > 0 && <a href={jobLink(job.Namespace, job.ID)}>{counted(job.Children, "run")}</a>;
-  return job.Desired > 0 && job.State !== "complete" && <Running of={job} />;
+  return job.Desired > 0 && job.State !== "complete" && <Instances of={job} type={job.Type} />;
 }
 
 export const jobTable: TableSpec<"jobs"> = {
@@ -69,7 +77,7 @@ export const jobTable: TableSpec<"jobs"> = {
   columns: [
     { title: "Job", order: "ID", width: 190, cell: (job) => <span title={job.Name}>{job.ID}</span> },
     { title: "State", order: "State", phone: "below", cell: (job) => <JobState job={job} /> },
-    { title: "Running", order: "Running", width: 136, phone: "beside", cell: runningOf },
+    { title: "Serving", order: "Serving", width: 136, phone: "beside", cell: runningOf },
     namespaceColumn,
     {
       title: "Version",

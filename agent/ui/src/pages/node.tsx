@@ -7,13 +7,14 @@ import { useSummary } from "@/api/views";
 import { Facts, Grid, Header, Loaded, Needs, Panel, Tabs } from "@/components/layout";
 import { Usage } from "@/components/usage";
 import { State, Time } from "@/components/values";
+import { WaitsPanel } from "@/components/waits";
 import { AgentLog } from "@/dock/agent_log";
 import { counted, mebibytes, megahertz, milliseconds, shortId } from "@/lib/format";
 import { link } from "@/lib/router";
 import { Table } from "@/table/table";
 import { allocationTable } from "./allocations";
 
-function Status({ view: { Node: node, Row: row } }: { view: NodeView }) {
+function Status({ view: { Node: node, Row: row, Waits } }: { view: NodeView }) {
   const { Allocations, CPU, CPUTotal, Memory, MemoryTotal } = row.Reserved;
   const deadline = node.DrainStrategy?.ForceDeadline ?? null;
   return (
@@ -28,6 +29,7 @@ function Status({ view: { Node: node, Row: row } }: { view: NodeView }) {
           )}
         </p>
       )}
+      <WaitsPanel waits={Waits} scope={{ namespace: "*", node: row.ID }} />
       {node.Status === "ready" ? (
         <Panel
           title="Usage"

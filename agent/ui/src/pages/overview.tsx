@@ -4,12 +4,12 @@ import { lacks, namespaces } from "@/api/session";
 import { useSummary } from "@/api/views";
 import { reachOf, Sentence } from "@/components/cause";
 import { Grid, Header, Loaded, Needs, Panel } from "@/components/layout";
-import { Meter, STATE_ORDER, State, Time } from "@/components/values";
+import { Instances, Meter, STATE_ORDER, State, Time } from "@/components/values";
 import { counted, mebibytes, megahertz, number, sum } from "@/lib/format";
 import { jobLink, nodeLink } from "@/lib/links";
 import { link, selectedNamespace } from "@/lib/router";
 import { SteadyList } from "@/table/steady_list";
-import { FirstJob, JobState, RunButton } from "./jobs";
+import { FirstJob, JobDown, JobState, RunButton } from "./jobs";
 import { ServerSummary } from "./servers";
 
 const NEXT_STEPS: Partial<Record<Cause["Kind"], string>> = {
@@ -40,13 +40,14 @@ function ProblemLine({ cause }: { cause: Cause }) {
   );
 }
 
-function Attention({ overview: { Problems, ProblemCount, Jobs } }: { overview: Overview }) {
+function Attention({ overview: { Problems, ProblemCount, Jobs, DownCount } }: { overview: Overview }) {
   if (ProblemCount === 0 && Object.keys(Jobs).length === 0)
     return (
       <div class="panel empty">
         <FirstJob />
       </div>
     );
+  if (ProblemCount === 0 && DownCount > 0) return null;
   if (ProblemCount === 0)
     return (
       <div class="panel">
@@ -63,6 +64,47 @@ function Attention({ overview: { Problems, ProblemCount, Jobs } }: { overview: O
     </Panel>
   );
 }
+
+function DownJobs({ overview: { Down = [], DownCount } }: { overview: Overview }) {
+  if (Down.length === 0) return null;
+  return (
+    <Panel title="Down">
+      <SteadyList rows={Down.map((row) => ({ key: `${row.Namespace}/${row.ID}`, row }))}>
+        {(job) => (
+          <>
+            <a class="subject" data-row href={jobLink(job.Namespace, job.ID)}>
+              {job.ID}
+            </a>
+            <div class="grow">
+              <JobDown job={job} />
+              <div class="muted">
+                {[namespaces().length > 1 && `namespace ${job.Namespace}`, job.Cause?.Text].filter(Boolean).join(" · ")}
+              </div>
+            </div>
+            <Instances of={job} type={job.Type} />
+          </>
+        )}
+      </SteadyList>
+      {DownCount > Down.length && (
+        <a href={link("jobs", { order: "Serving" })}>
+          See {counted(DownCount - Down.length, "more job")} in the list of jobs
+        </a>
+      )}
+    </Panel>
+  );
+}
+
+const Serving = ({ overview }: { overview: Overview }) => (
+  <Panel title="Serving">
+    <p class="figure">
+      {number(overview.Serving)} of {number(overview.Desired)}
+    </p>
+    <div class="counts">
+      <span class="muted">instances of service and system jobs</span>
+      {overview.Serving < overview.Desired && <a href={link("waits")}>See what waits</a>}
+    </div>
+  </Panel>
+);
 
 function StateCounts({ counts, path }: { counts: Record<string, number>; path: string }) {
   const states = [...new Set([...STATE_ORDER, ...Object.keys(counts)])].filter((state) => counts[state]);
@@ -161,6 +203,7 @@ export function OverviewPage() {
           <>
             <Needs right="list-jobs" namespace={selectedNamespace()}>
               <Needs right="read-job" namespace={selectedNamespace()}>
+                <DownJobs overview={overview} />
                 <Attention overview={overview} />
               </Needs>
             </Needs>
@@ -169,6 +212,7 @@ export function OverviewPage() {
               <Panel title="Jobs">
                 <StateCounts counts={overview.Jobs} path="jobs" />
               </Panel>
+              {overview.Desired > 0 && <Serving overview={overview} />}
               <Panel title="Nodes">
                 <Needs right="node:read">
                   <StateCounts counts={overview.Nodes} path="clients" />
