@@ -116,6 +116,7 @@ void import_cluster(Backup backup, const Question& question, WhatIf& what_if, Wh
     const WallTime now = std::clamp(what_if.live.time.value_or(changed_at), changed_at,
                                     changed_at + std::chrono::years{10});
     const TaskBehaviour behaviour{backup.view, now};
+    what_if.stuck = behaviour.stuck();
     Scrubber scrubber{[&](const state::JobPtr& original, schema::Job& copy) {
         behaviour.apply(original, copy);
         if (what_if.live.zones) keep_time_zones(*original, copy);

@@ -32,6 +32,7 @@ struct WhatIf {
     std::vector<state::ServerPtr> voters;
     LiveFacts live;
     std::map<state::JobKey, JobFacts> jobs;
+    std::set<Uuid> stuck;  // see TaskBehaviour::stuck()
     std::vector<WhatIfCase> cases;
     Duration drain_deadline{}, horizon{}, max_outage{};  // a deadline of 0 is none, below 0 at once
     bool ignores_system_jobs{};

@@ -2,6 +2,7 @@
 #include "sim/what_if/job_facts.hpp"
 
 #include "engine/schema/job.pb.h"
+#include "engine/views/diagnosis.hpp"
 #include "sim/import/dependencies.hpp"
 
 namespace drover::sim {
@@ -23,6 +24,12 @@ JobFacts facts_of_job(const state::StateView& view, const state::JobPtr& origina
                 facts.lacks_variable |=
                     !view.tables().of<state::Variables>().contains({original->namespace_(), path});
         }
+    }
+    const state::JobPtr stored = view.job(state::key_of(*original));
+    if (stored && !stored->type().ends_with("batch")) {
+        const views::Diagnosis diagnosis = views::diagnose(view, stored, views::Amounts::none);
+        facts.serving = diagnosis.serving;
+        facts.down_since = WallTime{diagnosis.down_since};
     }
     return facts;
 }

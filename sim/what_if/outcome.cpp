@@ -48,12 +48,13 @@ bool was_evaluated_after(const state::StateView& view, const state::JobKey& job,
 
 void add_history(JobOutcome& job, const Instances::History& history, Instant began, Instant end) {
     const std::int64_t enough = std::min(job.before, job.running + job.missing);
-    for (auto at = history.changes.begin(); at != history.changes.end();) {
+    const auto counts = history.counts();
+    for (auto at = counts.begin(); at != counts.end();) {
         const auto [time, count] = *at++;
         job.instances[time - began] = count;
         job.lowest = std::min(job.lowest, count);
         if (count < enough)
-            job.degraded_for += (at == history.changes.end() ? end : at->first) - time;
+            job.degraded_for += (at == counts.end() ? std::max(end, time) : at->first) - time;
     }
     job.recovers = job.running >= enough;
 }
@@ -66,7 +67,14 @@ void add_outage(JobOutcome& outcome, const schema::Job& job, const CaseRecord& r
             continue;
         outcome.outage = std::max(outcome.outage, history.outage_of(group.name(), record.ended));
         outcome.is_down |= history.has_ceased(group.name());
+        outcome.stays_down |= outcome.was_down() && history.latest_of(group.name()) == 0;
     }
+}
+
+const JobFacts& facts_in(const WhatIf& what_if, const state::JobKey& job) {
+    static const JobFacts none;
+    const auto found = what_if.jobs.find(job);
+    return found == what_if.jobs.end() ? none : found->second;
 }
 
 std::optional<JobOutcome> outcome_of_parent(const state::JobPtr& job, const CaseRecord& record) {
@@ -88,18 +96,25 @@ std::optional<JobOutcome> outcome_of_job(const state::JobPtr& job, const CaseRec
     const state::StateView &before = record.before, &after = record.after;
     if (!job->parent_id().empty() && !before.job(key)) return std::nullopt;  // a later launch
     const Instances::History& history = record.instances.of(key);
-    if (history.changes.empty() && !was_evaluated_after(after, key, before.applied_index()))
-        return std::nullopt;
+    const JobFacts& facts = facts_in(record.what_if, key);
+    const bool is_listed = history.has_changed || facts.down_since != WallTime{};
+    if (!is_listed && !was_evaluated_after(after, key, before.applied_index())) return std::nullopt;
     const Shortage now = shortage_of(after, job, history.latest(), views::Amounts::free);
     const Shortage then =
         shortage_of(before, before.job(key), history.before, views::Amounts::none);
     const bool crashes = std::ranges::any_of(job->task_groups(), always_crashes);
     const bool stays_short =
         now.missing > 0 && (crashes || record.changes.changed_jobs.contains(key));
-    if (history.changes.empty() && now.missing == then.missing && !stays_short) return std::nullopt;
-    JobOutcome one{key,         history.before, history.before, history.latest(),
-                   now.missing, then.missing,   now.blocked};
+    if (!is_listed && now.missing == then.missing && !stays_short) return std::nullopt;
+    // An instance that is only starting in the real cluster already serves in the simulated one.
+    const std::int64_t serving = std::min(history.before, facts.serving.value_or(history.before));
+    JobOutcome one{key, serving, serving, history.latest(), now.missing, then.missing, now.blocked};
+    one.down_since = facts.down_since;
+    if (one.was_down())
+        one.down_before = std::max(record.what_if.state->time - one.down_since, Duration{});
     one.reason = crashes ? "its tasks crash today" : now.reason;
+    if (one.reason.empty() && one.missing > 0 && facts.trouble != Trouble::none)
+        one.reason = "instances do not serve today";
     if (one.reason.empty() && one.missing > 0) one.reason = "its instances are not replaced";
     for (const auto& row : after.allocations_of(key)) {
         const auto old = before.allocation(row->id);
@@ -202,6 +217,11 @@ std::string job_label(const state::JobKey& job) {
 
 std::string whole_seconds(Duration time) {
     return duration_text(std::chrono::ceil<std::chrono::seconds>(time));
+}
+
+std::string down_sentence(const JobOutcome& job) {
+    return "The job " + job_label(job.job) + " has been down for " +
+           whole_seconds(job.down_before) + " before the change.";
 }
 
 }  // namespace drover::sim

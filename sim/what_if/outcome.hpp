@@ -29,7 +29,12 @@ struct JobOutcome {
     std::pair<Duration, Duration> outage_range{};
     std::vector<std::string> lost_dependencies{};
     std::int64_t stopped{};  // allocations that ran, and that the scheduler has stopped
+    // One of its groups was down before the change. That is no outage of the change.
+    WallTime down_since{};
+    Duration down_before{};  // for how long
+    bool stays_down{};
 
+    [[nodiscard]] bool was_down() const { return down_since != WallTime{}; }
     [[nodiscard]] std::int64_t newly_missing() const {
         return std::max<std::int64_t>(missing - missing_before, 0);
     }
@@ -40,7 +45,7 @@ struct WhatIfOutcome {
     std::int64_t servers{}, servers_left{};
     bool has_settled{};
     Duration time{};
-    std::vector<JobOutcome> jobs{};  // only the affected ones, the worst first
+    std::vector<JobOutcome> jobs{};  // those that are affected or down, the worst first
     std::vector<std::pair<Duration, std::string>> events{};
     // These are sentences. A failure or a doubt decides the verdict.
     std::vector<std::string> failures{}, doubts{}, assumptions{}, lost_data{};
@@ -65,10 +70,12 @@ struct CaseRecord {
     std::set<state::JobKey> overdue;  // the jobs that were on a drained node at its deadline
 };
 
-// Returns the affected jobs.
+// Returns the jobs that are affected, or were down before.
 [[nodiscard]] std::vector<JobOutcome> job_outcomes(const CaseRecord& record, bool keeps_quorum);
 
 [[nodiscard]] std::string job_label(const state::JobKey& job);
 [[nodiscard]] std::string whole_seconds(Duration time);
+// Says for how long a job has been down before the change.
+[[nodiscard]] std::string down_sentence(const JobOutcome& job);
 
 }  // namespace drover::sim

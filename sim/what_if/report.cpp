@@ -32,13 +32,28 @@ std::string verdict_of(const WhatIfOutcome& outcome) {
                to_string(outcome.seeds) + " seeds: " + outcome.failures.front();
     if (!outcome.doubts.empty()) return "Cannot tell. " + outcome.doubts.front();
     const auto worst = std::ranges::max_element(outcome.jobs, {}, &JobOutcome::outage);
-    if (worst == outcome.jobs.end() || worst->outage == Duration{}) return "The cluster survives.";
-    return "The cluster survives. The job " + job_label(worst->job) + " is down for up to " +
-           whole_seconds(worst->outage) + ".";
+    std::string text = "The cluster survives.";
+    if (worst != outcome.jobs.end() && worst->outage != Duration{})
+        text += " The job " + job_label(worst->job) + " is down for up to " +
+                whole_seconds(worst->outage) + ".";
+    const auto down = std::ranges::max_element(outcome.jobs, {}, [](const JobOutcome& job) {
+        return std::pair{job.was_down(), job.down_before};
+    });
+    return down != outcome.jobs.end() && down->was_down() ? text + " " + down_sentence(*down)
+                                                          : text;
 }
 
 std::string range_text(const std::string& low, const std::string& high) {
     return low == high ? low : low + "-" + high;
+}
+
+std::string outage_text(const JobOutcome& job) {
+    if (job.is_down) return "permanently";
+    const auto [shortest, longest] = job.outage_range;
+    const std::string caused = range_text(whole_seconds(shortest), whole_seconds(longest));
+    if (!job.was_down()) return caused;
+    const std::string before = "already down for " + whole_seconds(job.down_before);
+    return longest == Duration{} ? before : caused + ", and " + before;
 }
 
 std::string jobs_table(const WhatIfOutcome& outcome) {
@@ -46,14 +61,11 @@ std::string jobs_table(const WhatIfOutcome& outcome) {
     Table rows{{"Job", "Before", "Lowest", "After", "Missing", "Preempted", "Degraded", "Outage",
                 "Reason"}};
     for (const JobOutcome& job : outcome.jobs) {
-        const auto [shortest, longest] = job.outage_range;
         rows.push_back(
             {job_label(job.job), to_string(job.before), to_string(job.lowest),
              range_text(to_string(job.running_range.first), to_string(job.running_range.second)),
              to_string(job.missing), to_string(job.preempted),
-             job.recovers ? whole_seconds(job.degraded_for) : "permanently",
-             job.is_down ? "permanently"
-                         : range_text(whole_seconds(shortest), whole_seconds(longest)),
+             job.recovers ? whole_seconds(job.degraded_for) : "permanently", outage_text(job),
              job.reason});
     }
     return table_text(rows);
@@ -105,7 +117,9 @@ JsonValue job_json(const JobOutcome& job) {
         {"outage_seconds", in_seconds(job.outage)},
         {"outage_range",
          JsonValue::Array{in_seconds(job.outage_range.first), in_seconds(job.outage_range.second)}},
-        {"down", job.is_down},
+        {"down", job.is_down || job.stays_down},
+        {"down_since", job.down_since.value()},
+        {"down_before_seconds", in_seconds(job.down_before)},
         {"lost_dependencies", json_list(job.lost_dependencies)},
         {"reason", job.reason},
         {"timeline", std::move(timeline)}};

@@ -5,6 +5,8 @@
 #include "engine/schema/job.pb.h"
 #include "engine/state/rules/catalog.hpp"
 #include "engine/state/rules/group_index.hpp"
+#include "engine/state/rules/serving.hpp"
+#include "engine/views/waits/holder_waits.hpp"
 #include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
@@ -39,15 +41,37 @@ bool is_crashing(const schema::TaskState& task, WallTime now) {
            time_between(started_at, now.value()) < std::min<Duration>(2 * life + 2s, 1min);
 }
 
+// The state does not show whether a start will succeed, so one that takes this long is doubted.
+constexpr Duration usual_start_max = 1min;
+
+bool fails_checks(const state::StateView& view, const state::AllocationRow& row, WallTime now) {
+    if (row.client_status != state::ClientStatus::running || state::serves(view.tables(), row))
+        return false;
+    if (row.body.has_check_results()) {
+        const schema::CheckResults checks = row.body.check_results();
+        const bool is_overdue = checks.has_passed() || row.body.deployment_status().has_healthy() ||
+                                time_between(checks.since(), now.value()) > usual_start_max;
+        if (!checks.pass() && is_overdue) return true;
+    }
+    return std::ranges::any_of(state::instances_of(view.tables(), row.id), [](const auto& one) {
+        return one->health() == schema::ServiceRegistration::FAILING;
+    });
+}
+
+// The simulation has the holder of a name, but no plugin, Consul or Vault to wait for.
+bool is_slow_to_start(const state::StateView& view, const state::AllocationRow& row, WallTime now) {
+    return row.client_status == state::ClientStatus::pending && !state::is_paused(row) &&
+           time_between(row.body.create_time(), now.value()) > usual_start_max &&
+           !views::holder_wait(view, row);
+}
+
 Trouble trouble_in(const state::StateView& view, const state::AllocationRow& row, WallTime now) {
     const auto tasks = row.body.task_states();
     if (std::ranges::any_of(tasks, [&](const auto& one) { return is_crashing(one, now); }))
         return Trouble::crashes;
-    bool has_results = false;
-    for (const auto& service : state::instances_of(view.tables(), row.id)) {
-        if (service->health() == schema::ServiceRegistration::FAILING) return Trouble::fails_checks;
-        has_results = true;
-    }
+    if (fails_checks(view, row, now)) return Trouble::fails_checks;
+    if (is_slow_to_start(view, row, now)) return Trouble::unclear;
+    const bool has_results = !state::instances_of(view.tables(), row.id).empty();
     const auto health = row.body.deployment_status();
     const auto waits_for_data = [](const schema::TaskState& task) {
         return task.state() == "pending" && !task.events().empty() &&
@@ -89,7 +113,9 @@ TaskBehaviour::TaskBehaviour(const state::StateView& view, WallTime now) {
             return one.job == row->job || !scheduler::needs_replacement(one.job, row->job, name);
         });
         if (version == group.versions.end()) version = group.versions.insert(version, {row->job});
-        ++version->instances[trouble_in(view, witness_for(view, *row, now), now)];
+        const Trouble trouble = trouble_in(view, witness_for(view, *row, now), now);
+        ++version->instances[trouble];
+        if (trouble != Trouble::none && !state::serves(view.tables(), *row)) stuck_.insert(row->id);
     }
     for (auto& [key, group] : groups_) {
         for (auto& [name, times] : group.tasks) std::ranges::sort(times.runs);
@@ -198,6 +224,12 @@ void TaskBehaviour::apply(const state::JobPtr& original, schema::Job& copy) cons
 bool always_crashes(const schema::TaskGroup& copy) {
     return std::ranges::any_of(copy.tasks(), [](const schema::Task& task) {
         return !variable_of(task, "SIM_EXIT_CODE").empty();
+    });
+}
+
+bool always_fails_checks(const schema::TaskGroup& copy) {
+    return std::ranges::any_of(copy.tasks(), [](const schema::Task& task) {
+        return !variable_of(task, "SIM_HANGS_AFTER_NS").empty();
     });
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "engine/schema/job.pb.h"
 #include "engine/state/view.hpp"
@@ -25,6 +26,8 @@ public:
     [[nodiscard]] Trouble trouble_of(const state::JobPtr& job) const;
     [[nodiscard]] bool has_started(const schema::Job& job) const;
     [[nodiscard]] bool has_completed(const schema::Job& job) const;
+    // The allocations that do not serve, and are not just starting. Their copies would start well.
+    [[nodiscard]] const std::set<Uuid>& stuck() const { return stuck_; }
 
 private:
     // A start, the first passing check and a stop have their longest observed time.
@@ -48,9 +51,11 @@ private:
 
     std::map<std::pair<state::JobKey, std::string>, Group>
         groups_;  // children count for their parent
+    std::set<Uuid> stuck_;
 };
 
 // Whether the simulated copy of a group never keeps running.
 [[nodiscard]] bool always_crashes(const schema::TaskGroup& copy);
+[[nodiscard]] bool always_fails_checks(const schema::TaskGroup& copy);
 
 }  // namespace drover::sim

@@ -91,6 +91,7 @@ private:
 
     void judge_outage(const JobOutcome& job) {
         const std::string subject = "The job " + job_label(job.job);
+        if (job.was_down()) assume(down_sentence(job));
         if (job.is_down && outcome_.has_settled)
             return fail(subject + " has a group with no instance left.");
         if (job.outage == Duration{}) return;
@@ -110,7 +111,7 @@ private:
                   " reads a variable that does not exist, so new instances may wait.");
         if (facts.trouble == Trouble::none) return;
         if (facts.trouble == Trouble::unclear) {
-            if (!record_.instances.of(key).changes.empty() || changes_.changed_jobs.contains(key))
+            if (record_.instances.of(key).has_changed || changes_.changed_jobs.contains(key))
                 doubt("Instances of " + name + " fail or wait today, and new ones may do so too.");
             return;
         }
@@ -187,7 +188,9 @@ private:
     JobOutcome& row_of(const state::JobKey& key) {
         const auto found = std::ranges::find(outcome_.jobs, key, &JobOutcome::job);
         if (found != outcome_.jobs.end()) return *found;
-        const std::int64_t count = record_.instances.of(key).before;
+        const std::int64_t simulated = record_.instances.of(key).before;
+        const std::int64_t count =
+            std::min(simulated, what_if_.jobs.at(key).serving.value_or(simulated));
         return outcome_.jobs.emplace_back(JobOutcome{.job = key,
                                                      .before = count,
                                                      .lowest = count,

@@ -91,7 +91,7 @@ public:
 
     Result<WhatIfOutcome> run(const WhatIf& what_if) {
         const state::StateView before = world_.leader()->view();
-        world_.part<Instances>().reset(world_, before);
+        world_.part<Instances>().reset(world_, before, what_if.stuck);
         outcome_.change = views::listed(changes_.texts);
         const Quorum quorum = quorum_after(what_if, changes_);
         outcome_.servers = quorum.servers;
@@ -118,6 +118,7 @@ public:
         }
         if (world_.failure()) return fail(Errc::internal, world_.failure()->message);
         outcome_.time = world_.now() - began_;
+        world_.part<Instances>().note_stop_orders(world_);
         const ServerProcess* const server = world_.most_advanced();
         judge_case({what_if, changes_, world_.part<Instances>(), before,
                     server != nullptr ? server->view() : before, began_, world_.now(), overdue_},

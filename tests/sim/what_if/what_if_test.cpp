@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "sim/what_if/report.hpp"
 #include "tests/sim/import/snapshots.hpp"
 
 namespace drover::sim {
@@ -71,6 +72,51 @@ load: [{job: {id: cache, count: 12, mem: 1GiB, at: 3s}}]
     const auto outcomes = ask_shop({.lost_nodes = {"node-3"}}, snapshot_at(full, 20s));
     const JobOutcome cache = job_in(outcomes.value().front(), "cache");
     EXPECT_EQ((std::pair{cache.running, cache.blocked}), (std::pair{6L, 6L}));
+}
+
+TEST(WhatIf, a_service_that_runs_but_does_not_serve_is_called_down) {
+    const Scenario sick = scenario_with(R"(
+cluster: {nodes: [{count: 2}]}
+load:
+  - job: {id: sick, count: 2, at: 3s, service: {check: 5s, hangs_after: 20s}}
+  - job: {id: well, count: 1, at: 3s}
+)");
+    const auto outcomes = ask_shop({.scalings = {"well=2"}}, snapshot_at(sick, 40s)).value();
+    const JobOutcome job = job_in(outcomes.front(), "sick");
+    EXPECT_EQ((std::tuple{job.before, job.running, job.missing, job.stays_down}),
+              (std::tuple{0, 0, 2, true}));
+    EXPECT_TRUE(outcomes.front().survives()) << "the change has not taken it down";
+    EXPECT_NE(what_if_text(outcomes).find("The job sick has been down for"), std::string::npos);
+    EXPECT_FALSE(job_in(outcomes.front(), "well").was_down());
+}
+
+TEST(WhatIf, an_outage_begins_with_the_order_to_stop) {
+    const Scenario slow = scenario_with(R"(
+cluster: {nodes: [{count: 2}]}
+load:
+  - job:
+      at: 3s
+      hcl: |
+        job "slow" {
+          group "main" {
+            shutdown_delay = "90s"
+            service {
+              name     = "slow"
+              provider = "nomad"
+            }
+            task "app" {
+              driver = "raw_exec"
+              config { command = "/bin/app" }
+            }
+          }
+        }
+)");
+    const std::string snapshot = snapshot_at(slow, 30s);
+    const Backup backup = parse_backup(snapshot).value();
+    const std::string node{(*backup.view.allocations().begin())->body.node_name()};
+    const WhatIfOutcome outcome = ask_shop({.drained_nodes = {node}}, snapshot).value().front();
+    EXPECT_GE(job_in(outcome, "slow").outage, 90s);
+    EXPECT_FALSE(outcome.survives());
 }
 
 TEST(WhatIf, a_cluster_that_has_not_settled_does_not_count_as_surviving) {
