@@ -7,6 +7,7 @@
 
 #include "docs/writer/formats.hpp"
 #include "docs/writer/rights.hpp"
+#include "docs/writer/waits.hpp"
 
 namespace drover::manual {
 namespace {
@@ -34,11 +35,11 @@ bool write_installed(const fs::path& folder) {
     return true;
 }
 
-bool write_rights(const fs::path& path) {
+bool write_table(const fs::path& path, const auto& with_current_table) {
     std::ostringstream text;
     text << std::ifstream{path, std::ios::binary}.rdbuf();
-    if (const auto page = with_current_rights(text.str())) return write(path, *page);
-    std::cerr << path.string() << ": cannot be read, or has no table of rights\n";
+    if (const auto page = with_current_table(text.str())) return write(path, *page);
+    std::cerr << path.string() << ": cannot be read, or lacks that table\n";
     return false;
 }
 
@@ -48,12 +49,16 @@ int main_(const std::vector<std::string>& arguments) {
     if (arguments.size() == 2 && arguments[0] == "installed")
         return write_installed(arguments[1]) ? 0 : 1;
     if (arguments.size() == 2 && arguments[0] == "rights")
-        return write_rights(arguments[1]) ? 0 : 1;
-    std::cerr << "Usage: write_manual page <file>         the reference page, "
-                 "docs/reference/command-line.md\n"
-                 "       write_manual rights <file>       the table of ACL rights in "
-                 "docs/guides/access-control.md\n"
-                 "       write_manual installed <folder>  man1 and bash-completion, for packages\n";
+        return write_table(arguments[1], with_current_rights) ? 0 : 1;
+    if (arguments.size() == 2 && arguments[0] == "waits")
+        return write_table(arguments[1], with_current_waits) ? 0 : 1;
+    std::cerr
+        << "Usage: write_manual page <file>         the reference page, "
+           "docs/reference/command-line.md\n"
+           "       write_manual rights <file>       the table of ACL rights in "
+           "docs/guides/access-control.md\n"
+           "       write_manual waits <file>        the table of waits in docs/guarantees.md\n"
+           "       write_manual installed <folder>  man1 and bash-completion, for packages\n";
     return 1;
 }
 

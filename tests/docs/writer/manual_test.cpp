@@ -7,6 +7,7 @@
 
 #include "docs/writer/formats.hpp"
 #include "docs/writer/rights.hpp"
+#include "docs/writer/waits.hpp"
 #include "engine/acl/policy/vocabulary.hpp"
 #include "tests/io/temporary_directory.hpp"
 
@@ -45,6 +46,25 @@ TEST(Manual, only_the_rows_of_the_table_of_rights_are_replaced) {
     EXPECT_NE(page.find("\n| `namespace` | `read-fs` | `read-logs` |\n"), std::string::npos);
     EXPECT_EQ(page.find("stale"), std::string::npos);
     EXPECT_FALSE(with_current_rights("No table\n\n").has_value());
+}
+
+TEST(Manual, the_table_of_waits_is_current) {
+    const std::string page = read_file(DROVER_GUARANTEES_PAGE);
+    EXPECT_TRUE(with_current_waits(page) == page)
+        << "A kind of wait has changed. Regenerate the table:\n"
+           "  ninja -C build/dev write_manual && "
+           "build/dev/bin/write_manual waits docs/guarantees.md";
+}
+
+TEST(Manual, only_the_table_in_the_section_on_waits_is_replaced) {
+    const std::string head = "| other |\n\n## Waits, and how to end them\n\nBefore\n\n";
+    const std::string page = with_current_waits(head + "| stale |\n\nAfter\n").value_or("");
+    EXPECT_TRUE(page.starts_with(head + "| Kind |"));
+    EXPECT_TRUE(page.ends_with(" |\n\nAfter\n"));
+    EXPECT_NE(page.find("\n| `promotion` | A deployment waits"), std::string::npos);
+    EXPECT_EQ(page.find("stale"), std::string::npos);
+    EXPECT_FALSE(with_current_waits(head + "## Next\n\n| other |\n\n").has_value());
+    EXPECT_FALSE(with_current_waits("Text\n\n| other |\n\n").has_value());
 }
 
 // The generated table lacks a capability that no shorthand grants and that implies no other.
