@@ -200,6 +200,12 @@ real: build ## run every scenario that real agents can carry out, in network nam
 compare: build deps-engines ## perform the same operations on the program NOMAD=path and on Drover, and list what differs
 	$(SUDO) tests/e2e/nomad/compare $(BUILD)/bin $(or $(NOMAD),$(error name Nomad's program, as in make compare NOMAD=/usr/bin/nomad))
 	$(SUDO) tests/e2e/connect/compare_mesh $(BUILD)/bin $(NOMAD)
+	$(MAKE) compare-downtime
+
+.PHONY: compare-downtime
+compare-downtime: deps ## only compare how long jobs are short under NOMAD=path and Drover (DOWNTIME="--help" lists options)
+	$(COMPILE) drover
+	$(SUDO) python3 -B tests/e2e/nomad/downtime/compare $(BUILD)/bin "$$(command -v $(NOMAD) || echo $(NOMAD))" $(DOWNTIME)
 
 .PHONY: mutants
 mutants: build ## plant known faults one after another, and time how soon a scenario finds each
