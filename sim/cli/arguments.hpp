@@ -18,7 +18,7 @@ struct Arguments {
     unsigned server{};  // counts from 1
     std::uint64_t most{};
     std::uint64_t cases_max{5000};
-    std::string from, to, like, keep;  // used by upgrade-proof; `keep` also by --real
+    std::string from, to, like, keep;  // of upgrade-proof and downtime; `keep` also of --real
     unsigned threads{std::max(1U, std::thread::hardware_concurrency())};
     Question question;
     std::string health_file;

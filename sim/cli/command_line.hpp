@@ -68,6 +68,30 @@ inline void describe_proof(CLI::App& app, Arguments& arguments) {
     proof->footer(exit_codes_text());
 }
 
+inline void describe_downtime(CLI::App& app, Arguments& arguments) {
+    CLI::App& command = *app.add_subcommand(
+        "downtime", "Run drawn scripts on two releases, and compare how long each job is short");
+    command.add_option("OLD", arguments.from, "the release to compare with, such as 0.5.0")
+        ->required();
+    command.add_option("NEW", arguments.to, "the release to judge, or HEAD for this build")
+        ->required();
+    command.add_option("--seeds", arguments.seeds, "draw one script for each of these seeds: A..B")
+        ->default_str("1..20");
+    command.add_option("--keep", arguments.keep,
+                       "write each script as a scenario for each release into this directory");
+    command.add_flag("-v,--verbose", arguments.verbose,
+                     "also list explained cases, and the processes of each job that fails");
+    command.add_flag("--json", arguments.json, "print JSON instead of text");
+    describe_engines(command, arguments);
+    command.footer(
+        "Exit codes:\n"
+        "  0   a guarantee explains all downtime that is more than 5 s longer under NEW\n"
+        "  2   an argument is invalid, or an engine is missing\n"
+        "  11  a job is short for longer, and no guarantee explains it\n"
+        "  12  a run failed a built-in check, so the rest of its script was not judged\n"
+        "  15  an engine crashed");
+}
+
 inline CLI::App& describe_single_run(CLI::App& app, Arguments& arguments, const char* name,
                                      const char* summary) {
     CLI::App& command = *app.add_subcommand(name, summary);
@@ -183,6 +207,7 @@ inline void describe(CLI::App& app, Arguments& arguments) {
     describe_explanations(app, arguments);
     describe_searches(app, arguments);
     describe_proof(app, arguments);
+    describe_downtime(app, arguments);
     describe_import(app, arguments);
     describe_what_if(app, arguments);
     describe_engines(describe_upgrade_plan(app, arguments), arguments);

@@ -7,6 +7,7 @@ namespace drover::sim {
 
 [[nodiscard]] int coverage_command(const Arguments& arguments);
 [[nodiscard]] int crash_points_command(const Arguments& arguments);
+[[nodiscard]] int downtime_command(const Arguments& arguments);
 [[nodiscard]] int expand_command(const Arguments& arguments);
 [[nodiscard]] int explore_command(const Arguments& arguments);
 [[nodiscard]] int import_command(const Arguments& arguments);

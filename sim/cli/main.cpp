@@ -226,6 +226,7 @@ int main_(int argc, char** argv) {
                                   : std::vector<std::filesystem::path>{arguments.engines});
     if (app.got_subcommand("coverage")) return coverage_command(arguments);
     if (app.got_subcommand("crash-points")) return crash_points_command(arguments);
+    if (app.got_subcommand("downtime")) return downtime_command(arguments);
     if (app.got_subcommand("expand")) return expand_command(arguments);
     if (app.got_subcommand("explore")) return explore_command(arguments);
     if (app.got_subcommand("shrink")) return shrink_command(arguments);

@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "engine/base/release.hpp"
+#include "engine/state/features.hpp"
 #include "sim/releases/releases.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "sim/scenario/scalars.hpp"
@@ -18,28 +19,6 @@ namespace {
 
 constexpr SeedRange default_seeds{1, 3};
 constexpr std::uint64_t seeds_max = 1000;
-
-Result<Proof> read_arguments(const Arguments& arguments) {
-    const auto named = [](const std::string& release) {
-        return release == own_release ? std::string{"HEAD"} : release;
-    };
-    Proof proof{named(arguments.from), named(arguments.to), {}, arguments.like};
-    if (proof.from == proof.to)
-        return fail(Errc::invalid_argument, "OLD and NEW are both " + arguments.to);
-    if (arguments.like.empty()) return proof;
-    auto like = read_scenario_file(arguments.like);
-    if (!like) return tl::unexpected{like.error()};
-    proof.like_text = std::move(like->text);
-    return proof;
-}
-
-Result<SeedRange> read_seeds(const std::string& text) {
-    if (text.empty()) return default_seeds;
-    auto seeds = parse_seed_range(text);
-    if (seeds && seeds->last - seeds->first >= seeds_max)
-        return fail(Errc::invalid_argument, "--seeds " + text + ": give at most 1000 seeds");
-    return seeds;
-}
 
 Result<void> keep(const std::vector<ProofCase>& cases, const std::string& folder) {
     std::error_code error;
@@ -62,15 +41,43 @@ int refuse(const Error& error) {
 
 }  // namespace
 
-int prove_upgrade(const Arguments& arguments) {
-    const auto proof = read_arguments(arguments);
-    if (!proof) return refuse(proof.error());
-    const auto seeds = read_seeds(arguments.seeds);
-    if (!seeds) return refuse(seeds.error());
-    for (const std::string& release : {proof->from, proof->to}) {
+Result<Proof> read_releases(const Arguments& arguments) {
+    const auto named = [](const std::string& release) {
+        return release == own_release ? std::string{"HEAD"} : release;
+    };
+    Proof proof{named(arguments.from), named(arguments.to), {}, arguments.like};
+    if (proof.from == proof.to)
+        return fail(Errc::invalid_argument, "OLD and NEW are both " + arguments.to);
+    if (arguments.like.empty()) return proof;
+    auto like = read_scenario_file(arguments.like);
+    if (!like) return tl::unexpected{like.error()};
+    proof.like_text = std::move(like->text);
+    return proof;
+}
+
+Result<SeedRange> read_proof_seeds(const std::string& text, SeedRange usual) {
+    if (text.empty()) return usual;
+    auto seeds = parse_seed_range(text);
+    if (seeds && seeds->last - seeds->first >= seeds_max)
+        return fail(Errc::invalid_argument, "--seeds " + text + ": give at most 1000 seeds");
+    return seeds;
+}
+
+Result<void> find_engines(const Proof& proof) {
+    for (const std::string& release : {proof.from, proof.to}) {
         if (release == "HEAD") continue;
-        if (const auto found = Releases::all().find(release); !found) return refuse(found.error());
+        if (const auto found = Releases::all().find(release); !found)
+            return tl::unexpected{found.error()};
     }
+    return {};
+}
+
+int prove_upgrade(const Arguments& arguments) {
+    const auto proof = read_releases(arguments);
+    if (!proof) return refuse(proof.error());
+    const auto seeds = read_proof_seeds(arguments.seeds, default_seeds);
+    if (!seeds) return refuse(seeds.error());
+    if (auto found = find_engines(*proof); !found) return refuse(found.error());
     const auto cases = proof_cases(*proof);
     if (!cases) return refuse(cases.error());
     if (!arguments.keep.empty()) {
@@ -90,9 +97,18 @@ int prove_upgrade(const Arguments& arguments) {
         std::cerr << "[" << ++done << "/" << cases->size() << "] " << one.name << "\n";
         rows.push_back(row_of(one, sweep(one.scenario, *seeds, {})));
     }
+    downtime::Comparison comparison{proof->from, proof->to};
+    if (comparison.level() >= state::release_0_4_level) {
+        compare_downtime(comparison, *seeds);
+        rows.push_back(row_of(comparison));
+    } else {
+        std::cerr << "sim upgrade-proof: downtime is not compared with a release before 0.4.0; "
+                     "`sim downtime` does that\n";
+    }
     const bool holds =
         std::ranges::all_of(rows, [](const ProofRow& row) { return row.verdict == Class::pass; });
-    std::cout << (arguments.json ? proof_as_json(*proof, rows) : proof_as_markdown(*proof, rows));
+    std::cout << (arguments.json ? proof_as_json(*proof, rows, comparison)
+                                 : proof_as_markdown(*proof, rows, comparison));
     return holds ? 0 : exit_proof;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/schema/json_value.hpp"
+#include "sim/downtime/report.hpp"
 #include "sim/scenario/vocabulary.hpp"
 
 namespace drover::sim {
@@ -47,7 +48,27 @@ ProofRow row_of(const ProofCase& one, const SweepReport& report) {
     return row;
 }
 
-std::string proof_as_markdown(const Proof& proof, const std::vector<ProofRow>& rows) {
+ProofRow row_of(const downtime::Comparison& comparison) {
+    ProofRow row{"downtime", comparison.scripts, Class::pass, {}, {}, {}, {}};
+    const auto unexplained =
+        std::ranges::find(comparison.cases, downtime::Reason::none, &downtime::Case::reason);
+    if (unexplained != comparison.cases.end()) {
+        row.verdict = Class::liveness;
+        row.seed = unexplained->seed;
+        row.message = downtime::case_text(comparison, *unexplained);
+    } else if (!comparison.failed_runs.empty()) {
+        row.verdict = Class::vacuous;
+        row.seed = comparison.failed_runs.front().seed;
+        row.message = downtime::failed_run_text(comparison.failed_runs.front());
+    }
+    if (!row.seed) return row;
+    row.check = row.name;
+    row.message += "; replay: " + downtime::replay_command(comparison, *row.seed);
+    return row;
+}
+
+std::string proof_as_markdown(const Proof& proof, const std::vector<ProofRow>& rows,
+                              const downtime::Comparison& comparison) {
     std::string out = "| From " + proof.from + " to " + proof.to +
                       " | Runs | Verdict | What went wrong |\n|---|---|---|---|\n";
     for (const ProofRow& row : rows) {
@@ -55,10 +76,12 @@ std::string proof_as_markdown(const Proof& proof, const std::vector<ProofRow>& r
         out += "| " + row.name + " | " + std::to_string(row.runs) + " | " + verdict + " | ";
         if (!is_good(row)) {
             if (row.seed) out += "seed " + std::to_string(*row.seed) + ", ";
-            out += cell("after " + row.step + ": " + row.check + ": " + row.message);
+            if (!row.step.empty()) out += cell("after " + row.step + ": ");
+            out += cell(row.check + ": " + row.message);
         }
         out += " |\n";
     }
+    if (comparison.scripts > 0) out += "\n" + downtime::summary_text(comparison);
     const auto bad = rows.size() - static_cast<std::size_t>(std::ranges::count_if(rows, is_good));
     return out + "\n" +
            (bad == 0 ? "All " + std::to_string(rows.size()) + " ways hold.\n"
@@ -66,7 +89,8 @@ std::string proof_as_markdown(const Proof& proof, const std::vector<ProofRow>& r
                            " ways fail: do not upgrade like this.\n");
 }
 
-std::string proof_as_json(const Proof& proof, const std::vector<ProofRow>& rows) {
+std::string proof_as_json(const Proof& proof, const std::vector<ProofRow>& rows,
+                          const downtime::Comparison& comparison) {
     JsonValue::Array ways;
     for (const ProofRow& row : rows) {
         JsonValue::Object way{{"name", row.name},
@@ -80,12 +104,12 @@ std::string proof_as_json(const Proof& proof, const std::vector<ProofRow>& rows)
         }
         ways.emplace_back(std::move(way));
     }
-    return schema::print_json(JsonValue::Object{{"from", proof.from},
-                                                {"to", proof.to},
-                                                {"holds", std::ranges::all_of(rows, is_good)},
-                                                {"ways", std::move(ways)}},
-                              true) +
-           "\n";
+    JsonValue::Object all{{"from", proof.from},
+                          {"to", proof.to},
+                          {"holds", std::ranges::all_of(rows, is_good)},
+                          {"ways", std::move(ways)}};
+    if (comparison.scripts > 0) all.emplace_back("downtime", downtime::report_json(comparison));
+    return schema::print_json(std::move(all), true) + "\n";
 }
 
 }  // namespace drover::sim

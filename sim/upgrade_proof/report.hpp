@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/downtime/comparison.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/upgrade_proof/cases.hpp"
 
@@ -16,12 +17,17 @@ struct ProofRow {
     Class verdict{};
     std::optional<std::uint64_t> seed;  // this and the fields below describe the first failed run
     std::string check;
-    std::string step;  // the last timeline step before the failure
+    std::string step;  // the last timeline step before the failure, if one is known
     std::string message;
 };
 
 [[nodiscard]] ProofRow row_of(const ProofCase& one, const SweepReport& report);
-[[nodiscard]] std::string proof_as_markdown(const Proof& proof, const std::vector<ProofRow>& rows);
-[[nodiscard]] std::string proof_as_json(const Proof& proof, const std::vector<ProofRow>& rows);
+// Unexplained downtime is a failure of liveness. A run that ends early makes the row vacuous.
+[[nodiscard]] ProofRow row_of(const downtime::Comparison& comparison);
+// Both leave out a comparison that has run no script.
+[[nodiscard]] std::string proof_as_markdown(const Proof& proof, const std::vector<ProofRow>& rows,
+                                            const downtime::Comparison& comparison = {});
+[[nodiscard]] std::string proof_as_json(const Proof& proof, const std::vector<ProofRow>& rows,
+                                        const downtime::Comparison& comparison = {});
 
 }  // namespace drover::sim

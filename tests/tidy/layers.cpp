@@ -52,7 +52,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "time_zones system_ca archive_names > os"},
         {"sim/",
          "cli > what_if upgrade_plan replay real explore > upgrade_proof shrink timeline "
-         "crash_points coverage > run > regions > faults checkers "
+         "crash_points coverage > downtime > run > regions > faults checkers "
          "narration > workloads draw > cluster > kernel > scenario releases > import model"},
         {"sim/model/", "jobs > placement tasks access > ."},
         {"sim/checkers/", ". > data > decisions rollouts tasks > placement raft"},

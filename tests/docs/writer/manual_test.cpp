@@ -110,7 +110,7 @@ TEST(Manual, bash_completes_commands_and_options) {
     EXPECT_EQ(offered(drover, "drover operator snapshot "), "save restore inspect state redact\n");
     EXPECT_EQ(offered(sim, "sim "),
               "run check expand shrink timeline state crash-points explore coverage upgrade-proof "
-              "import what-if upgrade-plan replay\n");
+              "downtime import what-if upgrade-plan replay\n");
     EXPECT_EQ(offered(sim, "sim run --se"), "--seed --seeds\n");
 }
 

@@ -9,14 +9,7 @@
 #include "sim/run/run.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
 #include "tests/long_form.hpp"
-
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr bool sanitized = true;
-#elif defined(__has_feature)
-constexpr bool sanitized = __has_feature(address_sanitizer) || __has_feature(thread_sanitizer);
-#else
-constexpr bool sanitized = false;
-#endif
+#include "tests/sim/releases/sanitized.hpp"
 
 namespace drover::sim {
 namespace {
