@@ -88,7 +88,7 @@ inline void describe_downtime(CLI::App& app, Arguments& arguments) {
         "  0   a guarantee explains all downtime that is more than 5 s longer under NEW\n"
         "  2   an argument is invalid, or an engine is missing\n"
         "  11  a job is short for longer, and no guarantee explains it\n"
-        "  12  a run failed a built-in check, so the rest of its script was not judged\n"
+        "  12  a run ended early, or this build failed a built-in check\n"
         "  15  an engine crashed");
 }
 

@@ -29,7 +29,7 @@ bool recurs(const Case& one, Script script, const Runner& run_before, const Runn
     for (int done = 0; done < repetitions; ++done) {
         script.seed = seeds.below(1'000'000'000);
         const Recording before = run_before(script), after = run_after(script);
-        if (!before.failure.empty() || !after.failure.empty()) continue;
+        if (std::min(before.end, after.end) < script_length) continue;
         befores.push_back(
             shortage_of(one.job, record_of(before, one.job), one.measure, before.end));
         afters.push_back(shortage_of(one.job, record_of(after, one.job), one.measure, after.end));
@@ -49,7 +49,7 @@ Runner runner_of(std::string release, std::string more) {
         const auto scenario =
             read_scenario(scenario_text(script, release) + more, file_name(script, release));
         if (scenario) return record(*scenario, script.seed);
-        return Recording{{}, {}, "workload: " + scenario.error().message};
+        return Recording{{}, {}, "workload: " + scenario.error().message, {}};
     };
 }
 
@@ -79,9 +79,13 @@ void Comparison::add(const Script& script, const Runner& run_before, const Runne
     const Recording before = run_before(script), after = run_after(script);
     ++scripts;
     jobs += script.jobs.size();
-    if (!before.failure.empty())
-        failed_runs.push_back({script.seed, from, before.end, before.failure});
-    if (!after.failure.empty()) failed_runs.push_back({script.seed, to, after.end, after.failure});
+    const auto note_failure = [&](const std::string& release, const Recording& run) {
+        const bool is_refused = run.failure.starts_with("workload:");
+        if (run.end < script_length || is_refused || (release == "HEAD" && !run.failure.empty()))
+            failed_runs.push_back({script.seed, release, run.failed_at, run.failure});
+    };
+    note_failure(from, before);
+    note_failure(to, after);
     const Duration end = std::min(before.end, after.end);
     for (const Job& job : script.jobs) {
         const JobRecord first = record_of(before, job), second = record_of(after, job);

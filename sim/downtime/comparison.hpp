@@ -24,7 +24,8 @@ struct Case {
     JobRecord record_before{}, record_after{};  // only if it fails
 };
 
-// A run that a built-in check has ended. The rest of its script is not judged.
+// A run that has ended early, or in which this build has failed a built-in check. A recorded
+// release may fail checks that were written after it.
 struct FailedRun {
     std::uint64_t seed{};
     std::string release;

@@ -111,6 +111,7 @@ Recording record(const Scenario& scenario, std::uint64_t seed) {
     RunOptions options;
     options.add_parts = [](Parts& parts) { parts.add(Recorder{}); };
     options.until = scenario.phases.chaos;
+    options.outlasts_failures = true;
     options.at_end = [&](World& world) {
         recording.jobs = world.part<Recorder>().jobs();
         recording.end = elapsed(world);
@@ -119,6 +120,7 @@ Recording record(const Scenario& scenario, std::uint64_t seed) {
     const RunReport report = run(scenario, seed, options);
     current_run = {};
     if (report.verdict != Class::pass) recording.failure = report.check + ": " + report.message;
+    recording.failed_at = report.failed_at;
     return recording;
 }
 

@@ -46,11 +46,12 @@ struct JobRecord {
 
 struct Recording {
     std::map<std::string, JobRecord> jobs;
-    Duration end{};
-    std::string failure;  // of a built-in check, which ends the run early
+    Duration end{};       // earlier than the end of the script if a budget was used up
+    std::string failure;  // the first failed check
+    Duration failed_at{};
 };
 
-// Runs the scenario's chaos phase.
+// Runs the scenario's chaos phase, also beyond a failed check.
 [[nodiscard]] Recording record(const Scenario& scenario, std::uint64_t seed);
 
 }  // namespace drover::sim::downtime

@@ -87,15 +87,14 @@ std::vector<std::string> not_judged(const Comparison& comparison) {
                                     "volumes",
                                     "health checks",
                                     "jobs other than services",
-                                    "the upgrade itself"};
+                                    "the upgrade itself",
+                                    "the built-in checks of a recorded release"};
     if (comparison.level() < state::release_0_5_level)
         topics.emplace_back("max_surge, which needs release 0.5.0");
     if (comparison.chance_cases > 0) {
         topics.push_back("cases without a reason that did not recur with other random delays (" +
                          std::to_string(comparison.chance_cases) + ")");
     }
-    if (!comparison.failed_runs.empty())
-        topics.emplace_back("the rest of each run that failed a check");
     return topics;
 }
 
@@ -180,7 +179,7 @@ std::string report_text(const Comparison& comparison, bool lists_all) {
     const char* const verdict =
         comparison.count(Reason::none) > 0 ? "FAIL: some downtime is longer without a reason."
         : comparison.holds()               ? "pass: no downtime is longer without a reason."
-                                           : "FAIL: some runs did not reach their end.";
+                             : "FAIL: some runs have failed, so their downtime proves nothing.";
     return text + summary_text(comparison) + "\n" + verdict + "\n";
 }
 

@@ -116,7 +116,8 @@ private:
 
     [[nodiscard]] bool goes_on() const {
         const auto has_failed = [](const auto& one) { return one.world.failure().has_value(); };
-        return !is_cut_short_ && std::ranges::none_of(clusters_, has_failed);
+        return !is_cut_short_ && !is_over_budget_ &&
+               (options_.outlasts_failures || std::ranges::none_of(clusters_, has_failed));
     }
 
     // Returns the cluster with the earliest event, or null if none is due by then.
@@ -141,21 +142,26 @@ private:
         is_cut_short_ = options_.until == end.time_since_epoch();
     }
 
+    void exceed_budget(World& world, CheckName budget, std::string message) {
+        is_over_budget_ = true;
+        world.fail(budget, std::move(message));
+    }
+
     void check_budget(World& world) {
         if ((++steps_ & 0xfff) == 0) {
             if (WallClock::now() - began_ > scenario_.budget.wall)
-                world.fail("wall", "the budget of wall time is used up");
+                exceed_budget(world, "wall", "the budget of wall time is used up");
             if (options_.progress)
                 options_.progress(world.now().time_since_epoch(), first().trace.count());
         }
         if (world.trace.count() > scenario_.budget.events) {
-            world.fail("events", "the budget of events is used up");
+            exceed_budget(world, "events", "the budget of events is used up");
         }
         if (++at_this_moment_ > moment_events_max)
-            world.fail("events",
-                       "simulated time does not advance: events keep causing more events");
+            exceed_budget(world, "events",
+                          "simulated time does not advance: events keep causing more events");
         if (world.now().time_since_epoch() > scenario_.budget.sim) {
-            world.fail("sim", "the budget of simulated time is used up");
+            exceed_budget(world, "sim", "the budget of simulated time is used up");
         }
     }
 
@@ -267,7 +273,7 @@ private:
     std::shared_ptr<FederatedWorlds> federation_;  // null for a single cluster
     std::list<ClusterRun> clusters_;
     std::optional<Instant> healed_at_;
-    bool is_cut_short_{};
+    bool is_cut_short_{}, is_over_budget_{};
     std::uint64_t steps_{0};
     std::uint64_t at_this_moment_{0};  // steps
 };

@@ -55,6 +55,8 @@ struct RunOptions {
     std::optional<Duration> until{};
     // `at_start` runs before the first event, and `at_end` after the last one.
     std::function<void(World&)> at_start{}, at_end{};
+    // A failed check is reported, but only a budget ends the run early.
+    bool outlasts_failures{};
 };
 
 [[nodiscard]] RunReport run(const Scenario& scenario, std::uint64_t seed,

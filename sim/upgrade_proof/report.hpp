@@ -22,7 +22,7 @@ struct ProofRow {
 };
 
 [[nodiscard]] ProofRow row_of(const ProofCase& one, const SweepReport& report);
-// Unexplained downtime is a failure of liveness. A run that ends early makes the row vacuous.
+// Unexplained downtime is a failure of liveness. A failed run makes the row vacuous.
 [[nodiscard]] ProofRow row_of(const downtime::Comparison& comparison);
 // Both leave out a comparison that has run no script.
 [[nodiscard]] std::string proof_as_markdown(const Proof& proof, const std::vector<ProofRow>& rows,

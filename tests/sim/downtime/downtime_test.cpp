@@ -142,10 +142,19 @@ TEST(Downtime, a_difference_that_the_first_release_shows_too_is_chance) {
     EXPECT_EQ(comparison.chance_cases, measures.size());
 }
 
+TEST(Downtime, a_failed_check_fails_only_this_build_and_ends_no_run) {
+    const Runner failing = runner_of("HEAD", "check: {always: ['alloc.running(web) == 0']}\n");
+    EXPECT_EQ(failing(one_update()).end, script_length);
+    Comparison old_fails{"0.5.0", "HEAD"}, new_fails = old_fails;
+    old_fails.add(one_update(), failing, runner_of("HEAD"));
+    new_fails.add(one_update(), runner_of("HEAD"), failing);
+    EXPECT_TRUE(old_fails.holds());
+    EXPECT_EQ(row_of(new_fails).verdict, Class::vacuous);
+}
+
 TEST(Downtime, a_run_that_ends_early_does_not_pass) {
     Comparison comparison{"0.5.0", "HEAD"};
-    comparison.add(one_update(), runner_of("HEAD"),
-                   runner_of("HEAD", "check: {always: ['alloc.running(web) == 0']}\n"));
+    comparison.add(one_update(), runner_of("HEAD", "budget: {events: 100}\n"), runner_of("HEAD"));
     EXPECT_FALSE(comparison.holds());
     EXPECT_EQ(row_of(comparison).verdict, Class::vacuous);
 }
