@@ -23,6 +23,7 @@ Wording wording_of(Reason reason) {
         case Reason::budget:
             return {"disruption-budget", "max_parallel instances were out of service"};
         case Reason::none:
+        case Reason::starting:
             break;
     }
     return {"none", "no guarantee explains it"};
@@ -142,7 +143,8 @@ std::string summary_text(const Comparison& comparison) {
     }
     text += "\n| More than " + seconds_text(tolerance) + " longer, because | Guarantee | Cases |\n";
     text += "|---|---|---|\n";
-    for (const Reason reason : reasons) {
+    for (const Reason reason :
+         {Reason::name_held, Reason::node_not_down, Reason::budget, Reason::none}) {
         const Wording wording = wording_of(reason);
         text += "| " + std::string{wording.meaning} + " | " + std::string{wording.key} + " | " +
                 std::to_string(comparison.count(reason)) + " |\n";

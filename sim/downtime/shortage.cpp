@@ -24,6 +24,15 @@ bool serves(const Instance& instance, Duration at, Duration since = {}) {
                                            });
 }
 
+bool is_starting(const Instance& instance, Duration at) {
+    return at < instance.stop_order && std::ranges::any_of(
+                                           instance.processes,
+                                           [&](const Process& one) {
+                                               return one.start <= at && at - handover < one.end &&
+                                                      one.task == "prestart";
+                                           });
+}
+
 // No guarantee covers a late kill, or a poststop task beyond its attempts. The instance must have
 // an order to stop.
 Duration holds_name_until(const Job& job, const Instance& instance) {
@@ -48,7 +57,7 @@ public:
         }
     }
 
-    // Both return nothing if the job is not short. Each missing instance needs a holder of a name.
+    // Both return nothing if the job is not short. Each missing instance needs its own reason.
     [[nodiscard]] std::optional<Reason> lack_of_instances() const {
         if (serving_.size() >= order_.count) return std::nullopt;
         std::map<std::uint64_t, Reason> held;
@@ -57,9 +66,14 @@ public:
             if (reason != Reason::none && instance.index < order_.count)
                 held[instance.index] = reason;
         }
+        for (const Instance& instance : record_.instances) {
+            if (is_starting(instance, at_) && instance.index < order_.count)
+                held[instance.index] = Reason::starting;
+        }
         for (const Instance* const instance : serving_) held.erase(instance->index);
         if (held.size() < order_.count - serving_.size()) return Reason::none;
-        return held.begin()->second;
+        return std::ranges::max_element(held, {}, [](const auto& one) { return one.second; })
+            ->second;
     }
 
     [[nodiscard]] std::optional<Reason> lack_of_version() const {
@@ -69,6 +83,10 @@ public:
         if (std::ranges::any_of(serving_, is_current)) return std::nullopt;
         const Reason reason = lack_of_instances().value_or(Reason::none);
         if (serving_.empty()) return reason;
+        const auto starts = [&](const Instance& one) {
+            return is_current(&one) && is_starting(one, at_);
+        };
+        if (std::ranges::any_of(record_.instances, starts)) return Reason::starting;
         // "A canary or a surge runs beside the allocation of its name", and uses no budget.
         if (job_.canary > 0 || job_.max_surge > 0) return Reason::none;
         const auto healthy =
@@ -76,13 +94,13 @@ public:
                 return serves(*one, at_, min_healthy_time + handover);
             }));
         const bool is_budget_used = healthy + job_.max_parallel <= order_.count;
-        return reason == Reason::none && is_budget_used ? Reason::budget : reason;
+        return reason <= Reason::starting && is_budget_used ? Reason::budget : reason;
     }
 
 private:
     // A hold explains the shortage until a successor can have started.
     [[nodiscard]] Reason hold_of(const Instance& instance) const {
-        const Duration earlier = at_ - job_.prestart - handover;
+        const Duration earlier = at_ - handover;
         if (instance.crash <= at_) {
             // A lost instance is replaced when its node is down, with or without the guarantee.
             const bool was_stopped =

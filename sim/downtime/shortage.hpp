@@ -19,17 +19,22 @@ enum class Measure : std::uint8_t {
 };
 inline constexpr std::array measures{Measure::instances, Measure::version};
 
-// Each but the first is a row of docs/guarantees.md.
-enum class Reason : std::uint8_t { none, name_held, node_not_down, budget };
-inline constexpr std::array reasons{Reason::name_held, Reason::node_not_down, Reason::budget,
-                                    Reason::none};
+enum class Reason : std::uint8_t {
+    none,
+    starting,  // the job's own prestart task runs; that is no guarantee
+    // These are rows of docs/guarantees.md.
+    name_held,
+    node_not_down,
+    budget,
+};
+inline constexpr std::array guarantees{Reason::name_held, Reason::node_not_down, Reason::budget};
 
 struct Interval {
     Duration from{}, to{};
 };
 
 struct Shortage {
-    std::array<Duration, reasons.size()> by_reason{};
+    std::array<Duration, 2 + guarantees.size()> by_reason{};
     std::vector<Interval> unexplained;
 
     [[nodiscard]] Duration because(Reason reason) const {

@@ -72,6 +72,18 @@ TEST(Downtime, a_poststop_task_holds_the_name_only_within_its_attempts) {
     EXPECT_EQ(reason_for({}, lacking(Measure::instances, job, record)), Reason::none);
 }
 
+TEST(Downtime, a_prestart_task_counts_only_where_no_wait_has_moved_it) {
+    const Job job{.id = "web", .shutdown_delay = 30s};
+    const auto prestart = [&](Duration from, Duration to) {
+        JobRecord record = stop_and_run(to);
+        auto& processes = record.instances[1].processes;
+        processes.insert(processes.begin(), {"prestart", from, to});
+        return lacking(Measure::instances, job, record);
+    };
+    EXPECT_EQ(reason_for(prestart(11s, 26s), prestart(40s, 55s)), Reason::name_held);
+    EXPECT_EQ(reason_for(prestart(11s, 26s), prestart(11s, 41s)), Reason::none);
+}
+
 TEST(Downtime, a_crashed_holder_explains_a_wait_only_until_its_node_is_down) {
     const Job job{.id = "web", .shutdown_delay = 90s};
     const auto crashed = [&](Duration next_start) {

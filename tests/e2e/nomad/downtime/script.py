@@ -49,6 +49,7 @@ class Sequence:
             "Env": {"RELEASE": str(step.release)}, "KillTimeout": self.kill_timeout * SECOND}]
         if self.prestart_seconds:
             tasks.append(task("prestart", f"exec sleep {self.prestart_seconds}", attempts=20))
+            tasks[-1]["Env"] = tasks[0]["Env"]
         if self.poststop:
             tasks.append(task("poststop", POSTSTOP_COMMANDS[self.poststop], POSTSTOP_ATTEMPTS))
         if self.poststop == "blocked":

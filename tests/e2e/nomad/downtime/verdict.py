@@ -15,6 +15,7 @@ NODE_DOWN_SECONDS = 12  # twice the heartbeat's TTL and its grace, as `perform` 
 
 MEASURES = ("instances", "version")
 NO_REASON = ""
+STARTING = "starting"  # the job's own prestart task runs; that is no guarantee
 GUARANTEES = {
     "alone": "an earlier allocation of the name still ran",
     "alone-until-down": "that allocation's node had crashed, and was not down yet",
@@ -40,6 +41,11 @@ class Allocation:
             one.task == "main" and one.start + since_seconds <= at < one.end
             for one in self.processes)
 
+    def is_starting(self, at: float) -> bool:
+        return at < self.withdrawn and any(
+            one.task == "prestart" and one.start <= at < one.end + HANDOVER_SECONDS
+            for one in self.processes)
+
     def holds_name_until(self, sequence: Sequence) -> float:
         """No guarantee covers a late kill, or a poststop task beyond its attempts."""
         end = max((one.end for one in self.processes if one.task != "poststop"), default=0)
@@ -51,19 +57,19 @@ class Allocation:
 
 
 def held_names(sequence: Sequence, allocations: list[Allocation], at: float) -> dict[int, str]:
-    startup, held = sequence.prestart_seconds + HANDOVER_SECONDS, {}
+    held = {}
     for one in allocations:
         if one.crashed is not None and one.crashed <= at:
             # A lost instance is replaced when its node is down, with or without the guarantee.
             was_stopped = one.withdrawn < one.crashed or any(
                 one.crashed - HANDOVER_SECONDS <= step.at <= at and step.action != "crash"
                 for step in sequence.steps)
-            if was_stopped and at < one.crashed + NODE_DOWN_SECONDS + startup:
+            if was_stopped and at < one.crashed + NODE_DOWN_SECONDS + HANDOVER_SECONDS:
                 held[one.index] = "alone-until-down"
         elif (max(one.withdrawn, one.processes[0].start) <= at
-              < one.holds_name_until(sequence) + startup):
+              < one.holds_name_until(sequence) + HANDOVER_SECONDS):
             held[one.index] = "alone"
-    return held
+    return held | {one.index: STARTING for one in allocations if one.is_starting(at)}
 
 
 def shortages(sequence: Sequence, allocations: list[Allocation], at: float) -> dict[str, str]:
@@ -78,17 +84,21 @@ def shortages(sequence: Sequence, allocations: list[Allocation], at: float) -> d
             if index < asked.count and all(one.index != index for one in serving)]
     missing, found = asked.count - len(serving), {}
     if missing > 0:
-        found["instances"] = max(held) if missing <= len(held) else NO_REASON
+        waits = [reason for reason in held if reason != STARTING]
+        found["instances"] = max(waits, default=STARTING) if missing <= len(held) else NO_REASON
     if all(one.release != asked.release for one in serving):
         healthy = sum(one.serves(at, MIN_HEALTHY_SECONDS + HANDOVER_SECONDS) for one in serving)
+        reason = found.get("instances", NO_REASON)
         if not serving:
-            found["version"] = found["instances"]
+            found["version"] = reason
+        elif any(one.release == asked.release and one.is_starting(at) for one in allocations):
+            found["version"] = STARTING
         elif sequence.canary:  # a canary waits neither for a name nor for the budget
             found["version"] = NO_REASON
         elif asked.count - healthy >= sequence.max_parallel:
-            found["version"] = found.get("instances") or "disruption-budget"
+            found["version"] = reason if reason in GUARANTEES else "disruption-budget"
         else:
-            found["version"] = found.get("instances", NO_REASON)
+            found["version"] = reason
     return found
 
 
@@ -124,6 +134,11 @@ def judge(theirs: Downtime, ours: Downtime) -> str | None:
     """Returns None if ours is not longer, and otherwise the main reason, which may be NO_REASON."""
     if ours.total() - theirs.total() <= TOLERANCE_SECONDS:
         return None
-    if ours.because(NO_REASON) - theirs.because(NO_REASON) > TOLERANCE_SECONDS:
+    growth = {reason: ours.because(reason) - theirs.because(reason)
+              for reason in [NO_REASON, STARTING, *GUARANTEES]}
+    if growth[NO_REASON] > TOLERANCE_SECONDS:
         return NO_REASON
-    return max(GUARANTEES, key=lambda reason: ours.because(reason) - theirs.because(reason))
+    # A wait moves the starts behind it, so only more starts without more waiting are a fault.
+    main = max(GUARANTEES, key=growth.__getitem__)
+    starts_more = growth[NO_REASON] + growth[STARTING] > TOLERANCE_SECONDS
+    return NO_REASON if starts_more and growth[main] <= 0 else main
