@@ -65,14 +65,20 @@ public:
         note_ends(world);
     }
     // A crash and a driver's cleanup end a process without an exit.
-    void machine_changed(World& world, std::uint32_t /*machine*/) override { note_ends(world); }
+    void machine_changed(World& world, std::uint32_t machine) override {
+        note_ends(world);
+        if (machine < world.servers.size()) return;
+        const NodeProcess& node = world.nodes[machine - world.servers.size()];
+        if (node.agent_runs()) agent_starts_[node.name()].push_back(elapsed(world));
+    }
     void poll(World& world) override { note_ends(world); }
 
     [[nodiscard]] std::map<std::string, JobRecord> jobs() const {
         auto jobs = jobs_;
         for (const auto& [id, allocation] : allocations_) {
-            if (!allocation.instance.processes.empty())
-                jobs[allocation.job].instances.push_back(allocation.instance);
+            if (allocation.instance.processes.empty()) continue;
+            Instance& instance = jobs[allocation.job].instances.emplace_back(allocation.instance);
+            instance.agent_starts = agent_starts_.at(instance.machine);
         }
         return jobs;
     }
@@ -94,7 +100,7 @@ private:
             if (node.tasks.is_running(one.key)) return false;
             Instance& instance = allocations_.at(one.key.allocation).instance;
             instance.processes[one.process].end = elapsed(world);
-            if (node.lost()) instance.crash = elapsed(world);
+            if (node.lost()) instance.crash = std::min(instance.crash, elapsed(world));
             return true;
         });
     }
@@ -102,6 +108,7 @@ private:
     std::map<std::string, JobRecord> jobs_;  // without their instances
     std::map<Uuid, Allocation> allocations_;
     std::vector<Running> running_;
+    std::map<std::string, std::vector<Duration>> agent_starts_;  // by machine
 };
 
 }  // namespace

@@ -29,8 +29,9 @@ struct Instance {
     std::uint64_t revision{};  // from the environment of its processes
     std::vector<Process> processes{};
     Duration stop_order{not_yet};  // when it reached the machine
-    Duration crash{not_yet};       // when the machine crashed under a process
+    Duration crash{not_yet};       // when the machine first crashed under a process
     std::string machine{};
+    std::vector<Duration> agent_starts{};  // on that machine, in the order of time
 };
 
 // A stop asks for a count of 0.

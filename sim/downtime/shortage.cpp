@@ -33,16 +33,26 @@ bool is_starting(const Instance& instance, Duration at) {
                                            });
 }
 
-// No guarantee covers a late kill, or a poststop task beyond its attempts. The instance must have
-// an order to stop.
+// No guarantee covers a late kill, or a poststop task beyond its attempts. But "a restarted agent
+// counts restart attempts anew", and "repeats a `shutdown_delay` that had not ended" (failures.md).
+// The instance must have an order to stop.
 Duration holds_name_until(const Job& job, const Instance& instance) {
-    const Duration limit = instance.stop_order + job.shutdown_delay + job.kill_timeout + handover;
+    const Duration stop_time = job.shutdown_delay + job.kill_timeout + handover;
+    Duration limit = instance.stop_order + stop_time;
+    for (const Duration start : instance.agent_starts) {
+        if (start <= limit) limit = std::max(limit, start + stop_time);
+    }
     Duration end{};
-    std::size_t poststop_runs = 0;
+    std::size_t runs = 0;
     for (const Process& process : instance.processes) {
         if (process.task != "poststop" && process.end > limit) return limit;
-        if (process.task != "poststop" || poststop_runs++ <= poststop_attempts)
-            end = std::max(end, process.end);
+        const auto new_agents = std::ranges::count_if(instance.agent_starts, [&](Duration start) {
+            return instance.stop_order <= start && start <= process.start;
+        });
+        const std::size_t runs_max =
+            static_cast<std::size_t>(1 + new_agents) * (1 + poststop_attempts);
+        if (process.task == "poststop" && ++runs > runs_max) break;
+        end = std::max(end, process.end);
     }
     return end;
 }
@@ -101,7 +111,10 @@ private:
     // A hold explains the shortage until a successor can have started.
     [[nodiscard]] Reason hold_of(const Instance& instance) const {
         const Duration earlier = at_ - handover;
-        if (instance.crash <= at_) {
+        const bool runs_again = std::ranges::any_of(instance.processes, [&](const Process& one) {
+            return instance.crash < one.start && one.start <= at_;
+        });
+        if (instance.crash <= at_ && !runs_again) {
             // A lost instance is replaced when its node is down, with or without the guarantee.
             const bool was_stopped =
                 instance.stop_order <= instance.crash || order_.at >= instance.crash - handover;

@@ -54,6 +54,14 @@ TEST(Downtime, a_task_that_outlives_its_kill_timeout_explains_nothing) {
     EXPECT_EQ(reason_for({}, lacking(Measure::instances, job, stop_and_run(40s))), Reason::none);
 }
 
+TEST(Downtime, a_restarted_agent_may_repeat_a_shutdown_delay) {
+    const Job job{.id = "web", .shutdown_delay = 20s};
+    JobRecord record = stop_and_run(40s);
+    EXPECT_EQ(reason_for({}, lacking(Measure::instances, job, record)), Reason::none);
+    record.instances[0].agent_starts = {0s, 20s};
+    EXPECT_EQ(reason_for({}, lacking(Measure::instances, job, record)), Reason::name_held);
+}
+
 TEST(Downtime, the_holder_of_another_name_explains_nothing) {
     JobRecord record = stop_and_run(40s);
     record.instances[0].index = 1;

@@ -46,20 +46,23 @@ class Allocation:
             one.task == "prestart" and one.start <= at < one.end + HANDOVER_SECONDS
             for one in self.processes)
 
-    def holds_name_until(self, sequence: Sequence) -> float:
+    def holds_name_until(self, sequence: Sequence, at: float) -> float:
         """No guarantee covers a late kill, or a poststop task beyond its attempts."""
         end = max((one.end for one in self.processes if one.task != "poststop"), default=0)
         limit = self.withdrawn + sequence.shutdown_delay + sequence.kill_timeout + HANDOVER_SECONDS
         if end > limit:
             return limit
-        hooks = [one.end for one in self.processes if one.task == "poststop"]
+        # The agent of a rebooted machine counts the attempts anew.
+        boot = self.crashed if self.crashed is not None and self.crashed <= at else 0
+        hooks = [one.end for one in self.processes if one.task == "poststop" and one.start >= boot]
         return max([end, *hooks[:POSTSTOP_ATTEMPTS + 1]])
 
 
 def held_names(sequence: Sequence, allocations: list[Allocation], at: float) -> dict[int, str]:
     held = {}
     for one in allocations:
-        if one.crashed is not None and one.crashed <= at:
+        if one.crashed is not None and one.crashed <= at and not any(
+                one.crashed < process.start <= at for process in one.processes):
             # A lost instance is replaced when its node is down, with or without the guarantee.
             was_stopped = one.withdrawn < one.crashed or any(
                 one.crashed - HANDOVER_SECONDS <= step.at <= at and step.action != "crash"
@@ -67,7 +70,7 @@ def held_names(sequence: Sequence, allocations: list[Allocation], at: float) -> 
             if was_stopped and at < one.crashed + NODE_DOWN_SECONDS + HANDOVER_SECONDS:
                 held[one.index] = "alone-until-down"
         elif (max(one.withdrawn, one.processes[0].start) <= at
-              < one.holds_name_until(sequence) + HANDOVER_SECONDS):
+              < one.holds_name_until(sequence, at) + HANDOVER_SECONDS):
             held[one.index] = "alone"
     return held | {one.index: STARTING for one in allocations if one.is_starting(at)}
 
