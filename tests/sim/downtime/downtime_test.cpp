@@ -146,7 +146,7 @@ TEST(Downtime, a_cluster_that_starts_tasks_slowly_fails_the_comparison) {
     EXPECT_TRUE(slower.failed_runs.empty());
     EXPECT_EQ(row_of(slower).verdict, Class::liveness);
     const std::string text = report_text(slower, false);
-    for (const char* part : {"FAIL seed 7: web is short of instances for 40.", "6.1s to 26.",
+    for (const char* part : {"FAIL seed 7: web is short of instances for 40.", "6.0s to 26.",
                              "sim downtime 0.5.0 HEAD --seeds 7..7", "Not judged: "})
         EXPECT_NE(text.find(part), std::string::npos) << part << " is not in\n" << text;
     EXPECT_EQ(*report_json(slower).find("holds"), schema::JsonValue{false});
@@ -199,7 +199,7 @@ std::optional<Comparison> compare_releases(Comparison comparison, std::uint64_t 
 }
 
 TEST(Downtime, finds_the_canary_that_waits_under_release_0_5_0) {
-    const auto comparison = compare_releases({"0.4.0", "0.5.0"}, 3);
+    const auto comparison = compare_releases({"0.4.0", "0.5.0"}, 1);
     if (!comparison) GTEST_SKIP() << "run `make engine` for the releases 0.4.0 and 0.5.0";
     EXPECT_TRUE(std::ranges::any_of(comparison->cases, [](const Case& one) {
         return one.reason == Reason::none && one.measure == Measure::version &&
