@@ -61,10 +61,10 @@ std::optional<Reason> reason_for(const Shortage& before, const Shortage& after) 
         return after.because(reason) - before.because(reason);
     };
     if (growth(Reason::none) > tolerance) return Reason::none;
-    // A wait moves the starts behind it, so only more starts without more waiting are a fault.
+    // A wait moves the unavoidable times, so their growth is a fault only without more waiting.
     const Reason main = std::ranges::max(guarantees, {}, growth);
-    const bool starts_more = growth(Reason::none) + growth(Reason::starting) > tolerance;
-    return starts_more && growth(main) <= Duration{} ? Reason::none : main;
+    const bool has_grown = growth(Reason::none) + growth(Reason::unavoidable) > tolerance;
+    return has_grown && growth(main) <= Duration{} ? Reason::none : main;
 }
 
 std::uint32_t Comparison::level() const {

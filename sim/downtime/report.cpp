@@ -23,7 +23,7 @@ Wording wording_of(Reason reason) {
         case Reason::budget:
             return {"disruption-budget", "max_parallel instances were out of service"};
         case Reason::none:
-        case Reason::starting:
+        case Reason::unavoidable:
             break;
     }
     return {"none", "no guarantee explains it"};

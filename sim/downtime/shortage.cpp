@@ -74,11 +74,11 @@ public:
         for (const Instance& instance : record_.instances) {
             const Reason reason = hold_of(instance);
             if (reason != Reason::none && instance.index < order_.count)
-                held[instance.index] = reason;
+                held[instance.index] = std::max(held[instance.index], reason);
         }
         for (const Instance& instance : record_.instances) {
             if (is_starting(instance, at_) && instance.index < order_.count)
-                held[instance.index] = Reason::starting;
+                held[instance.index] = Reason::unavoidable;
         }
         for (const Instance* const instance : serving_) held.erase(instance->index);
         if (held.size() < order_.count - serving_.size()) return Reason::none;
@@ -96,7 +96,7 @@ public:
         const auto starts = [&](const Instance& one) {
             return is_current(&one) && is_starting(one, at_);
         };
-        if (std::ranges::any_of(record_.instances, starts)) return Reason::starting;
+        if (std::ranges::any_of(record_.instances, starts)) return Reason::unavoidable;
         // "A canary or a surge runs beside the allocation of its name", and uses no budget.
         if (job_.canary > 0 || job_.max_surge > 0) return Reason::none;
         const auto healthy =
@@ -104,7 +104,7 @@ public:
                 return serves(*one, at_, min_healthy_time + handover);
             }));
         const bool is_budget_used = healthy + job_.max_parallel <= order_.count;
-        return reason <= Reason::starting && is_budget_used ? Reason::budget : reason;
+        return reason <= Reason::unavoidable && is_budget_used ? Reason::budget : reason;
     }
 
 private:
@@ -118,8 +118,8 @@ private:
             // A lost instance is replaced when its node is down, with or without the guarantee.
             const bool was_stopped =
                 instance.stop_order <= instance.crash || order_.at >= instance.crash - handover;
-            return was_stopped && earlier < instance.crash + node_down_time ? Reason::node_not_down
-                                                                            : Reason::none;
+            if (earlier >= instance.crash + node_down_time) return Reason::none;
+            return was_stopped ? Reason::node_not_down : Reason::unavoidable;
         }
         const bool holds = instance.stop_order <= at_ && earlier < holds_name_until(job_, instance);
         return holds ? Reason::name_held : Reason::none;

@@ -21,7 +21,7 @@ inline constexpr std::array measures{Measure::instances, Measure::version};
 
 enum class Reason : std::uint8_t {
     none,
-    starting,  // the job's own prestart task runs; that is no guarantee
+    unavoidable,  // a prestart task runs, or the node of a lost instance is not down yet
     // These are rows of docs/guarantees.md.
     name_held,
     node_not_down,

@@ -103,6 +103,14 @@ TEST(Downtime, a_crashed_holder_explains_a_wait_only_until_its_node_is_down) {
     EXPECT_EQ(reason_for({}, crashed(30s)), Reason::none);
 }
 
+TEST(Downtime, the_loss_of_a_node_is_unavoidable_only_until_it_is_down) {
+    JobRecord record{{{0s, 1, 1}}, {main_only(0, 1, 0s, not_yet, 10s), main_only(0, 1, 30s)}};
+    record.instances[0].crash = 10s;
+    const Shortage shortage = lacking(Measure::instances, {.id = "web"}, record);
+    EXPECT_EQ(shortage.because(Reason::unavoidable), 7s);
+    EXPECT_EQ(shortage.because(Reason::none), 13s);
+}
+
 TEST(Downtime, no_guarantee_delays_a_canary_or_a_surge) {
     const JobRecord record{
         {{0s, 1, 1}, {10s, 1, 2}, {20s, 1, 3}},

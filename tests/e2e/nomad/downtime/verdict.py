@@ -15,7 +15,7 @@ NODE_DOWN_SECONDS = 12  # twice the heartbeat's TTL and its grace, as `perform` 
 
 MEASURES = ("instances", "version")
 NO_REASON = ""
-STARTING = "starting"  # the job's own prestart task runs; that is no guarantee
+UNAVOIDABLE = "unavoidable"  # a prestart task runs, or the node of a lost instance is not down yet
 GUARANTEES = {
     "alone": "an earlier allocation of the name still ran",
     "alone-until-down": "that allocation's node had crashed, and was not down yet",
@@ -59,7 +59,7 @@ class Allocation:
 
 
 def held_names(sequence: Sequence, allocations: list[Allocation], at: float) -> dict[int, str]:
-    held = {}
+    held: dict[int, str] = {}
     for one in allocations:
         if one.crashed is not None and one.crashed <= at and not any(
                 one.crashed < process.start <= at for process in one.processes):
@@ -67,12 +67,13 @@ def held_names(sequence: Sequence, allocations: list[Allocation], at: float) -> 
             was_stopped = one.withdrawn < one.crashed or any(
                 one.crashed - HANDOVER_SECONDS <= step.at <= at and step.action != "crash"
                 for step in sequence.steps)
-            if was_stopped and at < one.crashed + NODE_DOWN_SECONDS + HANDOVER_SECONDS:
-                held[one.index] = "alone-until-down"
+            if at < one.crashed + NODE_DOWN_SECONDS + HANDOVER_SECONDS:
+                held[one.index] = ("alone-until-down" if was_stopped
+                                   else held.get(one.index, UNAVOIDABLE))
         elif (max(one.withdrawn, one.processes[0].start) <= at
               < one.holds_name_until(sequence, at) + HANDOVER_SECONDS):
             held[one.index] = "alone"
-    return held | {one.index: STARTING for one in allocations if one.is_starting(at)}
+    return held | {one.index: UNAVOIDABLE for one in allocations if one.is_starting(at)}
 
 
 def shortages(sequence: Sequence, allocations: list[Allocation], at: float) -> dict[str, str]:
@@ -87,15 +88,15 @@ def shortages(sequence: Sequence, allocations: list[Allocation], at: float) -> d
             if index < asked.count and all(one.index != index for one in serving)]
     missing, found = asked.count - len(serving), {}
     if missing > 0:
-        waits = [reason for reason in held if reason != STARTING]
-        found["instances"] = max(waits, default=STARTING) if missing <= len(held) else NO_REASON
+        waits = [reason for reason in held if reason != UNAVOIDABLE]
+        found["instances"] = max(waits, default=UNAVOIDABLE) if missing <= len(held) else NO_REASON
     if all(one.release != asked.release for one in serving):
         healthy = sum(one.serves(at, MIN_HEALTHY_SECONDS + HANDOVER_SECONDS) for one in serving)
         reason = found.get("instances", NO_REASON)
         if not serving:
             found["version"] = reason
         elif any(one.release == asked.release and one.is_starting(at) for one in allocations):
-            found["version"] = STARTING
+            found["version"] = UNAVOIDABLE
         elif sequence.canary:  # a canary waits neither for a name nor for the budget
             found["version"] = NO_REASON
         elif asked.count - healthy >= sequence.max_parallel:
@@ -138,10 +139,10 @@ def judge(theirs: Downtime, ours: Downtime) -> str | None:
     if ours.total() - theirs.total() <= TOLERANCE_SECONDS:
         return None
     growth = {reason: ours.because(reason) - theirs.because(reason)
-              for reason in [NO_REASON, STARTING, *GUARANTEES]}
+              for reason in [NO_REASON, UNAVOIDABLE, *GUARANTEES]}
     if growth[NO_REASON] > TOLERANCE_SECONDS:
         return NO_REASON
-    # A wait moves the starts behind it, so only more starts without more waiting are a fault.
+    # A wait moves the unavoidable times, so their growth is a fault only without more waiting.
     main = max(GUARANTEES, key=growth.__getitem__)
-    starts_more = growth[NO_REASON] + growth[STARTING] > TOLERANCE_SECONDS
-    return NO_REASON if starts_more and growth[main] <= 0 else main
+    has_grown = growth[NO_REASON] + growth[UNAVOIDABLE] > TOLERANCE_SECONDS
+    return NO_REASON if has_grown and growth[main] <= 0 else main
