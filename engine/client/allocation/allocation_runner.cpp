@@ -33,7 +33,7 @@ AllocationRunner::AllocationRunner(Assignment assignment, Turn& turn)
     : assignment_{std::move(assignment)}, tasks_{assignment_, turn} {
     update_services();
     setup_.await_record(save(turn));
-    if (!assignment_.wants_run()) shutdown_.request(tasks_, assignment_, turn.now);
+    if (!assignment_.wants_run()) shutdown_.request(assignment_, turn.now);
 }
 
 AllocationRunner::AllocationRunner(Assignment assignment, const records::StoredAllocation& stored,
@@ -68,7 +68,7 @@ void AllocationRunner::recover(Turn& turn) {
     // A failed allocation has no order to stop, but its poststop tasks can be forced to end.
     const bool is_forced = assignment_.is_stop_forced() &&
                            is_terminal_client_status(assignment_.allocation()->client_status());
-    if (!assignment_.wants_run() || is_forced) shutdown_.request(tasks_, assignment_, turn.now);
+    if (!assignment_.wants_run() || is_forced) shutdown_.request(assignment_, turn.now);
     setup_.recover(tasks_, assignment_, turn);
 }
 
@@ -82,7 +82,7 @@ bool AllocationRunner::servers_reached(const std::string& client_status, Turn& t
     if (was_over && !is_forgotten_end_ && !tasks_.all_dead()) {
         SOMETIMES("client.end_forgotten_by_disk");
         is_forgotten_end_ = changed = true;
-        shutdown_.request(tasks_, assignment_, turn.now);
+        shutdown_.request(assignment_, turn.now);
         if (client_status == "failed") repeat_failure(tasks_, assignment_, turn);
     }
     for (auto& [name, task] : tasks_) {
@@ -120,7 +120,7 @@ void AllocationRunner::update(Assignment assignment, Turn& turn) {
     }
     save(turn);
     const bool ended = is_terminal_client_status(assignment_.allocation()->client_status());
-    if (!assignment_.wants_run() || ended) shutdown_.request(tasks_, assignment_, turn.now);
+    if (!assignment_.wants_run() || ended) shutdown_.request(assignment_, turn.now);
 }
 
 void AllocationRunner::remove(Turn& turn) {

@@ -57,10 +57,9 @@ std::optional<schema::TaskEvent> reason_to_kill(const std::vector<TaskFacts>& ta
 
 }  // namespace
 
-void Shutdown::request(const TaskSet& tasks, const Assignment& assignment, Instant now) {
+void Shutdown::request(const Assignment& assignment, Instant now) {
     if (assignment.is_stop_forced()) return request_now({.is_forced = true}, now);
-    const bool skips =
-        assignment.skips_shutdown_delay() || !tasks.any(&TaskRunner::process_expected);
+    const bool skips = assignment.skips_shutdown_delay();
     const Duration delay{skips ? 0 : assignment.group().shutdown_delay()};
     request_at(after(now, std::max(delay, Duration{})));
 }
@@ -95,7 +94,9 @@ Shutdown::Killing& Shutdown::become_killing() {
 void Shutdown::check_deadlines(bool is_set_up, TaskSet& tasks, const Assignment& assignment,
                                Turn& turn) {
     const auto* const delaying = std::get_if<Delaying>(&state_);
-    if (delaying != nullptr && !is_held_ && turn.now >= delaying->until) {
+    // The delay lets requests finish, so it is over when no process is left to answer them.
+    if (delaying != nullptr && !is_held_ &&
+        (turn.now >= delaying->until || !tasks.any(&TaskRunner::process_expected))) {
         Killing& killing = become_killing();
         if (!is_set_up) killing.options.includes_poststop = true;  // there is nothing to clean up
     }

@@ -21,7 +21,7 @@ class Shutdown {
 public:
     // Requests a stop after the group's shutdown delay, or at once if an operator has forced it.
     // Repeating it never postpones the kill.
-    void request(const TaskSet& tasks, const Assignment& assignment, Instant now);
+    void request(const Assignment& assignment, Instant now);
     // Requests a stop without that delay. The options add to those of earlier requests.
     void request_now(KillOptions options, Instant now);
     // While this is set, a requested stop stays in Delaying.
