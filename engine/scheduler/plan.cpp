@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/placement/annotations.hpp"
 #include "engine/scheduler/placement/failed_plan.hpp"
 #include "engine/scheduler/placement/placer.hpp"
@@ -217,6 +218,12 @@ void Run::place(Reconciliation& result) {
             *pair.mutable_value() = metrics;
         }
         if (!placer.failed().empty()) block(placer);
+        // While there is still no room, a new deployment would only fail like the last one.
+        if (result.resumes && !placer.failed().empty() && !placer.has_deployed() &&
+            result.in_place.empty()) {
+            result.create = false;
+            result.current.reset();
+        }
     }
     for (const auto& [group, count] : queued) {
         auto& pair = *evaluation.add_queued_allocations();
@@ -247,12 +254,16 @@ void Run::finish(Reconciliation& result) {
     auto& plan = *output_.mutable_plan();
     writer_.finish(plan, view_, job_);
     for (const Uuid& id : result.takeovers) plan.add_takeovers(id.raw());
+    if (result.create && result.resumes) SOMETIMES("scheduler.rollout_finds_room");
     if (result.create) *plan.mutable_deployment() = *result.current;
     for (auto& update : result.deployment_updates)
         *plan.add_deployment_updates() = std::move(update);
 
     auto& evaluation = *output_.mutable_evaluation();
     if (result.current && is_active(*result.current)) {
+        evaluation.set_deployment_id(result.current->id());
+    } else if (result.current && result.withholds && evaluation_.triggered_by() == "job-register") {
+        // `job run` then reports the failed deployment instead of a success.
         evaluation.set_deployment_id(result.current->id());
     } else if (job_ && evaluation_.triggered_by() == "job-register") {
         // levant waits for this id also where the job was unchanged and is deployed already.

@@ -1,6 +1,7 @@
 // See deployment_causes.hpp.
 #include "engine/views/deployment_causes.hpp"
 
+#include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/views/waits/wait.hpp"
 
@@ -29,6 +30,8 @@ std::optional<Cause> deployment_cause(const state::StateView& view, const state:
         return std::nullopt;
     const std::string& status = deployment->status();
     if (status == "successful" || status == "cancelled") return std::nullopt;
+    // A later deployment has completed the version, and was collected.
+    if (scheduler::has_lacked_room(*deployment) && job->stable()) return std::nullopt;
     std::int64_t healthy = 0, desired = 0, canaries = 0;
     bool are_canaries_healthy = true, promotes_itself = true, is_health_manual = false;
     for (const schema::DeploymentState& group : deployment->task_groups()) {
@@ -47,10 +50,14 @@ std::optional<Cause> deployment_cause(const state::StateView& view, const state:
     const std::string version = "version " + std::to_string(job->version());
     const std::string progress =
         std::to_string(healthy) + " of " + std::to_string(desired) + " healthy";
+    const std::string failure = "the deployment of " + version + " ended with " + progress + ": " +
+                                deployment->status_description();
+    // It holds nothing back. The wait is that of the blocked evaluation.
+    if (scheduler::has_lacked_room(*deployment) &&
+        !view.waiting_evaluations_of(state::key_of(*job)).empty())
+        return make_cause(Cause::FAILING, Cause::DEPLOYMENT, failure);
     if (status == "failed")
-        return halted_deployment(*job, *deployment, Cause::FAILING, WaitKind::deployment,
-                                 "the deployment of " + version + " ended with " + progress + ": " +
-                                     deployment->status_description(),
+        return halted_deployment(*job, *deployment, Cause::FAILING, WaitKind::deployment, failure,
                                  remedies::leave_failed_version(view, *job));
     const auto waiting = [&](const std::string& text, const char* action, const char* effect,
                              WaitKind kind = WaitKind::deployment) {

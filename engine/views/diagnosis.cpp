@@ -54,8 +54,12 @@ Cause scheduler_cause(const state::StateView& view, const schema::Job& job, Wall
 class JobExaminer {
 public:
     JobExaminer(const state::StateView& view, const state::JobPtr& job, Amounts amounts,
-                bool keeps_waits = false)
-        : view_{view}, job_{job}, key_{state::key_of(*job)}, amounts_{amounts} {
+                QuotaShortages* quotas, bool keeps_waits = false)
+        : view_{view},
+          job_{job},
+          key_{state::key_of(*job)},
+          amounts_{amounts},
+          quotas_{quotas != nullptr ? *quotas : own_quotas_} {
         result_.causes = CauseSet{keeps_waits};
     }
 
@@ -232,8 +236,12 @@ private:
         const auto explain = [&](const schema::TaskGroup& group, const schema::AllocMetric* metrics,
                                  std::int64_t count) {
             const Amounts amounts = ++explained <= node_scans_max ? amounts_ : Amounts::none;
+            const bool may_lack_quota =
+                metrics != nullptr ? !metrics->quota_exhausted().empty() : is_blocked;
+            const auto shortage = may_lack_quota ? quotas_.of(job_, group, count) : std::nullopt;
             Cause cause = make_cause(Cause::WAITING, Cause::NOT_PLACED,
-                                     metrics != nullptr || is_blocked
+                                     shortage ? shortage->text
+                                     : metrics != nullptr || is_blocked
                                          ? placement_text(view_, job_, group, metrics, amounts)
                                          : no_node_text(view_, *job_, amounts));
             const bool surges = group.update().max_surge() > 0 || group.migrate().max_surge() > 0;
@@ -242,7 +250,7 @@ private:
                                cause.text());
             cause.set_group(group.name());
             cause.set_allocations(count);
-            *cause.mutable_wait() = placement_wait(group, metrics, count, cause.text());
+            *cause.mutable_wait() = placement_wait(group, shortage, count, cause.text());
             if (metrics != nullptr) (*cause.mutable_metrics() = *metrics).clear_placement_scores();
             result_.causes.add(std::move(cause));
         };
@@ -264,9 +272,13 @@ private:
     }
 
     [[nodiscard]] Wait placement_wait(const schema::TaskGroup& group,
-                                      const schema::AllocMetric* metrics, std::int64_t count,
-                                      const std::string& reason) const {
-        (void)metrics;
+                                      const std::optional<QuotaShortage>& shortage,
+                                      std::int64_t count, const std::string& reason) const {
+        if (shortage) {
+            const Remedy raise{shortage->command, "makes room for it and for the jobs ahead of it"};
+            return job_wait(*job_, group.name(), count,
+                            {WaitKind::quota, reason, raise, blocked_at_});
+        }
         const std::int64_t present = placed(result_.groups.at(group.name()));
         return job_wait(*job_, group.name(), count,
                         {WaitKind::capacity, reason,
@@ -350,6 +362,8 @@ private:
     const state::JobPtr& job_;
     const state::JobKey key_;
     const Amounts amounts_;
+    QuotaShortages own_quotas_{view_};
+    QuotaShortages& quotas_;
     const bool is_on_all_nodes_ = job_->type().starts_with("sys");
     const bool is_finite_ = job_->type().ends_with("batch");
     Diagnosis result_;
@@ -361,7 +375,9 @@ private:
     WallTime blocked_at_{};
 };
 
-Diagnosis diagnose_children(const state::StateView& view, const schema::Job& job, Amounts amounts) {
+Diagnosis diagnose_children(const state::StateView& view, const schema::Job& job, Amounts amounts,
+                            QuotaShortages* quotas) {
+    QuotaShortages own_quotas{view};
     Diagnosis sum;
     std::vector<state::JobPtr> children = state::children_of(view.tables(), state::key_of(job));
     if (children.empty()) return sum;
@@ -374,7 +390,8 @@ Diagnosis diagnose_children(const state::StateView& view, const schema::Job& job
     });
     for (const state::JobPtr& child : children) {
         Diagnosis one =
-            diagnose(view, child, std::ssize(children) <= node_scans_max ? amounts : Amounts::none);
+            diagnose(view, child, std::ssize(children) <= node_scans_max ? amounts : Amounts::none,
+                     quotas != nullptr ? quotas : &own_quotas);
         sum.causes.merge(std::move(one.causes));
         sum.running += one.running;
         sum.serving += one.serving;
@@ -399,18 +416,19 @@ bool is_parent(const schema::Job& job) {
     return job.has_periodic() || (job.has_parameterized_job() && !job.dispatched());
 }
 
-Diagnosis diagnose(const state::StateView& view, const state::JobPtr& job, Amounts amounts) {
-    Diagnosis diagnosis = is_parent(*job) ? diagnose_children(view, *job, amounts)
-                                          : JobExaminer{view, job, amounts}.run();
+Diagnosis diagnose(const state::StateView& view, const state::JobPtr& job, Amounts amounts,
+                   QuotaShortages* quotas) {
+    Diagnosis diagnosis = is_parent(*job) ? diagnose_children(view, *job, amounts, quotas)
+                                          : JobExaminer{view, job, amounts, quotas}.run();
     diagnosis.state = state_of(*job, diagnosis);
     return diagnosis;
 }
 
-std::vector<Wait> waits_of(const state::StateView& view, const state::JobKey& key,
-                           Amounts amounts) {
+std::vector<Wait> waits_of(const state::StateView& view, const state::JobKey& key, Amounts amounts,
+                           QuotaShortages* quotas) {
     std::vector<Wait> waits;
     if (const state::JobPtr job = view.job(key); job && !is_parent(*job))
-        waits = JobExaminer{view, job, amounts, true}.run().causes.take_waits();
+        waits = JobExaminer{view, job, amounts, quotas, true}.run().causes.take_waits();
     for (const state::AllocationPtr& row : view.allocations_of(key)) {
         if (state::is_stopping(*row) && !state::is_away(view.tables(), row->node_id))
             waits.push_back(stop_wait(*row));

@@ -6,6 +6,7 @@
 
 #include "engine/views/cause_set.hpp"
 #include "engine/views/placement_causes.hpp"
+#include "engine/views/waits/quota_shortage.hpp"
 
 namespace drover::views {
 
@@ -23,12 +24,14 @@ struct Diagnosis {
 [[nodiscard]] bool is_parent(const schema::Job& job);
 
 // The result refers to the job and the view. The time is linear in the job's allocations, plus one
-// pass over the nodes for each of the first few groups that are not placed.
+// pass over the nodes for each of the first few groups that are not placed. A caller with many
+// jobs passes `quotas`, so that the queue of a quota is read only once.
 [[nodiscard]] Diagnosis diagnose(const state::StateView& view, const state::JobPtr& job,
-                                 Amounts amounts);
+                                 Amounts amounts, QuotaShortages* quotas = nullptr);
 
 // Returns all waits of the job's own allocations and evaluations. The job may have been purged.
 [[nodiscard]] std::vector<schema::Wait> waits_of(const state::StateView& view,
-                                                 const state::JobKey& key, Amounts amounts);
+                                                 const state::JobKey& key, Amounts amounts,
+                                                 QuotaShortages* quotas = nullptr);
 
 }  // namespace drover::views

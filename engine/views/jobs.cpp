@@ -112,7 +112,7 @@ Diagnosis JobReader::diagnosis(const state::JobPtr& job, Amounts amounts) {
     if (!context_.acl.may_read_jobs(job->namespace_()) ||
         !context_.charge(use != nullptr ? use->stored * cost_of_examined_allocation : 0))
         return result;
-    result = diagnose(context_.view, job, amounts);
+    result = diagnose(context_.view, job, amounts, &quotas_);
     const bool may_have_scanned_nodes =
         amounts != Amounts::none && result.causes.problem_count() != 0;
     (void)context_.charge(static_cast<std::size_t>(result.children) * cost_of_job +
@@ -138,7 +138,7 @@ std::vector<Wait> JobReader::waits(const std::string& job_id, std::optional<Uuid
         if (!context_.charge(cost_of_job + (scans_nodes ? view.node_count() : 0) +
                              (use != nullptr ? use->stored * 2 * cost_of_examined_allocation : 0)))
             return {};
-        for (Wait& wait : waits_of(view, key, scans_nodes ? amounts_ : Amounts::none)) {
+        for (Wait& wait : waits_of(view, key, scans_nodes ? amounts_ : Amounts::none, &quotas_)) {
             if (!node || wait.node_id() == node->raw() || wait.holder_node_id() == node->raw())
                 found.push_back(std::move(wait));
         }

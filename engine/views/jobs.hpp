@@ -32,6 +32,7 @@ private:
 
     Context& context_;
     Amounts amounts_;
+    QuotaShortages quotas_{context_.view};
 };
 
 // Adds the first few. The window of waits has all of them.

@@ -12,7 +12,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/disk_problem.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
-#include "engine/state/quotas/ledger.hpp"
+#include "engine/views/waits/quota_shortage.hpp"
 #include "engine/views/words.hpp"
 
 namespace drover::views {
@@ -169,9 +169,12 @@ std::string placement_text(const state::StateView& view, const state::JobPtr& jo
                            const schema::TaskGroup& group, const schema::AllocMetric* metrics,
                            Amounts amounts) {
     if (metrics != nullptr && !metrics->quota_exhausted().empty()) {
+        const std::int64_t missing = metrics->coalesced_failures() + 1;
+        if (auto text = QuotaShortages{view}.text_of(job, group, missing)) return std::move(*text);
+        // Several groups or jobs compete for the room, or the scheduler has yet to use it.
         const auto* const quota = state::quota_of(view.tables(), job->namespace_());
-        return "waits for " + (quota != nullptr ? "the quota " + quota->name() : "its quota") +
-               ": " + metrics->quota_exhausted(0);
+        return quota != nullptr ? "waits for its turn in the quota " + quota->name()
+                                : "waits for the scheduler";
     }
     const bool is_exhausted = metrics == nullptr || !metrics->dimension_exhausted().empty();
     if (is_exhausted && amounts != Amounts::none) {

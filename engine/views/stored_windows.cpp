@@ -3,7 +3,7 @@
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/state/query/shown_acl.hpp"
 #include "engine/state/query/shown_csi.hpp"
-#include "engine/state/quotas/ledger.hpp"
+#include "engine/state/quotas/quota_jobs.hpp"
 #include "engine/state/rules/names.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/window.hpp"
@@ -85,12 +85,16 @@ schema::QuotaRow quota_row(const Context& context, const schema::QuotaSpec& quot
         schema::QuotaRow::Limit& shown = *row.add_limits();
         shown.set_name(limit.name);
         shown.set_unit(limit.unit());
-        shown.set_used(limit.used);
+        shown.set_used(limit.shown(limit.used));
         shown.set_limit(limit.most);
     }
     for (const std::string& name : state::namespaces_with(context.view.tables(), quota.name())) {
         if (context.acl.sees(*context.view.find<state::Namespaces>(name))) row.add_namespaces(name);
     }
+    state::QuotaJobs jobs = state::quota_jobs(
+        context.view, quota, [&](const auto& job) { return context.acl.sees(job); });
+    row.mutable_users()->Swap(&jobs.users);
+    row.mutable_waiters()->Swap(&jobs.waiters);
     return row;
 }
 

@@ -65,6 +65,8 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     if (meets(cluster.traits, "current,!singleton,!csi-operator") &&
         drawer("trio").percent(cluster.traits.contains("slow plans") ? 80 : 15))
         cluster.traits.insert("trio");
+    if (cluster.traits.contains("quotas") && drawer("rivals").percent(60))
+        cluster.traits.insert("rivals");
     const std::vector<DrawnJob> jobs = draw_jobs(drawer("jobs"), cluster);
 
     std::string text = "format: sim/1\nname: " + schema::print_json(swarm.name) +
@@ -78,6 +80,7 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     if (cluster.traits.contains("csi-operator")) text += draw_csi_jobs(drawer("csi jobs"));
     if (has_singleton) text += draw_singleton(drawer("singleton job"));
     if (cluster.traits.contains("trio")) text += draw_trio(drawer("trio job"));
+    if (cluster.traits.contains("rivals")) text += draw_quota_rivals(drawer("rival jobs"));
     for (const auto& [kind, keys] : client_patterns) {
         if (cluster.traits.contains(kind))
             text +=

@@ -93,6 +93,28 @@ std::string draw_singleton(Drawer draw) {
     return "  - job:\n" + indented("may_wait: true;hcl: |", 6) + indented(draw.text(job), 8);
 }
 
+std::string draw_quota_rivals(Drawer draw) {
+    constexpr std::string_view major =
+        "job 'major' {;namespace = 'rivals';priority = 90;group 'main' {;count = 2;<@rules>;"
+        "<50%disconnect {;<stop_on_client_after = '<20..40>s'|lost_after = '<40..180>s'>;}>;"
+        "task 'app' {;driver = 'exec';resources {;cpu = 50;memory = 200;};};};}";
+    constexpr std::string_view minor =
+        "job 'minor' {;namespace = 'rivals';priority = 10;group 'main' {;<@rules>;"
+        "<25%migrate {;max_surge = 1;min_healthy_time = '1s';}>;"
+        "task 'app' {;driver = 'exec';resources {;cpu = 50;memory = 100;};};};}";
+    define_job_blocks(draw);
+    draw.define("rules",
+                "restart {;attempts = 0;mode = 'fail';};<40%shutdown_delay = '<1..20>s'>;"
+                "reschedule {;<attempts = 1;interval = '1h';unlimited = false|"
+                "attempts = 0;unlimited = true|attempts = 0;unlimited = true>;<@backoff>;};"
+                "update {;min_healthy_time = '1s';healthy_deadline = '15s';"
+                "progress_deadline = '20s';auto_revert = <true|false|false>;"
+                "<25%canary = <1|2>;auto_promote = true>;}");
+    const std::string start = "  - job:\n" + indented("may_wait: true;hcl: |", 6);
+    const std::string yaml = start + indented(draw.text(major), 8);
+    return yaml + start + indented(draw.text(minor), 8);
+}
+
 std::string draw_trio(Drawer draw) {
     constexpr std::string_view job =
         "job 'trio' {;group 'main' {;count = 3;"

@@ -39,6 +39,8 @@ struct DrawnJob {
 [[nodiscard]] std::string draw_singleton(Drawer draw);
 // The job "trio" has three small instances, of which one may be down at a time.
 [[nodiscard]] std::string draw_trio(Drawer draw);
+// The jobs "major" and "minor" differ in priority, and have a namespace to themselves.
+[[nodiscard]] std::string draw_quota_rivals(Drawer draw);
 // Returns all sections of a scenario with regions.
 [[nodiscard]] std::string draw_federation(Drawer draw);
 // Returns the sections `timeline` and `phases`.

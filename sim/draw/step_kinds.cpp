@@ -201,6 +201,20 @@ constexpr StepKind step_table[]{
     {20, "quotas,counted",
      "set-quota, name: main, job: <@job>, memory: <200..9000> & register-job, job: <@job>, count: "
      "5 <+|~> <set-quota, name: main, job: <@job>, memory: <200..30000>|<@upset>>"},
+    // A job of low priority waits for the quota while the other one loses an allocation.
+    {200, "rivals",
+     "scale-job, job: major, count: 2 + scale-job, job: minor, count: 1 ~ set-quota, name: rivals, "
+     "job: major, memory: <500|600> + scale-job, job: minor, count: 4 <60%+ register-job, job: "
+     "major >& <exit-tasks, code: 1|exit-tasks, code: 1|drain, for: <@time>|partition, for: "
+     "<30..120>s>, target: 'holder(alloc=major[0])'<30% & <stop-job, job: major|scale-job, job: "
+     "major, count: 1> & register-job, job: major, count: 2, in_place: true>"},
+    // The quota is raised after the progress deadline.
+    {150, "rivals",
+     "scale-job, job: major, count: 2 + scale-job, job: minor, count: 1 ~ set-quota, name: rivals, "
+     "job: major, memory: <500|700> + <scale-job, job: major, count: 4|register-job, job: major, "
+     "count: 4|register-job, job: major, change: memory> ~ set-quota, name: rivals, job: major, "
+     "memory: 750 ~ <rebalance, goal: empty|exit-tasks, target: 'holder(alloc=major[0])', code: "
+     "1|collect-allocations, target: nodes> ~ set-quota, name: rivals, job: major, memory: 3000"},
     {3, "quotas", "delete-quota, name: <main|side>"},
     {20, "service,current",
      "drain, target: <@holder>, for: 10s ~ rebalance<60%, goal: empty><60% <+|&> "

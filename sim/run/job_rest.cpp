@@ -100,7 +100,8 @@ std::string undone_duty(const World& world, const model::Fleet& fleet, model::Jo
         if (duty.fit.answer == model::Fit::yes) return "waits for the servers to " + duty.action;
         const std::string why =
             ": no node lets the servers " + duty.action + " (" + duty.fit.obstacle + ")";
-        if (!may_wait) return "cannot be placed" + why;
+        // A deployment that has failed for lack of room has reported that wait.
+        if (!may_wait && !records.awaits_room()) return "cannot be placed" + why;
         if (!is_blocked) return "lacks capacity, but has no blocked evaluation" + why;
         lacks_capacity = true;
     }

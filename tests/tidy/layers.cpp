@@ -43,7 +43,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"engine/jobspec/hcl/", "functions > ."},
         {"engine/schema/", "diff objects > json > wire > ."},
         {"engine/server/", "core > members > writes > tracking > snapshots > ."},
-        {"engine/state/", "query > apply > snapshot quotas disruptions > rules > ."},
+        {"engine/state/", "query > apply > snapshot quotas > disruptions > rules > ."},
         {"engine/state/query/", "reads > ."},
         {"engine/views/", ". > waits"},
         {"io/",

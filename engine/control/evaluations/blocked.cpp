@@ -72,6 +72,7 @@ bool has_missed_volume_change(const schema::Evaluation& evaluation, const state:
 
 // Under distinct_hosts and distinct_property, the end of one of the job's allocations can help on
 // another node, or allow an in-place update on an ineligible one. Its own plan may have caused it.
+// Under a quota, such an end lowers what a replacement needs that would have run beside it.
 bool has_missed_own_end(const EvaluationPtr& evaluation, const state::StateView& view) {
     const auto was_kept_apart = [](const auto& failed) {
         return std::ranges::any_of(failed.value().constraint_filtered(), [](const auto& reason) {
@@ -79,9 +80,12 @@ bool has_missed_own_end(const EvaluationPtr& evaluation, const state::StateView&
         });
     };
     const EvaluationPtr planned = with_last_results(evaluation, view);
-    if (std::ranges::none_of(planned->failed_tg_allocs(), was_kept_apart)) return false;
+    const bool is_kept_apart = std::ranges::any_of(planned->failed_tg_allocs(), was_kept_apart);
+    if (!is_kept_apart && evaluation->quota_needs().empty()) return false;
     for (const state::AllocationPtr& row : view.allocations_of(job_of(*evaluation))) {
-        if (row->terminal() && row->body.modify_index() > evaluation->snapshot_index()) return true;
+        if ((is_kept_apart ? row->terminal() : row->client_terminal()) &&
+            row->body.modify_index() > evaluation->snapshot_index())
+            return true;
     }
     return false;
 }

@@ -2,37 +2,77 @@
 #include "engine/control/evaluations/quota_check.hpp"
 
 #include "engine/control/evaluations/removal_check.hpp"
-#include "engine/state/quotas/ledger.hpp"
+#include "engine/schema/objects/placement_batch.hpp"
+#include "engine/state/quotas/plan_ledger.hpp"
+#include "engine/state/rules/group_index.hpp"
 
 namespace drover::control {
+namespace {
 
-bool exceeds_quota(const state::StateView& view, const schema::Plan& plan) {
-    if (view.tables().of<state::Quotas>().empty()) return false;
-    std::vector<std::pair<const schema::Allocation*, int>> placed;  // and how many are like it
+void book_stops(state::PlanLedger& ledger, const state::StateView& view, const schema::Plan& plan) {
     for (const schema::NodeAllocations& node : plan.placements()) {
-        for (const schema::Allocation& one : node.allocations()) placed.emplace_back(&one, 1);
-    }
-    for (const schema::PlacementBatch& batch : plan.placement_batches())
-        placed.emplace_back(&batch.common(), batch.name_numbers_size());
-    if (placed.empty()) return false;
-
-    state::QuotaLedger ledger{view.tables(),
-                              state::quota_of(view.tables(), placed.front().first->namespace_())};
-    if (!ledger.is_limited()) return false;
-    for (const schema::NodeAllocations& node : plan.stops()) {
         for (const schema::Allocation& one : node.allocations()) {
-            if (const auto row = view.allocation(state::to_uuid(one.id()))) ledger.release(*row);
+            if (one.client_status() != "unknown") continue;
+            if (const auto row = view.allocation(state::to_uuid(one.id())))
+                ledger.mark_unknown(*row);
         }
     }
-    for (const auto& [one, count] : placed) {
-        const state::AllocationPtr stored = view.allocation(state::to_uuid(one->id()));
-        const state::JobPtr job = planned_version(view, *one);
-        if (!job || (stored && stored->terminal())) continue;
-        if (stored) ledger.release(*stored);
-        ledger.add(job->node_pool(),
-                   state::consumption_of(job, one->task_group(), one->allocated_resources()),
-                   count);
+    for (const schema::NodeAllocations& node : plan.stops()) {
+        for (const schema::Allocation& one : node.allocations()) {
+            if (const auto row = view.allocation(state::to_uuid(one.id())))
+                ledger.stop(*row, one.client_status() == "lost");
+        }
     }
+}
+
+void book_placement(state::PlanLedger& ledger, const state::StateView& view,
+                    const schema::Allocation& one) {
+    const state::AllocationPtr stored = view.allocation(state::to_uuid(one.id()));
+    const state::JobPtr job = planned_version(view, one);
+    const schema::TaskGroup* const group = state::indexed_group(job, one.task_group());
+    if (group == nullptr || (stored && stored->terminal())) return;
+    const auto size = state::consumption_of(job, one.task_group(), one.allocated_resources());
+    if (stored) return ledger.resize(*stored, *job, size);
+    const auto role =
+        state::role_of(*job, one.deployment_status().canary(), !one.surge_for().empty());
+    ledger.place({job, *group, one.name(), state::to_uuid(one.node_id()), role, size}, nullptr);
+}
+
+void book_batch(state::PlanLedger& ledger, const state::StateView& view,
+                const schema::PlacementBatch& batch) {
+    const schema::Allocation& common = batch.common();
+    const state::JobPtr job = planned_version(view, common);
+    const schema::TaskGroup* const group = state::indexed_group(job, common.task_group());
+    if (group == nullptr) return;
+    const auto size = state::consumption_of(job, common.task_group(), common.allocated_resources());
+    schema::for_each_placement(batch, [&](const schema::BatchedPlacement& one) {
+        const std::string name = schema::numbered_name(common.name(), one.name_number);
+        ledger.place(
+            {job, *group, name, state::to_uuid(one.node_id), state::InstanceRole::holder, size},
+            nullptr);
+    });
+}
+
+const schema::Allocation* any_placement(const schema::Plan& plan) {
+    for (const schema::NodeAllocations& node : plan.placements()) {
+        if (!node.allocations().empty()) return &node.allocations(0);
+    }
+    return plan.placement_batches().empty() ? nullptr : &plan.placement_batches(0).common();
+}
+
+}  // namespace
+
+bool exceeds_quota(const state::StateView& view, const schema::Plan& plan) {
+    const schema::Allocation* const placed = any_placement(plan);
+    if (placed == nullptr || view.tables().of<state::Quotas>().empty()) return false;
+    state::PlanLedger ledger{view.tables(), {placed->namespace_(), placed->job_id()}};
+    if (!ledger.is_limited()) return false;
+    book_stops(ledger, view, plan);
+    for (const schema::NodeAllocations& node : plan.placements()) {
+        for (const schema::Allocation& one : node.allocations()) book_placement(ledger, view, one);
+    }
+    for (const schema::PlacementBatch& batch : plan.placement_batches())
+        book_batch(ledger, view, batch);
     return ledger.excess().has_value();
 }
 

@@ -6,7 +6,7 @@
 
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/evaluation.pb.h"
-#include "engine/state/quotas/ledger.hpp"
+#include "engine/state/quotas/quota_jobs.hpp"
 
 namespace drover::control {
 namespace {
@@ -54,9 +54,30 @@ void QuotaWaits::end_turn(const Uuid& evaluation) {
 }
 
 void QuotaWaits::changed(const state::Changes& changes) {
+    // Kept room ends with a job or a deployment, and a stopping allocation with its node.
     may_have_room_ = may_have_room_ || !changes.of<state::Quotas>().empty() ||
                      !changes.of<state::Namespaces>().empty() ||
-                     !changes.of<state::Allocations>().empty();
+                     !changes.of<state::Allocations>().empty() ||
+                     !changes.of<state::Jobs>().empty() || !changes.of<state::Nodes>().empty() ||
+                     !changes.of<state::Deployments>().empty();
+    if (queues_.empty()) return;
+    for (const auto& quota : changes.of<state::Quotas>()) changed_quotas_.insert(quota->name());
+}
+
+// A new plan writes the new limit into the evaluation. It finds no room, and so overtakes nobody.
+std::vector<Uuid> QuotaWaits::take_outdated(const state::StateView& view) {
+    if (changed_quotas_.empty()) return {};
+    std::set<Order> outdated;
+    for (const auto& [need, queue] : queues_) {
+        const schema::QuotaSpec* const quota = state::quota_of(view.tables(), need.namespace_);
+        if (quota != nullptr && changed_quotas_.contains(quota->name()))
+            outdated.insert(queue.begin(), queue.end());
+    }
+    changed_quotas_.clear();
+    std::vector<Uuid> first;
+    for (auto at = outdated.begin(); at != outdated.end() && first.size() < state::quota_jobs_max;)
+        first.push_back(std::get<Uuid>(*at++));
+    return first;
 }
 
 std::vector<Uuid> QuotaWaits::admit(const state::StateView& view) {
@@ -80,7 +101,7 @@ std::vector<Uuid> QuotaWaits::admit(const state::StateView& view) {
         if (const auto next = queue.upper_bound(order); next != queue.end())
             heads.emplace(*next, need);
     }
-    return admitted;
+    return reserved_.empty() ? take_outdated(view) : admitted;
 }
 
 }  // namespace drover::control

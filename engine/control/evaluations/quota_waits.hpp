@@ -35,8 +35,11 @@ private:
         friend auto operator<=>(const Need&, const Need&) = default;
     };
 
+    [[nodiscard]] std::vector<Uuid> take_outdated(const state::StateView& view);
+
     std::map<Need, std::set<Order>> queues_;
     std::map<Uuid, Need> reserved_;
+    std::set<std::string> changed_quotas_;  // their waiters still name the old limits
     bool may_have_room_ = false;
 };
 

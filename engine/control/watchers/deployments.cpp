@@ -8,8 +8,10 @@
 
 #include "engine/base/saturating.hpp"
 #include "engine/base/sometimes.hpp"
+#include "engine/control/watchers/lack_of_room.hpp"
 #include "engine/control/watchers/rescheduling.hpp"
 #include "engine/control/watchers/rollback.hpp"
+#include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/scheduler/reconcile/holders.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
@@ -41,6 +43,8 @@ RowsByGroup by_group(const Rows& rows) {
 // Every look passes over all allocations of the deployment, and asks for an evaluation that does so
 // once more. (Semantics 4.3: the evaluations of a job are batched for a second.)
 constexpr Duration rest_between_looks = std::chrono::seconds{1};
+// The end of a wait for room need not change a row of the deployment.
+constexpr Duration rest_without_room = std::chrono::seconds{5};
 
 bool is_active(const schema::Deployment& deployment) {
     const std::string& status = deployment.status();
@@ -447,11 +451,23 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
             look_again(id, due);
         } else if (watch.extended_until > moment.now) {
             look_again(id, watch.extended_until);
+        } else if (const auto left = time_left_after_wait(view, deployment, rows, moment.wall)) {
+            look_again(id, saturating_add(moment.now, *left));
         } else {
             watch.deadline_was_hit = true;  // also where all is well and a promotion is awaited
             SOMETIMES("control.progress_deadline_passes");
             verdict = judge_progress(view, deployment, rows, moment.wall);
         }
+    }
+    auto room = RoomVerdict::fails;
+    if (verdict.fails) room = judge_lack_of_room(view, *job, deployment, rows, verdict.roll_back);
+    if (room == RoomVerdict::resumes) {
+        SOMETIMES("control.deployment_lacks_room");
+        return failure(deployment, view, scheduler::failed_for_lack_of_room, false, mint);
+    }
+    if (room == RoomVerdict::keeps_going) {
+        look_again(id, moment.now + rest_without_room);
+        verdict = {};
     }
     if (!verdict.fails) verdict = judge_allocations(deployment, rows, moment.wall);
     if (verdict.fails) {

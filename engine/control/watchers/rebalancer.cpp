@@ -9,6 +9,7 @@
 #include "engine/scheduler/rebalance/movable.hpp"
 #include "engine/state/disruptions/moves.hpp"
 #include "engine/state/disruptions/surge.hpp"
+#include "engine/state/rules/holding.hpp"
 
 namespace drover::control {
 namespace {
@@ -33,9 +34,46 @@ MoveStatus status_by_health(const state::AllocationRow& replacement, const schem
     return {"moving"};
 }
 
+// A failed surge is called off, and then `job status` no longer shows what it has lacked.
+std::string placement_failure(const state::StateView& view, const state::AllocationRow& row) {
+    const schema::AllocMetric* metrics = nullptr;
+    std::uint64_t newest = 0;
+    std::string quota;
+    for (const state::EvaluationPtr& one : view.evaluations_of(state::job_of(row))) {
+        for (const schema::AllocMetricPair& failed : one->failed_tg_allocs()) {
+            if (failed.key() != row.body.task_group() || one->modify_index() < newest ||
+                one->modify_index() < row.body.modify_index())
+                continue;
+            newest = one->modify_index();
+            metrics = &failed.value();
+            quota = one->quota_limit_reached();
+        }
+    }
+    if (metrics == nullptr) return "no replacement was placed; `drover job status` says why";
+    if (!metrics->quota_exhausted().empty())
+        return "the quota " + quota +
+               " has no room for its replacement: " + metrics->quota_exhausted(0);
+    const std::string text = "no node can take its replacement";
+    if (!metrics->dimension_exhausted().empty())
+        return text + ": " + metrics->dimension_exhausted(0).key() + " exhausted";
+    if (metrics->constraint_filtered().empty()) return text;
+    return text + " because of " + metrics->constraint_filtered(0).key();
+}
+
 class MoveRound {
 public:
     MoveRound(const state::StateView& view, const Mint& mint) : view_{view}, mint_{mint} {}
+
+    // Every move must come here before the first one advances.
+    void note_quota_use(const schema::Move& move) {
+        const state::AllocationPtr row = view_.allocation(state::to_uuid(move.id()));
+        if (!row || state::quota_of(view_.tables(), move.namespace_()) == nullptr) return;
+        const bool is_moving = move.status() == "moving";
+        if (is_moving || (row->terminal() && state::may_still_run(view_.tables(), *row)))
+            busy_quotas_.insert(quota_of(move));
+        if (is_moving && !row->terminal() && !state_of(*row).surges.contains(row->id))
+            quotas_.reserve(*row);
+    }
 
     // Moves must come in their order.
     void advance(const schema::Move& move) {
@@ -73,6 +111,11 @@ private:
         bool is_evaluated{};
     };
 
+    [[nodiscard]] std::string quota_of(const schema::Move& move) const {
+        const schema::QuotaSpec* const quota = state::quota_of(view_.tables(), move.namespace_());
+        return quota != nullptr ? quota->name() : "";
+    }
+
     JobState& state_of(const state::AllocationRow& member) {
         const state::JobKey key = state::job_of(member);
         if (const auto known = jobs_.find(key); known != jobs_.end()) return known->second;
@@ -109,7 +152,7 @@ private:
             arriving_[move.to_node_id()] += row.usage;
             return {"moving"};
         }
-        return {"failed", "no replacement was placed; `drover job status` says why"};
+        return {"failed", placement_failure(view_, row)};
     }
 
     MoveStatus start(const schema::Move& move, const state::AllocationPtr& row) {
@@ -126,6 +169,11 @@ private:
         if (facts == nullptr || !facts->ready ||
             scheduler::exceeded(facts->capacity, used) != nullptr)
             return {"skipped", "the target can no longer take it"};
+        if (std::string obstacle = quotas_.obstacle(*row); !obstacle.empty()) {
+            if (!busy_quotas_.contains(quota_of(move))) return {"skipped", std::move(obstacle)};
+            SOMETIMES("control.move_awaits_quota");
+            return {"pending", "it waits for other moves to free the quota " + quota_of(move)};
+        }
 
         JobState& job = state_of(*row);
         const std::int64_t surges_max = state::surge_limit(job.job, *row, state::Disruption::drain);
@@ -135,6 +183,8 @@ private:
             return {"pending", "it waits for the disruption budget"};
         }
         SOMETIMES("control.move_started");
+        quotas_.reserve(*row);
+        busy_quotas_.insert(quota_of(move));
         arriving_[move.to_node_id()] += row->usage;
         schema::DesiredTransition& transition = mark(*row, move.to_node_id());
         if (surges_max > 0)
@@ -149,6 +199,8 @@ private:
     schema::RebalanceChange change_;
     std::map<state::JobKey, JobState> jobs_;
     std::set<state::JobKey> failed_, waiting_;
+    scheduler::MoveQuotas quotas_{view_};
+    std::set<std::string> busy_quotas_;             // a move uses room in these, and will free it
     std::set<std::string> being_left_;              // node IDs, as the keys of the next
     std::map<std::string, state::Usage> arriving_;  // of moves that are not placed yet
 };
@@ -168,6 +220,7 @@ EntryPtr Rebalancer::work(const state::StateView& future, Instant now, const Min
         return nullptr;
     }
     MoveRound round{future, mint};
+    for (const auto& move : moves) round.note_quota_use(*move);
     for (const auto& move : moves) round.advance(*move);
     auto entry = new_entry(mint);
     *entry->mutable_change_rebalance() = round.take();

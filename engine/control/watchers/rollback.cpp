@@ -6,6 +6,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/state/disruptions/replacements.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/names.hpp"
 
@@ -61,7 +62,7 @@ Rollback rollback_of(const state::StateView& view, const schema::Deployment& dep
         return {nullptr, " - not rolling back to stable job version " + number +
                              " as current job has same specification"};
     }
-    return {stable, " - rolling back to job version " + number};
+    return {stable, std::string{state::rollback_mark} + number};
 }
 
 bool has_stable_version(const state::StateView& view, const schema::Deployment& deployment) {

@@ -72,9 +72,10 @@ Placer::Placer(const Inputs& inputs, const Reconciliation& wanted, PlanWriter& w
       fleet_{memory.begin(inputs.view, state::key_of(*inputs.job), inputs.plan.order,
                           inputs.plan.nodes)},
       preemption_{inputs.view, fleet_, *inputs.job} {
+    for (const auto& [id, note] : wanted_.notes) quota_.note(note);
     for (const auto& stop : wanted_.stops) {
         fleet_.stop(*stop.allocation);
-        quota_.release(*stop.allocation);
+        quota_.stop(stop);
     }
 }
 
@@ -99,7 +100,7 @@ void Placer::place_all() {
     replace_all();
     for (const auto& placement : wanted_.place) {
         if (budget_.is_spent()) return;
-        if (!place(placement)) refuse(placement);
+        if (!place(placement) && !place_earlier_version(placement)) refuse(placement);
         // The ranking for an allocation with volumes of its own serves no other allocation.
         release_rankings([](const RankingKey& key) { return !std::get<3>(key).empty(); });
     }
@@ -249,12 +250,16 @@ bool Placer::place(const Placement& placement) {
     if (full_.contains(ranking) && !placement.destructive) return false;
     // A replacement may use the room of what it replaces.
     const auto* const replaced = placement.destructive ? placement.previous.get() : nullptr;
-    if (!quota_.admits(ranking->shape(), nullptr, replaced)) return false;
+    const QuotaGate::Request request{
+        ranking->shape(), placement.name, {},
+        state::role_of(*source.job, placement.canary, placement.surge_for != nullptr), replaced};
+    if (!quota_.admits(request, nullptr)) return false;
     if (replaced != nullptr) fleet_.stop(*replaced);
     spread_.begin(placement);
     auto choice = choose(*ranking, wish_of(placement, source));
     if (!choice) without_node_.insert(placement.group);
-    if (choice && !quota_.admits(ranking->shape(), &choice->units, replaced)) {
+    if (!choice && !placement.destructive) full_.insert(ranking);
+    if (choice && ranking->shape().asks_units() && !quota_.admits(request, &choice->units)) {
         without_node_.insert(placement.group);  // another node may have other cores or devices
         for (const auto& victim : choice->victims) fleet_.undo_evict(*victim);
         choice.reset();
@@ -265,8 +270,8 @@ bool Placer::place(const Placement& placement) {
         return false;
     }
     spread_.end(placement, fleet_.node(choice->node));
-    if (replaced != nullptr) quota_.release(*replaced);
-    quota_.take(ranking->shape(), choice->units);
+    quota_.take(request, choice->units);
+    has_deployed_ = has_deployed_ || !source.deployment_id.empty();
     if (placement.destructive) {
         const auto& previous = placement.previous;
         const bool lost = is_cut_off(*previous, tainted_nodes(inputs_.view, {previous}));
@@ -278,6 +283,15 @@ bool Placer::place(const Placement& placement) {
     --queued_[placement.group];
     decided(placement.group);
     return true;
+}
+
+// A replacement keeps the room of its own version, and the new one may need more.
+bool Placer::place_earlier_version(const Placement& placement) {
+    if (!placement.earlier_version || quota_.refusal(placement.group).empty()) return false;
+    SOMETIMES("scheduler.quota_defers_new_version");
+    Placement earlier = placement;
+    earlier.kept_version = placement.earlier_version;
+    return place(earlier);
 }
 
 // On the best of the nodes where lesser jobs can give way, as many of them as must.
@@ -335,15 +349,19 @@ void Placer::refuse(const Placement& placement) {
     Ranking* const found = ranking_of(source_of(placement).job, placement);
     if (found == nullptr) return;
     Ranking& ranking = *found;
-    full_.insert(&ranking);
+    // A quota that refuses this one may keep room for the next.
+    if (quota_.refusal(placement.group).empty()) full_.insert(&ranking);
     const auto [failed, first] = failed_.try_emplace(placement.group);
-    if (first) {
-        if (without_node_.contains(placement.group)) failed->second = ranking.metrics();
-        if (std::string why = quota_.refusal(placement.group); !why.empty())
-            failed->second.add_quota_exhausted(std::move(why));
-    } else {
-        failed->second.set_coalesced_failures(failed->second.coalesced_failures() + 1);
-    }
+    const std::int32_t earlier = first ? 0 : failed->second.coalesced_failures() + 1;
+    // The quota may have refused the first one, and a later one with kept room lacks a node.
+    const bool names_only_quota =
+        failed->second.node_pool().empty() && !failed->second.quota_exhausted().empty();
+    if ((first || names_only_quota) && without_node_.contains(placement.group))
+        failed->second = ranking.metrics();
+    if (std::string why = quota_.refusal(placement.group);
+        !why.empty() && failed->second.quota_exhausted().empty())
+        failed->second.add_quota_exhausted(std::move(why));
+    failed->second.set_coalesced_failures(earlier);
     add_exhausted(failed->second, ranking.shape());
     if (placement.reschedule) writer_.note_failed_reschedule(placement.previous);
     decided(placement.group);

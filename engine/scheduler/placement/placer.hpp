@@ -39,6 +39,8 @@ public:
     void place_all();
     [[nodiscard]] const PlanBudget& budget() const { return budget_; }
     [[nodiscard]] const QuotaGate& quota() const { return quota_; }
+    // Whether a new allocation belongs to the deployment.
+    [[nodiscard]] bool has_deployed() const { return has_deployed_; }
 
     // What is left over, by group.
     [[nodiscard]] const std::map<std::string, schema::AllocMetric>& failed() const {
@@ -81,6 +83,7 @@ private:
     void release_rankings(Unneeded unneeded);
     [[nodiscard]] bool may_rank(const GroupShape& shape);
     [[nodiscard]] bool place(const Placement& placement);
+    [[nodiscard]] bool place_earlier_version(const Placement& placement);
     [[nodiscard]] std::optional<Choice> choose(Ranking& ranking, const Wish& wish);
     [[nodiscard]] std::optional<Choice> make_room(Ranking& ranking, Wish wish);
     void refuse(const Placement& placement);
@@ -114,7 +117,7 @@ private:
     Preemption preemption_;
     SpreadCorrections spread_{inputs_.view, fleet_, inputs_.job};
     PlanBudget budget_{inputs_.plan};
-    QuotaGate quota_{inputs_.view, inputs_.job->namespace_()};
+    QuotaGate quota_{inputs_.view, state::key_of(*inputs_.job)};
     std::set<std::string> without_node_;        // groups of which a placement has found none
     std::map<RankingKey, Ranking*> rankings_;   // in the memory; of the groups in hand
     std::map<std::string, OpenBatch> batches_;  // by group
@@ -126,6 +129,7 @@ private:
     // Of each ranking. Only a blocked evaluation needs them merged.
     std::vector<std::shared_ptr<const std::map<std::string, bool>>> classes_;
     bool escaped_ = false;
+    bool has_deployed_ = false;
 };
 
 }  // namespace drover::scheduler

@@ -16,27 +16,39 @@ state::Consumption consumption_with(const GroupShape& shape, const UnitOffer* un
     return state::consumption_of(shape.job, shape.name, resources);
 }
 
-}  // namespace
-
-void QuotaGate::release(const state::AllocationRow& row) {
-    if (ledger_.is_limited() && released_.insert(row.id).second) ledger_.release(row);
+state::NewAllocation allocation_for(const QuotaGate::Request& request,
+                                    const state::Consumption& size) {
+    const GroupShape& shape = request.shape;
+    return {shape.job, *shape.group, request.name, request.node, request.role, size};
 }
 
-bool QuotaGate::admits(const GroupShape& shape, const UnitOffer* units,
-                       const state::AllocationRow* replaced) {
+}  // namespace
+
+void QuotaGate::stop(const Stop& stop) {
+    if (ledger_.is_limited()) ledger_.stop(*stop.allocation, stop.client_status == "lost");
+}
+
+void QuotaGate::note(const Note& note) {
+    if (ledger_.is_limited() && note.client_status == "unknown")
+        ledger_.mark_unknown(*note.allocation);
+}
+
+bool QuotaGate::admits(const Request& request, const UnitOffer* units) {
     if (!ledger_.is_limited()) return true;
-    const auto excess =
-        ledger_.excess(shape.job->node_pool(), consumption_with(shape, units), replaced);
+    const state::Consumption size = consumption_with(request.shape, units);
+    const auto excess = ledger_.excess_with(allocation_for(request, size), request.replaced);
     if (!excess) return true;
     SOMETIMES("scheduler.quota_exhausted");
-    refusals_.try_emplace(shape.name, excess->text);
+    refusals_.try_emplace(request.shape.name, excess->text);
     std::int64_t& least = least_needs_.try_emplace(excess->limit, excess->need).first->second;
     least = std::min(least, excess->need);
     return false;
 }
 
-void QuotaGate::take(const GroupShape& shape, const UnitOffer& units) {
-    if (ledger_.is_limited()) ledger_.add(shape.job->node_pool(), consumption_with(shape, &units));
+void QuotaGate::take(const Request& request, const UnitOffer& units) {
+    if (!ledger_.is_limited()) return;
+    const state::Consumption size = consumption_with(request.shape, &units);
+    ledger_.place(allocation_for(request, size), request.replaced);
 }
 
 std::string QuotaGate::refusal(const std::string& group) const {

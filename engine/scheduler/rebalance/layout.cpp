@@ -72,6 +72,8 @@ void Layout::add_allocation(const state::AllocationPtr& row, std::uint32_t node)
     if (!is_chosen || job.type().starts_with("sys")) return;
     if (const char* const reason = reason_to_stay(view_, *row)) {
         ++staying_[reason];
+    } else if (const std::string obstacle = quotas_.obstacle(*row); !obstacle.empty()) {
+        ++staying_[obstacle];
     } else if (added.group != nullptr) {
         added.is_movable = true;
         added.group->movable.push_back(&added);
@@ -244,13 +246,13 @@ schema::Rebalance Layout::take_plan() {
                 ? group.preferences.gain(bucket(group, moved->origin), bucket(group, to.node))
                 : to.reason;
         schema::Move& move = *plan.add_moves() =
-            new_move(*moved->row, *nodes_[to.node].facts->node, gain);
+            new_move(view_, *moved->row, *nodes_[to.node].facts->node, gain);
         move.set_position(static_cast<std::uint32_t>(plan.moves_size()));
         put(*moved, to);
     }
     for (const auto& [reason, count] : staying_)
         plan.add_notes(std::to_string(count) + (count == 1 ? " allocation" : " allocations") +
-                       " cannot move, because " + std::string{reason});
+                       " cannot move, because " + reason);
     if (!spend(0))
         plan.add_notes(std::string{"The plan has reached its limit of "} +
                        (is_full_ ? "moves" : "work") + ", so another rebalance may find more");

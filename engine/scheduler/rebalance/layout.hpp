@@ -9,6 +9,7 @@
 
 #include "engine/scheduler/feasible/group_shape.hpp"
 #include "engine/scheduler/feasible/plan_budget.hpp"
+#include "engine/scheduler/rebalance/movable.hpp"
 #include "engine/scheduler/rebalance/preferences.hpp"
 #include "engine/scheduler/rebalance/rebalance.hpp"
 
@@ -119,7 +120,8 @@ private:
     std::map<std::pair<state::JobKey, std::string>, Group*> groups_by_name_;
     std::map<state::JobKey, Census> jobs_;
     std::vector<std::pair<Instance*, Position>> journal_;  // each move, with the position before it
-    std::map<std::string_view, std::int64_t> staying_;     // by reason
+    std::map<std::string, std::int64_t> staying_;          // by reason
+    MoveQuotas quotas_{view_};
     std::int64_t moves_left_;
     bool is_full_{};
 };

@@ -3,10 +3,27 @@
 
 #include "engine/schema/objects/csi_rules.hpp"
 #include "engine/state/disruptions/surge.hpp"
+#include "engine/state/quotas/claims.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
+namespace {
+
+bool starts_before_stop(const state::AllocationRow& row) {
+    return state::surge_limit(row.job, row, state::Disruption::drain) > 0;
+}
+
+bool is_only_instance(const state::StateView& view, const state::AllocationRow& row) {
+    for (const state::AllocationPtr& other : view.allocations_of(state::job_of(row))) {
+        if (other->id != row.id && other->body.task_group() == row.body.task_group() &&
+            state::is_worth_keeping(*other))
+            return false;
+    }
+    return true;
+}
+
+}  // namespace
 
 const char* reason_to_stay(const state::StateView& view, const state::AllocationRow& row) {
     const schema::TaskGroup* const group = state::indexed_group(row.job, row.body.task_group());
@@ -33,8 +50,8 @@ const char* reason_to_stay(const state::StateView& view, const state::Allocation
     return nullptr;
 }
 
-schema::Move new_move(const state::AllocationRow& row, const schema::Node& target,
-                      const std::string& gain) {
+schema::Move new_move(const state::StateView& view, const state::AllocationRow& row,
+                      const schema::Node& target, const std::string& gain) {
     schema::Move move;
     move.set_id(row.id.raw());
     move.set_namespace_(row.job->namespace_());
@@ -45,7 +62,33 @@ schema::Move new_move(const state::AllocationRow& row, const schema::Node& targe
     move.set_to_node_id(target.id());
     move.set_to_node(target.name());
     move.set_gain(gain);
+    if (!starts_before_stop(row) && is_only_instance(view, row))
+        move.set_warning(
+            "takes the only instance down until its replacement runs; migrate.max_surge avoids "
+            "that");
     return move;
+}
+
+state::QuotaLedger* MoveQuotas::ledger_for(const state::AllocationRow& row) {
+    const state::Tables& tables = view_.tables();
+    const schema::QuotaSpec* const quota = state::quota_of(tables, row.job->namespace_());
+    const schema::TaskGroup* const group = state::indexed_group(row.job, row.body.task_group());
+    if (quota == nullptr || group == nullptr) return nullptr;
+    const auto role = state::role_of(*row.job, false, starts_before_stop(row));
+    if (state::starts_after_predecessors(tables, *group, role)) return nullptr;
+    return &ledgers_.try_emplace(quota->name(), tables, quota).first->second;
+}
+
+std::string MoveQuotas::obstacle(const state::AllocationRow& row) {
+    const state::QuotaLedger* const ledger = ledger_for(row);
+    const auto excess = ledger != nullptr ? ledger->excess(ledger->shares_of(row)) : std::nullopt;
+    if (!excess) return {};
+    return "the quota " + ledger->name() +
+           " has no room to start a replacement first: " + excess->text;
+}
+
+void MoveQuotas::reserve(const state::AllocationRow& row) {
+    if (state::QuotaLedger* const ledger = ledger_for(row)) ledger->add(ledger->shares_of(row));
 }
 
 }  // namespace drover::scheduler

@@ -18,6 +18,16 @@ class TaskGroup;
 
 namespace drover::scheduler {
 
+// The description of a deployment that has failed although all that it has placed is healthy. It
+// does not halt its version: a new deployment goes on with the rest.
+inline constexpr const char* failed_for_lack_of_room =
+    "Failed due to progress deadline while waiting for capacity or quota; "
+    "the rollout goes on when there is room";
+[[nodiscard]] inline bool has_lacked_room(const schema::Deployment& deployment) {
+    return deployment.status() == "failed" &&
+           deployment.status_description() == failed_for_lack_of_room;
+}
+
 [[nodiscard]] bool is_active(const schema::Deployment& deployment);
 // No update block, or one that lets nothing be replaced: no deployments.
 [[nodiscard]] bool has_update(const schema::TaskGroup& group);

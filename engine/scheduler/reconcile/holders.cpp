@@ -185,13 +185,6 @@ RivalOutcome outcome_of(const Contender& loser, const Contender& holder) {
     return holder.is_back() ? RivalOutcome::outdone : RivalOutcome::duplicate;
 }
 
-// Also checks the state history, because a reconnecting client overwrites the status "lost".
-bool was_lost(const state::AllocationRow& row) {
-    const auto states = row.body.alloc_states();
-    return row.client_status == ClientStatus::lost ||
-           (!states.empty() && states.back().value() == "lost");
-}
-
 }  // namespace
 
 std::vector<Rival> settle_names(Classes& classes, const Contest& contest) {
@@ -211,12 +204,6 @@ std::vector<Rival> settle_names(Classes& classes, const Contest& contest) {
         }
     }
     return rivals;
-}
-
-bool is_missed(const state::AllocationRow& row) {
-    const bool was_wanted = !row.server_terminal() || should_migrate(row) || was_lost(row) ||
-                            row.desired_status == state::DesiredStatus::evict;
-    return was_wanted && row.terminal() && row.body.next_allocation().empty();
 }
 
 std::size_t count_names(const std::vector<state::AllocationPtr>& rows) {

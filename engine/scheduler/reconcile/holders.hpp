@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/scheduler/reconcile/classify.hpp"
+#include "engine/state/disruptions/replacements.hpp"
 
 namespace drover::scheduler {
 
@@ -40,9 +41,7 @@ struct Contest {
 // Leaves one allocation per name in `classes`. Returns the removed allocations in name order.
 [[nodiscard]] std::vector<Rival> settle_names(Classes& classes, const Contest& contest);
 
-// Whether the allocation ended unintentionally and was not replaced, so that its name must be
-// refilled.
-[[nodiscard]] bool is_missed(const state::AllocationRow& row);
+using state::is_missed;
 
 // Counts the distinct names of the allocations.
 [[nodiscard]] std::size_t count_names(const std::vector<state::AllocationPtr>& rows);

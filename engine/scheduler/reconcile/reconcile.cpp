@@ -35,6 +35,10 @@ void choose_deployment(JobRun& run) {
         run.old_deployment = latest;
     } else if (latest.status() == "successful" || latest.status() == "blocked") {
         run.old_deployment = latest;
+    } else if (has_lacked_room(latest)) {
+        run.old_deployment = latest;
+        // The deployment that has completed the version may have been collected before this one.
+        run.result.resumes = !inputs.job->stable();
     } else {
         run.result.current = latest;
         run.failed = latest.status() == "failed";

@@ -59,6 +59,10 @@ GroupRun::GroupRun(JobRun& job, const schema::TaskGroup& group, AllocationSet al
         return state::is_surge(*row);
     });
     state_ = new_state(group_);
+    if (job_.result.resumes) {  // a promotion holds for the version
+        const auto* const earlier = find_state(*job_.old_deployment, name_);
+        state_.set_promoted(earlier != nullptr && earlier->promoted());
+    }
     if (!job_.result.current || job_.result.create) return;
     if (const auto* known = find_state(*job_.result.current, name_)) {
         state_ = *known;

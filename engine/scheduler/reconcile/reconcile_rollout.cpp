@@ -25,11 +25,13 @@ void GroupRun::place_all(std::vector<Placement> place) {
 // are still replaced, and so are failed ones unless the deployment caused the failure.
 void GroupRun::place_what_a_halted_deployment_allows(std::vector<Placement> place) {
     for (auto& placement : place) {
+        job_.result.withholds = job_.result.withholds || placement.previous == nullptr;
         if (placement.previous == nullptr) continue;
         const auto& before = placement.previous->body;
         const bool blamed = placement.reschedule && job_.failed && job_.result.current &&
                             before.deployment_id() == job_.result.current->id() &&
                             !before.deployment_status().healthy();
+        job_.result.withholds = job_.result.withholds || blamed;
         if (blamed) continue;
         desired_.set_place(desired_.place() + 1);
         if (placement.reschedule) desired_.set_stop(desired_.stop() + 1);
@@ -47,7 +49,8 @@ void GroupRun::choose_versions(bool is_halted) {
     const bool is_paced = has_update(group_) && (current ? is_active(*current) : !is_rolled_out);
     if (job_.inputs.batch || placements_.empty() || (!is_halted && !is_paced)) return;
     const RolloutState rollout = is_halted ? RolloutState::halted : RolloutState::busy;
-    std::size_t steps = is_halted ? 0 : free_steps();
+    // A version that has lacked room must not keep a replacement waiting.
+    std::size_t steps = is_halted || job_.result.resumes ? 0 : free_steps();
     for (Placement& one : placements_) {
         if (one.previous != nullptr && !one.canary) {
             one.kept_version = job_.versions.kept(*one.previous, rollout);
@@ -61,7 +64,7 @@ void GroupRun::choose_versions(bool is_halted) {
             state_.set_desired_total(state_.desired_total() + 1);
         if (steps == 0) continue;
         --steps;
-        one.kept_version = nullptr;
+        one.earlier_version = std::exchange(one.kept_version, nullptr);
     }
     if (!destructive_.empty()) limit_ = std::min(limit_, steps);
 }
@@ -117,7 +120,8 @@ void GroupRun::create_deployment() {
     const bool had_running = std::any_of(all_.begin(), all_.end(), [&](const auto& entry) {
         return of_this_version(*entry.second);
     });
-    if (had_running && !updating && !job_.awaits_turn) return;
+    const bool goes_on = result.resumes && placed_ > 0;
+    if (had_running && !updating && !job_.awaits_turn && !goes_on) return;
     if (result.current && !result.create) return;
     if (!result.current) {
         const auto& inputs = job_.inputs;

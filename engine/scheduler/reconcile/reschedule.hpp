@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "engine/base/time.hpp"
-#include "engine/state/types.hpp"
+#include "engine/state/disruptions/replacements.hpp"
 
 namespace drover::schema {
 class Allocation;
@@ -21,19 +21,12 @@ namespace drover::scheduler {
 [[nodiscard]] const schema::TaskGroup* group_of(const state::AllocationRow& row);
 [[nodiscard]] const schema::ReschedulePolicy* reschedule_policy_of(const state::AllocationRow& row);
 
-// When its last task ended; the time of its last change where no task ever did.
-[[nodiscard]] WallTime fail_time_of(const state::AllocationRow& row);
-
-struct RescheduleTime {
-    WallTime at;
-    bool eligible{};  // the policy has an attempt left
-};
+using state::fail_time_of;
+using state::next_reschedule_from;
+using state::RescheduleTime;
 
 // When the policy lets it be placed anew; none where it is not a case for rescheduling.
 [[nodiscard]] std::optional<RescheduleTime> next_reschedule(const state::AllocationRow& row);
-// The same for one that has not failed but cannot be reached, counted from `fail_time`.
-[[nodiscard]] std::optional<RescheduleTime> next_reschedule_from(const state::AllocationRow& row,
-                                                                 WallTime fail_time);
 
 // The last attempt to place it anew found no node: it may be tried again.
 [[nodiscard]] bool last_reschedule_failed(const state::AllocationRow& row);

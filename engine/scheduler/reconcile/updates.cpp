@@ -31,7 +31,7 @@ bool needs_more_quota(const state::StateView& view, const state::AllocationRow& 
     const auto before = state::consumption_of(row);
     const auto after = state::consumption_of(shape.job, shape.name, told.allocated_resources());
     if (before == after && pool == row.job->node_pool()) return false;
-    const state::QuotaLedger ledger{view.tables(), quota};
+    const state::QuotaLedger ledger{view.tables(), quota, state::QuotaLedger::Scope::storage};
     return std::ranges::any_of(ledger.limits(), [&](const auto& limit) {
         return limit.share_of(pool, after) > limit.share_of(row.job->node_pool(), before);
     });

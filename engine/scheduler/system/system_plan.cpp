@@ -69,7 +69,7 @@ void SystemRun::write_stops(const NodeInputs& inputs, NodeReconciliation& result
             stop.client_status = "lost";
         }
         fleet_.stop(*stop.allocation);
-        quota_.release(*stop.allocation);
+        quota_.stop(stop);
         writer_.stop(stop);
     }
 }
@@ -194,18 +194,18 @@ bool SystemRun::place(const NodePlacement& placement, const Source& source) {
         exhausted(placement, shape, dimension);
         return false;
     }
-    if (!quota_.admits(shape, &given.units, replaces ? placement.previous.get() : nullptr)) {
+    const QuotaGate::Request request{shape, placement.name, placement.node,
+                                     state::InstanceRole::holder,
+                                     replaces ? placement.previous.get() : nullptr};
+    if (!quota_.admits(request, &given.units)) {
         for (const auto& victim : victims) fleet_.undo_evict(*victim);
         if (replaces) fleet_.undo_stop(*placement.previous);
         explanation.exhaust(node, "quota", shape);
         over_quota_.insert(placement.node);
         return false;
     }
-    if (replaces) {
-        quota_.release(*placement.previous);
-        writer_.stop({placement.previous, stopped_for_update, {}, {}});
-    }
-    quota_.take(shape, given.units);
+    if (replaces) writer_.stop({placement.previous, stopped_for_update, {}, {}});
+    quota_.take(request, given.units);
     write(placement, source, number, given, victims);
     explanation.place();
     return true;

@@ -121,7 +121,7 @@ private:
     PlanWriter writer_;
     Fleet fleet_;
     PlanBudget budget_{inputs_};
-    QuotaGate quota_{view_, key_.namespace_};
+    QuotaGate quota_{view_, key_};
     std::set<Uuid> over_quota_;             // nodes
     std::optional<Preemption> preemption_;  // where there is a job
     std::map<std::string, std::uint64_t> preempted_;

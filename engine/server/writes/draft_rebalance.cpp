@@ -29,7 +29,8 @@ Result<Draft> draft_start_rebalance(const DraftContext& context) {
         if (!moved.insert(id).second || row->node_id.raw() == target->id())
             return fail(Errc::invalid_argument,
                         "allocation " + id.text() + " must move once, and to another node");
-        schema::Move& move = *change.add_moves() = scheduler::new_move(*row, *target, one.gain());
+        schema::Move& move = *change.add_moves() =
+            scheduler::new_move(context.view, *row, *target, one.gain());
         move.set_position(static_cast<std::uint32_t>(moved.size()));
         move.set_status("pending");
     }

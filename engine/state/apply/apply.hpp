@@ -16,6 +16,7 @@
 #include "engine/base/result.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/entry.pb.h"
+#include "engine/state/borrowed_view.hpp"
 #include "engine/state/state.hpp"
 #include "engine/state/writer.hpp"
 
@@ -90,11 +91,6 @@ private:
 };
 
 // ---- parts that several entry types use
-
-// The tables as they are while an entry is applied. The view must not outlive the next write.
-[[nodiscard]] inline StateView borrowed_view(const Tables& tables) {
-    return StateView{std::shared_ptr<const Tables>{std::shared_ptr<const Tables>{}, &tables}};
-}
 
 // Stores the job as a new version of itself (or as the first).
 void upsert_job(Context& context, schema::Job job);

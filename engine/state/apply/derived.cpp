@@ -9,6 +9,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/node_work.hpp"
+#include "engine/state/quotas/claims.hpp"
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/state.hpp"
 #include "engine/state/writer.hpp"
@@ -131,6 +132,14 @@ void note_ending(Derived& derived, const AllocationRow* before, const Allocation
     }
 }
 
+void note_unsettled(Derived& derived, const AllocationRow* before, const AllocationRow* now) {
+    const bool was = before != nullptr && is_unsettled(*before);
+    const bool is = now != nullptr && is_unsettled(*now);
+    if (was && is && before->job == now->job) return;
+    if (was) derived.unsettled_by_job.erase({job_of(*before), before->id});
+    if (is) derived.unsettled_by_job.put({job_of(*now), now->id}, Present{});
+}
+
 }  // namespace
 
 void index_consumption(Derived& derived, const ConsumerKey& consumer, const Consumption& each,
@@ -148,6 +157,7 @@ void index_allocation(Derived& derived, const AllocationRow* before, const Alloc
                       std::uint64_t index) {
     note_work(derived.work_by_node, before, now, index);
     note_ending(derived, before, now);
+    note_unsettled(derived, before, now);
     auto evaluation = [](const AllocationRow& row) { return to_uuid(row.body.eval_id()); };
     auto deployment = [](const AllocationRow& row) { return to_uuid(row.body.deployment_id()); };
     move_owner(derived.allocations_by_evaluation, before, now, evaluation);
@@ -176,6 +186,7 @@ void index_placed_together(Derived& derived, const Rows& rows, std::uint64_t ind
     for (const AllocationPtr& row : rows) {
         derived.allocations_by_job.put({job, row->id}, Present{});
         if (row->terminal()) note_ending(derived, nullptr, row.get());
+        note_unsettled(derived, nullptr, row.get());
         if (evaluation != Uuid{}) {
             derived.allocations_by_evaluation.put({evaluation, row->id}, Present{});
         }

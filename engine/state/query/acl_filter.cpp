@@ -39,6 +39,10 @@ bool AclFilter::allows(const schema::QuotaSpec&) const {
     return limited_->permissions->may_read(acl::Scope::quota);
 }
 
+bool AclFilter::allows(const schema::QuotaJob& row) const {
+    return limited_->permissions->allows(row.namespace_(), Capability::list_jobs);
+}
+
 bool AclFilter::allows(const schema::ScalingPolicy& row) const {
     return limited_->permissions->allows(namespace_of_target(row),
                                          Capability::list_scaling_policies);

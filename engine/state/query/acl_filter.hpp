@@ -59,6 +59,7 @@ private:
     [[nodiscard]] bool allows(const schema::NodePool& row) const;
     [[nodiscard]] bool allows(const schema::Namespace& row) const;
     [[nodiscard]] bool allows(const schema::QuotaSpec& row) const;
+    [[nodiscard]] bool allows(const schema::QuotaJob& row) const;
     [[nodiscard]] bool allows(const schema::ScalingPolicy& row) const;
     [[nodiscard]] bool allows(const schema::Variable& row) const;
     [[nodiscard]] bool allows(const schema::CsiVolume& row) const;

@@ -3,6 +3,7 @@
 
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/state/consumption.hpp"
+#include "engine/state/quotas/claims.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/state/rules/group_index.hpp"
 
@@ -19,7 +20,8 @@ Consumption sums_of(const Usage& usage) {
 
 bool asks_more_than_sums(const schema::Task& task) {
     const schema::Resources& asked = task.resources();
-    return asked.cores() > 0 || asked.secrets_mb() > 0 || !asked.devices().empty();
+    return asked.cores() > 0 || asked.secrets_mb() > 0 || !asked.devices().empty() ||
+           asked.memory_max_mb() < 0;
 }
 
 // Plugins report the sizes of their volumes, so a sum may be absurd. It must still be reversible.
@@ -44,6 +46,8 @@ Consumption consumption_of(const JobPtr& job, std::string_view group,
                            const schema::AllocatedResources& resources) {
     Consumption sum = sums_of(usage_of(resources));
     for (const schema::AllocatedTaskResources& task : resources.tasks()) {
+        if (task.memory().memory_max_mb() < 0)
+            sum.amounts[Consumption::memory_max] = unlimited_memory_mb;
         sum.amounts[Consumption::cores] += task.cpu().reserved_cores_size();
         for (const schema::AllocatedDeviceResource& one : task.devices()) {
             if (!one.device_ids().empty())
@@ -59,7 +63,10 @@ Consumption consumption_of(const JobPtr& job, std::string_view group,
 }
 
 Consumption consumption_of(const AllocationRow& row) {
-    if (row.terminal()) return {};
+    return row.terminal() ? Consumption{} : size_of(row);
+}
+
+Consumption size_of(const AllocationRow& row) {
     const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
     if (group == nullptr || std::ranges::none_of(group->tasks(), asks_more_than_sums))
         return sums_of(row.usage);

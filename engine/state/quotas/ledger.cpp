@@ -5,6 +5,7 @@
 
 #include "engine/base/base64.hpp"
 #include "engine/base/saturating.hpp"
+#include "engine/state/quotas/job_account.hpp"
 #include "engine/state/rows.hpp"
 
 namespace drover::state {
@@ -30,9 +31,9 @@ std::int64_t devices_named(const Consumption& sum, const std::string& name) {
 
 using SumsByPool = std::map<std::string, Consumption>;
 
-SumsByPool sums_by_pool(const Tables& tables, const std::string& quota) {
+SumsByPool sums_by_pool(const Tables& tables, const std::vector<std::string>& namespaces) {
     SumsByPool sums;
-    for (const std::string& name : namespaces_with(tables, quota)) {
+    for (const std::string& name : namespaces) {
         auto at = tables.derived.consumption.lower_bound({name, ""});
         for (; !at.at_end() && at.key().first == name; at.next())
             sums[at.key().second].add(at.row(), 1);
@@ -40,23 +41,23 @@ SumsByPool sums_by_pool(const Tables& tables, const std::string& quota) {
     return sums;
 }
 
-void replace_with_use(schema::QuotaResources& shown, const SumsByPool& sums) {
-    Consumption sum;
-    for (const auto& [pool, part] : sums) {
-        if (counts_for(shown.node_pool(), pool)) sum.add(part, 1);
-    }
+// Takes the limits that add_limits() has made of `shown` from the front of `rest`.
+void replace_with_use(schema::QuotaResources& shown, std::span<const QuotaLedger::Limit>& rest) {
+    const auto use_of = [&](std::size_t i) { return rest[i].shown(rest[i].used); };
     const auto mib_of = [&](Consumption::Resource resource) {
-        return saturating_add(sum.amounts[resource], bytes_per_mib - 1) / bytes_per_mib;
+        return saturating_add(use_of(resource), bytes_per_mib - 1) / bytes_per_mib;
     };
-    shown.set_cpu(sum.amounts[Consumption::cpu]);
-    shown.set_cores(sum.amounts[Consumption::cores]);
-    shown.set_memory_mb(sum.amounts[Consumption::memory]);
-    shown.set_memory_max_mb(sum.amounts[Consumption::memory_max]);
-    shown.set_secrets_mb(sum.amounts[Consumption::secrets]);
+    shown.set_cpu(use_of(Consumption::cpu));
+    shown.set_cores(use_of(Consumption::cores));
+    shown.set_memory_mb(use_of(Consumption::memory));
+    shown.set_memory_max_mb(use_of(Consumption::memory_max));
+    shown.set_secrets_mb(use_of(Consumption::secrets));
     shown.mutable_storage()->set_variables_mb(mib_of(Consumption::variables));
     shown.mutable_storage()->set_host_volumes_mb(mib_of(Consumption::host_volumes));
+    std::size_t next = resource_names.size();
     for (schema::QuotaDevice& device : *shown.mutable_devices())
-        device.set_count(static_cast<std::uint32_t>(devices_named(sum, device.name())));
+        device.set_count(static_cast<std::uint32_t>(use_of(next++)));
+    rest = rest.subspan(next);
 }
 
 }  // namespace
@@ -93,9 +94,10 @@ schema::QuotaUsage quota_usage(const Tables& tables, const schema::QuotaSpec& qu
     schema::QuotaUsage::Used& used = *usage.add_used();
     used.set_key(base64_encoded(limit->hash()));
     schema::QuotaResources& shown = *(*used.mutable_value() = *limit).mutable_region_limit();
-    const SumsByPool sums = sums_by_pool(tables, quota.name());
-    replace_with_use(shown, sums);
-    for (schema::QuotaResources& pool : *shown.mutable_node_pools()) replace_with_use(pool, sums);
+    const QuotaLedger ledger{tables, &quota, QuotaLedger::Scope::everything};
+    std::span<const QuotaLedger::Limit> rest = ledger.limits();
+    replace_with_use(shown, rest);
+    for (schema::QuotaResources& pool : *shown.mutable_node_pools()) replace_with_use(pool, rest);
     used.mutable_value()->set_variables_limit(shown.storage().variables_mb());
     return usage;
 }
@@ -111,30 +113,57 @@ const char* QuotaLedger::Limit::unit() const {
     return resource >= Consumption::variables ? "bytes" : "MiB";
 }
 
-QuotaLedger::QuotaLedger(const Tables& tables, const schema::QuotaSpec* quota) {
+bool QuotaLedger::Limit::is_unlimited(std::int64_t amount) const {
+    // A difference of two amounts may be a little below the mark.
+    return device.empty() && resource == Consumption::memory_max &&
+           amount > unlimited_memory_mb / 2;
+}
+
+void add_shares(Shares& sum, const Shares& more, std::int64_t times) {
+    for (std::size_t i = 0; i < more.size(); ++i)
+        sum[i] = saturating_add(sum[i], saturating_mul(more[i], times));
+}
+
+QuotaLedger::QuotaLedger(const Tables& tables, const schema::QuotaSpec* quota, Scope scope) {
     const schema::QuotaLimit* const limit =
         quota != nullptr ? local_limit(tables, *quota) : nullptr;
     if (limit == nullptr) return;
     name_ = quota->name();
-    add_limits(limit->region_limit());
-    for (const schema::QuotaResources& pool : limit->region_limit().node_pools()) add_limits(pool);
-    for (const auto& [pool, sum] : sums_by_pool(tables, name_)) add(pool, sum);
+    add_limits(limit->region_limit(), scope);
+    for (const auto& pool : limit->region_limit().node_pools()) add_limits(pool, scope);
+    const std::vector<std::string> namespaces = namespaces_with(tables, name_);
+    for (const auto& [pool, sum] : sums_by_pool(tables, namespaces)) add(shares_of(pool, sum));
+    if (scope != Scope::storage && is_limited()) {
+        for (const std::string& name : namespaces) settle_jobs(tables, name);
+    }
     for (Limit& one : limits_) one.stored = one.used;
 }
 
-void QuotaLedger::add_limits(const schema::QuotaResources& resources) {
+void QuotaLedger::settle_jobs(const Tables& tables, const std::string& namespace_) {
+    const auto& unsettled = tables.derived.unsettled_by_job;
+    auto at = unsettled.lower_bound({{namespace_, ""}, Uuid{}});
+    while (!at.at_end() && at.key().owner.namespace_ == namespace_) {
+        const JobKey job = at.key().owner;
+        const JobAccount account{tables, *this, job, JobAccount::Rows::unsettled};
+        add(account.total());
+        add(account.live_sum(), -1);
+        while (!at.at_end() && at.key().owner == job) at.next();
+    }
+}
+
+void QuotaLedger::add_limits(const schema::QuotaResources& resources, Scope scope) {
     const std::string& pool = resources.node_pool();
     const std::string place = pool.empty() ? "" : " in node pool " + pool;
     const decltype(Consumption::amounts) most{
         resources.cpu(),
         resources.cores(),
         resources.memory_mb(),
-        resources.memory_max_mb(),
+        std::min(resources.memory_max_mb(), unlimited_memory_mb / 2),
         resources.secrets_mb(),
         saturating_mul(resources.storage().variables_mb(), bytes_per_mib),
         saturating_mul(resources.storage().host_volumes_mb(), bytes_per_mib)};
     for (std::size_t i = 0; i < most.size(); ++i) {
-        if (most[i] == 0) continue;
+        if (most[i] == 0 && scope != Scope::everything) continue;
         limits_.push_back({resource_names[i] + place, pool, "",
                            static_cast<Consumption::Resource>(i),
                            std::max<std::int64_t>(most[i], 0)});
@@ -144,25 +173,35 @@ void QuotaLedger::add_limits(const schema::QuotaResources& resources) {
             {"device " + device.name() + place, pool, device.name(), {}, device.count()});
 }
 
-void QuotaLedger::add(std::string_view pool, const Consumption& each, std::int64_t count) {
-    for (Limit& limit : limits_)
-        limit.used = saturating_add(limit.used, saturating_mul(limit.share_of(pool, each), count));
+Shares QuotaLedger::shares_of(std::string_view pool, const Consumption& size) const {
+    Shares shares;
+    shares.reserve(limits_.size());
+    for (const Limit& limit : limits_) shares.push_back(limit.share_of(pool, size));
+    return shares;
 }
 
-void QuotaLedger::release(const AllocationRow& row) {
-    if (is_limited()) add(row.job->node_pool(), consumption_of(row), -1);
+Shares QuotaLedger::shares_of(const AllocationRow& row) const {
+    return shares_of(row.job->node_pool(), size_of(row));
 }
 
-std::optional<QuotaExcess> QuotaLedger::excess(std::string_view pool, const Consumption& more,
-                                               const AllocationRow* replaced) const {
-    const Consumption freed = replaced != nullptr ? consumption_of(*replaced) : Consumption{};
-    for (const Limit& limit : limits_) {
-        std::int64_t need = limit.share_of(pool, more);
-        if (replaced != nullptr) need -= limit.share_of(replaced->job->node_pool(), freed);
+void QuotaLedger::add(const Shares& each, std::int64_t count) {
+    for (std::size_t i = 0; i < each.size(); ++i)
+        limits_[i].used = saturating_add(limits_[i].used, saturating_mul(each[i], count));
+}
+
+void QuotaLedger::tolerate_use() {
+    for (Limit& limit : limits_) limit.stored = std::max(limit.stored, limit.used);
+}
+
+std::optional<QuotaExcess> QuotaLedger::excess(const Shares& more) const {
+    for (std::size_t i = 0; i < limits_.size(); ++i) {
+        const Limit& limit = limits_[i];
+        const std::int64_t need = more.empty() ? 0 : more[i];
         const std::int64_t total = saturating_add(limit.used, need);
         if (total <= std::max(limit.most, limit.stored)) continue;
+        const std::string needed = limit.is_unlimited(total) ? "unlimited" : std::to_string(total);
         return QuotaExcess{limit.name, need,
-                           limit.name + " exhausted (" + std::to_string(total) + " needed > " +
+                           limit.name + " exhausted (" + needed + " needed > " +
                                std::to_string(limit.most) + " limit)"};
     }
     return std::nullopt;

@@ -10,7 +10,6 @@
 #include "sim/model/jobs/duties.hpp"
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/surges.hpp"
-#include "sim/model/placement/quotas.hpp"
 #include "sim/model/placement/resources.hpp"
 
 namespace drover::sim {
@@ -95,14 +94,6 @@ void check_newer_decisions(const Commit& commit, const state::AllocationRow& was
                    now.body.name(), "gets an outdated deployment status from a plan");
 }
 
-void check_quotas(const Commit& commit) {
-    const auto& reader = commit.world.part<ModelReader>();
-    const model::Fleet before = reader.fleet(commit.before), after = reader.fleet(commit.after);
-    for (std::size_t i = 0; i < before.allowances.size(); ++i)
-        commit.require("quota", model::may_reach(before.allowances[i], after.allowances[i].used),
-                       "a plan", "exceeds the quota " + before.allowances[i].quota);
-}
-
 // The cluster may have changed since the plan was made.
 void check_arrivals(const Commit& commit, const std::vector<state::AllocationPtr>& arrivals) {
     const auto& reader = commit.world.part<ModelReader>();
@@ -181,8 +172,6 @@ void check_allocation_changes(const Commit& commit) {
         check_reconnect(commit, was, now);
         if (was->body.surge_for() != now->body.surge_for()) check_takeover(commit, was, now);
     });
-    if (commit.entry.has_apply_plan() && !commit.after.tables().of<state::Quotas>().empty())
-        check_quotas(commit);
     if (!arrivals.empty()) check_arrivals(commit, arrivals);
     for (const state::JobKey& key : jobs) check_counts(commit, key);
 }

@@ -48,6 +48,7 @@ public:
         const auto has_cause = [&](const state::StateView& view) { return may_fail(view); };
         if (commit_.is_automatic())
             require(std::ranges::any_of(commit_.bases, has_cause), "fails without a cause");
+        check_lack_of_room();
         check_revert();
     }
 
@@ -163,6 +164,46 @@ private:
         return is_late && lacks_health && seen->status() != "paused";
     }
 
+    // All that the deployment has placed is healthy, and the rest waits for capacity or a quota.
+    [[nodiscard]] bool only_lacks_room(const state::StateView& view) const {
+        const model::JobRecords records = commit_.world.part<ModelReader>().records(view, key_);
+        const auto is_unproven = [&](const model::Instance& one) {
+            return records.is_deployed(one) && one.is_wanted() && !one.is_healthy() &&
+                   one->next_allocation().empty();
+        };
+        const auto is_blocked = [](const auto& one) { return one->status() == "blocked"; };
+        const auto is_queued = [](const auto& group) { return group.queued() > 0; };
+        return records.deployment && records.deployment->id() == now_.id() &&
+               records.job->type() == "service" &&
+               std::ranges::none_of(records.instances, is_unproven) &&
+               std::ranges::none_of(records.surges, is_unproven) &&
+               std::ranges::any_of(records.waiting, is_blocked) &&
+               std::ranges::any_of(view.job_summary(key_)->summary(), is_queued);
+    }
+
+    // "Work that waits for room starts when there is some, also after its progress deadline."
+    void check_lack_of_room() const {
+        const auto lacks_room = [&](const state::StateView& view) { return only_lacks_room(view); };
+        const state::JobPtr job = commit_.after.job(key_);
+        if (model::names_lack_of_room(now_)) {
+            require(commit_.is_automatic() && std::ranges::any_of(commit_.bases, lacks_room),
+                    "is to go on, although it has not only lacked room");
+        } else if (commit_.is_automatic() && job && job->version() == now_.job_version()) {
+            require(!std::ranges::all_of(commit_.bases, lacks_room),
+                    "gives up the work that waits for capacity or a quota");
+        }
+    }
+
+    // "A version that only changes counts is not reverted for lack of room."
+    [[nodiscard]] bool is_spared(const schema::Job& failed, schema::Job stable) const {
+        for (schema::TaskGroup& group : *stable.mutable_task_groups()) {
+            if (const schema::TaskGroup* const later = model::find_group(failed, group.name()))
+                group.set_count(later->count());
+        }
+        return model::names_lack_of_room(now_) &&
+               model::specification_of(stable) == model::specification_of(failed);
+    }
+
     [[nodiscard]] state::JobPtr last_stable(const state::StateView& view) const {
         state::JobPtr last;
         for (const state::JobPtr& version : view.job_versions(key_)) {
@@ -201,6 +242,7 @@ private:
         require(std::ranges::any_of(commit_.bases,
                                     [&](const state::StateView& view) {
                                         const state::JobPtr stable = last_stable(view);
+                                        if (stable && is_spared(*failed, *stable)) return true;
                                         return stable ? model::specification_of(*stable) ==
                                                             model::specification_of(*next)
                                                       : !has_reverted;

@@ -134,7 +134,6 @@ void check_rebalance_plans(const Commit& commit) {
     const state::StateView& view = commit.after;
     const auto& reader = commit.world.part<ModelReader>();
     model::RebalanceCase cluster{reader.fleet(view)};
-    cluster.fleet.allowances.clear();
     for (const state::JobPtr& job : view.jobs()) {
         const model::JobRecords records = reader.records(view, state::key_of(*job));
         std::ranges::copy_if(

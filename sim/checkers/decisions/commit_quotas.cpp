@@ -1,9 +1,11 @@
-// Judges the writes of quotas, and the use that they show. See commit.hpp.
+// Judges the writes of quotas, their use, and the room that they keep. See commit.hpp.
 
 #include "engine/state/quotas/ledger.hpp"
 #include "engine/state/rows.hpp"
 #include "sim/checkers/decisions/commit.hpp"
 #include "sim/checkers/decisions/model_reader.hpp"
+#include "sim/model/placement/overlap.hpp"
+#include "sim/model/placement/quotas.hpp"
 
 namespace drover::sim {
 namespace {
@@ -19,8 +21,50 @@ void check_quota_write(const Commit& commit) {
     commit.require("quota", is_right, "quota " + name, "is not written or kept as requested");
 }
 
-void check_shown_use(const Commit& commit) {
-    const model::Fleet fleet = commit.world.part<ModelReader>().fleet(commit.after);
+std::string kept_text(const model::Fleet& fleet) {
+    std::string text;
+    for (const auto& [job, claims] : fleet.quota_claims) {
+        for (const model::QuotaClaim* const kept : model::kept_room(*claims))
+            text += (text.empty() ? ", which keeps room for " : " and ") + kept->one.text();
+    }
+    return text;
+}
+
+void check_growth(const Commit& commit, const model::Fleet& before, const model::Fleet& after) {
+    bool places = false, begins_overlap = false;
+    commit.for_each_change<state::Allocations>([&](const auto& was, const auto& now) {
+        const auto overlaps = [&](const state::AllocationPtr& row) {
+            return model::allows_overlap(commit.world.part<ModelReader>().instance(row).group(),
+                                         after.allows_overlap);
+        };
+        places = places || !was || (now && was->job != now->job);
+        begins_overlap = begins_overlap || (was && now && !overlaps(was) && overlaps(now));
+    });
+    if (!places || begins_overlap) return;
+    for (std::size_t i = 0; i < before.allowances.size(); ++i)
+        commit.require("quota", model::may_reach(before.allowances[i], after.allowances[i].used),
+                       "a plan",
+                       "exceeds the quota " + before.allowances[i].quota + kept_text(after));
+}
+
+// Room that was free may have been taken, so a replacement must not claim it later.
+void check_kept_room(const Commit& commit, const model::Fleet& before, const model::Fleet& after) {
+    for (const auto& [job, claims] : after.quota_claims) {
+        const auto earlier = before.quota_claims.find(job);
+        if (earlier == before.quota_claims.end()) continue;
+        const auto was_kept = model::kept_room(*earlier->second);
+        for (const model::QuotaClaim* const kept : model::kept_room(*claims)) {
+            const auto has_counted = [&](const model::QuotaClaim& one) {
+                return one.one->name() == kept->one->name() &&
+                       (one.is_live || one.may_run || std::ranges::count(was_kept, &one) != 0);
+            };
+            commit.require("quota", std::ranges::any_of(*earlier->second, has_counted),
+                           kept->one.text(), "claims room again that it had freed");
+        }
+    }
+}
+
+void check_shown_use(const Commit& commit, const model::Fleet& fleet) {
     for (const model::Allowance& one : fleet.allowances) {
         const auto usage =
             state::quota_usage(commit.after.tables(), *commit.after.find<state::Quotas>(one.quota));
@@ -33,7 +77,9 @@ void check_shown_use(const Commit& commit) {
             const schema::QuotaResources& total = used.value().region_limit();
             is_shown = matches(total) || std::ranges::any_of(total.node_pools(), matches);
         }
-        commit.require("quota", is_shown, "quota " + one.quota, "does not show its use");
+        commit.require(
+            "quota", is_shown, "quota " + one.quota,
+            "does not show its use of " + std::to_string(one.used[1]) + " MiB" + kept_text(fleet));
     }
 }
 
@@ -41,8 +87,18 @@ void check_shown_use(const Commit& commit) {
 
 void check_quota_records(const Commit& commit) {
     if (commit.entry.has_change_quota()) check_quota_write(commit);
-    if (commit.entry.has_apply_plan() && !commit.after.tables().of<state::Quotas>().empty())
-        check_shown_use(commit);
+    using enum state::Table;
+    const auto has_changed = [&](state::Table table) {
+        return commit.after.table_index(table) == commit.after.applied_index();
+    };
+    if (commit.after.tables().of<state::Quotas>().empty() ||
+        std::ranges::none_of(std::array{allocations, jobs, deployments, nodes}, has_changed))
+        return;
+    const auto& reader = commit.world.part<ModelReader>();
+    const model::Fleet before = reader.fleet(commit.before), after = reader.fleet(commit.after);
+    if (commit.entry.has_apply_plan()) check_growth(commit, before, after);
+    check_kept_room(commit, before, after);
+    check_shown_use(commit, after);
 }
 
 }  // namespace drover::sim

@@ -17,6 +17,7 @@
 #include "sim/checkers/placement/failure_log.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/model/jobs/failures.hpp"
+#include "sim/model/placement/quotas.hpp"
 
 namespace drover::sim {
 namespace {
@@ -78,6 +79,14 @@ model::Duties move_duties(const World& world, const model::Fleet& fleet,
     if (!model::has_free_budget(fleet, records) ||
         (first->status() == "pending" && !records.waiting.empty()))
         return {};
+    // "A move waits until the moves before it have freed their room in the quota."
+    for (const auto& move : view.tables().of<state::Moves>().all()) {
+        const state::AllocationPtr old = view.allocation(state::to_uuid(move->id()));
+        const bool takes_room = old && model::has_quota(fleet, *old->job) &&
+                                !old->client_terminal() &&
+                                (old->server_terminal() || move->status() == "moving");
+        if (first->status() == "pending" && takes_room) return {};
+    }
     return {{"go on with the " + first->status() + " move of " + first->name()}};
 }
 

@@ -2,10 +2,13 @@
 #include "sim/checkers/decisions/model_reader.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/state/rules/catalog.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/model/jobs/quota_claims.hpp"
 #include "sim/model/placement/quotas.hpp"
 
 namespace drover::sim {
@@ -74,8 +77,13 @@ void ModelReader::add_allowances(model::Fleet& fleet, const state::StateView& vi
                 fleet.allowances.push_back({quota->name(), namespaces, pool});
         }
     }
+    fleet.allows_overlap =
+        view.scheduler_configuration() && view.scheduler_configuration()->allow_overlap();
+    std::set<state::JobKey> seen;
     for (const state::AllocationPtr& row : view.allocations()) {
-        if (!row->terminal()) model::charge(fleet, instance(row), +1);
+        const state::JobKey key = state::key_of(*row->job);
+        if (model::has_quota(fleet, *row->job) && seen.insert(key).second)
+            model::set_claims(fleet, *row->job, model::quota_claims_of(fleet, records(view, key)));
     }
     for (model::Allowance& one : fleet.allowances) one.stored = one.used;
 }
@@ -99,6 +107,13 @@ model::JobRecords ModelReader::records(const state::StateView& view,
     if (records.job && latest && latest->job_create_index() == records.job->create_index() &&
         latest->job_version() == records.job->version())
         records.deployment = latest;
+    for (const state::DeploymentPtr& one : view.deployments_of(key))
+        records.deployments.push_back(one);
+    if (!records.deployment_is("running")) return records;
+    records.has_waited_for_room = std::ranges::any_of(view.evaluations_of(key), [&](auto& one) {
+        return one->triggered_by() == "queued-allocs" &&
+               (one->status() == "blocked" || one->modify_index() >= latest->create_index());
+    });
     return records;
 }
 

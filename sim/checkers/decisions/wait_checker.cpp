@@ -10,8 +10,8 @@
 #include "sim/checkers/decisions/model_reader.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/model/jobs/duties.hpp"
-#include "sim/model/jobs/overlap.hpp"
 #include "sim/model/jobs/serving.hpp"
+#include "sim/model/placement/overlap.hpp"
 
 namespace drover::sim {
 namespace {

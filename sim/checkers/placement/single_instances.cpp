@@ -9,7 +9,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/request.pb.h"
 #include "sim/cluster/world.hpp"
-#include "sim/model/jobs/overlap.hpp"
+#include "sim/model/placement/overlap.hpp"
 #include "sim/releases/releases.hpp"
 
 namespace drover::sim {

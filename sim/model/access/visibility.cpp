@@ -76,6 +76,7 @@ std::optional<bool> may_see(const Caller& caller, const Message& object) {
     if (type == "CsiPlugin") return caller.has_level("plugin", "list");
     if (type == "CsiNode") return caller.has_level("plugin", "read");
     if (type == "QuotaSpec") return caller.has_level("quota", "read");
+    if (type == "QuotaJob") return has("list-jobs");
     if (type == "Move") return caller.may_in(space_of(object), "read-job");
     if (type == "Node") return caller.has_level("node", "read");
     if (type == "NodePool") return caller.may({"node_pool", id_of(object), ""}, "read");

@@ -10,6 +10,7 @@
 #include "sim/model/jobs/vacancies.hpp"
 #include "sim/model/placement/conditions.hpp"
 #include "sim/model/placement/placer.hpp"
+#include "sim/model/placement/quotas.hpp"
 
 namespace drover::sim::model {
 namespace {
@@ -67,9 +68,16 @@ public:
             std::ranges::count_if(live_, [](const Instance& one) { return !away_since(one); });
         if (!is_per_node(job_) && present > group_.count())
             duties.push_back({"scale down group " + group_.name()});
+        if (vacancies.empty()) add_unused_room(duties);
         const bool has_budget = vacancies.empty() && is_whole();
         add_updates(duties, has_budget);
         if (has_budget) add_migration(duties);
+        const auto is_outdated = [&](const Instance& one) {
+            return !has_same_tasks(*one.job, job_, group_.name());
+        };
+        if (progress_ != nullptr && records_.awaits_room() &&
+            std::ranges::any_of(live_, is_outdated))
+            add_canary(duties);
         if (progress_ == nullptr || !records_.deployment_is("running")) return;
         add_canary(duties);
         add_deadline(duties);
@@ -105,6 +113,18 @@ public:
     }
 
 private:
+    // "No room is kept for what will not be replaced." A deployment may still replace or revert.
+    void add_unused_room(Duties& duties) const {
+        const auto claims = fleet_.quota_claims.find({job_.namespace_(), job_.id()});
+        if (claims == fleet_.quota_claims.end() || records_.deployment_is("running") ||
+            records_.deployment_is("paused"))
+            return;
+        for (const QuotaClaim* const claim : kept_room(*claims->second)) {
+            if (claim->one->task_group() == group_.name() && !claim->may_run && !is_per_node(job_))
+                duties.push_back({"free the quota of " + claim->one.text()});
+        }
+    }
+
     void add_updates(Duties& duties, bool has_budget) const {
         const bool is_paced = group_.update().max_parallel() > 0 && !job_.type().ends_with("batch");
         const bool may_replace = !records_.is_halted(group_) && (has_budget || !is_paced);
@@ -125,10 +145,9 @@ private:
                     (progress_ == nullptr || !awaits_promotion(*progress_)))
                     return duties.push_back({"update " + one.text() + " in place"});
             } else if (may_replace && (!replacement || replacement->fit.answer == Fit::yes)) {
-                const Fleet rest = gets_surge(fleet_, one, group_.update().max_surge())
-                                       ? fleet_
-                                       : fleet_.without(one);
-                const Ask ask{job_, group_, one->name()};
+                const bool surges = gets_surge(fleet_, one, group_.update().max_surge());
+                const Fleet rest = surges ? fleet_ : fleet_.without(one);
+                const Ask ask{job_, group_, one->name(), surges ? Ask::surge : Ask::holder};
                 const Fit fit = is_per_node(job_) ? fits_on(rest, *rest.host_of(one), ask)
                                                   : fits_anywhere(rest, ask);
                 if (!replacement)
@@ -150,7 +169,8 @@ private:
             const bool is_updated = !records_.is_current(one) && !records_.is_halted(group_);
             if (!is_updated && !is_asked_to_move(fleet_, one)) continue;
             const Fit fit =
-                fits_anywhere(fleet_, is_updated ? Ask{job_, group_, one->name()} : ask_of(one));
+                fits_anywhere(fleet_, {is_updated ? job_ : *one.job,
+                                       is_updated ? group_ : one.group(), one->name(), Ask::surge});
             duty.fit.limit(fit.answer, fit.obstacle);
         }
         return duty;
@@ -178,10 +198,10 @@ private:
         Duty duty{"place a canary of group " + group_.name(), end_of_stop_waits(records_, group_)};
         // A canary may get any name, and its volumes may depend on the name.
         for (std::int32_t index = 0; index < group_.count() + group_.update().canary(); ++index) {
-            const Fit fit =
-                fits_anywhere(fleet_, {job_, group_, instance_name(job_, group_, index)});
+            const Fit fit = fits_anywhere(
+                fleet_, {job_, group_, instance_name(job_, group_, index), Ask::canary});
             duty.fit.limit(fit.answer, fit.obstacle);
-            if (group_.volumes().empty()) break;
+            if (group_.volumes().empty() && fleet_.allowances.empty()) break;
         }
         duties.push_back(duty);
     }
@@ -190,6 +210,17 @@ private:
         const std::int32_t wanted = awaits_promotion(*progress_) ? progress_->desired_canaries()
                                                                  : progress_->desired_total();
         if (progress_->require_progress_by() == 0 || progress_->healthy_allocs() >= wanted) return;
+        // "A deployment that lacks room keeps running while it has healthy canaries."
+        const auto is_on_trial = [&](const Instance& one) {
+            return records_.is_deployed(one) && one.is_canary() && one.is_live();
+        };
+        const auto is_unproven = [&](const Instance& one) {
+            return records_.is_deployed(one) && one.is_wanted() && !one.is_healthy() &&
+                   one->next_allocation().empty();
+        };
+        if (records_.has_waited_for_room && std::ranges::any_of(records_.instances, is_on_trial) &&
+            std::ranges::none_of(records_.instances, is_unproven))
+            return;
         Duty duty{"end the deployment at its progress deadline",
                   WallTime{progress_->require_progress_by()}};
         // The deadline starts again with each instance that a drain or a restart finishes.
@@ -198,6 +229,10 @@ private:
             if (records_.is_deployed(one) ? one.must_migrate() || one->restart_granted() != 0
                                           : is_new || !is_in_service(records_, one))
                 duty.grace += 2 * Duration{progress_->progress_deadline()};
+            // "An allocation that has waited for room gets the whole time from its placement."
+            if (records_.has_waited_for_room && is_unproven(one) && one.is_live())
+                duty.due = std::max(duty.due, WallTime{one->create_time()} +
+                                                  Duration{progress_->progress_deadline()});
         }
         duties.push_back(duty);
     }

@@ -65,6 +65,11 @@ std::optional<WallTime> away_since(const Instance& one) {
     return WallTime{changes.rbegin()->time()};
 }
 
+bool was_lost(const Instance& one) {
+    const auto& states = one->alloc_states();
+    return one.is("lost") || (!states.empty() && states.rbegin()->value() == "lost");
+}
+
 std::optional<WallTime> lost_from(const Fleet& fleet, const Instance& one) {
     constexpr WallTime at_once{};
     const Host* const host = fleet.host_of(one);

@@ -27,6 +27,8 @@ struct DisconnectRules {
 [[nodiscard]] DisconnectRules disconnect_rules_of(const Instance& one);
 // Returns when the allocation became `unknown`, unless the servers have taken it back since.
 [[nodiscard]] std::optional<WallTime> away_since(const Instance& one);
+// The servers have marked it as lost, even if its node has reported its end since.
+[[nodiscard]] bool was_lost(const Instance& one);
 // Returns from when on the servers must mark a live allocation as lost, if its node stays as it is.
 [[nodiscard]] std::optional<WallTime> lost_from(const Fleet& fleet, const Instance& one);
 

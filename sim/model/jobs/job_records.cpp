@@ -47,10 +47,14 @@ bool JobRecords::is_obsolete_canary(const Instance& one) const {
     return progress != nullptr && progress->promoted();
 }
 
+bool JobRecords::awaits_room() const {
+    return deployment_is("failed") && names_lack_of_room(*deployment);
+}
+
 bool JobRecords::is_halted(const schema::TaskGroup& group) const {
     const schema::DeploymentState* const progress = progress_of(group);
-    return deployment_is("paused") || deployment_is("failed") || deployment_is("pending") ||
-           (progress != nullptr && awaits_promotion(*progress));
+    return deployment_is("paused") || (deployment_is("failed") && !awaits_room()) ||
+           deployment_is("pending") || (progress != nullptr && awaits_promotion(*progress));
 }
 
 }  // namespace drover::sim::model

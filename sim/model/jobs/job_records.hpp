@@ -20,6 +20,8 @@ struct JobRecords {
     Shared<schema::Deployment> deployment;  // of the current version; may be null
     std::vector<Shared<schema::Evaluation>> waiting;           // the pending and the blocked ones
     std::vector<Shared<schema::ServiceRegistration>> catalog;  // the entries of its allocations
+    std::vector<Shared<schema::Deployment>> deployments;       // of all versions, the oldest first
+    bool has_waited_for_room{};  // an evaluation was blocked since the deployment began
 
     // The job exists, is not stopped, and is no parent of periodic or dispatched jobs.
     [[nodiscard]] bool should_run() const;
@@ -40,9 +42,15 @@ struct JobRecords {
     [[nodiscard]] bool is_obsolete_canary(const Instance& one) const;
     // Returns null if the group is in no deployment.
     [[nodiscard]] const schema::DeploymentState* progress_of(const schema::TaskGroup& group) const;
+    // The deployment has failed only for lack of room, so the rollout goes on when there is some.
+    [[nodiscard]] bool awaits_room() const;
     // The deployment is paused or has failed, or it awaits a promotion or its region's turn.
     [[nodiscard]] bool is_halted(const schema::TaskGroup& group) const;
 };
+
+[[nodiscard]] inline bool names_lack_of_room(const schema::Deployment& deployment) {
+    return deployment.status_description().find("goes on when there is room") != std::string::npos;
+}
 
 [[nodiscard]] inline bool awaits_promotion(const schema::DeploymentState& group) {
     return group.desired_canaries() > 0 && !group.promoted();

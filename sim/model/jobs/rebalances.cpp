@@ -7,6 +7,7 @@
 #include "sim/model/jobs/surges.hpp"
 #include "sim/model/placement/conditions.hpp"
 #include "sim/model/placement/placer.hpp"
+#include "sim/model/placement/quotas.hpp"
 #include "sim/model/placement/scores.hpp"
 
 namespace drover::sim::model {
@@ -64,7 +65,8 @@ Gain gain_between(const Fleet& before, const Fleet& after, const Ask& ask) {
 Fit fit_of_move(const Fleet& fleet, const Instance& one, const Host& target) {
     if (target.node->id() == one->node_id()) return {Fit::no, "it runs there"};
     const bool starts_first = one.group().migrate().max_surge() > 0;
-    return fits_on(starts_first ? fleet : fleet.without(one), target, ask_of(one));
+    return fits_on(starts_first ? fleet : fleet.without(one), target,
+                   {*one.job, one.group(), one->name(), starts_first ? Ask::surge : Ask::holder});
 }
 
 // The model does not choose the cores and devices at the target.
@@ -74,6 +76,9 @@ Fleet after_move(const Fleet& fleet, const Instance& one, const std::string& tar
     moved->set_node_id(target);
     Fleet after = fleet.without(one);
     after.add({moved, one.job});
+    // Once the old allocation has ended, the use of its quota is what it was.
+    after.allowances = fleet.allowances;
+    after.quota_claims = fleet.quota_claims;
     return after;
 }
 
@@ -93,8 +98,9 @@ bool would_help(const RebalanceCase& cluster, std::string_view goal, const Insta
     const Fleet after = after_move(fleet, one, target.node->id());
     if (goal == "blocked") {
         const Ask& ask = cluster.blocked[0];
-        return !is_per_node(ask.job) && !is_same_job(ask.job, *one.job) &&
-               ask.group.volumes().empty() && fits_anywhere(fleet, ask).answer == Fit::no &&
+        return !is_per_node(ask.job) && quota_fits(fleet, target, ask).answer == Fit::yes &&
+               !is_same_job(ask.job, *one.job) && ask.group.volumes().empty() &&
+               fits_anywhere(fleet, ask).answer == Fit::no &&
                fits_on(after, *after.host_of(one), ask).answer == Fit::yes;
     }
     const Gain gain = gain_between(fleet, after, ask_of(one));
@@ -119,7 +125,8 @@ bool has_gained(const RebalanceCase& cluster, std::string_view goal, const Fleet
     const Host& source = *after.host_of(moved);
     if (goal == "blocked")
         return std::ranges::any_of(cluster.blocked, [&](const Ask& ask) {
-            return fits_on(after, source, ask).answer != Fit::no;
+            const Fit fit = fits_on(after, source, ask);
+            return fit.answer != Fit::no || fit.obstacle == "quota";  // it may have filled since
         });
     const Gain gain = gain_between(cluster.fleet, after, ask_of(moved));
     if (gain.harms) return false;
@@ -166,6 +173,17 @@ std::string wrong_rebalance(const RebalanceCase& cluster, std::string_view goal,
             move.namespace_() != one->job->namespace_() || move.job_id() != one->job->id() ||
             move.gain().empty() || move.position() != moved.size() + 1)
             return "misdescribes the move of " + one->text();
+        const auto is_other_instance = [&](const auto& host) {
+            return std::ranges::any_of(host.second.live, [&](const Instance& other) {
+                return is_same_job(*other.job, *one->job) && other->id() != (*one)->id() &&
+                       other->task_group() == (*one)->task_group();
+            });
+        };
+        const bool starts_first = one->group().migrate().max_surge() > 0;
+        if (starts_first ? !move.warning().empty()
+                         : move.warning().empty() &&
+                               std::ranges::none_of(cluster.fleet.hosts, is_other_instance))
+            return "does not say whether it takes " + one->text() + " down";
         Fit fit = fit_of_move(fleet, *one, target->second);
         fit.need(goal != "empty" || workload_on(cluster.fleet.hosts.at(target->first)) > 0,
                  "it is empty");

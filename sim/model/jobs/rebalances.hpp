@@ -10,7 +10,7 @@ namespace drover::sim::model {
                                  const Instance& one);
 
 struct RebalanceCase {
-    Fleet fleet;  // without quotas
+    Fleet fleet;
     Instances movable{};
     std::vector<Ask> blocked{};  // one for each group that waits for capacity
 };

@@ -44,12 +44,14 @@ class Replay {
 public:
     Replay(const PlanCase& plan, Findings& findings)
         : plan_{plan}, findings_{findings}, fleet_{plan.fleet} {
+        for (const Instance& one : plan.updated) {
+            if (one.is("unknown") && one.is_live()) charge(fleet_, one);
+        }
         // An update stops an allocation only once its replacement has a place.
         for (const Instance& one : plan.stopped) {
             if (!plan.replaces(one) || one.must_migrate() ||
                 lost_from(fleet_, one).value_or(plan.now + Duration{1}) <= plan.now)
                 fleet_.remove(one->node_id(), one->id());
-            if (fleet_.host_of(one) == nullptr) charge(fleet_, one, -1);
             has_absent_rival_ = has_absent_rival_ || away_since(one) ||
                                 disconnect_rules_of(one).lost_after > Duration{};
         }

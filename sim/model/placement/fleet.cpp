@@ -32,16 +32,12 @@ const Host* Fleet::host_of(const Instance& instance) const {
 }
 
 void Fleet::add(const Instance& instance) {
-    charge(*this, instance, +1);
+    charge(*this, instance);
     if (host_of(instance) != nullptr) hosts.at(instance->node_id()).live.push_back(instance);
 }
 
 void Fleet::remove(const std::string& node_id, const std::string& allocation_id) {
-    if (!allowances.empty() && hosts.contains(node_id)) {
-        for (const Instance& one : hosts.at(node_id).live) {
-            if (one->id() == allocation_id) charge(*this, one, -1);
-        }
-    }
+    note_stop(*this, allocation_id);
     if (!hosts.contains(node_id)) return;
     std::erase_if(hosts.at(node_id).live,
                   [&](const Instance& one) { return one->id() == allocation_id; });

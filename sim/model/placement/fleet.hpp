@@ -69,12 +69,26 @@ struct Allowance {
     std::array<std::int64_t, 2> stored{}, used{};  // before and after the changes of the fleet
 };
 
+// What an allocation of a namespace with a quota means for that quota.
+struct QuotaClaim {
+    Instance one;
+    std::array<std::int64_t, 2> amounts{};
+    bool is_live{};
+    bool may_run{};     // it is not live, but has neither ended nor been given up
+    bool holds_name{};  // it has ended, and nothing takes its place
+    // Its replacement is due while the group has fewer other instances than this. 0 means never.
+    std::int32_t due_below{};
+};
+using QuotaClaims = std::vector<QuotaClaim>;  // of one job, the oldest first
+
 struct Fleet {
     std::map<std::string, Host> hosts;  // by the node's ID
     std::vector<Shared<schema::HostVolumeClaim>> claims;
     std::vector<Shared<schema::CsiVolume>> csi_volumes;
     std::vector<Shared<schema::CsiAttachment>> attachments;
     std::vector<Allowance> allowances;
+    std::map<std::pair<std::string, std::string>, Shared<QuotaClaims>> quota_claims;  // by job
+    bool allows_overlap{};  // the default for groups
     std::uint32_t feature_level{};
 
     // Returns null for a node that was purged.
@@ -89,9 +103,13 @@ struct Ask {
     const schema::Job& job;
     const schema::TaskGroup& group;
     std::string name;
+    enum Role : std::uint8_t { holder, canary, surge } role{holder};
 };
 [[nodiscard]] inline Ask ask_of(const Instance& one) {
-    return {*one.job, one.group(), one->name()};
+    const Ask::Role role = one.is_surge()    ? Ask::surge
+                           : one.is_canary() ? Ask::canary
+                                             : Ask::holder;
+    return {*one.job, one.group(), one->name(), role};
 }
 
 // The model answers `unknown` where a job uses something that it leaves out. README.md lists these.

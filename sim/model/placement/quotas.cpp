@@ -2,11 +2,15 @@
 #include "sim/model/placement/quotas.hpp"
 
 #include <algorithm>
+#include <tuple>
 
+#include "sim/model/placement/overlap.hpp"
 #include "sim/model/placement/resources.hpp"
 
 namespace drover::sim::model {
 namespace {
+
+using Use = std::array<std::int64_t, 2>;
 
 bool covers(const Allowance& allowance, const schema::Job& job) {
     const std::string& pool = allowance.limit.node_pool();
@@ -27,20 +31,142 @@ Shared<schema::Node> node_of(const Fleet& fleet, const Instance& one) {
     return node;
 }
 
-std::array<std::int64_t, 2> use_with(const Allowance& allowance, Shared<schema::Node> node,
-                                     const schema::TaskGroup& group, int sign) {
+Use amounts_on(Shared<schema::Node> node, const schema::TaskGroup& group) {
     Host empty;
     empty.node = std::move(node);
     const Amounts one = load_with(empty, group);
-    return {allowance.used[0] + sign * one.cpu, allowance.used[1] + sign * one.memory};
+    return {one.cpu, one.memory};
+}
+
+// The canary of a system job takes the place of the old allocation.
+Ask::Role role_of(const Instance& one) {
+    return is_per_node(*one.job) ? Ask::holder : ask_of(one).role;
+}
+
+// Allocations with the same key are one instance at different times.
+using InstanceKey = std::tuple<std::string, std::string, Ask::Role>;
+InstanceKey instance_key(const Instance& one) {
+    return {one->name(), is_per_node(*one.job) ? one->node_id() : "", role_of(one)};
+}
+
+bool runs_beside_others(const Fleet& fleet, const Instance& one) {
+    return one.is("running") ||
+           (one.is("pending") &&
+            (role_of(one) != Ask::holder || allows_overlap(one.group(), fleet.allows_overlap)));
+}
+
+// "An instance counts once. Only allocations that are live or that run together add up."
+Use use_of(const Fleet& fleet, const Allowance& allowance, const QuotaClaims& claims) {
+    std::map<InstanceKey, Use> live, together, largest;
+    const auto add = [&](const QuotaClaim& claim, bool is_live, bool is_beside) {
+        if (!covers(allowance, *claim.one.job)) return;
+        const InstanceKey key = instance_key(claim.one);
+        for (std::size_t i = 0; i < claim.amounts.size(); ++i) {
+            if (is_live) live[key].at(i) += claim.amounts.at(i);
+            if (is_beside) together[key].at(i) += claim.amounts.at(i);
+            largest[key].at(i) = std::max(
+                {largest[key].at(i), live[key].at(i), together[key].at(i), claim.amounts.at(i)});
+        }
+    };
+    for (const QuotaClaim& claim : claims) {
+        if (claim.is_live || claim.may_run)
+            add(claim, claim.is_live && !claim.one.is("unknown"),
+                runs_beside_others(fleet, claim.one));
+    }
+    for (const QuotaClaim* const claim : kept_room(claims)) add(*claim, false, false);
+    Use use{};
+    for (const auto& [key, most] : largest) use = {use[0] + most[0], use[1] + most[1]};
+    return use;
+}
+
+QuotaClaims claims_of(const Fleet& fleet, const schema::Job& job) {
+    const auto found = fleet.quota_claims.find({job.namespace_(), job.id()});
+    return found == fleet.quota_claims.end() ? QuotaClaims{} : *found->second;
+}
+
+Use use_with(const Fleet& fleet, const Allowance& allowance, const schema::Job& job,
+             const QuotaClaims& claims) {
+    const Use was = use_of(fleet, allowance, claims_of(fleet, job));
+    const Use now = use_of(fleet, allowance, claims);
+    return {allowance.used[0] + now[0] - was[0], allowance.used[1] + now[1] - was[1]};
+}
+
+// The result refers to the job of `ask`, and must not outlive it.
+Instance placed_for(const Ask& ask, const Host& host) {
+    const auto row = std::make_shared<schema::Allocation>();
+    row->set_name(ask.name);
+    row->set_task_group(ask.group.name());
+    row->set_node_id(host.node->id());
+    row->set_client_status("pending");
+    if (ask.role == Ask::canary) row->mutable_deployment_status()->set_canary(true);
+    if (ask.role == Ask::surge) row->set_surge_for("the holder");
+    return {row, Shared<schema::Job>{Shared<schema::Job>{}, &ask.job}};
 }
 
 }  // namespace
 
-void charge(Fleet& fleet, const Instance& one, int sign) {
-    for (Allowance& allowance : fleet.allowances) {
-        if (covers(allowance, *one.job))
-            allowance.used = use_with(allowance, node_of(fleet, one), one.group(), sign);
+bool has_quota(const Fleet& fleet, const schema::Job& job) {
+    return std::ranges::any_of(fleet.allowances, [&](const Allowance& one) {
+        return std::ranges::count(one.namespaces, job.namespace_()) != 0;
+    });
+}
+
+std::vector<const QuotaClaim*> kept_room(const QuotaClaims& claims) {
+    std::map<InstanceKey, const QuotaClaim*> deciding;  // a live one, or else the newest
+    for (const QuotaClaim& claim : claims) {
+        if (!claim.is_live && !claim.holds_name && claim.due_below == 0) continue;
+        const QuotaClaim*& known = deciding[instance_key(claim.one)];
+        if (known == nullptr || !known->is_live) known = &claim;
+    }
+    std::map<std::string, std::int32_t> instances;  // by group
+    std::vector<const QuotaClaim*> due, kept;
+    for (const auto& [key, claim] : deciding) {
+        const bool is_counted = role_of(claim->one) == Ask::holder && !is_per_node(*claim->one.job);
+        if (!claim->is_live && claim->due_below > 0)
+            (is_counted ? due : kept).push_back(claim);
+        else if (is_counted)
+            ++instances[claim->one->task_group()];
+    }
+    std::ranges::stable_sort(due, std::greater{}, &QuotaClaim::due_below);
+    for (const QuotaClaim* const claim : due) {
+        if (instances[claim->one->task_group()]++ < claim->due_below) kept.push_back(claim);
+    }
+    return kept;
+}
+
+QuotaClaim live_claim(const Fleet& fleet, const Instance& one) {
+    return {one, amounts_on(node_of(fleet, one), one.group()), true};
+}
+
+void set_claims(Fleet& fleet, const schema::Job& job, QuotaClaims claims) {
+    for (Allowance& allowance : fleet.allowances)
+        allowance.used = use_with(fleet, allowance, job, claims);
+    fleet.quota_claims[{job.namespace_(), job.id()}] =
+        std::make_shared<QuotaClaims>(std::move(claims));
+}
+
+void charge(Fleet& fleet, const Instance& one) {
+    if (!has_quota(fleet, *one.job)) return;
+    QuotaClaims claims = claims_of(fleet, *one.job);
+    std::erase_if(claims, [&](const QuotaClaim& other) { return other.one->id() == one->id(); });
+    claims.push_back(live_claim(fleet, one));
+    set_claims(fleet, *one.job, std::move(claims));
+}
+
+void note_stop(Fleet& fleet, const std::string& allocation_id) {
+    const auto is_it = [&](const QuotaClaim& claim) {
+        return claim.is_live && claim.one->id() == allocation_id;
+    };
+    for (const auto& [job, known] : fleet.quota_claims) {
+        if (std::ranges::none_of(*known, is_it)) continue;
+        QuotaClaims claims = *known;
+        QuotaClaim& claim = *std::ranges::find_if(claims, is_it);
+        const Host* const host = fleet.host_of(claim.one);
+        claim.is_live = false;
+        claim.may_run = host != nullptr && host->node->status() != "down" &&
+                        host->node->status() != "disconnected";
+        const Shared<schema::Job> version = claim.one.job;
+        return set_claims(fleet, *version, std::move(claims));
     }
 }
 
@@ -55,7 +181,9 @@ Fit quota_fits(const Fleet& fleet, const Host& host, const Ask& ask) {
     Fit fit;
     for (const Allowance& allowance : fleet.allowances) {
         if (!covers(allowance, ask.job)) continue;
-        fit.need(may_reach(allowance, use_with(allowance, host.node, ask.group, +1)), "quota");
+        QuotaClaims claims = claims_of(fleet, ask.job);
+        claims.push_back({placed_for(ask, host), amounts_on(host.node, ask.group), true});
+        fit.need(may_reach(allowance, use_with(fleet, allowance, ask.job, claims)), "quota");
         const schema::QuotaResources& limit = allowance.limit;
         if (limit.cores() != 0 || limit.memory_max_mb() != 0 || limit.secrets_mb() != 0 ||
             !limit.devices().empty())

@@ -14,7 +14,8 @@ protected:
 
     [[nodiscard]] std::string exceeded_by(const Consumption& use,
                                           std::string_view pool = "default") const {
-        const auto excess = QuotaLedger{State{}.view().tables(), &quota_}.excess(pool, use);
+        const QuotaLedger ledger{State{}.view().tables(), &quota_};
+        const auto excess = ledger.excess(ledger.shares_of(pool, use));
         return excess ? excess->limit : "";
     }
     [[nodiscard]] std::string exceeded_by(Consumption::Resource resource, std::int64_t amount,

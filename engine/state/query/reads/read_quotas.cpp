@@ -3,14 +3,15 @@
 
 #include "engine/state/query/listing.hpp"
 #include "engine/state/query/read.hpp"
-#include "engine/state/quotas/ledger.hpp"
+#include "engine/state/quotas/quota_jobs.hpp"
 
 namespace drover::state {
 namespace {
 
 constexpr char quota_noun[] = "Quota";
-constexpr std::array usage_tables{Table::quotas, Table::namespaces, Table::allocations,
-                                  Table::variables, Table::host_volumes};
+constexpr std::array usage_tables{Table::quotas,      Table::namespaces,   Table::allocations,
+                                  Table::variables,   Table::host_volumes, Table::jobs,
+                                  Table::deployments, Table::nodes,        Table::evaluations};
 
 void list_quotas(const ReadContext& context) {
     std::vector<Quotas::Pointer> rows;
@@ -29,7 +30,12 @@ void list_quotas(const ReadContext& context) {
 void show_quota_usage(const ReadContext& context) {
     const auto quota = context.view.find<Quotas>(context.query.quota_usage());
     if (!quota) return refuse(context.response, Errc::not_found, "Quota not found");
-    *context.response.mutable_quotas()->add_usages() = quota_usage(context.view.tables(), *quota);
+    schema::QuotaUsage& usage = *context.response.mutable_quotas()->add_usages() =
+        quota_usage(context.view.tables(), *quota);
+    QuotaJobs jobs = quota_jobs(context.view, *quota,
+                                [&](const auto& job) { return context.acl_filter.sees(job); });
+    usage.mutable_users()->Swap(&jobs.users);
+    usage.mutable_waiters()->Swap(&jobs.waiters);
 }
 
 IndexSource index_of_usage(const StateView& view, const ReadRequest&) {

@@ -40,7 +40,8 @@ std::vector<Table> tables_shown_by(schema::ViewQuery::Kind kind) {
         case View::CSI_PLUGINS:
             return {csi_volumes, csi_attachments, csi_nodes, jobs};
         case View::QUOTAS:
-            return {quotas, allocations, variables, host_volumes};
+            return {quotas, allocations, variables,   host_volumes,
+                    jobs,   deployments, evaluations, nodes};
         case View::MOVES:
             return {moves};
         case View::VOLUME_CLAIMS:

@@ -1,5 +1,5 @@
 // See overlap.hpp.
-#include "sim/model/jobs/overlap.hpp"
+#include "sim/model/placement/overlap.hpp"
 
 #include <algorithm>
 

@@ -1,0 +1,40 @@
+// Says whether an allocation that has ended gets a replacement, and when its reschedule policy
+// allows that. The scheduler places by these rules, and a quota keeps room by them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "engine/base/time.hpp"
+#include "engine/state/types.hpp"
+
+namespace drover::schema {
+class ReschedulePolicy;
+}
+
+namespace drover::state {
+
+// The description of a failed deployment has this text if the failure has reverted the job.
+inline constexpr std::string_view rollback_mark = " - rolling back to job version ";
+
+// Whether the allocation ended unintentionally and was not replaced, so that its name must be
+// refilled.
+[[nodiscard]] bool is_missed(const AllocationRow& row);
+
+// Returns when its last task ended, or the time of its last change if no task ever did.
+[[nodiscard]] WallTime fail_time_of(const AllocationRow& row);
+
+// `ended` counts for an allocation that has not ended itself, such as one whose node is away.
+[[nodiscard]] std::int64_t reschedule_delay(const AllocationRow& row,
+                                            const schema::ReschedulePolicy& policy, WallTime ended);
+
+struct RescheduleTime {
+    WallTime at;
+    bool eligible{};  // the policy has an attempt left
+};
+// Returns nothing if the allocation's group is never rescheduled.
+[[nodiscard]] std::optional<RescheduleTime> next_reschedule_from(const AllocationRow& row,
+                                                                 WallTime fail_time);
+
+}  // namespace drover::state
