@@ -21,6 +21,8 @@ describe("upkeep", () => {
       await agent.run(jobFile("web", { count: 2, group }));
       await tab.go("jobs");
       await tab.sees("128 needed > 100 limit");
+      await agent.command("quota", "set", "small", "memory=110");
+      await tab.sees("128 needed > 110 limit");
       await tab.go("quotas");
       await tab.sees(/small.*64/s);
       await agent.api("namespace", { Name: "default" });

@@ -2,13 +2,17 @@
 #include "agent/cli/commands/quota.hpp"
 
 #include <iostream>
+#include <set>
 
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/files/job_file.hpp"
+#include "agent/cli/files/quota_file.hpp"
 #include "agent/cli/files/specification.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/text.hpp"
+#include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/state/quotas/quota_jobs.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -57,13 +61,17 @@ JsonValue element_named(const JsonValue& json, const char* in, const char* key,
     return found == list(json, in).end() ? JsonValue{} : *found;
 }
 
+std::string quota_amount_text(std::int64_t amount) {
+    return amount < 0 ? "unlimited" : std::to_string(amount);
+}
+
 // `used` is null if the region has not answered.
 void add_limit_rows(std::vector<Row>& rows, const std::string& region, const JsonValue& limit,
                     const JsonValue& used) {
     const std::string pool = text(limit, "NodePool");
     const auto add = [&](const std::string& resource, std::int64_t use, const std::string& most) {
         rows.push_back({region, pool.empty() ? "*" : pool, resource,
-                        used.is_null() ? "unknown" : std::to_string(use), most});
+                        used.is_null() ? "unknown" : quota_amount_text(use), most});
     };
     const auto add_amount = [&](const char* resource, const JsonValue& of_limit,
                                 const JsonValue& of_use, const char* key) {
@@ -107,6 +115,68 @@ int quota_apply(const Invocation& invocation) {
     if (!reply) return report_error("Error applying quota: " + reply.error().message);
     warn_of_unknown_regions(*invocation.api, *quota);
     std::cout << "Quota \"" << quota->name() << "\" is applied\n";
+    return 0;
+}
+
+// Each source needs another right, and the first two need none beyond the quota's.
+Result<std::string> region_of_quota(ApiClient& api, const std::string& name) {
+    if (!api.region().empty()) return api.region();
+    if (const auto usage = api.get("/v1/quota/usage/" + segment(name))) {
+        for (const auto& [hash, limit] : object(usage->json, "Used")) return text(limit, "Region");
+    }
+    if (const auto all = api.get("/v1/regions"); all && elements(all->json).size() == 1) {
+        if (const std::string* const only = elements(all->json).front().text()) return *only;
+    }
+    if (const auto self = api.get("/v1/agent/self"))
+        return text(at(self->json, "config"), "Region");
+    return fail(Errc::invalid_argument, "the agent does not tell its region; add -region");
+}
+
+schema::QuotaResources& limits_in(schema::QuotaSpec& quota, const std::string& region,
+                                  const std::string& pool) {
+    auto& limits = *quota.mutable_limits();
+    const auto own = std::ranges::find(limits, region, &schema::QuotaLimit::region);
+    schema::QuotaLimit& limit = own != limits.end() ? *own : *limits.Add();
+    limit.set_region(region);
+    if (pool.empty()) return *limit.mutable_region_limit();
+    auto& pools = *limit.mutable_region_limit()->mutable_node_pools();
+    const auto known = std::ranges::find(pools, pool, &schema::QuotaResources::node_pool);
+    schema::QuotaResources& resources = known != pools.end() ? *known : *pools.Add();
+    resources.set_node_pool(pool);
+    return resources;
+}
+
+Result<std::string> change_limits(const Invocation& invocation) {
+    ApiClient& api = *invocation.api;
+    const std::string& name = invocation.arguments()[0];
+    schema::QuotaSpec quota;
+    const auto region = api.get("/v1/quota/" + segment(name))
+                            .and_then([&](const Reply& reply) {
+                                return schema::from_json_value(reply.json, quota);
+                            })
+                            .and_then([&] { return region_of_quota(api, name); });
+    if (!region) return region;
+    schema::QuotaResources& limits =
+        limits_in(quota, *region, invocation.flags.value_or("node-pool", ""));
+    std::set<std::string> named;
+    for (const std::string& setting : std::span{invocation.arguments()}.subspan(1)) {
+        if (auto set = set_quota_limit(limits, setting); !set) return tl::unexpected{set.error()};
+        if (const std::string limit = setting.substr(0, setting.rfind('='));
+            !named.insert(limit).second)
+            return fail(Errc::invalid_argument, limit + " is given twice; keep one value");
+    }
+    return api.put("/v1/quota", schema::to_json_value(quota)).map([&](const Reply&) {
+        warn_of_unknown_regions(api, quota);
+        return *region;
+    });
+}
+
+int quota_set(const Invocation& invocation) {
+    const std::string name = drover::quoted(invocation.arguments()[0]);
+    const auto region = change_limits(invocation);
+    if (!region)
+        return report_error("Error changing quota " + name + ": " + region.error().message);
+    std::cout << "Quota " << name << " is changed in region " << drover::quoted(*region) << "\n";
     return 0;
 }
 
@@ -154,6 +224,28 @@ int quota_list(const Invocation& invocation) {
     return 0;
 }
 
+// `head` names the columns of the allocations and the amounts.
+std::string quota_jobs_text(const JsonValue& usage, const char* title, const Row& head) {
+    const auto& jobs = list(usage, title);
+    if (jobs.empty()) return {};
+    std::vector<Row> rows{{"Namespace", "Job", "Priority", head[0], head[1]}};
+    for (const JsonValue& job : jobs) {
+        std::string amounts;
+        for (const JsonValue& one : list(job, "Amounts")) {
+            const std::int64_t amount = integer(one, "Amount");
+            amounts +=
+                (amounts.empty() ? "" : ", ") + text(one, "Name") + " " + quota_amount_text(amount);
+            if (amount >= 0 && !text(one, "Unit").empty()) amounts += " " + text(one, "Unit");
+        }
+        rows.push_back({text(job, "Namespace"), text(job, "JobID"),
+                        std::to_string(integer(job, "Priority")),
+                        std::to_string(integer(job, "Allocations")), amounts});
+    }
+    const bool is_cut = jobs.size() == state::quota_jobs_max;
+    return "\n" + std::string{title} +
+           (is_cut ? " (the first " + std::to_string(jobs.size()) + ")\n" : "\n") + columns(rows);
+}
+
 int quota_status(const Invocation& invocation) {
     const auto quota = find_quota(invocation);
     if (!quota) return 1;
@@ -162,6 +254,10 @@ int quota_status(const Invocation& invocation) {
                      {{"Name", text(*quota, "Name")}, {"Description", text(*quota, "Description")}})
               << "\n"
               << quota_limits_text(*invocation.api, *quota);
+    const auto usage = invocation.api->get("/v1/quota/usage/" + segment(text(*quota, "Name")));
+    if (!usage) return report_error("Error listing the quota's jobs: " + usage.error().message);
+    std::cout << quota_jobs_text(usage->json, "Users", {"Allocations", "Uses"})
+              << quota_jobs_text(usage->json, "Waiters", {"Missing", "Needs Next"});
     return 0;
 }
 
@@ -221,9 +317,18 @@ std::vector<Command> quota_commands() {
          .summary = "List quotas",
          .flags = {json_flag, template_flag},
          .run = quota_list},
+        {.names = {"quota set"},
+         .usage = "[options] <quota> <limit>=<value>...",
+         .summary = "Change some limits of a quota in one region",
+         .help = "The limits are cpu, cores, memory, memory_max, secrets, variables, host_volumes "
+                 "and device/NAME, with the values of a quota file: `drover quota set small "
+                 "memory=900`. All other limits stay as they are.",
+         .flags = {{"node-pool", true, "change the limits for this node pool"}},
+         .arguments = {2, 64},
+         .run = quota_set},
         {.names = {"quota status"},
          .usage = "[options] <quota>",
-         .summary = "Show a quota's limits and their use in each region",
+         .summary = "Show a quota's limits, their use, and the jobs that use or await it",
          .flags = {json_flag, template_flag},
          .arguments = {1, 1},
          .run = quota_status},

@@ -107,8 +107,9 @@ void print_failures(const JsonValue& job, const JsonValue& evaluations, bool is_
     for (const auto& one : elements(evaluations)) {
         blocked = blocked || text(one, "Status") == "blocked";
         decided = decided && text(one, "Status") != "pending";
-        if (object(one, "FailedTGAllocs").empty()) continue;
-        if (latest == nullptr || integer(one, "CreateIndex") > integer(*latest, "CreateIndex"))
+        if (object(one, "FailedTGAllocs").empty() || text(one, "Status") == "canceled") continue;
+        // A blocked evaluation is planned again, for example when its quota changes.
+        if (latest == nullptr || integer(one, "ModifyIndex") > integer(*latest, "ModifyIndex"))
             latest = &one;
     }
     const bool is_nowhere =

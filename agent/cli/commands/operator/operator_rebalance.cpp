@@ -30,7 +30,13 @@ std::string move_rows(const JsonValue& rebalance, bool verbose) {
         if (!text(move, "Status").empty()) rows.back().push_back(move_status(move));
     }
     rows.front().resize(rows.back().size(), "Status");
-    return columns(rows);
+    std::string warnings;
+    for (const JsonValue& move : list(rebalance, "Moves")) {
+        if (const std::string warning = text(move, "Warning"); !warning.empty())
+            warnings +=
+                "Warning: the move of " + on_one_line(text(move, "Name")) + " " + warning + ".\n";
+    }
+    return columns(rows) + warnings;
 }
 
 // The servers go on without this command, so it outlasts an election.

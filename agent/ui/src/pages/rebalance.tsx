@@ -37,6 +37,8 @@ const stop = (): Action => ({
   run: () => remove(route("operator/rebalance")),
 });
 
+const withWarning = (text: string, warning?: string) => (warning ? `${text}. The move ${warning}.` : text);
+
 const Plan = ({ goal }: { goal: string }) => (
   <Loaded state={useFetch<Rebalance>(route("operator/rebalance/plan", { goals: goal }))}>
     {(plan) => (
@@ -51,7 +53,7 @@ const Plan = ({ goal }: { goal: string }) => (
             one.Namespace,
             one.FromNode,
             one.ToNode,
-            one.Gain,
+            withWarning(one.Gain, one.Warning),
           ])}
         />
         {plan.Moves.length > PLANNED_ROWS_MAX && <p>Only the first {PLANNED_ROWS_MAX} moves are shown.</p>}
@@ -74,7 +76,11 @@ const moveTable: TableSpec<"moves"> = {
     { title: "State", order: "State", width: 120, phone: "beside", cell: (row) => <State is={row.Status} /> },
     namespaceColumn,
     { title: "Move", order: "Position", width: 220, cell: (row) => `${row.FromNode} → ${row.ToNode}` },
-    { title: "Gain or cause", phone: "below", cell: (row) => row.StatusDescription || row.Gain },
+    {
+      title: "Gain or cause",
+      phone: "below",
+      cell: (row) => withWarning(row.StatusDescription || row.Gain, row.Warning),
+    },
   ],
   empty: "No rebalance has run. The other tabs plan one.",
 };
