@@ -5,7 +5,7 @@
 #include "engine/schema/json.hpp"
 #include "engine/state/query/read.hpp"
 #include "engine/state/rules/group_index.hpp"
-#include "engine/views/allocation_causes.hpp"
+#include "engine/views/causes/allocation_causes.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/window.hpp"
 

@@ -10,12 +10,12 @@
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/serving.hpp"
 #include "engine/state/rules/start_waits.hpp"
-#include "engine/views/allocation_causes.hpp"
-#include "engine/views/budget_causes.hpp"
-#include "engine/views/deployment_causes.hpp"
-#include "engine/views/downtime.hpp"
+#include "engine/views/causes/allocation_causes.hpp"
+#include "engine/views/causes/budget_causes.hpp"
+#include "engine/views/causes/deployment_causes.hpp"
+#include "engine/views/causes/downtime.hpp"
+#include "engine/views/causes/words.hpp"
 #include "engine/views/waits/holder_waits.hpp"
-#include "engine/views/words.hpp"
 
 namespace drover::views {
 namespace {

@@ -4,8 +4,8 @@
 #include <map>
 #include <string_view>
 
-#include "engine/views/cause_set.hpp"
-#include "engine/views/placement_causes.hpp"
+#include "engine/views/causes/cause_set.hpp"
+#include "engine/views/causes/placement_causes.hpp"
 #include "engine/views/waits/quota_shortage.hpp"
 
 namespace drover::views {

@@ -8,7 +8,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 
 namespace drover::views {
 namespace {

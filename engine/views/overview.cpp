@@ -1,10 +1,10 @@
 // The overview: what needs attention, what is changing, and how full the cluster is.
 #include "engine/schema/json.hpp"
+#include "engine/views/causes/words.hpp"
 #include "engine/views/jobs.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/nodes.hpp"
 #include "engine/views/timeline.hpp"
-#include "engine/views/words.hpp"
 
 namespace drover::views {
 namespace {

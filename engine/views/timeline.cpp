@@ -2,8 +2,8 @@
 #include "engine/views/timeline.hpp"
 
 #include "engine/schema/evaluation.pb.h"
-#include "engine/views/allocation_causes.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/allocation_causes.hpp"
+#include "engine/views/causes/words.hpp"
 
 namespace drover::views {
 namespace {

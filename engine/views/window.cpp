@@ -9,7 +9,7 @@
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/field_plan.hpp"
 #include "engine/state/query/filter.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 
 namespace drover::views {
 namespace {

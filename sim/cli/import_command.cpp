@@ -3,7 +3,7 @@
 #include <iostream>
 
 #include "engine/schema/node.pb.h"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
 #include "sim/scenario/reader/imported_cluster.hpp"

@@ -15,7 +15,7 @@
 #include <fstream>
 
 #include "engine/base/ensure.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "io/http/http_client.hpp"
 
 namespace drover::sim {

@@ -4,7 +4,7 @@
 #include "engine/base/release.hpp"
 #include "engine/schema/server.pb.h"
 #include "engine/state/features.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "sim/releases/releases.hpp"
 #include "sim/upgrade_proof/schemas.hpp"
 

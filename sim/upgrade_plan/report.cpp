@@ -2,7 +2,7 @@
 #include "engine/base/release.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json_value.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "sim/upgrade_plan/plan.hpp"
 
 namespace drover::sim {

@@ -10,7 +10,7 @@
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/writes/draft.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "sim/cluster/machines.hpp"
 #include "sim/scenario/reader/job_source.hpp"
 #include "sim/scenario/reader/section.hpp"

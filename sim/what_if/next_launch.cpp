@@ -5,7 +5,7 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/state.hpp"
-#include "engine/views/placement_causes.hpp"
+#include "engine/views/causes/placement_causes.hpp"
 
 namespace drover::sim {
 namespace {

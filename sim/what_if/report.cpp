@@ -6,7 +6,7 @@
 #include "engine/base/duration.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json_value.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "sim/narration/table.hpp"
 #include "sim/timeline/timeline.hpp"
 

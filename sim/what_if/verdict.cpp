@@ -3,8 +3,8 @@
 
 #include "engine/schema/job.pb.h"
 #include "engine/schema/server.pb.h"
+#include "engine/views/causes/words.hpp"
 #include "engine/views/diagnosis.hpp"
-#include "engine/views/words.hpp"
 #include "sim/what_if/lost_data.hpp"
 
 namespace drover::sim {

@@ -6,7 +6,7 @@
 #include "engine/scheduler/rebalance/rebalance.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/rules/group_index.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/run/assembly.hpp"
 #include "sim/scenario/reader/imported_cluster.hpp"

@@ -45,7 +45,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"engine/server/", "core > members > writes > tracking > snapshots > ."},
         {"engine/state/", "query > apply > snapshot quotas > disruptions > rules > ."},
         {"engine/state/query/", "reads > ."},
-        {"engine/views/", ". > waits"},
+        {"engine/views/", ". > causes > waits"},
         {"io/",
          "http transport store address_template recording nomad_snapshot > tls > net disk curl "
          "grpc > runtime "

@@ -9,7 +9,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/base/saturating.hpp"
 #include "engine/base/text.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::cli {

@@ -3,7 +3,7 @@
 #include <iostream>
 
 #include "engine/base/text.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "sim/cli/child_process.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/run_json.hpp"

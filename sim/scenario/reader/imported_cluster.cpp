@@ -9,7 +9,7 @@
 #include "engine/schema/json_value.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/server.pb.h"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "sim/scenario/reader/job_file.hpp"
 #include "sim/scenario/reader/section.hpp"
 

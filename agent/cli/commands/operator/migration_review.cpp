@@ -12,7 +12,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/server/snapshots/snapshot.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "io/disk/whole_file.hpp"
 #include "io/nomad_snapshot/nomad_snapshot.hpp"
 

@@ -4,7 +4,7 @@
 #include <iostream>
 
 #include "agent/migration/nomad_keys.hpp"
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 #include "io/disk/whole_file.hpp"
 #include "io/nomad_snapshot/nomad_snapshot.hpp"
 

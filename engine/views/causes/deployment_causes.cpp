@@ -1,5 +1,5 @@
 // See deployment_causes.hpp.
-#include "engine/views/deployment_causes.hpp"
+#include "engine/views/causes/deployment_causes.hpp"
 
 #include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/state/rules/group_index.hpp"

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "engine/state/view.hpp"
-#include "engine/views/cause_set.hpp"
+#include "engine/views/causes/cause_set.hpp"
 
 namespace drover::views {
 

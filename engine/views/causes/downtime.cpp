@@ -1,5 +1,5 @@
 // See downtime.hpp.
-#include "engine/views/downtime.hpp"
+#include "engine/views/causes/downtime.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // See placement_causes.hpp.
-#include "engine/views/placement_causes.hpp"
+#include "engine/views/causes/placement_causes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -12,8 +12,8 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/disk_problem.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/views/causes/words.hpp"
 #include "engine/views/waits/quota_shortage.hpp"
-#include "engine/views/words.hpp"
 
 namespace drover::views {
 namespace {

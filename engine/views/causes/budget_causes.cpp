@@ -1,5 +1,5 @@
 // See budget_causes.hpp.
-#include "engine/views/budget_causes.hpp"
+#include "engine/views/causes/budget_causes.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,9 +1,9 @@
 // See cause_set.hpp.
-#include "engine/views/cause_set.hpp"
+#include "engine/views/causes/cause_set.hpp"
 
 #include <algorithm>
 
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 
 namespace drover::views {
 

@@ -1,5 +1,5 @@
 // See allocation_causes.hpp.
-#include "engine/views/allocation_causes.hpp"
+#include "engine/views/causes/allocation_causes.hpp"
 
 #include <algorithm>
 
@@ -12,8 +12,8 @@
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/serving.hpp"
 #include "engine/state/rules/start_waits.hpp"
+#include "engine/views/causes/words.hpp"
 #include "engine/views/waits/holder_waits.hpp"
-#include "engine/views/words.hpp"
 
 namespace drover::views {
 namespace {

@@ -1,5 +1,5 @@
 // See words.hpp.
-#include "engine/views/words.hpp"
+#include "engine/views/causes/words.hpp"
 
 #include <algorithm>
 
