@@ -144,7 +144,7 @@ int explore_base(const Arguments& arguments, const Document& base, const Scenari
     if (survey.states.empty()) {
         std::cerr
             << "sim: no job of " << scenario.file
-            << " waits for a drain, rollout, restart, claim, migration or disconnect in the first "
+            << " waits for more than an ordinary start in the first "
                "phase chaos; add a step such as drain, register-job, restart-job or partition\n";
         if (arguments.json) report.print_as_json({});
         return exit_code(Class::vacuous);

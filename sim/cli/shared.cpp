@@ -142,7 +142,7 @@ std::optional<OneRun> read_one_run(const Arguments& arguments, RegionsSeen seen)
     const auto seeds = seeds_for(file->scenario, arguments);
     if (!seeds || !find_releases({file->scenario})) return std::nullopt;
     print_warnings(file->scenario);
-    if (file->scenario.swarm.draws_everything) file = drawn_scenario(file->scenario, seeds->first);
+    if (!file->scenario.swarm.draw.empty()) file = drawn_scenario(file->scenario, seeds->first);
     if (!file) {
         std::cerr << file.error().message << "\n";
         return std::nullopt;

@@ -96,6 +96,8 @@ public:
     virtual void crash_for(World& world, std::uint32_t server, Persist persist,
                            std::optional<Duration> restart_after) = 0;
     virtual void kill_agent(World& world, std::uint32_t node, Duration back_after) = 0;
+    // Cuts the machine's power. No other fault brings it back earlier.
+    virtual void switch_off(World& world, std::uint32_t node, Duration back_after) = 0;
     // A server calls this when it writes log entries. If a `crash-after-append` step is pending,
     // the result is the downtime, and the caller must crash the server.
     [[nodiscard]] virtual std::optional<Duration> take_append_crash(std::uint32_t server) = 0;

@@ -74,7 +74,9 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     text += "budget: {sim: " + in_seconds(swarm.budget.sim) +
             ", events: " + std::to_string(swarm.budget.events) +
             ", wall: " + in_seconds(swarm.budget.wall) + "}\n";
+    if (swarm.swarm.draw == "waits") return tidied(text + draw_waits(drawer("waits")));
     if (drawer("regions").percent(10)) return tidied(text + draw_federation(drawer("federation")));
+    if (drawer("share of waits").percent(10)) return tidied(text + draw_waits(drawer("waits")));
     text += cluster.yaml + "\nload:\n";
     for (const DrawnJob& job : jobs) text += job.yaml;
     if (cluster.traits.contains("csi-operator")) text += draw_csi_jobs(drawer("csi jobs"));

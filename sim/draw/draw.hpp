@@ -8,7 +8,7 @@
 
 namespace drover::sim {
 
-// `swarm` has `draw: everything`. The result is an ordinary scenario file with plain steps.
+// `swarm` has the key `draw`. The result is an ordinary scenario file with plain steps.
 [[nodiscard]] std::string draw_scenario(const Scenario& swarm, std::uint64_t seed);
 
 }  // namespace drover::sim

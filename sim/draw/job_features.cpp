@@ -1,6 +1,9 @@
 // See job_features.hpp.
 #include "sim/draw/job_features.hpp"
 
+#include <algorithm>
+#include <sstream>
+
 namespace drover::sim {
 namespace {
 
@@ -95,6 +98,8 @@ constexpr JobFeature feature_table[]{
     {"volume", 6, "!surge", Scope::group,
      "volume 'data' {;type = 'host';source = 'data';read_only = <true|false>;}"},
     {"mount", 100, "volume", Scope::task, "volume_mount {;volume = 'data';destination = '/data';}"},
+    {"overlap", 20, "counted,current,!stops alone,!disconnect,!migrating,!disk,!volume",
+     Scope::group, "allow_overlap = <true|true|false>"},
     {"scaling", 6, "service", Scope::group, "scaling {;min = 0;max = 20;}"},
     {"group delay", 20, "", Scope::group, "shutdown_delay = '<1..8>s'"},
     {"run limit", 25, "finite", Scope::group, "max_run_duration = '<3..40>s'"},
@@ -182,6 +187,18 @@ constexpr JobFeature feature_table[]{
 }  // namespace
 
 std::span<const JobFeature> job_features() { return feature_table; }
+
+std::string indented(std::string text, std::size_t indent) {
+    std::ranges::replace(text, '\'', '"');
+    std::istringstream lines{text};
+    std::string result;
+    for (std::string line; std::getline(lines, line, ';');) {
+        if (line == "}") indent -= 2;
+        result += std::string(indent, ' ') + line + "\n";
+        if (line.ends_with('{')) indent += 2;
+    }
+    return result;
+}
 
 void define_job_blocks(Drawer& draw) {
     // A pattern cannot hold the characters of the operators < and >, so these use HCL's escapes.

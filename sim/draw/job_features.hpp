@@ -26,6 +26,8 @@ struct JobFeature {
 };
 
 [[nodiscard]] std::span<const JobFeature> job_features();
+// Lays out the one-line notation of the patterns as indented lines.
+[[nodiscard]] std::string indented(std::string text, std::size_t indent);
 // Defines the named patterns that several rows share.
 void define_job_blocks(Drawer& draw);
 

@@ -1,25 +1,11 @@
 // Draws the jobs of a scenario as job files in HCL. See sections.hpp.
 #include <algorithm>
-#include <sstream>
 
 #include "sim/draw/job_features.hpp"
 #include "sim/draw/sections.hpp"
 
 namespace drover::sim {
 namespace {
-
-// Lays out the one-line notation of job_features.hpp as indented lines.
-std::string indented(std::string text, std::size_t indent) {
-    std::ranges::replace(text, '\'', '"');
-    std::istringstream lines{text};
-    std::string result;
-    for (std::string line; std::getline(lines, line, ';');) {
-        if (line == "}") indent -= 2;
-        result += std::string(indent, ' ') + line + "\n";
-        if (line.ends_with('{')) indent += 2;
-    }
-    return result;
-}
 
 DrawnJob draw_job(Drawer& draw, const DrawnCluster& cluster, std::uint64_t number) {
     using enum JobFeature::Scope;

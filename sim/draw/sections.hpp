@@ -43,6 +43,8 @@ struct DrawnJob {
 [[nodiscard]] std::string draw_quota_rivals(Drawer draw);
 // Returns all sections of a scenario with regions.
 [[nodiscard]] std::string draw_federation(Drawer draw);
+// Returns all sections of a small scenario in which hooks, templates, checks and stops never end.
+[[nodiscard]] std::string draw_waits(Drawer draw);
 // Returns the sections `timeline` and `phases`.
 [[nodiscard]] std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
                                         const std::vector<DrawnJob>& jobs);

@@ -84,6 +84,11 @@ constexpr StepKind step_table[]{
     {12, "rolling", "change-templates, job: <@job>"},
     {1, "current", "<create|create|delete>-<pool|namespace>, name: spare"},
     {1, "current", "save-snapshot"},
+    {3, "current", "allow-overlap<40% & disallow-overlap>"},
+    {6, "current",
+     "<|register-job, job: <@job> + |stop-job, job: <@job> + >stop-allocations, force: true, "
+     "target: <<@node>|nodes><30% + kill, target: nodes> & register-job, job: <@job>, in_place: "
+     "true"},
     {12, "vault", "fail-vault, outage: <data-loss|<down|no-leader|flaky|sealed>, for: <@time>>"},
     {12, "consul", "fail-consul, outage: <data-loss|<down|no-leader|flaky>, for: <@time>>"},
     {2, "", "crash-in-write, target: <@machine>, restart: <10..2000>ms"},

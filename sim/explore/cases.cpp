@@ -45,10 +45,13 @@ CaseList::CaseList(const std::vector<WaitingState>& states, const Scenario& scen
     for (const WaitingState& state : states) {
         const std::size_t count =
             interventions_.emplace_back(interventions_for(state, scenario)).size();
-        singles_.possible += count;
+        remedies_.possible += state.remedies.size();
+        singles_.possible += count - state.remedies.size();
         pairs_.possible += count * count * pair_gaps.size();
     }
     if (most == 0) most = possible();
+    remedies_.chosen = std::min(remedies_.possible, most);
+    most -= remedies_.chosen;
     singles_.chosen = std::min(singles_.possible, most);
     pairs_.chosen = std::min(pairs_.possible, most - singles_.chosen);
 }
@@ -59,13 +62,25 @@ std::uint64_t CaseList::Sample::pick(std::uint64_t index) const {
     return first + Prng{index}.below((index + 1) * possible / chosen - first);
 }
 
+ExploredCase CaseList::remedy_at(std::uint64_t number) const {
+    std::size_t state = 0;
+    for (; number >= states_.at(state).remedies.size(); ++state)
+        number -= states_[state].remedies.size();
+    const std::vector<Intervention>& all = interventions_[state];
+    ExploredCase explored{&states_[state], {}};
+    append_intervention(explored, all[all.size() - states_[state].remedies.size() + number], 0s);
+    return explored;
+}
+
 ExploredCase CaseList::at(std::uint64_t index) const {
+    if (index < remedies_.chosen) return remedy_at(remedies_.pick(index));
+    index -= remedies_.chosen;
     const bool is_pair = index >= singles_.chosen;
     std::uint64_t number = is_pair ? pairs_.pick(index - singles_.chosen) : singles_.pick(index);
     for (std::size_t state = 0;; ++state) {
         const std::vector<Intervention>& all = interventions_.at(state);
-        const std::uint64_t count =
-            is_pair ? all.size() * all.size() * pair_gaps.size() : all.size();
+        const std::uint64_t count = is_pair ? all.size() * all.size() * pair_gaps.size()
+                                            : all.size() - states_[state].remedies.size();
         if (number >= count) {
             number -= count;
             continue;

@@ -12,15 +12,20 @@ struct ExploredCase {
     std::vector<TimedStep> steps;  // their times count from the start of the run
 };
 
-// Lists every single intervention in every state, and then every ordered pair. A case is built only
-// when it is needed, because there can be millions.
+// Lists every remedy in every state, every other single intervention, and then every ordered pair.
+// A case is built only when it is needed, because there can be millions.
 class CaseList {
 public:
-    // With `most` above 0, the single interventions have priority, and the rest is an even sample.
+    // With `most` above 0, the earlier sorts of cases have priority, and the rest is an even
+    // sample.
     CaseList(const std::vector<WaitingState>& states, const Scenario& scenario, std::uint64_t most);
 
-    [[nodiscard]] std::uint64_t possible() const { return singles_.possible + pairs_.possible; }
-    [[nodiscard]] std::uint64_t size() const { return singles_.chosen + pairs_.chosen; }
+    [[nodiscard]] std::uint64_t possible() const {
+        return remedies_.possible + singles_.possible + pairs_.possible;
+    }
+    [[nodiscard]] std::uint64_t size() const {
+        return remedies_.chosen + singles_.chosen + pairs_.chosen;
+    }
     [[nodiscard]] ExploredCase at(std::uint64_t index) const;
 
 private:
@@ -29,9 +34,11 @@ private:
         [[nodiscard]] std::uint64_t pick(std::uint64_t index) const;
     };
 
+    [[nodiscard]] ExploredCase remedy_at(std::uint64_t number) const;
+
     const std::vector<WaitingState>& states_;
     std::vector<std::vector<Intervention>> interventions_;  // by state
-    Sample singles_, pairs_;
+    Sample remedies_, singles_, pairs_;
 };
 
 // Returns the scenario that all cases extend. It leaves time for the interventions, and drops the

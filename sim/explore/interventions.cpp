@@ -25,6 +25,7 @@ constexpr InterventionForm node_forms[]{
     {"undrain"},
     {"make-ineligible, for: 40s"},
     {"stop-allocations"},
+    {"stop-allocations, force: true"},
     {"purge-node"},
     {"restart-tasks"},
     {"restart-tasks, all_tasks: true"},
@@ -76,6 +77,7 @@ constexpr InterventionForm deployment_forms[]{
 constexpr InterventionForm cluster_forms[]{
     {"collect-garbage"},
     {"heal"},
+    {"allow-overlap", 30s, "disallow-overlap"},
     {"rebalance, goal: empty"},
     {"cancel-rebalance"},
     {"save-snapshot", 20s, "restore-snapshot"},
@@ -122,6 +124,9 @@ std::vector<Intervention> interventions_for(const WaitingState& state, const Sce
         add_forms(all, node_forms, ", target: node(" + std::to_string(node + 1) + ")");
     add_job_changes(all, state, *std::ranges::find(scenario.jobs, state.job->id(), &JobLoad::id));
     add_forms(all, cluster_forms, "");
+    const std::string job = schema::print_json(schema::JsonValue{state.job->id()});
+    for (const std::string_view kind : state.remedies)
+        all.push_back({{0s, "end-wait, kind: " + std::string{kind} + ", job: " + job}});
     return all;
 }
 

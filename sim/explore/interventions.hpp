@@ -18,6 +18,7 @@ using Intervention = std::vector<TimedStep>;
 // Two interventions in a row have ended after this time.
 inline constexpr Duration intervention_horizon = std::chrono::seconds{75};
 
+// The state's remedies come last.
 [[nodiscard]] std::vector<Intervention> interventions_for(const WaitingState& state,
                                                           const Scenario& scenario);
 

@@ -2,16 +2,27 @@
 #include "sim/explore/waiting_states.hpp"
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 #include "engine/state/rows.hpp"
+#include "engine/views/diagnosis.hpp"
+#include "engine/views/waits/wait_kinds.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/workloads/waits/wait_operator.hpp"
 
 namespace drover::sim {
 namespace {
 
 // A wait has two sides: the node that must give something up, and the one that takes over.
 constexpr std::size_t waiting_nodes_max = 2;
+// Every allocation waits to start. That is a state of its own only if it takes longer than this.
+constexpr Duration usual_start_max = std::chrono::seconds{10};
+
+// A handover also covers the steps between the engine's waits.
+enum class Handover : std::uint8_t { drain, rollout, restart, claim, migration, disconnect };
+constexpr std::array<std::string_view, 6> handover_names{"drain", "rollout",   "restart",
+                                                         "claim", "migration", "disconnect"};
 
 // Reads one allocation in the state and on its machine.
 class AllocationProbe {
@@ -42,18 +53,18 @@ public:
                row_.body.restart_granted() != 0 || !row_.body.surge_for().empty() || !is_reachable_;
     }
 
-    [[nodiscard]] std::set<WaitKind> waits() const {
-        std::set<WaitKind> kinds;
+    [[nodiscard]] std::set<Handover> waits() const {
+        std::set<Handover> kinds;
         if (is_draining() || !row_.body.desired_transition().move_to().empty())
-            kinds.insert(WaitKind::drain);
-        if (is_in_update()) kinds.insert(WaitKind::rollout);
+            kinds.insert(Handover::drain);
+        if (is_in_update()) kinds.insert(Handover::rollout);
         if (row_.body.restart_wish() != 0 || row_.body.job_restart() != 0)
-            kinds.insert(WaitKind::restart);
+            kinds.insert(Handover::restart);
         if (awaits_claim_ || (is_successor() && !group().volumes().empty()))
-            kinds.insert(WaitKind::claim);
-        if (is_successor() && group().ephemeral_disk().migrate()) kinds.insert(WaitKind::migration);
+            kinds.insert(Handover::claim);
+        if (is_successor() && group().ephemeral_disk().migrate()) kinds.insert(Handover::migration);
         if (!is_reachable_ || row_.client_status == state::ClientStatus::unknown)
-            kinds.insert(WaitKind::disconnect);
+            kinds.insert(Handover::disconnect);
         return kinds;
     }
 
@@ -113,29 +124,46 @@ private:
     std::string claims_;
 };
 
+void add_engine_waits(const World& world, const ServerProcess& server, WaitingState& found) {
+    if (!offers_remedies(world)) return;
+    const std::vector<schema::Wait> waits =
+        views::waits_of(server.view(), state::key_of(*found.job), views::Amounts::none);
+    const auto is_usual = [&](const schema::Wait& wait) {
+        return wait.kind() == views::name_of(views::WaitKind::start) &&
+               world.wall() - WallTime{wait.since()} < usual_start_max;
+    };
+    if (found.kinds.empty() && std::ranges::all_of(waits, is_usual)) return;
+    for (const views::WaitRule& rule : views::wait_rules()) {
+        if (std::ranges::count(waits, rule.name, &schema::Wait::kind) == 0) continue;
+        found.remedies.push_back(rule.name);
+        if (std::ranges::count(found.kinds, rule.name) == 0) found.kinds.push_back(rule.name);
+    }
+}
+
 // The result has no kinds if the job does not wait.
 WaitingState waiting_state_of(const World& world, const ServerProcess& server,
                               const state::JobPtr& job) {
-    std::set<WaitKind> kinds;
+    std::set<Handover> kinds;
     std::set<std::string> descriptions;
     std::set<std::pair<int, std::uint32_t>> nodes;  // the most involved one first
     for (const state::AllocationPtr& row : server.view().allocations_of(state::key_of(*job))) {
         if (std::ranges::count(world.nodes, row->node_id, &NodeProcess::id) == 0) continue;
         const AllocationProbe probe{world, server, *row};
         if (probe.is_over()) continue;
-        std::set<WaitKind> waits = probe.waits();
+        std::set<Handover> waits = probe.waits();
         nodes.emplace((probe.is_changing() ? 0 : 2) + (waits.empty() ? 1 : 0), probe.node());
         const auto source =
             server.view().allocation(state::to_uuid(row->body.previous_allocation()));
-        if (source && waits.contains(WaitKind::migration))
+        if (source && waits.contains(Handover::migration))
             nodes.emplace(0, world.node_with_id(source->node_id).number());
         kinds.merge(waits);
         descriptions.insert(probe.description());
     }
     const bool has_deployment = server.view().latest_deployment(state::key_of(*job)) != nullptr;
     WaitingState found{world.now().time_since_epoch(), {}, job, has_deployment, {}, {}};
-    for (const WaitKind kind : kinds)
-        found.kinds.push_back(wait_kind_names.at(static_cast<std::size_t>(kind)));
+    for (const Handover kind : kinds)
+        found.kinds.push_back(handover_names.at(static_cast<std::size_t>(kind)));
+    add_engine_waits(world, server, found);
     for (const auto& [rank, node] : nodes) {
         if (found.nodes.size() < waiting_nodes_max && std::ranges::count(found.nodes, node) == 0)
             found.nodes.push_back(node);

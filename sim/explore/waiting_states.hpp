@@ -1,7 +1,6 @@
 // Finds the moments of a run at which a job waits in a way in which it has not waited before.
 #pragma once
 
-#include <array>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,17 +9,15 @@
 
 namespace drover::sim {
 
-enum class WaitKind : std::uint8_t { drain, rollout, restart, claim, migration, disconnect };
-inline constexpr std::array<std::string_view, 6> wait_kind_names{
-    "drain", "rollout", "restart", "claim", "migration", "disconnect"};
-
 struct WaitingState {
     Duration at{};
-    std::vector<std::string_view> kinds;  // a job may wait for several things at once
+    // A job may wait for several things at once: its handovers, and then the kinds of its waits.
+    std::vector<std::string_view> kinds;
     std::shared_ptr<const schema::Job> job;
     bool has_deployment{};
-    std::vector<std::uint32_t> nodes;  // those that the wait is about
-    std::string description;           // of the job's allocations
+    std::vector<std::uint32_t> nodes;          // those that the wait is about
+    std::string description;                   // of the job's allocations
+    std::vector<std::string_view> remedies{};  // the kinds of the engine's waits
 };
 
 struct WaitSurvey {

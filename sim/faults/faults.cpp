@@ -1,6 +1,7 @@
 #include "sim/faults/faults.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "engine/schema/allocation.pb.h"
@@ -18,6 +19,7 @@
 #include "sim/workloads/node_operator.hpp"
 #include "sim/workloads/rollouts.hpp"
 #include "sim/workloads/variables.hpp"
+#include "sim/workloads/waits/wait_operator.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
@@ -75,6 +77,19 @@ void undo_later(World& world, const Step& step, std::uint32_t target) {
         if (verb == Verb::drain) return later.part<Drains>().wish(later, target, {});
         later.part<Rollouts>().wish_eligibility(later, target, true);
     });
+}
+
+bool is_sent_by_rollouts(Verb verb) {
+    constexpr std::array verbs{
+        Verb::allow_overlap, Verb::disallow_overlap, Verb::promote, Verb::fail_deployment,
+        Verb::pause_deployment, Verb::resume_deployment, Verb::revert_job, Verb::scale_job,
+        Verb::note_scaling, Verb::dispatch, Verb::force_launch, Verb::restart_job,
+        Verb::cancel_restart, Verb::collect_garbage, Verb::mark_healthy, Verb::mark_unhealthy,
+        Verb::delete_evaluations, Verb::reject_jobs, Verb::accept_jobs, Verb::hold_cluster,
+        Verb::release_cluster, Verb::set_quota, Verb::delete_quota, Verb::rebalance,
+        Verb::cancel_rebalance, Verb::create_pool, Verb::delete_pool, Verb::create_namespace,
+        Verb::delete_namespace};
+    return std::ranges::count(verbs, verb) > 0;
 }
 
 // These verbs do nothing to a server that is down.
@@ -190,36 +205,14 @@ void Faults::perform(World& world, std::size_t number) {
         case Verb::stop_job:
             world.part<Workload>().stop_job(world, step);
             break;
-        case Verb::promote:
-        case Verb::fail_deployment:
-        case Verb::pause_deployment:
-        case Verb::resume_deployment:
-        case Verb::revert_job:
-        case Verb::scale_job:
-        case Verb::note_scaling:
-        case Verb::dispatch:
-        case Verb::force_launch:
-        case Verb::restart_job:
-        case Verb::cancel_restart:
-        case Verb::collect_garbage:
-        case Verb::mark_healthy:
-        case Verb::mark_unhealthy:
-        case Verb::delete_evaluations:
-        case Verb::reject_jobs:
-        case Verb::accept_jobs:
-        case Verb::hold_cluster:
-        case Verb::release_cluster:
-        case Verb::set_quota:
-        case Verb::delete_quota:
-        case Verb::rebalance:
-        case Verb::cancel_rebalance:
-        case Verb::create_pool:
-        case Verb::delete_pool:
-        case Verb::create_namespace:
-        case Verb::delete_namespace:
-            if (!world.part<Rollouts>().wish(world, step)) return;
+        case Verb::end_wait:
+            if (!world.part<WaitOperator>().end_wait(world, step)) return;
             break;
         default:
+            if (is_sent_by_rollouts(step.verb)) {
+                if (!world.part<Rollouts>().wish(world, step)) return;
+                break;
+            }
             const auto on_network = perform_on_network(world, step, lacks_target);
             if (!on_network) return perform_on_targets(world, number);
             if (!*on_network) return;
@@ -476,7 +469,7 @@ void Faults::perform_on_node(World& world, const Step& step, const Target& targe
             world.nodes[node].move(world);
             break;
         default:
-            affected = send_node_request(world, world.nodes[node], step.verb).value_or(affected);
+            affected = send_node_request(world, world.nodes[node], step).value_or(affected);
     }
     rounds_.finish_target(target.round, affected);
 }
@@ -550,6 +543,11 @@ void Faults::lose_node(World& world, std::uint32_t node, std::optional<Duration>
                 [node](World& later) { later.part<Faults>().start_machine(later, node); });
 }
 
+void Faults::switch_off(World& world, std::uint32_t node, Duration back_after) {
+    keep_dead(world, world.endpoint_of_node(node), back_after);
+    lose_node(world, node, back_after);
+}
+
 void Faults::start_machine(World& world, std::uint32_t node) {
     if (stays_dead(world, world.endpoint_of_node(node))) return;
     const Instant until = agent_dead_until_[node];
@@ -569,15 +567,6 @@ void Faults::kill_agent_for(World& world, std::uint32_t node, Duration back_afte
     Instant& until = agent_dead_until_[node];
     until = std::max(until, world.now() + back_after);
     kill_agent(world, node, back_after);
-}
-
-void Faults::cut(World& world, std::set<Endpoint> from, std::set<Endpoint> to, bool one_way,
-                 std::optional<Duration> lasting) {
-    if (from.empty() || to.empty()) return;
-    world.marks.add(one_way ? MarkName{"network.cut.one_way"} : MarkName{"network.cut"});
-    world.trace.event(world.now(), "network.cut", *from.begin() + 1, from.size(), to.size());
-    const Network::CutId id = world.network.add_cut(std::move(from), std::move(to), one_way);
-    if (lasting) world.after(*lasting, [id](World& later) { later.network.remove_cut(id); });
 }
 
 void Faults::heal(World& world) {

@@ -46,6 +46,7 @@ public:
     void move(World& world, std::uint32_t server, std::optional<Duration> restart_after);
     void lose_node(World& world, std::uint32_t node, std::optional<Duration> back_after);
     void kill_agent(World& world, std::uint32_t node, Duration back_after) override;
+    void switch_off(World& world, std::uint32_t node, Duration back_after) override;
     void cut(World& world, std::set<Endpoint> from, std::set<Endpoint> to, bool one_way,
              std::optional<Duration> lasting);
     // Performs a step that is not in the timeline: a fault of the network or of the hardware.

@@ -121,4 +121,13 @@ void Faults::perform_disturbance(World& world, const Step& step) {
     world.after(*step.lasting, [id](World& later) { later.network.remove_disturbance(id); });
 }
 
+void Faults::cut(World& world, std::set<Endpoint> from, std::set<Endpoint> to, bool one_way,
+                 std::optional<Duration> lasting) {
+    if (from.empty() || to.empty()) return;
+    world.marks.add(one_way ? MarkName{"network.cut.one_way"} : MarkName{"network.cut"});
+    world.trace.event(world.now(), "network.cut", *from.begin() + 1, from.size(), to.size());
+    const Network::CutId id = world.network.add_cut(std::move(from), std::move(to), one_way);
+    if (lasting) world.after(*lasting, [id](World& later) { later.network.remove_cut(id); });
+}
+
 }  // namespace drover::sim

@@ -19,6 +19,7 @@ public:
         count_up(refused ? name.text() + std::string{refusal} : name.text(), 1);
     }
     void add_step(const std::string& id) { count_up(std::string{step_mark} + id, 1); }
+    void add_remedy(const std::string& kind) { count_up(std::string{remedy_mark} + kind, 1); }
     void add_family(std::string_view word) {
         count_up(std::string{swarm_mark} + std::string{word}, 1);
     }

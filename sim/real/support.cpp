@@ -4,6 +4,7 @@
 #include "engine/base/strings.hpp"
 #include "engine/schema/request.pb.h"
 #include "sim/scenario/names.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/scenario/verbs.hpp"
 #include "sim/workloads/job_builder.hpp"
 
@@ -81,6 +82,7 @@ public:
             add_services(task);
             refuse_if(task.has_vault() || !task.secrets().empty(), "Vault and secrets");
             refuse_if(!task.templates().empty(), "templates");
+            refuse_if(!variable_of(task, "SIM_STOP_NS").empty(), "stop_time");
             refuse_if(!task.artifacts().empty(), "artifacts");
             refuse_if(task.resources().cores() > 0, "reserved cores");
         }

@@ -38,6 +38,7 @@
 #include "sim/workloads/variable_locks.hpp"
 #include "sim/workloads/variables.hpp"
 #include "sim/workloads/volume_operators.hpp"
+#include "sim/workloads/waits/wait_operator.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
@@ -83,6 +84,7 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(MachineResources{});
     parts.add(SingleInstances{});
     parts.add(WaitChecker{});
+    parts.add(WaitOperator{root});
     if (scenario.cluster.knobs.snapshot_interval) parts.add(ScheduledSnapshots{root});
     // The narrator reads whole tables, which would take too long in a large world.
     if (trace.is_written() && !scenario.large) parts.add(Narrator{write_note_to_trace});

@@ -22,6 +22,7 @@
 #include "sim/workloads/drains.hpp"
 #include "sim/workloads/members.hpp"
 #include "sim/workloads/rollouts.hpp"
+#include "sim/workloads/waits/wait_operator.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
@@ -246,6 +247,7 @@ std::string Convergence::missing(const World& world, bool in_full) {
     if (!world.part<Drains>().settled()) return "a drain request is not acknowledged yet";
     if (!world.part<Rollouts>().settled()) return "an operator's request is still pending";
     if (!world.part<Workload>().settled()) return "a job's registration is not acknowledged yet";
+    if (auto reason = world.part<WaitOperator>().unfinished(); !reason.empty()) return reason;
     if (auto reason = nodes_ready(world, view); !reason.empty()) return reason;
     if (auto reason = catalog_difference(world, view); !reason.empty()) return reason;
     for (const auto& node : world.nodes) {

@@ -14,6 +14,7 @@
 #include "sim/cluster/world.hpp"
 #include "sim/model/placement/placer.hpp"
 #include "sim/run/job_report.hpp"
+#include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
 namespace {
@@ -69,6 +70,8 @@ std::string unsettled(const World& world, const state::StateView& view,
     const auto& tasks = group_named(*row.job, row.body.task_group())->tasks();
     if (is_meant_to_fail(*row.job) || std::ranges::any_of(tasks, &schema::Task::has_schedule))
         return {};
+    const auto blocks = [](const auto& task) { return variable_of(task, blocks_start_key) == "1"; };
+    if (std::ranges::any_of(tasks, blocks) && node.tasks.runs_any_of(row.id)) return {};
     if (lacks_plugin(view, row)) return {};
     if (row.client_status != state::ClientStatus::running)
         return "stays " + std::string{row.body.client_status()};

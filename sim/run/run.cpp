@@ -305,7 +305,7 @@ RunReport run(const Scenario& scenario, std::uint64_t seed, std::ostream* trace,
 }
 
 RunReport run(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
-    if (!scenario.swarm.draws_everything) return Run{scenario, seed, options}.report();
+    if (scenario.swarm.draw.empty()) return Run{scenario, seed, options}.report();
     const auto drawn = drawn_scenario(scenario, seed);
     if (drawn) return Run{drawn->scenario, seed, options}.report();
     RunReport invalid;

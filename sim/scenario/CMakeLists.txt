@@ -1,1 +1,1 @@
-drover_room(drover_scenario drover_import engine_state engine_cron engine_jobspec yaml-cpp)
+drover_room(drover_scenario drover_import engine_state engine_cron engine_jobspec engine_views yaml-cpp)

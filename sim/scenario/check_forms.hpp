@@ -108,6 +108,7 @@ inline constexpr std::array check_forms{
     CheckForm{"serving", Class::safety},
     CheckForm{"missing-work", Class::liveness},
     CheckForm{"needless-wait", Class::liveness},
+    CheckForm{"remedy", Class::liveness},
     CheckForm{"dup", Class::vacuous},
     CheckForm{"loss", Class::vacuous},
     CheckForm{"reorder", Class::vacuous},

@@ -21,6 +21,11 @@ constexpr Excuse excuse_table[]{
     {"due", "clock-step", 5min,
      "A leader's timers count elapsed time, so they lag behind a step of its wall clock."},
 
+    {"remedy", "cut-off", 30min,
+     "A fault has hit the leader or a node that must act, or the scheduler is paused or held."},
+    {"remedy", "overtaken", 30min,
+     "Another request or a change of the nodes has crossed the command, which is run again."},
+
     // ---- tasks on nodes
 
     {"task-due", "stalled-agent", 1s, "The agent was paused, or its last step was slow."},

@@ -113,6 +113,7 @@ struct ClientLoad {
     std::uint32_t count{1};
     std::uint32_t keys{1};
     Duration interval{std::chrono::milliseconds{100}};  // between the operations of one client
+    Duration older_than{std::chrono::minutes{1}};       // of the waits that a wait-operator ends
     bool operator==(const ClientLoad&) const = default;
 };
 

@@ -122,6 +122,7 @@ inline constexpr std::array mark_forms{
     MarkForm{"node.unknown_cluster"},
     MarkForm{"node.upgraded"},
     MarkForm{"operator.asked", true},
+    MarkForm{"overlap.set", true},
     MarkForm{"plan.answered"},
     MarkForm{"plan.asked"},
     MarkForm{"pool.created", true},
@@ -209,10 +210,11 @@ inline constexpr std::array mark_forms{
     MarkForm{"write.acknowledged"},
 };
 
-// In addition to the table, each timeline step and each swarm family has a mark with one of these
-// prefixes.
+// In addition to the table, each timeline step, each swarm family and each kind of wait has a mark
+// with one of these prefixes.
 inline constexpr std::string_view step_mark = "step.";
 inline constexpr std::string_view swarm_mark = "swarm.";
+inline constexpr std::string_view remedy_mark = "remedy.";
 inline constexpr std::string_view refusal = ".refused";
 
 template <class Form, std::size_t Size>

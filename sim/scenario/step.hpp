@@ -154,6 +154,9 @@ enum class Verb : std::uint8_t {
     delete_quota,
     rebalance,
     cancel_rebalance,
+    allow_overlap,
+    disallow_overlap,
+    end_wait,
 };
 
 // How Vault or Consul fails. `sealed` applies only to Vault.
@@ -221,6 +224,8 @@ struct Step {
     std::uint64_t point{}, kept_writes{};  // crash-at
     std::int64_t cpu_mhz{}, memory_mb{};   // set-quota
     std::string goal;                      // rebalance
+    std::string wait_kind;                 // end-wait; empty: any
+    bool force{};                          // stop-allocations
     int exit_code{};
     MessageKinds messages;
     std::uint64_t bytes_per_second{}, queue_bytes{};

@@ -6,7 +6,8 @@
 
 namespace drover::sim {
 
-std::optional<bool> send_node_request(World& world, const NodeProcess& node, Verb verb) {
+std::optional<bool> send_node_request(World& world, const NodeProcess& node, const Step& step) {
+    const Verb verb = step.verb;
     if (verb != Verb::stop_allocations && verb != Verb::purge_node && verb != Verb::fence_node)
         return std::nullopt;
     const ServerProcess* const leader = world.leader();
@@ -16,8 +17,11 @@ std::optional<bool> send_node_request(World& world, const NodeProcess& node, Ver
     if (verb == Verb::fence_node && node.lost())
         requests.emplace_back().set_fence_node(node.id().raw());
     for (const state::AllocationPtr& row : leader->view().allocations_on(node.id())) {
-        if (verb != Verb::stop_allocations || row->terminal()) continue;
+        const bool may_run =
+            !row->client_terminal() || row->client_status == state::ClientStatus::failed;
+        if (verb != Verb::stop_allocations || (step.force ? !may_run : row->terminal())) continue;
         requests.emplace_back().mutable_stop_allocation()->set_allocation_id(row->id.raw());
+        requests.back().mutable_stop_allocation()->set_force(step.force);
         requests.back().set_namespace_(row->job->namespace_());
     }
     for (schema::Request& request : requests) {

@@ -14,6 +14,6 @@ class World;
 // Returns false if there was nothing to send, or no leader. An operator fences only a machine that
 // is off. Any other verb returns nothing.
 [[nodiscard]] std::optional<bool> send_node_request(World& world, const NodeProcess& node,
-                                                    Verb verb);
+                                                    const Step& step);
 
 }  // namespace drover::sim

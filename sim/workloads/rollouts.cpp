@@ -9,6 +9,7 @@
 #include "engine/state/view.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/workloads/job_builder.hpp"
+#include "sim/workloads/scheduler_settings.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
@@ -57,6 +58,9 @@ MarkName mark_of(Verb verb) {
             return "cluster.held";
         case Verb::release_cluster:
             return "cluster.released";
+        case Verb::allow_overlap:
+        case Verb::disallow_overlap:
+            return "overlap.set";
         case Verb::set_quota:
             return "quota.set";
         case Verb::delete_quota:
@@ -156,6 +160,11 @@ server::RequestPtr request_for(const World& world, const Step& step) {
     const state::StateView& view = server->view();
     if (step.verb == Verb::rebalance || step.verb == Verb::cancel_rebalance)
         return rebalance_request(view, step);
+    if (step.verb == Verb::allow_overlap || step.verb == Verb::disallow_overlap) {
+        auto request = std::make_shared<schema::Request>();
+        edit_scheduler(view, *request).set_allow_overlap(step.verb == Verb::allow_overlap);
+        return request;
+    }
     const state::JobKey key = world.key_of(step.job);
     const state::JobPtr job = view.job(key);
     if (!job) return nullptr;

@@ -56,7 +56,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "narration > workloads draw > cluster > kernel > scenario releases > import model"},
         {"sim/model/", "jobs > placement tasks access > ."},
         {"sim/checkers/", ". > data > decisions rollouts tasks > placement raft"},
-        {"sim/workloads/", "tenants > ."},
+        {"sim/workloads/", "tenants waits > ."},
         {"sim/cluster/", "nodes servers > external network > ."},
         {"sim/scenario/", "reader > ."},
     };

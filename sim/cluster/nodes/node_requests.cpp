@@ -18,9 +18,18 @@ client::AskId NodeRequests::open() { return *open_.insert(client::AskId{++last_i
 void NodeRequests::answer(World& world, client::AskId ask, bool is_refused) {
     world.marks.add_decision("node.asked", is_refused);
     world.judge("answers");
+    if (const auto caller = callers_.extract(ask)) caller.mapped()(world, is_refused);
     if (open_.erase(ask) != 0) return;
     world.fail("answers", "node " + std::to_string(node_ + 1) + " answers request " +
                               std::to_string(ask.value()) + ", which is not open");
+}
+
+void NodeRequests::run_task(World& world, const Uuid& allocation, const std::string& task,
+                            OnDecision then) {
+    const client::AskId ask = open();
+    callers_.emplace(ask, std::move(then));
+    world.nodes[node_].tell_later(world, Duration{},
+                                  client::HoursAsked{ask, allocation, task, PauseState::run});
 }
 
 void NodeRequests::abandon_cluster(World& world) {

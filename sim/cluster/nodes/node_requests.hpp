@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <set>
 
 #include "engine/client/boundary.hpp"
@@ -20,11 +22,17 @@ public:
     // `lasting`), collect_allocations or renew_identity. Returns false if nothing is affected.
     bool operate(World& world, Verb verb, Duration lasting, bool all_tasks = false,
                  const std::string& task = {});
+    // Sends `alloc pause -state=run`. The agent must run. If it ends first, `then` is not called.
+    using OnDecision = std::function<void(World&, bool is_refused)>;
+    void run_task(World& world, const Uuid& allocation, const std::string& task, OnDecision then);
     void abandon_cluster(World& world);
     void resume_tasks(World& world);
     void answer(World& world, client::AskId ask, bool is_refused);
     // The agent's process has ended. The open requests get no answer.
-    void stop() { open_.clear(); }
+    void stop() {
+        open_.clear();
+        callers_.clear();
+    }
     [[nodiscard]] bool are_answered() const { return open_.empty(); }
 
 private:
@@ -32,6 +40,7 @@ private:
 
     std::uint32_t node_;
     std::set<client::AskId> open_;
+    std::map<client::AskId, OnDecision> callers_;
     std::uint64_t last_id_{};
     std::set<Uuid> paused_;  // every allocation that was ever paused
     Instant paused_until_{};

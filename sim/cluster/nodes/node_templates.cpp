@@ -11,6 +11,7 @@
 #include "engine/state/view.hpp"
 #include "sim/cluster/invariants.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
 namespace {
@@ -38,11 +39,13 @@ std::optional<std::string> text_from(const ReadVariable& read) {
     return std::to_string(*first % 3) + " " + std::to_string(*second % 3);
 }
 
-Result<templates::Fetched> fetched_from(const Answer& answer) {
+Result<templates::Fetched> fetched_from(const Answer& answer, bool must_exist) {
     if (!answer.response) return fail(Errc::timed_out, "no server answers");
     const auto code = static_cast<Errc>(answer.response->failure().code());
     if (answer.response->has_failure() && code != Errc::not_found)
         return fail(code, answer.response->failure().message());
+    if (must_exist && !answer.response->has_variable())
+        return templates::Fetched{std::nullopt, answer.response->index()};
     return templates::Fetched{schema::JsonValue{number_in(answer.response->variable())},
                               answer.response->index()};
 }
@@ -67,14 +70,16 @@ bool renders_once(const schema::Task& task) {
 
 bool NodeTemplates::add(World& world, const client::TaskKey& key, const schema::Task& task,
                         bool keeps, bool is_recovered) {
-    const auto block =
-        std::ranges::find(task.templates(), watched_template, &schema::Template::dest_path);
+    const std::string needed{variable_of(task, needed_variable_key)};
+    const auto block = needed.empty() ? std::ranges::find(task.templates(), watched_template,
+                                                          &schema::Template::dest_path)
+                                      : task.templates().begin();
     if (block == task.templates().end()) return false;
     forget(world, key);
     const auto shared = std::make_shared<const schema::Template>(*block);
     const templates::TaskId id = agent_.watch.add(world.now(world.endpoint_of_node(node_)),
                                                   {key, {shared}, {}, keeps, is_recovered});
-    agent_.tasks.emplace(id, Task{key, task.has_vault(), shared});
+    agent_.tasks.emplace(id, Task{key, task.has_vault(), shared, needed});
     agent_.ids.emplace(key, id);
     step(world);
     return true;
@@ -176,13 +181,17 @@ void NodeTemplates::fetch(World& world, const templates::Fetch& effect) {
     }
     if (effect.source) return fetch_credential(world, effect);
     auto request = std::make_shared<schema::Request>();
-    request->mutable_query()->set_variable(effect.key);
+    const std::size_t at = effect.key.find('@');
+    request->mutable_query()->set_variable(effect.key.substr(0, at));
+    const bool must_exist = at != std::string::npos;
+    if (must_exist) request->set_namespace_(effect.key.substr(at + 1));
     request->mutable_query()->set_min_index(effect.after);
     const Duration wait = effect.after == 0 ? Duration{} : variable_wait;
     request->mutable_query()->set_wait_ns(wait.count());
     request->set_timeout_ns((wait + variable_timeout).count());
-    const auto on_answer = [node = node_, id = effect.id](World& later, const Answer& answer) {
-        later.nodes[node].templates.end_fetch(later, id, fetched_from(answer));
+    const auto on_answer = [node = node_, id = effect.id, must_exist](World& later,
+                                                                      const Answer& answer) {
+        later.nodes[node].templates.end_fetch(later, id, fetched_from(answer, must_exist));
     };
     agent_.fetches[effect.id] = {effect.key,
                                  world.nodes[node_].link.ask(world, std::move(request), on_answer)};
@@ -226,6 +235,11 @@ std::optional<std::string> NodeTemplates::render(const World& world, templates::
                                  {},
                                  std::make_shared<const client::TaskKey>(task.key)});
         return lease ? std::optional{*lease->text()} : std::nullopt;
+    }
+    if (const std::string needed = agent_.tasks.at(id).needed_variable; !needed.empty()) {
+        const auto value =
+            read({needed, "nomad.var.block(" + needed + "." + world.scenario.cluster.region + ")"});
+        return value ? std::optional{std::to_string(*value->integer())} : std::nullopt;
     }
     return text_from([&](const std::string& path) {
         const auto value = read({path, path});
@@ -306,7 +320,10 @@ templates::WorkDone NodeTemplates::work(World& world, const templates::Work& wor
 std::string NodeTemplates::difference(const client::TaskKey& key,
                                       const state::StateView& view) const {
     const auto file = files_.find({key.allocation, key.task});
-    if (file == files_.end()) return {};
+    const auto id = agent_.ids.find(key);
+    if (file == files_.end() ||
+        (id != agent_.ids.end() && !agent_.tasks.at(id->second).needed_variable.empty()))
+        return {};
     const auto expected = text_from([&](const std::string& path) {
         const auto variable = view.find<state::Variables>({"default", path});
         return std::optional{variable ? number_in(*variable) : 0};

@@ -1,7 +1,8 @@
 // Hosts the engine's templates::Watch on one simulated node. The one template that it can render
 // reads the variable secret/0, and then secret/1 or secret/2, depending on that value. Different
 // values may give the same text. In a task with a `vault` block, the template reads a leased
-// credential instead, and its text is the lease's id.
+// credential instead, and its text is the lease's id. In a task with `needs_variable`, it reads
+// that variable, and waits while it does not exist.
 //
 // The check "templates" finds an action without a changed file, and a lookup with two fetches.
 #pragma once
@@ -59,6 +60,7 @@ private:
         client::TaskKey key;
         bool reads_vault{};
         std::shared_ptr<const schema::Template> block;
+        std::string needed_variable;  // PATH@NAMESPACE, or empty
         bool has_unreported_change{};
         std::optional<std::string> fetched_lease{};
         // When the latest rendering began, and the latest one that changed the file.

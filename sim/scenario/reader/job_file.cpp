@@ -42,11 +42,41 @@ void set_default_behaviour(schema::Job& job) {
     }
 }
 
-void read_behaviour(Section& section, const Tasks& tasks) {
+void never_exit(schema::Task& task) {
+    auto& all = *task.mutable_env();
+    for (const char* const name : {"SIM_RUN_FOR_NS", "SIM_EXIT_CODE"}) {
+        const auto found = std::ranges::find(all, name, &schema::StringPair::key);
+        if (found != all.end()) all.erase(found);
+    }
+    if (task.lifecycle().hook() == "prestart" && !task.lifecycle().sidecar())
+        set_variable(task, blocks_start_key, 1);
+}
+
+void read_needed_variable(Section& section, const Tasks& tasks, const schema::Job& job) {
+    const auto path = section.text("needs_variable");
+    if (!path) return;
+    if (path->empty() || path->find_first_of("@.${} ") != std::string::npos)
+        section.refuse("needs_variable", "write a variable's path, such as nomad/jobs/web");
+    for (schema::Task* const task : tasks) {
+        if (task->templates().empty() || task->has_vault())
+            section.refuse("needs_variable", "task " + drover::quoted(task->name()) +
+                                                 " needs a template block, and no vault block");
+        set_variable(*task, needed_variable_key, *path + "@" + job.namespace_());
+    }
+}
+
+void read_behaviour(Section& section, const Tasks& tasks, const schema::Job& job) {
+    read_needed_variable(section, tasks, job);
     for (const auto& [key, variable] : {std::pair{"run_for", "SIM_RUN_FOR_NS"},
                                         {"ready_after", "SIM_READY_AFTER_NS"},
-                                        {"hangs_after", "SIM_HANGS_AFTER_NS"}}) {
-        const auto time = timer(section, key, task_time_max);
+                                        {"hangs_after", "SIM_HANGS_AFTER_NS"},
+                                        {"stop_time", "SIM_STOP_NS"}}) {
+        const bool is_never = section.text(key) == "never";
+        if (is_never && key == std::string_view{"run_for"}) {
+            for (schema::Task* const task : tasks) never_exit(*task);
+            continue;
+        }
+        const auto time = is_never ? task_time_max : timer(section, key, task_time_max);
         if (!time) continue;
         for (schema::Task* const task : tasks) set_variable(*task, variable, time->count());
     }
@@ -64,7 +94,7 @@ void read_behaviours(Section& section, schema::Job& job) {
     set_default_behaviour(job);
     Tasks main_tasks = tasks_in(job);
     std::erase_if(main_tasks, std::mem_fn(&schema::Task::has_lifecycle));
-    read_behaviour(section, main_tasks);
+    read_behaviour(section, main_tasks, job);
     section.each("tasks", [&](const YAML::Node& item) {
         Section one{item, section.path() + ".tasks"};
         const std::string name = one.required_text("name");
@@ -77,7 +107,7 @@ void read_behaviours(Section& section, schema::Job& job) {
         if (named.empty())
             one.refuse("name",
                        "the job has no task " + drover::quoted(name) + suggest(name, names));
-        read_behaviour(one, named);
+        read_behaviour(one, named, job);
         one.finish();
     });
 }

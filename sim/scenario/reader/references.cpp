@@ -8,6 +8,7 @@
 
 #include "engine/base/release.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/views/waits/wait_kinds.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/regions.hpp"
 #include "sim/scenario/scalars.hpp"
@@ -101,6 +102,8 @@ std::vector<std::string> known_marks(const Scenario& scenario) {
         known.push_back(std::string{step_mark} + step.id);
         if (step.gap) known.push_back(known.back() + std::string{step_start});
     }
+    for (const views::WaitRule& rule : views::wait_rules())
+        known.push_back(std::string{remedy_mark}.append(rule.name));
     for (const Family family : scenario.swarm.families) {
         known.push_back(std::string{swarm_mark} + std::string{word_of(family_words, family)});
     }

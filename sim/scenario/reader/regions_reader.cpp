@@ -170,7 +170,7 @@ RegionSpec read_region(const YAML::Node& node, const Scenario& top, const std::s
     if (section.has("cluster")) scenario.cluster = {};
     if (section.has("swarm")) scenario.swarm = {};
     readers.sections(section, scenario);
-    if (scenario.cluster.state || scenario.swarm.draws_everything || scenario.swarm.unlimited) {
+    if (scenario.cluster.state || !scenario.swarm.draw.empty() || scenario.swarm.unlimited) {
         throw ReadingError{section.position(),
                            "a region cannot have cluster.state, swarm.draw or unlimited faults"};
     }

@@ -153,24 +153,24 @@ void read_cluster(Section& section, Cluster& cluster) {
 }
 
 void read_drawing(Section& section, Swarm& swarm) {
-    swarm.draws_everything = section.choice("draw", {"everything"}).has_value();
+    swarm.draw = section.choice("draw", {"everything", "waits"}).value_or("");
     section.each("releases", [&](const YAML::Node& item) {
-        if (!swarm.draws_everything) section.refuse("releases", "only with draw: everything");
+        if (swarm.draw != "everything") section.refuse("releases", "only with draw: everything");
         swarm.releases.push_back(scalar_text(item, "a release"));
         const auto earlier = state::feature_levels().first(state::newest_level - 1);
         if (std::ranges::count(earlier, swarm.releases.back(), &state::FeatureLevel::release) == 0)
             throw ReadingError{position_of(item), "name an earlier release, such as 0.3.0"};
     });
     for (const char* const key : {"families", "share", "faults", "stability"}) {
-        if (swarm.draws_everything && section.has(key))
-            section.refuse(key, "draw: everything chooses the faults itself; remove this key");
+        if (!swarm.draw.empty() && section.has(key))
+            section.refuse(key, "draw: " + swarm.draw + " chooses the faults; remove this key");
     }
 }
 
 void read_swarm(Section& section, Swarm& swarm) {
     swarm.enabled = true;
     read_drawing(section, swarm);
-    if (swarm.draws_everything) return;
+    if (!swarm.draw.empty()) return;
     section.each("families", [&](const YAML::Node& item) {
         const std::string word = scalar_text(item, "a family");
         const Family* const family = find_word(family_words, word);
@@ -324,9 +324,14 @@ ClientLoad read_client(Section& section) {
     client.kind = section.required_text("kind");
     (void)section.choice("kind", {"cas-register", "watcher", "subscriber", "token-holder",
                                   "lock-holder", "variable-writer", "operator", "administrator",
-                                  "volume-operator", "csi-operator", "tenant"});
+                                  "volume-operator", "csi-operator", "tenant", "wait-operator"});
     if (client.kind != "cas-register" && client.kind != "variable-writer" && section.has("keys"))
         section.refuse("keys", "only with kind cas-register or variable-writer");
+    if (client.kind != "wait-operator" && section.has("older_than"))
+        section.refuse("older_than", "only with kind wait-operator");
+    client.older_than =
+        timer(section, "older_than", std::chrono::hours{24}).value_or(client.older_than);
+    if (client.kind == "wait-operator") client.interval = std::chrono::seconds{2};
     client.count = static_cast<std::uint32_t>(section.number("count", 1, 1000).value_or(1));
     client.keys = static_cast<std::uint32_t>(section.number("keys", 1, 1000).value_or(1));
     if (const auto interval = section.parsed("rate", parse_rate)) {
@@ -529,7 +534,7 @@ Scenario read_document(const YAML::Node& document, const std::string& file,
     section.each("phases", [&](const YAML::Node& item) { read_phase(item, scenario.phases); });
     read_cluster_sections(section, scenario, state);
     for (const char* const key : {"cluster", "world", "load", "timeline", "phases", "check"}) {
-        if (scenario.swarm.draws_everything && section.has(key))
+        if (!scenario.swarm.draw.empty() && section.has(key))
             section.refuse(key, "each seed draws this section; remove it, or remove swarm.draw");
     }
     if (scenario.checks.imported_tasks && !scenario.cluster.state)

@@ -6,6 +6,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/base/release.hpp"
 #include "engine/state/features.hpp"
+#include "engine/views/waits/wait_kinds.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/reader/references.hpp"
 #include "sim/scenario/scalars.hpp"
@@ -208,6 +209,10 @@ void read_details(Section& section, const VerbForm& form, Step& step) {
     const std::vector<std::string> attributes{"cpu",  "memory",   "disk", "port",   "user",
                                               "meta", "artifact", "logs", "action", "constraint"};
     step.change = section.choice("change", attributes).value_or("");
+    std::vector<std::string> wait_kinds;
+    for (const views::WaitRule& rule : views::wait_rules()) wait_kinds.emplace_back(rule.name);
+    step.wait_kind = section.choice("kind", wait_kinds).value_or("");
+    step.force = section.boolean("force").value_or(false);
     step.full = section.boolean("full").value_or(false);
     step.chance = section.parsed("p", parse_chance).value_or(Chance{});
     step.distribution = section.parsed("delay", parse_distribution);
@@ -267,7 +272,8 @@ void check_completeness(const Section& section, const VerbForm& form, const Step
     };
     need(form.actors == Actors::nobody || !step.targets.empty() || step.one_way(), "a target");
     need(!form.takes("name") || !step.name.empty(), "the key \"name\"");
-    need(!form.takes("job") || !step.job.empty(), "the key \"job\", the id of a job under load");
+    need(!form.takes("job") || !step.job.empty() || step.verb == Verb::end_wait,
+         "the key \"job\", the id of a job under load");
     need(!form.takes("level") || step.level || step.release || step.raft_protocol || step.acl,
          "a version: release: 0.2.0, level: 3, or raft_protocol: 2 or 3");
     const bool has_nodes =

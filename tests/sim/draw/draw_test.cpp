@@ -23,6 +23,15 @@ TEST(Draw, DrawnScenariosAreValid) {
     }
 }
 
+TEST(Draw, ScenariosOfWaitsAreValid) {
+    Scenario swarm = everything();
+    swarm.swarm.draw = "waits";
+    for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+        const auto drawn = drawn_scenario(swarm, seed);
+        EXPECT_TRUE(drawn) << seed << ": " << drawn.error().message;
+    }
+}
+
 TEST(Draw, EveryVerbIsDrawnOrHasAReason) {
     const std::set<std::string_view> excused{
         // Another verb, or the key `for`, does the same.

@@ -16,6 +16,7 @@
 #include "engine/consul_vault/boundary.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/boundary.hpp"
+#include "engine/views/waits/wait_kinds.hpp"
 #include "sim/coverage/boundary_coverage.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
@@ -89,6 +90,18 @@ INSTANTIATE_TEST_SUITE_P(Scenarios, ScenarioFile, testing::ValuesIn(scenario_nam
                              std::ranges::replace(name, '-', '_');
                              return name;
                          });
+
+TEST(Coverage, EveryKindOfWaitIsEndedByItsRemedy) {
+    Marks seen;
+    for (const std::string& name : scenario_names()) {
+        if (name.starts_with("waits-of-"))
+            seen.add_all(first_run(name, read_named(name).value()).marks);
+    }
+    for (const views::WaitRule& rule : views::wait_rules()) {
+        EXPECT_GT(seen.count(std::string{remedy_mark}.append(rule.name)), 0U)
+            << rule.name << ": no scenarios/waits-of-*.yaml ends it; add a step end-wait";
+    }
+}
 
 // A paragraph of the file has a reason, in lines that begin with "#", and then the names.
 std::set<std::string> names_with_a_reason() {
