@@ -430,7 +430,8 @@ std::vector<Wait> waits_of(const state::StateView& view, const state::JobKey& ke
     if (const state::JobPtr job = view.job(key); job && !is_parent(*job))
         waits = JobExaminer{view, job, amounts, quotas, true}.run().causes.take_waits();
     for (const state::AllocationPtr& row : view.allocations_of(key)) {
-        if (state::is_stopping(*row) && !state::is_away(view.tables(), row->node_id))
+        if ((state::is_stopping(*row) || outlives_failure(*row)) &&
+            !state::is_away(view.tables(), row->node_id))
             waits.push_back(stop_wait(*row));
     }
     return waits;

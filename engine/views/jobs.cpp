@@ -7,7 +7,6 @@
 #include "engine/schema/json.hpp"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/state/rules/children.hpp"
-#include "engine/state/rules/holding.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/timeline.hpp"
 #include "engine/views/window.hpp"
@@ -62,8 +61,8 @@ std::set<state::JobKey> jobs_that_may_wait(const state::StateView& view, std::op
         return keys;
     }
     for (const state::JobPtr& job : view.jobs()) keys.insert(state::key_of(*job));
-    for (const state::AllocationPtr& row : state::ending_allocations(view.tables()))
-        keys.insert(state::job_of(*row));
+    for (auto job = view.tables().derived.jobs_in_use.first(); !job.at_end(); job.next())
+        keys.insert(job.key());
     return keys;
 }
 

@@ -83,11 +83,19 @@ bool is_halted_by_deployment(const state::StateView& view, const state::Allocati
            deployment->id() == row.body.deployment_id() && !row.body.deployment_status().healthy();
 }
 
+// The allocation of a system job is replaced only on its own node.
+bool is_on_closed_node(const state::StateView& view, const state::AllocationRow& row) {
+    if (!row.job->type().starts_with("sys")) return false;
+    const state::NodePtr node = view.node(row.node_id);
+    return !node || node->status() != "ready" || node->scheduling_eligibility() != "eligible";
+}
+
 void add_reschedule_wait(Cause& cause, const state::StateView& view,
                          const state::AllocationRow& row) {
     // Batch work without a retry is over. A placement that has failed is a wait of its own.
     const bool is_over = row.job->type().ends_with("batch") && cause.retry_at() == 0;
-    if (is_over || scheduler::last_reschedule_failed(row) || is_halted_by_deployment(view, row))
+    const bool lacks_room = scheduler::last_reschedule_failed(row) && cause.retry_at() == 0;
+    if (is_over || lacks_room || is_on_closed_node(view, row) || is_halted_by_deployment(view, row))
         return;
     *cause.mutable_wait() =
         allocation_wait(row, {.kind = WaitKind::reschedule,
@@ -149,7 +157,7 @@ Wait task_wait(const state::AllocationRow& row, const schema::TaskState& task, c
                   .remedy = remedies::try_again(row),
                   .until = WallTime{cause.retry_at()}};
     if (task.events().empty()) return allocation_wait(row, std::move(spec));
-    const schema::TaskEvent& last = *task.events().rbegin();
+    const schema::TaskEvent& last = latest_progress(task);
     spec.since = WallTime{last.time()};
     if (cause.kind() == Cause::TASK_FAILED) spec.reason = "waits for a restart of " + spec.reason;
     if (auto remedy = variable_remedy(last.display_message())) spec.remedy = std::move(*remedy);
@@ -172,7 +180,7 @@ bool must_end_first(const state::AllocationRow& row, const std::string& task) {
 std::optional<Cause> of_pending_task(const state::AllocationRow& row,
                                      const schema::TaskState& task) {
     if (task.events().empty()) return std::nullopt;
-    const schema::TaskEvent& last = *task.events().rbegin();
+    const schema::TaskEvent& last = latest_progress(task);
     if (last.type() == "Paused")
         return make_cause(Cause::UPDATING, Cause::TASK_BLOCKED, "is paused");
     if (last.display_message().starts_with("Waiting for Consul Connect"))

@@ -1,6 +1,8 @@
 // See deployment_causes.hpp.
 #include "engine/views/causes/deployment_causes.hpp"
 
+#include <algorithm>
+
 #include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/views/waits/wait.hpp"
@@ -19,6 +21,15 @@ Cause halted_deployment(const schema::Job& job, const schema::Deployment& deploy
                   .remedy = std::move(remedy),
                   .since = WallTime{deployment.modify_time()},
                   .subject = "version " + std::to_string(job.version()) + " of " + job.id()}));
+}
+
+// The deployment's own count keeps canaries that have ended since, which a promotion does not.
+std::int64_t live_healthy_canaries(const state::StateView& view,
+                                   const schema::DeploymentState& group) {
+    return std::ranges::count_if(group.placed_canaries(), [&](const std::string& id) {
+        const state::AllocationPtr row = view.allocation(state::to_uuid(id));
+        return row && !row->terminal() && row->body.deployment_status().healthy();
+    });
 }
 
 }  // namespace
@@ -44,7 +55,7 @@ std::optional<Cause> deployment_cause(const state::StateView& view, const state:
         if (group.desired_canaries() == 0 || group.promoted()) continue;
         canaries += group.desired_canaries();
         are_canaries_healthy =
-            are_canaries_healthy && group.healthy_allocs() >= group.desired_canaries();
+            are_canaries_healthy && live_healthy_canaries(view, group) >= group.desired_canaries();
         promotes_itself = promotes_itself && group.auto_promote();
     }
     const std::string version = "version " + std::to_string(job->version());

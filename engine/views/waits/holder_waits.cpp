@@ -76,7 +76,7 @@ std::optional<HolderWait> wait_on_own_node(const state::StateView& view,
     if (!row.body.task_states_contain(schema::holder_detail)) return std::nullopt;
     const std::vector<schema::TaskState> tasks = row.body.task_states();
     if (tasks.front().events().empty()) return std::nullopt;
-    const schema::TaskEvent& last = *tasks.front().events().rbegin();
+    const schema::TaskEvent& last = latest_progress(tasks.front());
     const auto detail =
         std::ranges::find(last.details(), schema::holder_detail, &schema::StringPair::key);
     if (detail == last.details().end()) return std::nullopt;
@@ -115,6 +115,24 @@ std::optional<Wait> wait_for_rival(const state::StateView& view, const state::Al
 std::string without_remedy(std::string reason) {
     reason.resize(std::min(reason.find("; if it is off"), reason.size()));
     return reason;
+}
+
+const schema::TaskEvent& latest_progress(const schema::TaskState& task) {
+    auto event = task.events().rbegin();
+    while (event + 1 != task.events().rend() &&
+           (event->type() == "Alloc Unhealthy" || event->type() == "Signaling"))
+        ++event;
+    return *event;
+}
+
+// A node reports a failed allocation again only at its end, so a pending poststop task counts too.
+bool outlives_failure(const state::AllocationRow& row) {
+    if (row.client_status != state::ClientStatus::failed) return false;
+    if (!row.body.task_states_contain("running") && !row.body.task_states_contain("pending"))
+        return false;
+    return !stop_progress(row).poststop.empty() ||
+           std::ranges::any_of(row.body.task_states(),
+                               [](const auto& task) { return task.state() == "running"; });
 }
 
 Wait stop_wait(const state::AllocationRow& row) {

@@ -10,7 +10,13 @@ namespace drover::views {
 // The servers' text for a node's task events names the fence, which a wait has as its command.
 [[nodiscard]] std::string without_remedy(std::string reason);
 
-// `row` has an order to stop, and its node has not reported the end.
+// Returns the task's latest event, passing over those that do not change what it waits for. The
+// task must have an event.
+[[nodiscard]] const schema::TaskEvent& latest_progress(const schema::TaskState& task);
+
+// Whether a task still runs on the node of an allocation that has failed, such as a poststop task.
+[[nodiscard]] bool outlives_failure(const state::AllocationRow& row);
+// `row` has an order to stop and its node has not reported the end, or it outlives its failure.
 [[nodiscard]] Wait stop_wait(const state::AllocationRow& row);
 
 struct HolderWait {

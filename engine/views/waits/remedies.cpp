@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <initializer_list>
-#include <optional>
+
+#include "engine/state/apply/apply.hpp"
+#include "engine/state/disruptions/surge.hpp"
 
 namespace drover::views {
 namespace {
@@ -25,6 +27,43 @@ std::string on_allocation(std::string_view verb, const state::AllocationRow& row
 
 std::string on_job(std::string_view verb, const schema::Job& job) {
     return command_line(verb, job.namespace_(), {job.id()});
+}
+
+state::JobPtr earlier_stable_version(const state::StateView& view, const schema::Job& job) {
+    state::JobPtr stable;
+    for (const state::JobPtr& version : view.job_versions(state::key_of(job))) {
+        if (version->stable() && !version->stop() && version->version() < job.version() &&
+            (!stable || version->version() > stable->version()))
+            stable = version;
+    }
+    return stable;
+}
+
+// What a group's live allocations will need room for after a remedy.
+struct GroupCensus {
+    std::int64_t extras{};  // canaries and surges, which fill no vacancy
+    bool has_outdated{};
+    bool reverts{};      // failing the deployment would begin another one
+    bool moves_again{};  // a failed deployment would still leave a revert or a drain to do
+};
+
+GroupCensus census_of(const state::StateView& view, const schema::Job& job,
+                      const schema::TaskGroup& group) {
+    const bool reverts = std::ranges::any_of(
+        job.task_groups(), [](const auto& one) { return one.update().auto_revert(); });
+    const state::JobPtr stable = reverts ? earlier_stable_version(view, job) : nullptr;
+    GroupCensus census{.reverts = stable != nullptr};
+    for (const state::AllocationPtr& row : view.allocations_of(state::key_of(job))) {
+        if (row->terminal() || row->body.task_group() != group.name()) continue;
+        if (state::is_surge(*row) || row->body.deployment_status().canary()) {
+            ++census.extras;
+            continue;
+        }
+        census.has_outdated |= row->job->version() != job.version();
+        census.moves_again |= state::is_on_draining_node(view, *row) ||
+                              (stable && row->job->version() != stable->version());
+    }
+    return census;
 }
 
 }  // namespace
@@ -93,15 +132,12 @@ Remedy on_deployment(const schema::Deployment& deployment, std::string_view acti
 }
 
 Remedy leave_failed_version(const state::StateView& view, const schema::Job& job) {
-    std::optional<std::uint64_t> stable;
-    for (const state::JobPtr& version : view.job_versions(state::key_of(job))) {
-        if (version->stable() && !version->stop() && version->version() < job.version())
-            stable = std::max(stable.value_or(0), version->version());
-    }
-    if (!stable)
+    const state::JobPtr stable = earlier_stable_version(view, job);
+    // A revert to the same specification creates no version, so the deployment would stay failed.
+    if (!stable || state::same_specification(*stable, job))
         return {on_job("job stop", job) + " && " + on_job("job start", job),
                 "stops all allocations, and deploys this version again"};
-    const std::string number = std::to_string(*stable);
+    const std::string number = std::to_string(stable->version());
     return {command_line("job revert", job.namespace_(), {job.id(), number}),
             "returns to the stable version " + number};
 }
@@ -111,11 +147,15 @@ Remedy give_up_placements(const state::StateView& view, const schema::Job& job,
     const state::DeploymentPtr deployment = view.latest_deployment(state::key_of(job));
     const bool deploys =
         !state::owned(view.tables().derived.active_deployments, state::key_of(job)).empty();
+    const GroupCensus census = census_of(view, job, group);
+    placed = std::max<std::int64_t>(placed - census.extras, 0);
     // The group is complete, so what lacks room belongs to the new version.
-    if (deploys && placed >= group.count())
+    if (deploys && placed >= group.count() && !census.moves_again)
         return on_deployment(*deployment, "fail", "gives up the new version");
     const bool is_in_range = !group.has_scaling() || placed >= group.scaling().min();
-    if (job.type() != "service" || placed >= group.count() || !is_in_range)
+    // A scaled job would go on to replace its outdated allocations, and lack room for that.
+    const bool can_scale = is_in_range && !census.has_outdated && !(deploys && census.reverts);
+    if (job.type() != "service" || placed >= group.count() || !can_scale)
         return {on_job("job stop", job), "stops the whole job; adding a node gives up nothing"};
     // A job cannot be scaled during a deployment.
     const std::string first =
