@@ -8,6 +8,7 @@
 #include "engine/jobspec/implied_constraints.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/jobspec/multiregion.hpp"
+#include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/server/writes/admit_connect.hpp"
 #include "engine/server/writes/draft.hpp"
@@ -348,7 +349,8 @@ Result<Draft> draft_evaluate_job(const DraftContext& context) {
     }
     auto& body = *entry->mutable_transition_allocations();
     for (const state::AllocationPtr& row : context.view.allocations_of(key)) {
-        if (row->client_status != state::ClientStatus::failed || row->server_terminal()) continue;
+        const bool is_stopped = row->server_terminal() && !scheduler::failed_in_drain(*row);
+        if (row->client_status != state::ClientStatus::failed || is_stopped) continue;
         auto& one = *body.add_transitions();
         one.set_allocation_id(row->id.raw());
         one.mutable_transition()->set_force_reschedule(true);
