@@ -84,7 +84,7 @@ public:
             examine_failures();
             examine_evaluations();
             add_budget_causes(result_.causes, view_, job_, rows);
-            if (auto cause = deployment_cause(view_, job_)) result_.causes.add(std::move(*cause));
+            examine_deployment();
         }
         add_totals();
         if (!is_finite_) add_downtime(rows);
@@ -189,6 +189,27 @@ private:
             group.set_failed(group.failed() + 1);
             result_.causes.add(allocation_cause(view_, *row).value_or(Cause{}), {row->node_id});
         }
+    }
+
+    void examine_deployment() {
+        auto cause = deployment_cause(view_, job_);
+        if (!cause) return;
+        // A failed deployment holds nothing back once every instance has its version.
+        const bool is_rolled_out = std::ranges::all_of(result_.groups, [](const auto& one) {
+            const schema::GroupStatus& group = one.second;
+            return group.outdated() + group.failed() == 0 && placed(group) >= group.desired();
+        });
+        if (cause->severity() == Cause::FAILING && is_rolled_out) cause->clear_wait();
+        result_.causes.add(std::move(*cause));
+    }
+
+    // The allocations of a system job that wait for room on a node that has none of the group.
+    [[nodiscard]] std::int64_t unplaced(const schema::GroupStatus& group) const {
+        const state::JobSummaryPtr summary = view_.job_summary(key_);
+        const auto* const counts =
+            summary ? state::row_of_group(summary->summary(), group.name()) : nullptr;
+        if (counts == nullptr || blocked_at_ == WallTime{}) return 0;
+        return std::max<std::int64_t>(counts->queued() - group.outdated(), 0);
     }
 
     [[nodiscard]] bool has_nothing() const {
@@ -331,7 +352,8 @@ private:
     void add_totals() {
         std::int64_t missing = 0;
         for (auto& [name, group] : result_.groups) {
-            if (is_on_all_nodes_) group.set_desired(placed(group) + group.failed());
+            if (is_on_all_nodes_)
+                group.set_desired(placed(group) + group.failed() + unplaced(group));
             result_.running += group.running();
             result_.serving += group.serving();
             result_.desired += group.desired();
@@ -430,7 +452,7 @@ std::vector<Wait> waits_of(const state::StateView& view, const state::JobKey& ke
     if (const state::JobPtr job = view.job(key); job && !is_parent(*job))
         waits = JobExaminer{view, job, amounts, quotas, true}.run().causes.take_waits();
     for (const state::AllocationPtr& row : view.allocations_of(key)) {
-        if ((state::is_stopping(*row) || outlives_failure(*row)) &&
+        if ((state::is_stopping(*row) || is_ending_by_itself(*row)) &&
             !state::is_away(view.tables(), row->node_id))
             waits.push_back(stop_wait(*row));
     }

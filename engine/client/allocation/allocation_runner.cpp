@@ -65,10 +65,7 @@ void AllocationRunner::recover(Turn& turn) {
         server_wait_.end_doubt();
         shutdown_.request_now({.skips_delays = true}, turn.now);
     }
-    // A failed allocation has no order to stop, but its poststop tasks can be forced to end.
-    const bool is_forced = assignment_.is_stop_forced() &&
-                           is_terminal_client_status(assignment_.allocation()->client_status());
-    if (!assignment_.wants_run() || is_forced) shutdown_.request(assignment_, turn.now);
+    if (assignment_.must_stop()) shutdown_.request(assignment_, turn.now);
     setup_.recover(tasks_, assignment_, turn);
 }
 
@@ -120,7 +117,7 @@ void AllocationRunner::update(Assignment assignment, Turn& turn) {
     }
     save(turn);
     const bool ended = is_terminal_client_status(assignment_.allocation()->client_status());
-    if (!assignment_.wants_run() || ended) shutdown_.request(assignment_, turn.now);
+    if (assignment_.must_stop() || ended) shutdown_.request(assignment_, turn.now);
 }
 
 void AllocationRunner::remove(Turn& turn) {

@@ -106,6 +106,14 @@ void Assignment::set_network(const schema::AllocNetworkStatus& status) {
 
 bool Assignment::is_stop_forced() const { return allocation()->desired_transition().force(); }
 
+// A migration waits for the scheduler, whose plan also places the replacement.
+bool Assignment::must_stop() const {
+    if (!wants_run()) return true;
+    const schema::DesiredTransition& transition = allocation()->desired_transition();
+    return transition.force() &&
+           (!transition.migrate() || allocation()->client_status() == "failed");
+}
+
 bool Assignment::skips_shutdown_delay() const {
     const schema::DesiredTransition& transition = allocation()->desired_transition();
     return transition.no_shutdown_delay() || transition.fenced();

@@ -63,6 +63,8 @@ public:
     [[nodiscard]] bool wants_run() const { return wants_run_; }
     [[nodiscard]] bool skips_shutdown_delay() const;
     [[nodiscard]] bool is_stop_forced() const;
+    // The servers have ordered its stop, or have forced the end of an allocation that is ending.
+    [[nodiscard]] bool must_stop() const;
     [[nodiscard]] bool runs_to_completion() const;  // batch and sysbatch
 
 private:

@@ -43,8 +43,8 @@ RowsByGroup by_group(const Rows& rows) {
 // Every look passes over all allocations of the deployment, and asks for an evaluation that does so
 // once more. (Semantics 4.3: the evaluations of a job are batched for a second.)
 constexpr Duration rest_between_looks = std::chrono::seconds{1};
-// The end of a wait for room need not change a row of the deployment.
-constexpr Duration rest_without_room = std::chrono::seconds{5};
+// The end of a wait for room, or the correction of a clock, changes no row of the deployment.
+constexpr Duration poll_interval = std::chrono::seconds{5};
 
 bool is_active(const schema::Deployment& deployment) {
     const std::string& status = deployment.status();
@@ -422,6 +422,9 @@ std::optional<Instant> Deployments::progress_due(const schema::Deployment& deplo
     const Instant stored = saturating_add(moment.now, deadline - moment.wall);
     if (allowed <= Duration::zero()) return stored;
     const Instant latest = saturating_add(watch.progress_seen, allowed);
+    // This leader's own clock may be the wrong one, and its correction wakes no timer.
+    if (latest > moment.now && stored > saturating_add(latest, Duration{std::chrono::minutes{1}}))
+        return std::min(latest, moment.now + poll_interval);
     if (latest > moment.now) return std::min(stored, latest);
     if (state::is_in_future(deadline, moment.wall)) return std::nullopt;
     return stored;
@@ -466,7 +469,7 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
         return failure(deployment, view, scheduler::failed_for_lack_of_room, false, mint);
     }
     if (room == RoomVerdict::keeps_going) {
-        look_again(id, moment.now + rest_without_room);
+        look_again(id, moment.now + poll_interval);
         verdict = {};
     }
     if (!verdict.fails) verdict = judge_allocations(deployment, rows, moment.wall);

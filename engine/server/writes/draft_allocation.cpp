@@ -20,6 +20,7 @@
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/report_order.hpp"
+#include "engine/state/rules/serving.hpp"
 
 namespace drover::server {
 namespace {
@@ -148,6 +149,9 @@ void fail_interrupted_work(const state::StateView& view, schema::Allocation& rep
                            const state::AllocationRow& row) {
     const bool runs_to_completion = row.job->type() == "batch" || row.job->type() == "sysbatch";
     if (!runs_to_completion || report.client_status() != "complete") return;
+    const auto transition = row.body.desired_transition();
+    // The operator has ended only the poststop tasks of work that had finished.
+    if (transition.force() && !transition.migrate() && !row.server_terminal()) return;
     if (!schema::has_interrupted_task(report.task_states())) return;
     const bool by_drain = was_drained(view, row);
     report.set_client_description(by_drain ? "A drain stopped the tasks before they had finished"
@@ -251,8 +255,10 @@ Result<Draft> draft_stop_allocation(const DraftContext& context) {
     auto& body = *entry->mutable_transition_allocations();
     auto& one = *body.add_transitions();
     one.set_allocation_id(row->id.raw());
-    // Hurrying a stop must not turn it into a migration, which would bring the allocation back.
-    if (!request.force() || !row->terminal()) one.mutable_transition()->set_migrate(true);
+    // Hurrying an end must not turn it into a migration, which would repeat finished work.
+    const bool is_ending = row->terminal() || (row->client_status != state::ClientStatus::unknown &&
+                                               !state::remaining_poststop_task(*row).empty());
+    if (!request.force() || !is_ending) one.mutable_transition()->set_migrate(true);
     if (request.force()) one.mutable_transition()->set_force(true);
     // A drain also marks it for migration, but only an operator overrules `replace = false`.
     if (row->client_status == state::ClientStatus::unknown && !row->terminal())

@@ -25,14 +25,26 @@ std::vector<schema::TaskState> lasting_tasks(const AllocationRow& row,
     return states;
 }
 
+// Returns when the task's present process got the signal to end, as for a restart, or else 0.
+std::int64_t signalled_at(const schema::TaskState& task) {
+    const auto& events = task.events();
+    for (auto one = events.rbegin(); one != events.rend() && one->type() != "Started"; ++one) {
+        // With a reason, the event only announces a stop, which a restart of the agent may undo.
+        if (one->type() == "Killing" && one->kill_reason().empty()) return one->time();
+    }
+    return 0;
+}
+
 bool lasting_tasks_run(const AllocationRow& row, const schema::TaskGroup& group) {
     // These cases spare most rows the parsing of their task states.
-    if (group.tasks_size() == 1) return true;
-    if (!row.body.task_states_contain("pending") && !row.body.task_states_contain("dead"))
+    const auto mentions = [&](std::string_view text) { return row.body.task_states_contain(text); };
+    if (!mentions("Killing") &&
+        (group.tasks_size() == 1 || (!mentions("pending") && !mentions("dead"))))
         return true;
     const bool is_finite = row.job->type().ends_with("batch");
     return std::ranges::all_of(lasting_tasks(row, group), [&](const schema::TaskState& task) {
-        return task.state() == "running" || (is_finite && task.state() == "dead" && !task.failed());
+        if (task.state() == "running") return signalled_at(task) == 0;
+        return is_finite && task.state() == "dead" && !task.failed();
     });
 }
 
@@ -61,9 +73,9 @@ bool is_missing_from_catalog(const Tables& tables, const AllocationRow& row,
            instances_of(tables, row.id).empty();
 }
 
-// Returns when the task's latest process ended, or 0 if it runs or never ran.
+// Returns when the task's latest process stopped working, or 0 if it works or never ran.
 std::int64_t ended_at(const schema::TaskState& task) {
-    if (task.state() == "running") return 0;
+    if (task.state() == "running") return signalled_at(task);
     const auto& events = task.events();
     const auto last = std::find_if(events.rbegin(), events.rend(),
                                    [](const auto& one) { return one.type() == "Terminated"; });
@@ -104,6 +116,19 @@ bool is_paused(const AllocationRow& row) {
     return std::ranges::any_of(lasting_tasks(row, *group), [](const schema::TaskState& task) {
         return task.paused().ends_with("pause");
     });
+}
+
+std::string remaining_poststop_task(const AllocationRow& row) {
+    const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
+    if (group == nullptr || !row.body.task_states_contain("dead")) return {};
+    std::string remaining;
+    for (const schema::TaskState& state : row.body.task_states()) {
+        const auto task = std::ranges::find(group->tasks(), state.task(), &schema::Task::name);
+        if (state.state() == "dead" || task == group->tasks().end()) continue;
+        if (task->lifecycle().hook() != "poststop") return {};
+        if (remaining.empty()) remaining = state.task();
+    }
+    return remaining;
 }
 
 WallTime stop_ordered_at(const AllocationRow& row) {

@@ -2,7 +2,7 @@
 // and predictions all ask it. An allocation serves while all of these hold:
 //
 // - It has no order to stop, and its node is not known to be away.
-// - Its main tasks and sidecars run.
+// - Its main tasks and sidecars run, and none has got the signal to end.
 // - The checks of its services and of their Connect proxies pass, as `on_update` counts them.
 // - The services that it registers with the servers are in the catalog.
 //
@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "engine/base/time.hpp"
 #include "engine/state/tables.hpp"
@@ -26,6 +27,9 @@ enum class ChecksSay : std::uint8_t { nothing, pass, fail };
 
 // A schedule or an operator keeps one of its main tasks from running, so it is not meant to serve.
 [[nodiscard]] bool is_paused(const AllocationRow& row);
+
+// Names a poststop task that has not ended although all other tasks have. It is empty otherwise.
+[[nodiscard]] std::string remaining_poststop_task(const AllocationRow& row);
 
 // Returns when an allocation that does not serve stopped serving, or 0 if it never served.
 [[nodiscard]] WallTime served_until(const AllocationRow& row);

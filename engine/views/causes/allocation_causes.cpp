@@ -118,10 +118,14 @@ Cause of_failed(const state::StateView& view, const state::AllocationRow& row) {
     const bool is_stopped = row.server_terminal() && !scheduler::failed_in_drain(row);
     if (!row.body.next_allocation().empty() || is_stopped) return *cause;
     const auto follow_up = view.evaluation(state::to_uuid(row.body.followup_eval_id()));
-    if (follow_up && follow_up->status() == "pending") {
+    if (is_halted_by_deployment(view, row)) {
+        cause->mutable_text()->append(", and its deployment has failed");
+    } else if (follow_up && follow_up->status() == "pending") {
         cause->set_retry_at(follow_up->wait_until());
     } else if (const auto next = scheduler::next_reschedule(row); !next || !next->eligible) {
         cause->mutable_text()->append(", no retry is left");
+    } else if (!scheduler::last_reschedule_failed(row)) {
+        cause->set_retry_at(next->at.value());  // it shares the follow-up of another failure
     }
     add_reschedule_wait(*cause, view, row);
     return *cause;

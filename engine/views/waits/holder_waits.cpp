@@ -33,14 +33,8 @@ StopProgress stop_progress(const state::AllocationRow& row) {
                 WallTime{saturating_add(state::stop_ordered_at(row).value(),
                                         schema::time_to_stop(*group).count())}};
     }
-    StopProgress progress;
-    for (const schema::TaskState& state : row.body.task_states()) {
-        const auto task = std::ranges::find(group->tasks(), state.task(), &schema::Task::name);
-        if (state.state() == "dead" || task == group->tasks().end()) continue;
-        if (!is_poststop(*task)) return {};
-        if (progress.poststop.empty()) progress.poststop = "poststop task " + quoted(state.task());
-    }
-    return progress;
+    const std::string task = state::remaining_poststop_task(row);
+    return {task.empty() ? "" : "poststop task " + quoted(task)};
 }
 
 HolderWait predecessor_wait(const state::AllocationRow& row, const state::AllocationRow& holder,
@@ -126,7 +120,8 @@ const schema::TaskEvent& latest_progress(const schema::TaskState& task) {
 }
 
 // A node reports a failed allocation again only at its end, so a pending poststop task counts too.
-bool outlives_failure(const state::AllocationRow& row) {
+bool is_ending_by_itself(const state::AllocationRow& row) {
+    if (!row.terminal()) return !state::remaining_poststop_task(row).empty();
     if (row.client_status != state::ClientStatus::failed) return false;
     if (!row.body.task_states_contain("running") && !row.body.task_states_contain("pending"))
         return false;

@@ -14,9 +14,9 @@ namespace drover::views {
 // task must have an event.
 [[nodiscard]] const schema::TaskEvent& latest_progress(const schema::TaskState& task);
 
-// Whether a task still runs on the node of an allocation that has failed, such as a poststop task.
-[[nodiscard]] bool outlives_failure(const state::AllocationRow& row);
-// `row` has an order to stop and its node has not reported the end, or it outlives its failure.
+// It has failed, or only its poststop tasks are left, and a task has not ended yet.
+[[nodiscard]] bool is_ending_by_itself(const state::AllocationRow& row);
+// `row` has an order to stop and its node has not reported the end, or it is ending by itself.
 [[nodiscard]] Wait stop_wait(const state::AllocationRow& row);
 
 struct HolderWait {

@@ -39,6 +39,15 @@ state::JobPtr earlier_stable_version(const state::StateView& view, const schema:
     return stable;
 }
 
+// A revert to the same specification creates no version, so it would change nothing.
+std::optional<Remedy> revert_to_stable(const state::StateView& view, const schema::Job& job) {
+    const state::JobPtr stable = earlier_stable_version(view, job);
+    if (!stable || state::same_specification(*stable, job)) return std::nullopt;
+    const std::string number = std::to_string(stable->version());
+    return Remedy{command_line("job revert", job.namespace_(), {job.id(), number}),
+                  "returns to the stable version " + number};
+}
+
 // What a group's live allocations will need room for after a remedy.
 struct GroupCensus {
     std::int64_t extras{};  // canaries and surges, which fill no vacancy
@@ -112,7 +121,7 @@ Remedy fence_node(const Uuid& node) {
 
 Remedy force_drain(const Uuid& node) {
     return {command_line("node drain -enable -force -yes", {}, {node.text()}),
-            "stops all allocations on the node at once"};
+            "orders all allocations on the node to stop, without the budget"};
 }
 
 Remedy detach_volume(const state::JobKey& volume, const Uuid& node) {
@@ -132,14 +141,9 @@ Remedy on_deployment(const schema::Deployment& deployment, std::string_view acti
 }
 
 Remedy leave_failed_version(const state::StateView& view, const schema::Job& job) {
-    const state::JobPtr stable = earlier_stable_version(view, job);
-    // A revert to the same specification creates no version, so the deployment would stay failed.
-    if (!stable || state::same_specification(*stable, job))
-        return {on_job("job stop", job) + " && " + on_job("job start", job),
-                "stops all allocations, and deploys this version again"};
-    const std::string number = std::to_string(stable->version());
-    return {command_line("job revert", job.namespace_(), {job.id(), number}),
-            "returns to the stable version " + number};
+    return revert_to_stable(view, job).value_or(
+        Remedy{on_job("job stop", job) + " && " + on_job("job start", job),
+               "takes the job down and deploys this version again; other jobs may take its room"});
 }
 
 Remedy give_up_placements(const state::StateView& view, const schema::Job& job,
@@ -155,8 +159,14 @@ Remedy give_up_placements(const state::StateView& view, const schema::Job& job,
     const bool is_in_range = !group.has_scaling() || placed >= group.scaling().min();
     // A scaled job would go on to replace its outdated allocations, and lack room for that.
     const bool can_scale = is_in_range && !census.has_outdated && !(deploys && census.reverts);
-    if (job.type() != "service" || placed >= group.count() || !can_scale)
-        return {on_job("job stop", job), "stops the whole job; adding a node gives up nothing"};
+    if (job.type() != "service" || placed >= group.count() || !can_scale) {
+        // What serves should stay, so a version that has not proved itself goes first.
+        const bool is_unproven = !job.stable() && !job.type().ends_with("batch");
+        Remedy remedy = (is_unproven ? revert_to_stable(view, job) : std::nullopt)
+                            .value_or(Remedy{on_job("job stop", job), "stops the whole job"});
+        remedy.effect += "; adding a node gives up nothing";
+        return remedy;
+    }
     // A job cannot be scaled during a deployment.
     const std::string first =
         deploys ? on_deployment(*deployment, "fail", {}).command + " && " : "";

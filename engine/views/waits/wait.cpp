@@ -13,7 +13,8 @@ void fill_wait(Wait& wait, WaitSpec spec) {
     const bool has_numbers = spec.kind == WaitKind::quota || spec.kind == WaitKind::capacity;
     wait.set_kind(std::string{name_of(spec.kind)});
     const std::string identity =
-        wait.SerializeAsString() + (has_numbers ? "" : spec.subject + spec.remedy.command);
+        wait.SerializeAsString() +
+        (has_numbers ? spec.remedy.effect : spec.subject + spec.remedy.command);
     wait.set_id(wait.kind() + "-" + std::to_string(schema::hash128(identity, 0).low));
     wait.set_subject(std::move(spec.subject));
     wait.set_reason(clean_text(spec.reason, reason_bytes_max));

@@ -40,9 +40,11 @@ constexpr std::array all_wait_rules{
     WaitRule{disconnect, "disconnect", "An allocation waits for its disconnected node",
              "The node returns, `lost_after` has passed, or `replace` gives it a replacement",
              "`alloc stop`"},
-    WaitRule{capacity, "capacity", "A placement waits for a node that it fits on",
-             "Such a node joins, or gets room",
-             "`job scale` to what fits, or `job stop`. Adding a node gives up nothing"},
+    WaitRule{
+        capacity, "capacity", "A placement waits for a node that it fits on",
+        "Such a node joins, or gets room",
+        "`job scale` to what fits, `deployment fail`, `job revert`, or else `job stop`. Adding "
+        "a node gives up nothing"},
     WaitRule{quota, "quota", "A placement waits for room in a [quota](guides/quotas.md)",
              "Other work under that quota ends", "`quota set`"},
     WaitRule{drain, "drain",

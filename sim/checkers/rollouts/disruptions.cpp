@@ -15,6 +15,7 @@
 #include "engine/state/features.hpp"
 #include "sim/checkers/placement/stored_job.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/model/jobs/serving.hpp"
 
 namespace drover::sim {
 namespace {
@@ -117,7 +118,7 @@ private:
             const auto& tasks = group_named(*row.job, group_.name())->tasks();
             return std::ranges::any_of(row.body.task_states(), [&](const auto& state) {
                 const auto task = std::ranges::find(tasks, state.task(), &schema::Task::name);
-                return state.state() != "running" &&
+                return (state.state() != "running" || model::is_being_killed(state)) &&
                        (!task->has_lifecycle() || task->lifecycle().sidecar());
             });
         };

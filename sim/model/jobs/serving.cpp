@@ -25,7 +25,7 @@ bool has_running_tasks(const Instance& one) {
         const bool has_finished =
             one.job->type().ends_with("batch") && state.state() == "dead" && !state.failed();
         return task == one.group().tasks().end() || !keeps_running(*task) ||
-               state.state() == "running" || has_finished;
+               (state.state() == "running" && !is_being_killed(state)) || has_finished;
     });
 }
 
@@ -37,6 +37,15 @@ bool ignores_a_check(const schema::TaskGroup& group) {
 }
 
 }  // namespace
+
+bool is_being_killed(const schema::TaskState& task) {
+    bool is_signalled = false;
+    for (const schema::TaskEvent& event : task.events()) {
+        if (event.type() == "Started") is_signalled = false;
+        if (event.type() == "Killing" && event.kill_reason().empty()) is_signalled = true;
+    }
+    return is_signalled;
+}
 
 bool serves(const JobRecords& records, const Instance& one) {
     if (!one.is_wanted() || !one.is("running") || !has_running_tasks(one)) return false;

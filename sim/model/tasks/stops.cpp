@@ -118,7 +118,8 @@ void follow_desired_status(Allocation& allocation, Instant now) {
     const bool is_stopped = allocation.row->desired_status() != "run";
     if (allocation.row->desired_transition().force()) {
         const bool is_due = !allocation.any_task(is_plugin) &&
-                            (is_stopped || allocation.row->client_status() == "failed");
+                            (is_stopped || allocation.row->client_status() == "failed" ||
+                             !allocation.row->desired_transition().migrate());
         StopOrder& order =
             give_order(allocation, OrderKind::forced, now, {now, is_due ? now : never});
         order.skips_delays = order.ends_poststop = true;

@@ -160,6 +160,28 @@ TEST_F(Waits, AJobIsDownSinceItsLastInstanceStoppedServing) {
     EXPECT_EQ(column(read_view(world(), "overview"), "Down", "ID"), Lines{"shop"});
 }
 
+TEST_F(Waits, AHangingPoststopTaskOfFinishedWorkIsNamed) {
+    register_shop(1, true);
+    run(1, 0);
+    report(1, "running", {{"server", "dead"}, {"tidy", "running"}});
+    EXPECT_EQ(column(waits({{"state", "stop"}}), "Rows", "Reason"),
+              Lines{"waits for its poststop task \"tidy\""});
+}
+
+TEST_F(Waits, ASystemJobWithoutRoomIsDown) {
+    world().register_node(1);
+    world().register_job(state::testing::make_job("shop", 1, "system"));
+    schema::Entry entry;
+    schema::Evaluation& blocked = *entry.mutable_upsert_evaluations()->add_evaluations() =
+        state::testing::make_evaluation(1, "shop", "blocked");
+    blocked.set_create_time(now());
+    blocked.add_queued_allocations()->set_key("web");
+    blocked.mutable_queued_allocations(0)->set_value(4);
+    world().must(entry);
+    EXPECT_EQ(of_row("Desired"), 4);
+    EXPECT_NE(of_row("DownSince"), 0);
+}
+
 TEST(Remedies, ANameStaysOneWordOfTheShell) {
     schema::Job job = state::testing::make_job("-it's $(x)");
     job.set_namespace_("team");
