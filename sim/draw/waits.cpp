@@ -48,12 +48,12 @@ constexpr std::string_view waits_step_patterns[]{
     "stop-job, <@job><40%, purge: true>;register-job, <@job>",
     "scale-job, <@job>, count: <0|1>;scale-job, <@job>, count: <2|3|4>",
     "drain, <@node><30%, deadline: <0..90>s>, for: <20..200>s",
-    "fail-checks, target: <nodes|node(<@number>)>, for: <10..90>s;<register-job, <@job>|"
-    "drain, <@holder>, for: <30..200>s|restart-job, <@job>>",
+    ("fail-checks, target: <nodes|node(<@number>)>, for: <10..90>s;<register-job, <@job>|"
+     "drain, <@holder>, for: <30..200>s|restart-job, <@job>>"),
     "exit-tasks, <@node>, code: 1<40%;exit-tasks, target: nodes, code: 1>",
     "stop-allocations, <@node><60%, force: true>",
-    "<stop-job|register-job>, <@job>;stop-allocations, target: nodes, force: true<40%;"
-    "kill, target: nodes>;register-job, <@job>, in_place: true",
+    ("<stop-job|register-job>, <@job>;stop-allocations, target: nodes, force: true<40%;"
+     "kill, target: nodes>;register-job, <@job>, in_place: true"),
     "kill, <@node>, restart: <<10..3000>ms|<5..60>s>",
     "<partition, <@holder>, for|crash, <@holder>, restart>: <5..200>s",
     "<crash, target: leader, restart|pause, target: leader, for>: <1..15>s",

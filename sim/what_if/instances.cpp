@@ -5,6 +5,7 @@
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/serving.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/import/imported_state.hpp"
 #include "sim/what_if/task_behaviour.hpp"
 
 namespace drover::sim {
