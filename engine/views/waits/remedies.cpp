@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "engine/scheduler/reconcile/changes.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/disruptions/surge.hpp"
+#include "engine/state/rules/group_index.hpp"
 
 namespace drover::views {
 namespace {
@@ -48,9 +50,14 @@ std::optional<Remedy> revert_to_stable(const state::StateView& view, const schem
                   "returns to the stable version " + number};
 }
 
+// Canaries and surges fill no vacancy.
+bool is_extra(const state::AllocationRow& row) {
+    return state::is_surge(row) || row.body.deployment_status().canary();
+}
+
 // What a group's live allocations will need room for after a remedy.
 struct GroupCensus {
-    std::int64_t extras{};  // canaries and surges, which fill no vacancy
+    std::int64_t extras{};
     bool has_outdated{};
     bool reverts{};      // failing the deployment would begin another one
     bool moves_again{};  // a failed deployment would still leave a revert or a drain to do
@@ -64,7 +71,7 @@ GroupCensus census_of(const state::StateView& view, const schema::Job& job,
     GroupCensus census{.reverts = stable != nullptr};
     for (const state::AllocationPtr& row : view.allocations_of(state::key_of(job))) {
         if (row->terminal() || row->body.task_group() != group.name()) continue;
-        if (state::is_surge(*row) || row->body.deployment_status().canary()) {
+        if (is_extra(*row)) {
             ++census.extras;
             continue;
         }
@@ -73,6 +80,22 @@ GroupCensus census_of(const state::StateView& view, const schema::Job& job,
                               (stable && row->job->version() != stable->version());
     }
     return census;
+}
+
+// A revert would wait in the same way if it has to place a missing instance, a canary or a surge.
+bool revert_needs_room(const state::StateView& view, const schema::Job& job,
+                       const std::string& name) {
+    const state::JobPtr stable = earlier_stable_version(view, job);
+    const schema::TaskGroup* const group = stable ? state::indexed_group(stable, name) : nullptr;
+    if (group == nullptr) return false;
+    const bool adds_first = group->update().canary() > 0 || group->update().max_surge() > 0;
+    std::int64_t kept = 0;
+    for (const state::AllocationPtr& row : view.allocations_of(state::key_of(job))) {
+        if (row->terminal() || row->body.task_group() != name || is_extra(*row)) continue;
+        if (adds_first && scheduler::needs_replacement(row->job, stable, name)) return true;
+        ++kept;
+    }
+    return kept < group->count();
 }
 
 }  // namespace
@@ -161,8 +184,9 @@ Remedy give_up_placements(const state::StateView& view, const schema::Job& job,
     const bool can_scale = is_in_range && !census.has_outdated && !(deploys && census.reverts);
     if (job.type() != "service" || placed >= group.count() || !can_scale) {
         // What serves should stay, so a version that has not proved itself goes first.
-        const bool is_unproven = !job.stable() && !job.type().ends_with("batch");
-        Remedy remedy = (is_unproven ? revert_to_stable(view, job) : std::nullopt)
+        const bool can_revert = !job.stable() && !job.type().ends_with("batch") &&
+                                !revert_needs_room(view, job, group.name());
+        Remedy remedy = (can_revert ? revert_to_stable(view, job) : std::nullopt)
                             .value_or(Remedy{on_job("job stop", job), "stops the whole job"});
         remedy.effect += "; adding a node gives up nothing";
         return remedy;
