@@ -8,6 +8,7 @@
 
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/csi_rules.hpp"
+#include "engine/schema/rebalance.pb.h"
 #include "engine/state/disruptions/budget_waits.hpp"
 #include "engine/state/disruptions/disruption_budget.hpp"
 #include "engine/state/disruptions/surge.hpp"
