@@ -151,6 +151,11 @@ std::string acl_fault(const CommittedWrite& write) {
 std::string settings_fault(const CommittedWrite& write) {
     auto expected = write.request.set_scheduler_configuration().configuration();
     if (expected.scheduler_algorithm().empty()) expected.set_scheduler_algorithm("binpack");
+    // reference/http-api.md: "a write without it keeps its value".
+    const auto* const old =
+        dynamic_cast<const decltype(expected)*>(write.before.find("settings", ""));
+    if (old != nullptr && old->allow_overlap() && !expected.has_allow_overlap())
+        expected.set_allow_overlap(true);
     return must_store(write, "settings", expected);
 }
 
