@@ -182,7 +182,7 @@ void WaitMonitor::await_stops(const std::string& allocation) {
         return text(wait, "Kind") == "stop" && !printed_.contains(text(wait, "ID")) &&
                (allocation.empty() || text(wait, "AllocationID") == allocation);
     };
-    // A job that somebody else keeps changing must not hold the command.
+    // The timeout ends the command even if other requests keep stopping allocations of the job.
     const Clock::time_point end = Clock::now() + 2 * lasting_wait_time;
     for (Clock::duration pause = stop_poll_interval;; pause += stop_poll_interval) {
         const WaitList waits = fetch_oldest();

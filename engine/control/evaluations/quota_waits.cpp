@@ -64,7 +64,7 @@ void QuotaWaits::changed(const state::Changes& changes) {
     for (const auto& quota : changes.of<state::Quotas>()) changed_quotas_.insert(quota->name());
 }
 
-// A new plan writes the new limit into the evaluation. It finds no room, and so overtakes nobody.
+// A new plan writes the new limit into the evaluation. It places nothing, so no job loses room.
 std::vector<Uuid> QuotaWaits::take_outdated(const state::StateView& view) {
     if (changed_quotas_.empty()) return {};
     std::set<Order> outdated;

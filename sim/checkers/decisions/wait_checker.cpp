@@ -117,6 +117,7 @@ void WaitChecker::list_unexplained(World& world, const state::StateView& view) {
             const std::string text = "job " + job->id() + ": " + work;
             unexplained_[text] = earlier[text];
         }
+        // A stopped job desires no instance, so it is never down.
         if (job->stop()) continue;
         const views::Diagnosis diagnosis = views::diagnose(view, job, views::Amounts::none);
         for (const schema::TaskGroup& group : job->task_groups()) {

@@ -1,4 +1,4 @@
-// Three checks of what the engine says about work that does not serve:
+// This checker compares the serving counts and the waits that the engine reports with the model:
 //
 // - "serving": a job's status counts exactly the instances that serve by the model, and calls a
 //   group down exactly when none does. The task checks compare the nodes' reports with the
