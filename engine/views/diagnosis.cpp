@@ -98,8 +98,7 @@ private:
                                    row.body.desired_transition().migrate();
         if ((row.server_terminal() && !was_cut_short) || job_->stop()) {
             if (!row.client_terminal() && row.client_status != ClientStatus::unknown) ++stopping_;
-            if (row.client_status == ClientStatus::lost && state::needs_fence(row))
-                unfenced_[row.body.task_group()] = &row;
+            if (delays_replacement(row)) unfenced_[row.body.task_group()] = &row;
             return;
         }
         if (row.client_terminal() && (row.job->create_index() != job_->create_index() ||
@@ -129,11 +128,20 @@ private:
                 group.set_unknown(group.unknown() + 1);
         }
         if (!is_current) group.set_outdated(group.outdated() + 1);
+        if (row.client_status == ClientStatus::unknown && !row.body.next_allocation().empty())
+            ++replaced_unknown_[found->first];
         if (row.body.job_restart() != 0 || row.body.restart_wish() != 0) ++restarting_;
         if (auto cause = allocation_cause(view_, row))
             return result_.causes.add(std::move(*cause), {row.node_id});
         if (row.client_status == ClientStatus::pending) ++starting_;
         if (!is_serving && result_.causes.keeps_waits()) result_.causes.add_wait(serving_wait(row));
+    }
+
+    // A lost allocation is `running` again if its node has returned before it left once more.
+    [[nodiscard]] bool delays_replacement(const state::AllocationRow& row) const {
+        return state::needs_fence(row) && (row.client_status == ClientStatus::lost ||
+                                           (!row.body.followup_eval_id().empty() &&
+                                            state::is_away(view_.tables(), row.node_id)));
     }
 
     void add_failing_check(const state::AllocationRow& row, const std::string& text) {
@@ -182,7 +190,8 @@ private:
         for (const auto* const row : failures_) {
             schema::GroupStatus& group = result_.groups.at(row->body.task_group());
             const std::int64_t present =
-                placed(group) - (row->job->version() == job_->version() ? group.outdated() : 0);
+                placed(group) - replaced_unknown_[group.name()] -
+                (row->job->version() == job_->version() ? group.outdated() : 0);
             if (newest.at(slot_of(*row)) > row->body.create_index() ||
                 (!is_on_all_nodes_ && present >= group.desired()))
                 continue;
@@ -200,6 +209,11 @@ private:
             return group.outdated() + group.failed() == 0 && placed(group) >= group.desired();
         });
         if (cause->severity() == Cause::FAILING && is_rolled_out) cause->clear_wait();
+        // Canaries on trial hold back only the instances that a group lacks.
+        const bool lacks_instances = std::ranges::any_of(result_.groups, [](const auto& one) {
+            return placed(one.second) < one.second.desired();
+        });
+        if (cause->severity() == Cause::UPDATING && !lacks_instances) cause->clear_wait();
         result_.causes.add(std::move(*cause));
     }
 
@@ -236,6 +250,7 @@ private:
             if (one->status() == "blocked") {
                 is_blocked = true;
                 blocked_at_ = WallTime{one->create_time()};
+                blocked_index_ = one->create_index();
             } else if (one->wait_until() == 0) {
                 if (!std::exchange(is_queued, true)) queued_at = WallTime{one->create_time()};
             } else if (next_evaluation_ == 0 || one->wait_until() < next_evaluation_) {
@@ -275,20 +290,28 @@ private:
             if (metrics != nullptr) (*cause.mutable_metrics() = *metrics).clear_placement_scores();
             result_.causes.add(std::move(cause));
         };
+        // If the evaluation that has blocked was collected, an older one names other groups.
+        const bool is_current = failed != nullptr && failed->modify_index() >= blocked_index_;
+        std::map<std::string_view, const schema::AllocMetric*> old_metrics;
         for (const auto& pair :
              (failed != nullptr ? *failed : schema::Evaluation::default_instance())
                  .failed_tg_allocs()) {
             const auto& metrics = pair.value();
-            if (const auto* const group = state::indexed_group(job_, pair.key()))
-                explain(*group, &metrics,
-                        is_on_all_nodes_ ? metrics.nodes_exhausted()
-                                         : metrics.coalesced_failures() + 1);
+            const auto* const group = state::indexed_group(job_, pair.key());
+            if (group == nullptr) continue;
+            if (is_on_all_nodes_) {
+                explain(*group, &metrics, metrics.nodes_exhausted());
+            } else if (is_current) {
+                explain(*group, &metrics, metrics.coalesced_failures() + 1);
+            } else {
+                old_metrics[group->name()] = &metrics;
+            }
         }
         if (explained != 0) return;
         for (const schema::TaskGroup& group : job_->task_groups()) {
             const schema::GroupStatus& status = result_.groups.at(group.name());
             const std::int64_t missing = group.count() - placed(status) + status.outdated();
-            if (missing > 0) explain(group, nullptr, missing);
+            if (missing > 0) explain(group, old_metrics[group.name()], missing);
         }
     }
 
@@ -392,9 +415,11 @@ private:
     std::vector<const state::AllocationRow*> failures_;  // without a replacement
     // By group, a lost allocation that delays its replacement.
     std::map<std::string_view, const state::AllocationRow*> unfenced_;
+    std::map<std::string_view, std::int64_t> replaced_unknown_;  // by group
     std::int64_t starting_{}, stopping_{}, restarting_{};
     std::int64_t next_evaluation_{};  // when the first delayed evaluation is due
     WallTime blocked_at_{};
+    std::uint64_t blocked_index_{};
 };
 
 Diagnosis diagnose_children(const state::StateView& view, const schema::Job& job, Amounts amounts,

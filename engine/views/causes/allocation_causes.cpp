@@ -120,6 +120,8 @@ Cause of_failed(const state::StateView& view, const state::AllocationRow& row) {
     const auto follow_up = view.evaluation(state::to_uuid(row.body.followup_eval_id()));
     if (is_halted_by_deployment(view, row)) {
         cause->mutable_text()->append(", and its deployment has failed");
+    } else if (row.body.desired_transition().force_reschedule()) {
+        // An operator has ended its delay, and has given it another attempt.
     } else if (follow_up && follow_up->status() == "pending") {
         cause->set_retry_at(follow_up->wait_until());
     } else if (const auto next = scheduler::next_reschedule(row); !next || !next->eligible) {

@@ -23,6 +23,20 @@ Cause halted_deployment(const schema::Job& job, const schema::Deployment& deploy
                   .subject = "version " + std::to_string(job.version()) + " of " + job.id()}));
 }
 
+Wait canary_wait(const schema::Job& job, const schema::Deployment& deployment) {
+    std::int64_t deadline = 0;
+    for (const schema::DeploymentState& group : deployment.task_groups())
+        deadline = std::max(deadline, group.require_progress_by());
+    return job_wait(
+        job, {}, 0,
+        {.kind = WaitKind::deployment,
+         .reason = "waits for its canaries to be healthy before it adds the missing instances",
+         .remedy = remedies::on_deployment(deployment, "fail", "gives up the new version"),
+         .since = WallTime{deployment.create_time()},
+         .until = WallTime{deadline},
+         .subject = "version " + std::to_string(job.version()) + " of " + job.id()});
+}
+
 // The deployment's own count keeps canaries that have ended since, which a promotion does not.
 std::int64_t live_healthy_canaries(const state::StateView& view,
                                    const schema::DeploymentState& group) {
@@ -89,7 +103,10 @@ std::optional<Cause> deployment_cause(const state::StateView& view, const state:
     if (is_health_manual)
         return waiting("waits to be marked healthy by hand; " + progress, "fail",
                        "gives up the new version");
-    return make_cause(Cause::UPDATING, Cause::DEPLOYMENT, "deploys " + version + "; " + progress);
+    Cause cause =
+        make_cause(Cause::UPDATING, Cause::DEPLOYMENT, "deploys " + version + "; " + progress);
+    if (canaries > 0) *cause.mutable_wait() = canary_wait(*job, *deployment);
+    return cause;
 }
 
 }  // namespace drover::views

@@ -61,9 +61,9 @@ constexpr std::array all_wait_rules{
     WaitRule{promotion, "promotion", "A deployment waits for the promotion of its canaries",
              "Never, without `auto_promote`", "`deployment promote`"},
     WaitRule{deployment, "deployment",
-             "A deployment is paused or has failed, or waits for another region or for a manual "
-             "verdict",
-             "The other region has finished",
+             "A deployment is paused or has failed, or waits for its canaries, another region or a "
+             "manual verdict",
+             "The canaries are healthy, or the other region has finished",
              "`deployment resume`, `unblock` or `fail`, or `job revert`"},
     WaitRule{scheduler, "scheduler", "An evaluation waits for a scheduler that is paused or held",
              "Never", "`operator scheduler set-config` or `operator migrate release`"},
