@@ -43,7 +43,9 @@ bool StartGate::admits(AllocationRunner& runner, std::optional<Uuid> other_write
         waiting_.erase(id);
         return runner.setup().may_have_files();
     }
-    const auto found = obstacle(runner.assignment(), other_writer, turn);
+    // Only a list says whether the cluster allows overlap, so no obstacle is known before the
+    // first.
+    const auto found = has_list_ ? obstacle(runner.assignment(), other_writer, turn) : std::nullopt;
     if (!found && has_list_) {
         waiting_.erase(id);
         return true;
