@@ -6,6 +6,7 @@
 #include "engine/state/quotas/claims.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/state/rules/group_index.hpp"
+#include "engine/state/rules/holding.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -17,7 +18,7 @@ bool starts_before_stop(const state::AllocationRow& row) {
 bool is_only_instance(const state::StateView& view, const state::AllocationRow& row) {
     for (const state::AllocationPtr& other : view.allocations_of(state::job_of(row))) {
         if (other->id != row.id && other->body.task_group() == row.body.task_group() &&
-            state::is_worth_keeping(*other))
+            state::is_worth_keeping(*other) && !state::is_away(view.tables(), other->node_id))
             return false;
     }
     return true;
