@@ -39,7 +39,11 @@ public:
         : world_{world}, change_{change}, group_{group} {}
 
     void add(const state::AllocationRow& before, const state::AllocationRow& after) {
+        // One change may hold the end of a restart, the next turn, and then an order to leave.
+        const bool may_have_returned = is_told_to_restart(before) && !is_told_to_leave(before) &&
+                                       !is_told_to_restart(after) && is_told_to_leave(after);
         if (is_out(before) && is_out(after)) {
+            if (may_have_returned) return;
             const auto follows = [&](const auto& row) {
                 return row->body.name() == after.body.name() &&
                        row->body.create_index() > after.body.create_index();
