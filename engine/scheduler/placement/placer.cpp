@@ -9,10 +9,10 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
-#include "engine/state/disruptions/surge.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "engine/schema/objects/placement_scores.hpp"
+#include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
@@ -247,18 +247,24 @@ bool Placer::place(const Placement& placement) {
     Ranking* ranking = ranking_of(source.job, placement);
     if (ranking == nullptr || !budget_.spend(steps_per_placement(ranking->shape()))) return true;
     // What another version asks for, or what a replacement leaves free, is another question.
-    if (full_.contains(ranking) && !placement.destructive) return false;
+    const bool stops_previous =
+        placement.destructive ||
+        (placement.reschedule && state::is_unhealthy_surge(*placement.previous));
+    if (full_.contains(ranking) && !stops_previous) return false;
     // A replacement may use the room of what it replaces.
-    const auto* const replaced = placement.destructive ? placement.previous.get() : nullptr;
+    const auto* const replaced = stops_previous ? placement.previous.get() : nullptr;
     const QuotaGate::Request request{
-        ranking->shape(), placement.name, {},
-        state::role_of(*source.job, placement.canary, placement.surge_for != nullptr), replaced};
+        ranking->shape(),
+        placement.name,
+        {},
+        state::role_of(*source.job, placement.canary, placement.surge_for != nullptr),
+        replaced};
     if (!quota_.admits(request, nullptr)) return false;
     if (replaced != nullptr) fleet_.stop(*replaced);
     spread_.begin(placement);
     auto choice = choose(*ranking, wish_of(placement, source));
     if (!choice) without_node_.insert(placement.group);
-    if (!choice && !placement.destructive) full_.insert(ranking);
+    if (!choice && !stops_previous) full_.insert(ranking);
     if (choice && ranking->shape().asks_units() && !quota_.admits(request, &choice->units)) {
         without_node_.insert(placement.group);  // another node may have other cores or devices
         for (const auto& victim : choice->victims) fleet_.undo_evict(*victim);
