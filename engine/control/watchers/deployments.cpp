@@ -106,8 +106,20 @@ RowsByGroup serving_by_group(const state::StateView& view, Rows rows) {
     return by_group(rows);
 }
 
+// A replacement may have joined beyond the desired total, and the deployment awaits it too.
+bool has_unhealthy_member(const schema::DeploymentState& group, const RowsByGroup& rows) {
+    const auto found = rows.find(group.group());
+    return !awaits_promotion(group) && found != rows.end() &&
+           std::ranges::any_of(found->second, [](const state::AllocationPtr& row) {
+               return is_unhealthy(*row) && !row->terminal() && row->job->type() == "service" &&
+                      row->client_status != state::ClientStatus::unknown &&
+                      !state::is_surge(*row) && !row->body.deployment_status().canary();
+           });
+}
+
 bool is_done(const schema::DeploymentState& group, const RowsByGroup& rows) {
-    return !awaits_promotion(group) && healthy_count(rows, group.group()) >= group.desired_total();
+    return !awaits_promotion(group) && !has_unhealthy_member(group, rows) &&
+           healthy_count(rows, group.group()) >= group.desired_total();
 }
 
 std::optional<WallTime> progress_deadline(const schema::Deployment& deployment,
@@ -145,8 +157,8 @@ bool is_dead_end(const state::AllocationRow& row, const schema::DeploymentState&
 bool has_dead_end(const RowsByGroup& rows, const schema::DeploymentState& group, WallTime wall) {
     const auto found = rows.find(group.group());
     return found != rows.end() && std::ranges::any_of(found->second, [&](const auto& row) {
-        return is_dead_end(*row, group, wall);
-    });
+               return is_dead_end(*row, group, wall);
+           });
 }
 
 // Judged when the progress deadline has passed.
@@ -163,7 +175,8 @@ Verdict judge_progress(const state::StateView& view, const schema::Deployment& d
         // Canaries that are healthy and do not serve would hold up their promotion for ever.
         const bool has_relapsed = awaits_promotion(group) && promotes_itself(deployment) &&
                                   healthy >= wanted && healthy_canaries(serving, group) < wanted;
-        const bool is_stuck = has_relapsed || (healthy < wanted && has_dead_end(rows, group, wall));
+        const bool is_stuck = has_relapsed || has_unhealthy_member(group, rows) ||
+                              (healthy < wanted && has_dead_end(rows, group, wall));
         if (!is_stuck && healthy_names(rows, group.group(), ever) >= wanted) continue;
         verdict.fails = true;
         verdict.roll_back = verdict.roll_back || group.auto_revert();

@@ -167,7 +167,7 @@ bool GroupRun::is_complete() const {
         const state::AllocationRow& row = *one.second;
         return row.body.deployment_id() == job_.result.current->id() && !row.terminal() &&
                row.client_status != state::ClientStatus::unknown &&
-               !row.body.deployment_status().has_healthy();
+               !row.body.deployment_status().healthy();
     });
     const auto wanted =
         std::min<std::size_t>(static_cast<std::size_t>(state_.desired_total()), count_);

@@ -155,6 +155,9 @@ private:
                 if (is_unhealthy && (group.progress_deadline() == 0 ||
                                      !model::has_attempt_left(one, commit_.time())))
                     return true;
+                // "It succeeds only if all that it has placed is healthy."
+                lacks_health = lacks_health ||
+                               (is_unhealthy && one.is_live() && !model::awaits_promotion(group));
             }
             is_late = is_late || commit_.has_reached(group.require_progress_by());
             lacks_health = lacks_health || std::ssize(healthy) < (model::awaits_promotion(group)
