@@ -219,7 +219,7 @@ void Run::place(Reconciliation& result) {
         }
         if (!placer.failed().empty()) block(placer);
         // While there is still no room, a new deployment would only fail like the last one.
-        if (result.resumes && !placer.failed().empty() && !placer.has_deployed() &&
+        if (result.follows_lack_of_room && !placer.failed().empty() && !placer.has_deployed() &&
             result.in_place.empty()) {
             result.create = false;
             result.current.reset();

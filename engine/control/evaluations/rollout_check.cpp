@@ -2,10 +2,12 @@
 #include "engine/control/evaluations/rollout_check.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/reconcile/reconcile.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/state/disruptions/disruption_budget.hpp"
@@ -17,6 +19,7 @@ namespace {
 
 struct PlannedStops {
     std::set<Uuid> for_update, others;
+    std::vector<Uuid> surplus;                   // some of the others
     std::vector<state::AllocationPtr> updated;   // these need the budget
     std::vector<state::AllocationPtr> replaced;  // these have ended or must leave anyway
 };
@@ -27,6 +30,8 @@ PlannedStops stops_of(const schema::Plan& plan) {
         for (const schema::Allocation& one : node.allocations()) {
             const bool is_update = one.desired_description() == scheduler::stopped_for_update;
             (is_update ? stops.for_update : stops.others).insert(state::to_uuid(one.id()));
+            if (one.desired_description() == scheduler::not_needed)
+                stops.surplus.push_back(state::to_uuid(one.id()));
         }
     }
     return stops;
@@ -44,6 +49,25 @@ bool overdraws_budget(const state::StateView& view, PlannedStops stops) {
     for (const state::AllocationPtr& row : stops.replaced) budget.force(row);
     budget.sort(stops.updated);
     return !std::ranges::all_of(stops.updated, [&](const auto& row) { return budget.take(row); });
+}
+
+// A plan that scales down would stop a running instance, and keep one that has failed meanwhile.
+bool keeps_new_failure(const state::StateView& view, const PlannedStops& stops,
+                       std::uint64_t planned_at) {
+    std::set<std::string_view> groups;
+    std::optional<state::JobKey> job;
+    for (const Uuid& id : stops.surplus) {
+        const state::AllocationPtr row = view.allocation(id);
+        if (!row || row->terminal() || row->job->type() != "service") continue;
+        groups.insert(row->body.task_group());
+        job = state::job_of(*row);
+    }
+    if (!job) return false;
+    return std::ranges::any_of(view.allocations_of(*job), [&](const state::AllocationPtr& row) {
+        return row->client_status == state::ClientStatus::failed && !row->server_terminal() &&
+               row->body.modify_index() > planned_at && groups.contains(row->body.task_group()) &&
+               !stops.others.contains(row->id) && !stops.for_update.contains(row->id);
+    });
 }
 
 bool was_halted(const state::DeploymentPtr& deployment, std::uint64_t planned_at) {
@@ -72,6 +96,10 @@ bool is_rollout_overtaken(const state::StateView& view, const schema::Plan& plan
             return true;
     }
     PlannedStops stops = stops_of(plan);
+    if (keeps_new_failure(view, stops, planned_at)) {
+        SOMETIMES("control.failure_during_scale_down");
+        return true;
+    }
     for (const schema::NodeAllocations& node : plan.placements()) {
         for (const schema::Allocation& one : node.allocations()) {
             if (has_missed_promotion(view, one, planned_at)) return true;

@@ -1,5 +1,6 @@
 // Rechecks the rollout steps of a plan. While the plan was computed, a drain or a restart may have
-// used the disruption budget, or the deployment may have been halted or promoted.
+// used the disruption budget, an instance may have failed, or the deployment may have been halted
+// or promoted.
 #pragma once
 
 #include <cstdint>

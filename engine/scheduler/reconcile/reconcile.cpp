@@ -37,6 +37,7 @@ void choose_deployment(JobRun& run) {
         run.old_deployment = latest;
     } else if (has_lacked_room(latest)) {
         run.old_deployment = latest;
+        run.result.follows_lack_of_room = true;
         // The deployment that has completed the version may have been collected before this one.
         run.result.resumes = !inputs.job->stable();
     } else {

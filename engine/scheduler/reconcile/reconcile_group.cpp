@@ -38,7 +38,6 @@ int attachment(const AllocationSet& migrating, const state::AllocationRow& row) 
     return is_gone ? 0 : 2;
 }
 
-constexpr const char* not_needed = "alloc not needed due to job update";
 constexpr const char* lost_with_node = "alloc is lost since its node is down";
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/quotas/claims.hpp"
 #include "engine/state/quotas/ledger.hpp"
 #include "engine/state/view.hpp"
 
@@ -96,7 +97,9 @@ std::map<Uuid, Update> UpdateDecisions::decide() {
 Update UpdateDecisions::decide(const state::AllocationRow& row, bool replaced,
                                const GroupShape& shape) {
     if (replaced) return Update::destructive;
-    if (row.terminal()) return Update::none;
+    // A revert replaces what has failed also if the tasks are the same: its room is kept for that.
+    if (row.terminal())
+        return state::is_due_by_revert(view_, row) ? Update::destructive : Update::none;
     const auto node = view_.node(row.node_id);
     if (node == nullptr || !in_reach(*shape.job, *node)) return Update::destructive;
     const auto told = told_of_version(row, shape, evaluation_, now_);

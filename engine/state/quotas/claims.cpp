@@ -167,7 +167,12 @@ Vacancy vacancy_of(const Tables& tables, const JobPtr& job, const AllocationRow&
     if (row.job->type() == "system") return {.due_below = returns_to_node(view, *job, row) ? 1 : 0};
     if (role_of(row) == InstanceRole::canary)
         return {.due_below = awaits_canaries(view, *job, row) ? 1 : 0};
-    return {.due_below = lowest_count_since(view, job, row)};
+    return {.due_below = lowest_count_since(view, job, row),
+            .decided_at = row.body.alloc_modify_index()};
+}
+
+bool is_due_by_revert(const StateView& view, const AllocationRow& row) {
+    return row.terminal() && successor_of(row) == Successor::by_revert && awaits_revert(view, row);
 }
 
 }  // namespace drover::state

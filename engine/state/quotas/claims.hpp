@@ -7,6 +7,8 @@
 
 namespace drover::state {
 
+class StateView;
+
 // An allocation without a limit for its memory counts with this many MiB of memory_max, which is
 // more than any limit.
 inline constexpr std::int64_t unlimited_memory_mb = std::int64_t{1} << 40;
@@ -33,9 +35,14 @@ struct Vacancy {
     bool is_final{};  // the instance has finished or has failed for good, and keeps its name
     // A replacement is due, and keeps the room while the group has fewer other instances than this.
     std::int64_t due_below{};
+    std::uint64_t decided_at{};  // the index at which the servers last changed the allocation
 };
 // Room that was free may have been taken. So a replacement that has once ceased to be due never
 // keeps room again: it waits like new work. `job` is the current version, and may be null.
 [[nodiscard]] Vacancy vacancy_of(const Tables& tables, const JobPtr& job, const AllocationRow& row);
+
+// Whether the allocation has failed without an attempt left, and the revert of its deployment is to
+// replace it.
+[[nodiscard]] bool is_due_by_revert(const StateView& view, const AllocationRow& row);
 
 }  // namespace drover::state

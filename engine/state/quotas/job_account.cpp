@@ -150,7 +150,9 @@ void JobAccount::change(const Key& key, std::string_view group_name, const Edit&
         return recount(instance, instance.vacancy.due_below > 0);
     }
     Group& group = groups_[std::string{group_name}];
-    const auto rank = [&] { return std::pair{-instance.vacancy.due_below, key.name}; };
+    const auto rank = [&] {
+        return Rank{instance.vacancy.due_below, instance.vacancy.decided_at, key.name};
+    };
     if (instance.is_present) --group.present;
     if (instance.vacancy.due_below > 0 && group.kept.erase(rank()) == 0)
         group.surplus.erase(rank());

@@ -7,6 +7,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "engine/state/quotas/claims.hpp"
@@ -71,9 +72,19 @@ private:
         Vacancy vacancy;
         Shares room;  // that its replacement keeps
     };
+    // The latest vacancy comes first, because an earlier one may have freed its room already.
+    struct Rank {
+        std::int64_t due_below{};
+        std::uint64_t decided_at{};
+        std::string name;
+        friend auto operator<=>(const Rank& a, const Rank& b) {
+            return std::tie(b.due_below, b.decided_at, a.name) <=>
+                   std::tie(a.due_below, a.decided_at, b.name);
+        }
+    };
     // The vacancies of a group that keep their room come before those that exceed its count.
     struct Group {
-        using Queue = std::map<std::pair<std::int64_t, std::string>, Instance*>;
+        using Queue = std::map<Rank, Instance*>;
         std::int64_t present{};
         Queue kept, surplus;
     };

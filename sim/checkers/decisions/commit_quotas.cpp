@@ -47,19 +47,35 @@ void check_growth(const Commit& commit, const model::Fleet& before, const model:
                        "exceeds the quota " + before.allowances[i].quota + kept_text(after));
 }
 
-// Room that was free may have been taken, so a replacement must not claim it later.
+std::vector<const model::QuotaClaim*> counted_claims(const model::QuotaClaims& claims) {
+    std::vector<const model::QuotaClaim*> counted = model::kept_room(claims);
+    for (const model::QuotaClaim& claim : claims) {
+        if (claim.is_live || claim.may_run) counted.push_back(&claim);
+    }
+    return counted;
+}
+
+// Room that was free may have been taken, so a replacement must not claim it later. It may take
+// over the room of an instance of its group that no longer counts.
 void check_kept_room(const Commit& commit, const model::Fleet& before, const model::Fleet& after) {
+    const auto name_of = [](const model::QuotaClaim* claim) { return claim->one->name(); };
     for (const auto& [job, claims] : after.quota_claims) {
         const auto earlier = before.quota_claims.find(job);
         if (earlier == before.quota_claims.end()) continue;
-        const auto was_kept = model::kept_room(*earlier->second);
+        const auto was = counted_claims(*earlier->second), now = counted_claims(*claims);
+        auto left = was;
+        std::erase_if(left, [&](const model::QuotaClaim* claim) {
+            return std::ranges::count(now, name_of(claim), name_of) != 0;
+        });
         for (const model::QuotaClaim* const kept : model::kept_room(*claims)) {
-            const auto has_counted = [&](const model::QuotaClaim& one) {
-                return one.one->name() == kept->one->name() &&
-                       (one.is_live || one.may_run || std::ranges::count(was_kept, &one) != 0);
-            };
-            commit.require("quota", std::ranges::any_of(*earlier->second, has_counted),
-                           kept->one.text(), "claims room again that it had freed");
+            if (std::ranges::count(was, name_of(kept), name_of) != 0) continue;
+            const auto giver = std::ranges::find_if(left, [&](const model::QuotaClaim* claim) {
+                return claim->one->task_group() == kept->one->task_group() &&
+                       std::ranges::equal(claim->amounts, kept->amounts, std::greater_equal{});
+            });
+            commit.require("quota", giver != left.end(), kept->one.text(),
+                           "claims room again that it had freed");
+            if (giver != left.end()) left.erase(giver);
         }
     }
 }

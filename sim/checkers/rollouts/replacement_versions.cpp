@@ -24,6 +24,8 @@ std::string rollout_status(const JobSnapshot& snapshot, std::string_view group) 
     const bool has_canaries = std::ranges::any_of(deployment->task_groups(), [&](const auto& one) {
         return one.group() == group && one.desired_canaries() > 0 && !one.promoted();
     });
+    if (deployment->status_description().ends_with("the rollout goes on when there is room"))
+        return "out of room";
     return deployment->status() == "running" && has_canaries ? "not promoted"
                                                              : deployment->status();
 }
@@ -92,9 +94,11 @@ void check_replacement_versions(World& world, const JobChange& change) {
         if (status == "paused" || status == "failed" || status == "pending" ||
             status == "not promoted")
             return violate("is " + status);
-        if (status != "running" || has_tasks_of(*row, *previous->job) ||
-            was_stopped_or_stable_since(change, *previous))
+        if (has_tasks_of(*row, *previous->job) || was_stopped_or_stable_since(change, *previous))
             continue;
+        // "A new deployment then continues by the `update` block."
+        if (status == "out of room") return violate("has failed, and no new one continues it");
+        if (status != "running") continue;
         if (!steps.contains(group)) steps[group] = steps_under_way(change, group);
         if (++steps[group] > parallel) return violate("has reached max_parallel");
     }

@@ -47,6 +47,11 @@ public:
         for (const Instance& one : plan.updated) {
             if (one.is("unknown") && one.is_live()) charge(fleet_, one);
         }
+        for (const auto& node : plan.output.plan().stops()) {
+            for (const schema::Allocation& one : node.allocations()) {
+                if (one.client_status() == "lost") note_stop(fleet_, one.id(), true);
+            }
+        }
         // An update stops an allocation only once its replacement has a place.
         for (const Instance& one : plan.stopped) {
             if (!plan.replaces(one) || one.must_migrate() ||
@@ -139,7 +144,11 @@ private:
                 if (fits_on(fleet_, *home, ask).answer == Fit::yes)
                     return "leaves its sticky disk on " + home->node->name();
             }
-            if (previous->is("failed")) rules.failed_nodes.insert((*previous)->node_id());
+            const bool is_unhealthy_surge = previous->is_surge() &&
+                                            (*previous)->deployment_status().has_healthy() &&
+                                            !previous->is_healthy();
+            if (previous->is("failed") || is_unhealthy_surge)
+                rules.failed_nodes.insert((*previous)->node_id());
             for (const auto& attempt : (*previous)->reschedule_tracker().events())
                 rules.failed_nodes.insert(attempt.prev_node_id());
         }

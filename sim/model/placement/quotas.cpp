@@ -127,7 +127,9 @@ std::vector<const QuotaClaim*> kept_room(const QuotaClaims& claims) {
         else if (is_counted)
             ++instances[claim->one->task_group()];
     }
-    std::ranges::stable_sort(due, std::greater{}, &QuotaClaim::due_below);
+    std::ranges::stable_sort(due, std::greater{}, [](const QuotaClaim* claim) {
+        return std::pair{claim->due_below, claim->one->alloc_modify_index()};
+    });
     for (const QuotaClaim* const claim : due) {
         if (instances[claim->one->task_group()]++ < claim->due_below) kept.push_back(claim);
     }
@@ -153,7 +155,7 @@ void charge(Fleet& fleet, const Instance& one) {
     set_claims(fleet, *one.job, std::move(claims));
 }
 
-void note_stop(Fleet& fleet, const std::string& allocation_id) {
+void note_stop(Fleet& fleet, const std::string& allocation_id, bool is_lost) {
     const auto is_it = [&](const QuotaClaim& claim) {
         return claim.is_live && claim.one->id() == allocation_id;
     };
@@ -163,7 +165,8 @@ void note_stop(Fleet& fleet, const std::string& allocation_id) {
         QuotaClaim& claim = *std::ranges::find_if(claims, is_it);
         const Host* const host = fleet.host_of(claim.one);
         claim.is_live = false;
-        claim.may_run = host != nullptr && host->node->status() != "down" &&
+        claim.holds_name = true;  // an earlier vacancy must not take its place
+        claim.may_run = !is_lost && host != nullptr && host->node->status() != "down" &&
                         host->node->status() != "disconnected";
         const Shared<schema::Job> version = claim.one.job;
         return set_claims(fleet, *version, std::move(claims));

@@ -13,7 +13,7 @@ void set_claims(Fleet& fleet, const schema::Job& job, QuotaClaims claims);
 // Adds a live allocation to the allowances that cover it, or replaces its earlier record.
 void charge(Fleet& fleet, const Instance& one);
 // The allocation is told to stop.
-void note_stop(Fleet& fleet, const std::string& allocation_id);
+void note_stop(Fleet& fleet, const std::string& allocation_id, bool is_lost = false);
 
 // Returns the ended allocations whose room is kept for their replacements.
 [[nodiscard]] std::vector<const QuotaClaim*> kept_room(const QuotaClaims& claims);
