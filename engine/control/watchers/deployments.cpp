@@ -157,8 +157,8 @@ bool is_dead_end(const state::AllocationRow& row, const schema::DeploymentState&
 bool has_dead_end(const RowsByGroup& rows, const schema::DeploymentState& group, WallTime wall) {
     const auto found = rows.find(group.group());
     return found != rows.end() && std::ranges::any_of(found->second, [&](const auto& row) {
-               return is_dead_end(*row, group, wall);
-           });
+        return is_dead_end(*row, group, wall);
+    });
 }
 
 // Judged when the progress deadline has passed.

@@ -246,19 +246,16 @@ bool Placer::place(const Placement& placement) {
     const Source source = source_of(placement);
     Ranking* ranking = ranking_of(source.job, placement);
     if (ranking == nullptr || !budget_.spend(steps_per_placement(ranking->shape()))) return true;
-    // What another version asks for, or what a replacement leaves free, is another question.
     const bool stops_previous =
         placement.destructive ||
         (placement.reschedule && state::is_unhealthy_surge(*placement.previous));
+    // What another version asks for, or what a replacement leaves free, is another question.
     if (full_.contains(ranking) && !stops_previous) return false;
     // A replacement may use the room of what it replaces.
     const auto* const replaced = stops_previous ? placement.previous.get() : nullptr;
     const QuotaGate::Request request{
-        ranking->shape(),
-        placement.name,
-        {},
-        state::role_of(*source.job, placement.canary, placement.surge_for != nullptr),
-        replaced};
+        ranking->shape(), placement.name, {},
+        state::role_of(*source.job, placement.canary, placement.surge_for != nullptr), replaced};
     if (!quota_.admits(request, nullptr)) return false;
     if (replaced != nullptr) fleet_.stop(*replaced);
     spread_.begin(placement);

@@ -154,7 +154,7 @@ void JobRun::stop(const AllocationSet& set, const char* description, const char*
 
 void JobRun::stop_all(const std::string& group, const AllocationSet& set) {
     const auto classes = classify(not_terminal(set), inputs.tainted, inputs.now);
-    constexpr const char* why = "alloc not needed due to job update";
+    constexpr const char* why = not_needed;
     stop(classes.untainted, why);
     stop(classes.migrate, why);
     stop(classes.disconnecting, why);

@@ -63,12 +63,12 @@ struct Placement {
     std::string name;
     state::AllocationPtr previous;  // null: nothing is replaced
     bool canary = false;
-    bool reschedule = false;         // the previous one failed: its tracker goes on
-    bool destructive = false;        // the previous one is stopped where this one finds a place
-    state::JobPtr kept_version;      // null: it gets the current version
-    state::JobPtr earlier_version;   // it gets this one if the quota refuses the current one
+    bool reschedule = false;   // the previous one failed: its tracker goes on
+    bool destructive = false;  // the previous one is stopped where this one finds a place
+    state::JobPtr kept_version;  // null: it gets the current version
+    state::JobPtr earlier_version;  // it gets this one if the quota refuses the current one
     state::AllocationPtr surge_for;  // it runs on beside this one
-    bool is_move = false;            // that surge serves a drain or a rebalance, and not an update
+    bool is_move = false;  // that surge serves a drain or a rebalance, and not an update
 };
 
 // An allocation that stays, of which the servers note something.
@@ -88,9 +88,9 @@ struct Reconciliation {
     std::map<Uuid, Note> notes;
     std::optional<schema::Deployment> current;  // what placements belong to; new if `create` is set
     bool create = false;
-    bool resumes = false;         // the latest deployment has failed for lack of room
-    bool follows_lack_of_room{};  // also if the version is stable, and nothing resumes
-    bool withholds = false;       // a halted deployment leaves an instance unplaced
+    bool follows_lack_of_room = false;  // the latest deployment has failed for lack of room
+    bool resumes = false;    // that is so, and the version is not stable yet
+    bool withholds = false;  // a halted deployment leaves an instance unplaced
     std::vector<schema::DeploymentStatusUpdate> deployment_updates;
     std::map<std::string, schema::DesiredUpdates> desired;
     std::vector<schema::Evaluation> follow_ups;

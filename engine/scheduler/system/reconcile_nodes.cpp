@@ -17,7 +17,6 @@ namespace {
 
 using state::ClientStatus;
 
-constexpr const char* not_needed = "alloc not needed due to job update";
 constexpr const char* tainted_node = "alloc not needed as node is tainted";
 constexpr const char* lost_node = "alloc is lost since its node is down";
 

@@ -325,7 +325,7 @@ schema::SchedulerOutput SystemRun::run() {
     for (const auto& row : of_purged_job) {
         inputs.allocations.push_back(row);  // it is marked lost if its node is down
         if (row->terminal()) continue;
-        result.stops.push_back({row, "alloc not needed due to job update", {}, {}});
+        result.stops.push_back({row, not_needed, {}, {}});
     }
     write_stops(inputs, result);
     look_at_outdated(result);
