@@ -6,6 +6,14 @@
 #include "engine/state/rules/group_index.hpp"
 
 namespace drover::scheduler {
+namespace {
+
+// A live surge that this one replaces has already taken the old allocation out of the spread.
+bool is_first_surge(const Placement& placement) {
+    return placement.surge_for && (!placement.previous || placement.previous->terminal());
+}
+
+}  // namespace
 
 void SpreadCorrections::add(Ranking& ranking, bool is_for_canaries) {
     if (ranking.shape().spreads.empty()) return;
@@ -38,7 +46,7 @@ void SpreadCorrections::remove(const Ranking& ranking) {
 }
 
 void SpreadCorrections::begin(const Placement& placement) {
-    if (!placement.surge_for) return;
+    if (!is_first_surge(placement)) return;
     for (Ranking* const ranking : groups_[placement.group].for_others)
         count(*ranking, placement.surge_for, -1);
 }
@@ -47,6 +55,7 @@ void SpreadCorrections::end(const Placement& placement, const state::NodePtr& no
     if (groups_.empty() && !placement.canary) return;
     Group& group = groups_[placement.group];
     if (!node) {
+        if (!is_first_surge(placement)) return;
         for (Ranking* const ranking : group.for_others) count(*ranking, placement.surge_for, +1);
         return;
     }
