@@ -135,9 +135,21 @@ private:
                 "promotes itself without auto_promote");
     }
 
+    // An unhealthy allocation that nothing makes up for fails it, also if that is lost meanwhile.
+    [[nodiscard]] bool has_final_failure(const state::StateView& view) const {
+        return std::ranges::any_of(now_.task_groups(), [&](const schema::DeploymentState& group) {
+            return std::ranges::any_of(members(view, group.group()), [&](const auto& one) {
+                return one->deployment_status().has_healthy() && !one.is_healthy() &&
+                       (group.progress_deadline() == 0 ||
+                        !model::has_attempt_left(one, commit_.time()));
+            });
+        });
+    }
+
     [[nodiscard]] bool may_fail(const state::StateView& view) const {
         const state::DeploymentPtr seen = view.deployment(state::to_uuid(now_.id()));
         if (!seen) return false;
+        if (has_final_failure(view)) return true;
         const model::JobRecords records = commit_.world.part<ModelReader>().records(view, key_);
         bool is_late = false, lacks_health = false;
         for (const schema::DeploymentState& group : seen->task_groups()) {
@@ -152,9 +164,6 @@ private:
                                    (model::is_per_node(*one.job) ? one->node_id() : ""));
                 const bool is_unhealthy =
                     one->deployment_status().has_healthy() && !one.is_healthy();
-                if (is_unhealthy && (group.progress_deadline() == 0 ||
-                                     !model::has_attempt_left(one, commit_.time())))
-                    return true;
                 // "It succeeds only if all that it has placed is healthy."
                 lacks_health = lacks_health ||
                                (is_unhealthy && one.is_live() && !model::awaits_promotion(group));
@@ -192,7 +201,10 @@ private:
             require(commit_.is_automatic() && std::ranges::any_of(commit_.bases, lacks_room),
                     "is to go on, although it has not only lacked room");
         } else if (commit_.is_automatic() && job && job->version() == now_.job_version()) {
-            require(!std::ranges::all_of(commit_.bases, lacks_room),
+            const auto must_go_on = [&](const state::StateView& view) {
+                return only_lacks_room(view) && !has_final_failure(view);
+            };
+            require(!std::ranges::all_of(commit_.bases, must_go_on),
                     "gives up the work that waits for capacity or a quota");
         }
     }
