@@ -388,8 +388,8 @@ private:
         const auto* const last =
             latest_evaluation([](const auto& one) { return one.status() != "pending"; });
         const bool has_failed = last != nullptr && last->status() == "failed";
-        // Finished work may have been collected, so it is not missing.
-        if (is_finite_ && !has_failed && next_evaluation_ == 0) return;
+        // Finished work may have been collected or have an earlier version, so it is not missing.
+        if (is_finite_ && !has_failed) return;
         Cause cause = has_failed ? make_cause(Cause::FAILING, Cause::SCHEDULER,
                                               "cannot be scheduled: " + last->status_description())
                                  : make_cause(Cause::WAITING, Cause::MISSING,
