@@ -12,12 +12,6 @@
 
 namespace drover::state {
 
-AllocationRow as_stopped(AllocationRow row, bool is_lost) {
-    row.desired_status = DesiredStatus::stop;
-    if (is_lost && !row.client_terminal()) row.client_status = ClientStatus::lost;
-    return row;
-}
-
 JobAccount::JobAccount(const Tables& tables, const QuotaLedger& ledger, const JobKey& key,
                        Rows rows)
     : tables_{tables},
@@ -166,9 +160,16 @@ void JobAccount::change(const Key& key, std::string_view group_name, const Edit&
     settle(group);
 }
 
-void JobAccount::put(const AllocationRow& row) {
-    const Key key = key_for(row);
+void JobAccount::stop(AllocationRow row, bool is_lost) {
+    row.desired_status = DesiredStatus::stop;
+    if (is_lost && !row.client_terminal()) row.client_status = ClientStatus::lost;
     Claim claim = claim_for(row);
+    claim.vacancy.decided_at = std::numeric_limits<std::uint64_t>::max();  // the plan comes last
+    put(row, std::move(claim));
+}
+
+void JobAccount::put(const AllocationRow& row, Claim claim) {
+    const Key key = key_for(row);
     const bool is_history =
         claim.state == Claim::ended && !claim.vacancy.is_final && claim.vacancy.due_below == 0;
     if (is_history && !instances_.contains(key)) return;
@@ -213,7 +214,7 @@ Shares JobAccount::growth(const NewAllocation& allocation, const AllocationRow* 
     const Shares before = total_;
     const Key old_key = replaced != nullptr ? key_for(*replaced) : key;
     const std::vector<Claim> old_claims = instances_[old_key].claims;
-    if (replaced != nullptr) put(as_stopped(*replaced, false));
+    if (replaced != nullptr) stop(*replaced, false);
     change(key, allocation.group.name(), [&](auto& claims) { claims.push_back(std::move(claim)); });
     Shares more = total_;
     add_shares(more, before, -1);

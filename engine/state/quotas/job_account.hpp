@@ -42,7 +42,9 @@ public:
     [[nodiscard]] bool is_vacant(std::string_view name) const;
 
     // Adds the row, or replaces the one with its ID.
-    void put(const AllocationRow& row);
+    void put(const AllocationRow& row) { put(row, claim_for(row)); }
+    // Replaces the row by what it is once a plan has stopped it.
+    void stop(AllocationRow row, bool is_lost);
     // An update in place gives the live allocation another size or node pool.
     void resize(const AllocationRow& row, const schema::Job& job, const Consumption& size);
     void add(const NewAllocation& allocation);
@@ -90,6 +92,7 @@ private:
     };
 
     void read_unsettled(const JobKey& key);
+    void put(const AllocationRow& row, Claim claim);
     [[nodiscard]] static Key key_for(const AllocationRow& row);
     [[nodiscard]] static Key key_for(const NewAllocation& allocation);
     [[nodiscard]] Claim claim_for(const AllocationRow& row) const;
@@ -108,8 +111,5 @@ private:
     std::map<std::string, Group, std::less<>> groups_;
     Shares total_, live_sum_;
 };
-
-// Returns the row as it is once a plan has stopped it.
-[[nodiscard]] AllocationRow as_stopped(AllocationRow row, bool is_lost);
 
 }  // namespace drover::state

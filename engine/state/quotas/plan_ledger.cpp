@@ -17,7 +17,7 @@ void PlanLedger::book() {
 
 void PlanLedger::stop(const AllocationRow& row, bool is_lost) {
     if (row.server_terminal()) return;
-    account_->put(as_stopped(row, is_lost));
+    account_->stop(row, is_lost);
     book();
     ledger_.tolerate_use();
 }
@@ -36,7 +36,7 @@ void PlanLedger::resize(const AllocationRow& row, const schema::Job& job, const 
 }
 
 void PlanLedger::place(const NewAllocation& allocation, const AllocationRow* replaced) {
-    if (replaced != nullptr) account_->put(as_stopped(*replaced, false));
+    if (replaced != nullptr) account_->stop(*replaced, false);
     account_->add(allocation);
     book();
 }
