@@ -258,7 +258,10 @@ Result<Draft> draft_stop_allocation(const DraftContext& context) {
     // Hurrying an end must not turn it into a migration, which would repeat finished work.
     const bool is_ending = row->terminal() || (row->client_status != state::ClientStatus::unknown &&
                                                !state::remaining_poststop_task(*row).empty());
-    if (!request.force() || !is_ending) one.mutable_transition()->set_migrate(true);
+    // Neither must it make an allocation that is no longer needed look like a missed one.
+    const bool is_unneeded = row->server_terminal() && row->job->type() == "service";
+    if (!is_unneeded && (!request.force() || !is_ending))
+        one.mutable_transition()->set_migrate(true);
     if (request.force()) one.mutable_transition()->set_force(true);
     // A drain also marks it for migration, but only an operator overrules `replace = false`.
     if (row->client_status == state::ClientStatus::unknown && !row->terminal())

@@ -73,6 +73,9 @@ JobAccount::Claim JobAccount::claim_for(const AllocationRow& row) const {
     if (row.terminal()) {
         claim.state = is_ending(row) && may_still_run(tables_, row) ? Claim::ending : Claim::ended;
         claim.vacancy = vacancy_of(tables_, job_, row);
+        // It counts anyway, so its vacancy is the one that costs nothing more.
+        if (claim.state == Claim::ending)
+            claim.vacancy.decided_at = std::numeric_limits<std::uint64_t>::max();
         if (claim.state == Claim::ended && claim.vacancy.due_below == 0) return claim;
     } else if (row.client_status == ClientStatus::unknown) {
         claim.state = Claim::unknown;
@@ -163,13 +166,12 @@ void JobAccount::change(const Key& key, std::string_view group_name, const Edit&
 void JobAccount::stop(AllocationRow row, bool is_lost) {
     row.desired_status = DesiredStatus::stop;
     if (is_lost && !row.client_terminal()) row.client_status = ClientStatus::lost;
-    Claim claim = claim_for(row);
-    claim.vacancy.decided_at = std::numeric_limits<std::uint64_t>::max();  // the plan comes last
-    put(row, std::move(claim));
+    put(row);
 }
 
-void JobAccount::put(const AllocationRow& row, Claim claim) {
+void JobAccount::put(const AllocationRow& row) {
     const Key key = key_for(row);
+    Claim claim = claim_for(row);
     const bool is_history =
         claim.state == Claim::ended && !claim.vacancy.is_final && claim.vacancy.due_below == 0;
     if (is_history && !instances_.contains(key)) return;

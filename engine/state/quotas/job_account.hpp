@@ -42,7 +42,7 @@ public:
     [[nodiscard]] bool is_vacant(std::string_view name) const;
 
     // Adds the row, or replaces the one with its ID.
-    void put(const AllocationRow& row) { put(row, claim_for(row)); }
+    void put(const AllocationRow& row);
     // Replaces the row by what it is once a plan has stopped it.
     void stop(AllocationRow row, bool is_lost);
     // An update in place gives the live allocation another size or node pool.
@@ -92,7 +92,6 @@ private:
     };
 
     void read_unsettled(const JobKey& key);
-    void put(const AllocationRow& row, Claim claim);
     [[nodiscard]] static Key key_for(const AllocationRow& row);
     [[nodiscard]] static Key key_for(const NewAllocation& allocation);
     [[nodiscard]] Claim claim_for(const AllocationRow& row) const;

@@ -68,7 +68,8 @@ void check_kept_room(const Commit& commit, const model::Fleet& before, const mod
             return std::ranges::count(now, name_of(claim), name_of) != 0;
         });
         for (const model::QuotaClaim* const kept : model::kept_room(*claims)) {
-            if (std::ranges::count(was, name_of(kept), name_of) != 0) continue;
+            // One whose node has returned counts because it runs.
+            if (kept->may_run || std::ranges::count(was, name_of(kept), name_of) != 0) continue;
             const auto giver = std::ranges::find_if(left, [&](const model::QuotaClaim* claim) {
                 return claim->one->task_group() == kept->one->task_group() &&
                        std::ranges::equal(claim->amounts, kept->amounts, std::greater_equal{});

@@ -128,7 +128,8 @@ std::vector<const QuotaClaim*> kept_room(const QuotaClaims& claims) {
             ++instances[claim->one->task_group()];
     }
     std::ranges::stable_sort(due, std::greater{}, [](const QuotaClaim* claim) {
-        return std::pair{claim->due_below, claim->one->alloc_modify_index()};
+        return std::tuple{claim->due_below, claim->may_run,
+                          claim->may_run ? 0 : claim->one->alloc_modify_index()};
     });
     for (const QuotaClaim* const claim : due) {
         if (instances[claim->one->task_group()]++ < claim->due_below) kept.push_back(claim);
