@@ -47,12 +47,12 @@ class PluginSite(Site):
         return self.server.send("jobs", {"Job": {"ID": job, "Type": type, "TaskGroups": [
             {"Name": "main", "RestartPolicy": policy, "Tasks": [{"Name": "app", "KillTimeout": 10**9} | task]} | group]}}, token=token)
 
-    def run_csi_plugin(self, driver: str = "raw_exec", type: str = "monolith") -> None:
+    def run_csi_plugin(self, driver: str = "raw_exec", type: str = "monolith", fences: bool = True) -> None:
         STORAGE.mkdir(exist_ok=True)
         config: dict[str, Any] = {"command": f"{HERE}/strict_csi_plugin", "args": ["${node.unique.name}"]}
         if driver == "docker":
             config |= {"image": IMAGE, "cap_add": ["sys_admin"], "security_opt": ["apparmor=unconfined"], "network_mode": "none", "volumes": [*HOST_PYTHON, f"{HERE}:{HERE}:ro", f"{STORAGE}:{STORAGE}"]}
-        task = {"Driver": driver, "Config": config, "CSIPluginConfig": {"ID": "strict", "Type": type, "DetachFences": True}}
+        task = {"Driver": driver, "Config": config, "CSIPluginConfig": {"ID": "strict", "Type": type, "DetachFences": fences}}
         is_controller = type == "controller"
         assert self.run_task(type, task, "service" if is_controller else "system").status == 200
         wait_for(lambda: self.server.api("plugin/csi/strict")["ControllersHealthy" if is_controller else "NodesHealthy"], 1 if is_controller else len(self.nodes))
