@@ -58,7 +58,9 @@ UnconfirmedNodes::Pointer unconfirmed_holder(const StateView& view, const Alloca
     if (nodes.empty()) return nullptr;
     const bool is_exclusive = needs_exclusive_claim(row);
     const bool runs_alone = time_to_stop_alone(row).has_value();
-    const bool needs_name = schema::waits_for_name(name_use_of(view, row), {});
+    // The node may run a copy of this very allocation, which even some canaries must wait for.
+    const schema::NameUse own = name_use_of(view, row);
+    const bool needs_name = schema::waits_for_name(own, own);
     const std::pair job{row.body.namespace_(), row.body.job_id()};
     const auto key = [](const auto& one) { return decltype(job){one.namespace_(), one.id()}; };
     for (const auto& node : nodes.all()) {
