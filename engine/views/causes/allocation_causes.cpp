@@ -246,15 +246,19 @@ std::optional<Cause> of_holders(const state::StateView& view, const state::Alloc
     return make_cause(Cause::WAITING, Cause::TASK_BLOCKED, std::move(*claim));
 }
 
-Cause of_unknown(const state::AllocationRow& row) {
+Cause of_unknown(const state::StateView& view, const state::AllocationRow& row) {
     constexpr const char* reason = "waits for a disconnected node";
     // It has a replacement, so nothing is held back.
     if (!row.body.next_allocation().empty() || row.server_terminal())
         return make_cause(Cause::WAITING, Cause::NODE_DOWN, reason);
     const WallTime since = scheduler::last_unknown(row).value_or(WallTime{});
     const Duration limit = scheduler::lost_after(row);
-    const std::int64_t until =
-        limit > Duration{} ? saturating_add(since.value(), limit.count()) : 0;
+    std::int64_t until = limit > Duration{} ? saturating_add(since.value(), limit.count()) : 0;
+    // With `replace`, the wait ends after the reschedule delay.
+    const auto follow_up = view.evaluation(state::to_uuid(row.body.followup_eval_id()));
+    if (follow_up && follow_up->status() == "pending" &&
+        (until == 0 || follow_up->wait_until() < until))
+        until = follow_up->wait_until();
     return make_cause(
         Cause::WAITING, Cause::NODE_DOWN,
         allocation_wait(row, {.kind = WaitKind::disconnect,
@@ -310,7 +314,7 @@ std::optional<Cause> allocation_cause(const state::StateView& view,
     } else if (row.client_status == ClientStatus::lost) {
         cause = make_cause(Cause::FAILING, Cause::NODE_DOWN, "was lost with its node");
     } else if (row.client_status == ClientStatus::unknown) {
-        cause = of_unknown(row);
+        cause = of_unknown(view, row);
     } else if (!row.terminal()) {
         cause = of_holders(view, row);
         if (!cause) cause = of_live(row);

@@ -191,9 +191,9 @@ Remedy give_up_placements(const state::StateView& view, const schema::Job& job,
         remedy.effect += "; adding a node gives up nothing";
         return remedy;
     }
-    // A job cannot be scaled during a deployment.
+    // A job cannot be scaled during a deployment. The monitor would exit with 2 for lack of room.
     const std::string first =
-        deploys ? on_deployment(*deployment, "fail", {}).command + " && " : "";
+        deploys ? on_deployment(*deployment, "fail -detach", {}).command + " && " : "";
     return {first + command_line("job scale", job.namespace_(),
                                  {job.id(), group.name(), std::to_string(placed)}),
             "gives up the missing instances; adding a node gives up nothing"};

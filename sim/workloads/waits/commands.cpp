@@ -183,6 +183,7 @@ void call_job_scale(CommandInput& input, CommandCall& call) {
 
 template <schema::UpdateDeploymentRequest::Action action>
 void call_deployment(CommandInput& input, CommandCall& call) {
+    input.flag("detach");  // the simulator has no monitor
     call.request.mutable_update_deployment()->set_deployment_id(input.id().raw());
     call.request.mutable_update_deployment()->set_action(action);
 }

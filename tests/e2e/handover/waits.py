@@ -18,6 +18,7 @@ DEAF = """network {\nport "http" {}\n}
     service {\nname = "deaf"\nport = "http"\nprovider = "nomad"\ncheck {\ntype = "tcp"\ninterval = "1s"\ntimeout = "1s"\n}\n}"""
 FENCED = 'disconnect { stop_on_client_after = "1h" }'
 PATIENT = 'disconnect {\nlost_after = "1h"\nreplace = false\n}'
+REPLACED = 'disconnect { lost_after = "1h" }\nreschedule { delay = "20m" }'
 APART = "constraint { distinct_hosts = true }"
 NOWHERE = 'datacenters = ["none"]'
 PAIR = "count = 2\n" + QUICK
@@ -221,6 +222,18 @@ def one_of_three_has_failed(site: Waits) -> None:
     site.await_running("trio", 3)
 
 
+def capacity_of_a_replacement(site: Waits) -> None:
+    site.run(f"job run {site.file('moved')}")
+    nodes = [node["ID"] for node in site.server.api("nodes")]
+    for node in nodes:
+        site.run(f"node eligibility -disable {node}")
+    site.run(f"alloc stop -detach {site.live('moved')[0]['ID']}")
+    site.end("moved", "capacity")
+    assert site.server.api("job/moved")["TaskGroups"][0]["Count"] == 0
+    for node in nodes:
+        site.run(f"node eligibility -enable {node}")
+
+
 def scheduler(site: Waits) -> None:
     site.run("operator scheduler set-config -allow-overlap=true")
     site.run("operator scheduler set-config -pause-eval-broker=true")
@@ -237,8 +250,11 @@ def fence_and_disconnect(site: Waits) -> None:
     site.run(f"node eligibility -disable {second}")
     site.run(f"job run {site.file('fenced', QUICK + FENCED)}")
     site.run(f"job run {site.file('patient', QUICK + PATIENT)}")
+    site.run(f"job run {site.file('replaced', QUICK + REPLACED)}")
     site.run(f"node eligibility -enable {second}")
     subprocess.run(["ip", "-n", site.server.api(f"node/{first}")["Name"], "link", "set", "wan", "down"], check=True)
+    wait = site.find("replaced", "disconnect")
+    assert round((wait["Until"] - wait["Since"]) / 60e9) == 20, wait
     for job, kind in (("patient", "disconnect"), ("fenced", "fence")):
         site.end(job, kind)
         wait_for(lambda: [one["NodeID"] for one in site.live(job)], [second])
@@ -251,5 +267,5 @@ def check_waits(world: Federation) -> None:
         for work in [pool.submit(story, site) for story in stories]:
             work.result()
     # These concern whole nodes, or the whole cluster.
-    for story in (clear, one_of_three_has_failed, scheduler, fence_and_disconnect):
+    for story in (clear, one_of_three_has_failed, capacity_of_a_replacement, scheduler, fence_and_disconnect):
         story(site)
