@@ -25,6 +25,13 @@ void book_stops(state::PlanLedger& ledger, const state::StateView& view, const s
     }
 }
 
+// The allocation has ended since the plan was made. With the new version's count, it could keep
+// room again that it has freed meanwhile.
+bool updates_ended(const state::StateView& view, const schema::Allocation& one) {
+    const state::AllocationPtr stored = view.allocation(state::to_uuid(one.id()));
+    return stored && stored->terminal() && stored->body.job_version() != one.job_version();
+}
+
 void book_placement(state::PlanLedger& ledger, const state::StateView& view,
                     const schema::Allocation& one) {
     const state::AllocationPtr stored = view.allocation(state::to_uuid(one.id()));
@@ -69,7 +76,10 @@ bool exceeds_quota(const state::StateView& view, const schema::Plan& plan) {
     if (!ledger.is_limited()) return false;
     book_stops(ledger, view, plan);
     for (const schema::NodeAllocations& node : plan.placements()) {
-        for (const schema::Allocation& one : node.allocations()) book_placement(ledger, view, one);
+        for (const schema::Allocation& one : node.allocations()) {
+            if (updates_ended(view, one)) return true;
+            book_placement(ledger, view, one);
+        }
     }
     for (const schema::PlacementBatch& batch : plan.placement_batches())
         book_batch(ledger, view, batch);
