@@ -527,10 +527,17 @@ std::vector<Placement> GroupRun::missing_placements() {
     const std::size_t existing = holders().size() + duplicates_.size();
     if (existing >= count_) return place;
     const auto before = forgotten();
+    // A failed deployment adds no new name, so what it has lost above the count keeps its own.
+    auto above = job_.failed ? before.lower_bound(count_) : before.end();
     for (auto& name : names_.next(count_ - existing)) {
         if (const auto at = before.find(index_of(name)); at != before.end()) {
             SOMETIMES("scheduler.missed_allocation_replaced");
             place.push_back(replacement_of(at->second));
+            continue;
+        }
+        while (above != before.end() && !above->second->server_terminal()) ++above;
+        if (above != before.end()) {
+            place.push_back(replacement_of(above++->second));
             continue;
         }
         Placement placement;

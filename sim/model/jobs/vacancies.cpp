@@ -36,14 +36,21 @@ public:
                 duties.push_back(
                     {"replace " + holder->text(), *due, fit_of(name, holder, nullptr)});
         }
+        std::map<std::int64_t, const Instance*> above = lost_above_count(newest);
         for (std::int32_t index = 0; free > 0; ++index) {
             const std::string name = instance_name(job_, group_, index);
             if (holders.contains(name)) continue;
             --free;
             const Instance* const previous = newest[name];
             // A halted rollout replaces what the group has lost, but adds nothing.
-            if (records_.is_halted(group_) && (previous == nullptr || !was_taken_away(*previous)))
+            if (records_.is_halted(group_) && (previous == nullptr || !was_taken_away(*previous))) {
+                if (const auto lost = above.extract(above.empty() ? 0 : above.begin()->first)) {
+                    const Instance& one = *lost.mapped();
+                    duties.push_back(
+                        {"place " + one->name(), {}, fit_of(one->name(), &one, nullptr)});
+                }
                 continue;
+            }
             duties.push_back({"place " + name, {}, fit_of(name, previous, nullptr)});
             if (previous == nullptr) break;  // one new allocation stands for all
         }
@@ -73,6 +80,19 @@ public:
     }
 
 private:
+    // After a failed deployment, these are replaced under their own names. The key is the index.
+    [[nodiscard]] std::map<std::int64_t, const Instance*> lost_above_count(
+        const std::map<std::string, const Instance*>& newest) const {
+        std::map<std::int64_t, const Instance*> lost;
+        if (!records_.deployment_is("failed")) return lost;
+        for (const auto& [name, one] : newest) {
+            const std::int64_t index = std::stoll(name.substr(name.rfind('[') + 1));
+            if (index >= group_.count() && !one->is_wanted() && was_taken_away(*one))
+                lost.emplace(index, one);
+        }
+        return lost;
+    }
+
     [[nodiscard]] bool asks_for_units() const {
         return std::ranges::any_of(group_.tasks(), [](const schema::Task& task) {
             return task.resources().cores() > 0 || !task.resources().devices().empty();
