@@ -130,8 +130,9 @@ private:
         const bool is_unlisted =
             schema::has_native_services(*group_named(*after.job, group_.name())) &&
             !change_.before.listed.contains(before.id);
-        const bool is_down = change_.view.node(after.node_id)->status() == "down";
-        return is_unlisted || is_down || change_.before.failing.contains(before.id) ||
+        const std::string& status = change_.view.node(after.node_id)->status();
+        const bool is_away = status == "down" || status == "disconnected";
+        return is_unlisted || is_away || change_.before.failing.contains(before.id) ||
                has_stopped_serving(before) || has_waiting_task(before) || has_waiting_task(after) ||
                before.body.service_sequence() != after.body.service_sequence() ||
                before.body.check_results().since() != after.body.check_results().since();
