@@ -2,6 +2,7 @@
 # version stable. No deployment must follow, because each would fail in the same way.
 format: sim/1
 name: a-stable-version-without-room-gets-no-new-deployment
+seed: 2
 
 cluster: {servers: 1, nodes: [{count: 3}]}
 
