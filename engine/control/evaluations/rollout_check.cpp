@@ -19,7 +19,7 @@ namespace {
 
 struct PlannedStops {
     std::set<Uuid> for_update, others;
-    std::vector<Uuid> surplus;                   // some of the others
+    std::vector<Uuid> surplus;                   // those of `others` that are no longer needed
     std::vector<state::AllocationPtr> updated;   // these need the budget
     std::vector<state::AllocationPtr> replaced;  // these have ended or must leave anyway
 };

@@ -89,7 +89,7 @@ struct Reconciliation {
     std::optional<schema::Deployment> current;  // what placements belong to; new if `create` is set
     bool create = false;
     bool follows_lack_of_room = false;  // the latest deployment has failed for lack of room
-    bool resumes = false;    // that is so, and the version is not stable yet
+    bool resumes = false;    // it has, and the version is not stable yet
     bool withholds = false;  // a halted deployment leaves an instance unplaced
     std::vector<schema::DeploymentStatusUpdate> deployment_updates;
     std::map<std::string, schema::DesiredUpdates> desired;

@@ -258,7 +258,7 @@ Result<Draft> draft_stop_allocation(const DraftContext& context) {
     // Hurrying an end must not turn it into a migration, which would repeat finished work.
     const bool is_ending = row->terminal() || (row->client_status != state::ClientStatus::unknown &&
                                                !state::remaining_poststop_task(*row).empty());
-    // Neither must it make an allocation that is no longer needed look like a missed one.
+    // A migration of a stopped allocation would keep quota for a replacement that nobody needs.
     const bool is_unneeded = row->server_terminal() && row->job->type() == "service";
     if (!is_unneeded && (!request.force() || !is_ending))
         one.mutable_transition()->set_migrate(true);

@@ -135,7 +135,7 @@ private:
                 "promotes itself without auto_promote");
     }
 
-    // An unhealthy allocation that nothing makes up for fails it, also if that is lost meanwhile.
+    // "It also fails at once if an unhealthy allocation has no reschedule attempt left."
     [[nodiscard]] bool has_final_failure(const state::StateView& view) const {
         return std::ranges::any_of(now_.task_groups(), [&](const schema::DeploymentState& group) {
             return std::ranges::any_of(members(view, group.group()), [&](const auto& one) {
