@@ -168,7 +168,8 @@ Vacancy vacancy_of(const Tables& tables, const JobPtr& job, const AllocationRow&
     if (role_of(row) == InstanceRole::canary)
         return {.due_below = awaits_canaries(view, *job, row) ? 1 : 0};
     return {.due_below = lowest_count_since(view, job, row),
-            .decided_at = row.body.alloc_modify_index()};
+            .decided_at = row.body.alloc_modify_index(),
+            .is_wanted = !row.server_terminal()};
 }
 
 bool is_due_by_revert(const StateView& view, const AllocationRow& row) {

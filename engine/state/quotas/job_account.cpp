@@ -40,20 +40,21 @@ void JobAccount::read_unsettled(const JobKey& key) {
     }
     if (names.empty()) return;
     // Of the other instances, only their number matters, and only to a vacancy.
-    std::vector<std::pair<std::string_view, std::string_view>> others;
+    std::map<std::string_view, std::pair<std::string_view, bool>> others;  // group, and if it lives
     for (const AllocationPtr& row : view.allocations_of(key)) {
         if (names.contains(row->body.name())) {
             put(*row);
             if (!row->terminal()) add_shares(live_sum_, ledger_.shares_of(*row));
         } else if (has_vacancy && role_of(*row) == InstanceRole::holder &&
                    (!row->terminal() || vacancy_of(tables_, job_, *row).is_final)) {
-            others.emplace_back(row->body.name(), row->body.task_group());
+            auto& [group, is_live] = others[row->body.name()];
+            group = row->body.task_group();
+            is_live = is_live || !row->terminal();
         }
     }
-    std::ranges::sort(others);
-    others.erase(std::ranges::unique(others).begin(), others.end());
-    for (const auto& [name, group] : others) {
-        if (const auto found = groups_.find(group); found != groups_.end()) ++found->second.present;
+    for (const auto& [name, other] : others) {
+        if (const auto found = groups_.find(other.first); found != groups_.end())
+            ++(other.second ? found->second.live : found->second.final);
     }
     for (auto& [name, group] : groups_) settle(group);
 }
@@ -107,7 +108,7 @@ void JobAccount::decide(Instance& instance) {
             newest = &claim;
     }
     instance.vacancy = is_live || newest == nullptr ? Vacancy{} : newest->vacancy;
-    instance.is_present = is_live || instance.vacancy.is_final;
+    instance.is_live = is_live;
     if (instance.vacancy.due_below > 0) instance.room = newest->shares;
 }
 
@@ -125,13 +126,26 @@ void JobAccount::recount(Instance& instance, bool keeps_room) {
     }
 }
 
+void JobAccount::Group::count(const Instance& instance, int change) {
+    if (instance.is_live) live += change;
+    if (instance.vacancy.is_final) final += change;
+    if (instance.vacancy.is_wanted && instance.vacancy.due_below > 0) wanted_vacancies += change;
+}
+
+// A scale-down may stop a final instance and keep one that is to be rescheduled. So the final ones
+// take only the places that those leave.
+std::int64_t JobAccount::Group::places_left(const Vacancy& vacancy) const {
+    const std::int64_t open = vacancy.due_below - live;
+    return open - std::clamp<std::int64_t>(open - wanted_vacancies, 0, final) - std::ssize(kept);
+}
+
 void JobAccount::settle(Group& group) {
-    const auto size = [&] { return group.present + std::ssize(group.kept); };
-    while (!group.kept.empty() && size() > group.kept.rbegin()->second->vacancy.due_below) {
+    while (!group.kept.empty() && group.places_left(group.kept.rbegin()->second->vacancy) < 0) {
         recount(*group.kept.rbegin()->second, false);
         group.surplus.insert(group.kept.extract(std::prev(group.kept.end())));
     }
-    while (!group.surplus.empty() && size() < group.surplus.begin()->second->vacancy.due_below) {
+    while (!group.surplus.empty() &&
+           group.places_left(group.surplus.begin()->second->vacancy) > 0) {
         SOMETIMES("state.quota_keeps_room");
         recount(*group.surplus.begin()->second, true);
         group.kept.insert(group.surplus.extract(group.surplus.begin()));
@@ -150,12 +164,12 @@ void JobAccount::change(const Key& key, std::string_view group_name, const Edit&
     const auto rank = [&] {
         return Rank{instance.vacancy.due_below, instance.vacancy.decided_at, key.name};
     };
-    if (instance.is_present) --group.present;
+    group.count(instance, -1);
     if (instance.vacancy.due_below > 0 && group.kept.erase(rank()) == 0)
         group.surplus.erase(rank());
     edit(instance.claims);
     decide(instance);
-    if (instance.is_present) ++group.present;
+    group.count(instance, 1);
     const bool is_due = instance.vacancy.due_below > 0;
     const bool is_kept = is_due && !group.kept.empty() && rank() < group.kept.rbegin()->first;
     if (is_due) (is_kept ? group.kept : group.surplus).emplace(rank(), &instance);
@@ -190,7 +204,7 @@ void JobAccount::resize(const AllocationRow& row, const schema::Job& job, const 
 
 bool JobAccount::is_vacant(std::string_view name) const {
     const auto found = instances_.find({std::string{name}, {}, InstanceRole::holder});
-    return found == instances_.end() || !found->second.is_present;
+    return found == instances_.end() || (!found->second.is_live && !found->second.vacancy.is_final);
 }
 
 // Most placements are new instances of a group without vacancies, and need no record.
@@ -203,7 +217,7 @@ void JobAccount::add(const NewAllocation& allocation) {
     const Key key = key_for(allocation);
     Claim claim = claim_for(allocation);
     if (is_unrelated(key, allocation.group.name())) {
-        if (key.role == InstanceRole::holder) ++groups_[allocation.group.name()].present;
+        if (key.role == InstanceRole::holder) ++groups_[allocation.group.name()].live;
         return add_shares(total_, claim.shares);
     }
     change(key, allocation.group.name(), [&](auto& claims) { claims.push_back(std::move(claim)); });

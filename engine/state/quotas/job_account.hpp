@@ -70,7 +70,7 @@ private:
     struct Instance {
         std::vector<Claim> claims;
         Shares counted;
-        bool is_present{};  // it needs no replacement
+        bool is_live{};
         Vacancy vacancy;
         Shares room;  // that its replacement keeps
     };
@@ -87,8 +87,13 @@ private:
     // The vacancies of a group that keep their room come before those that exceed its count.
     struct Group {
         using Queue = std::map<Rank, Instance*>;
-        std::int64_t present{};
+        std::int64_t live{}, final{}, wanted_vacancies{};  // each counts instances
         Queue kept, surplus;
+
+        void count(const Instance& instance, int change);
+        // Returns how many more vacancies fit under this one's count. It is negative if too many
+        // do.
+        [[nodiscard]] std::int64_t places_left(const Vacancy& vacancy) const;
     };
 
     void read_unsettled(const JobKey& key);

@@ -118,21 +118,32 @@ std::vector<const QuotaClaim*> kept_room(const QuotaClaims& claims) {
         const QuotaClaim*& known = deciding[instance_key(claim.one)];
         if (known == nullptr || !known->is_live) known = &claim;
     }
-    std::map<std::string, std::int32_t> instances;  // by group
+    struct Count {
+        std::int32_t live{}, ended{}, to_reschedule{}, kept{};
+    };
+    std::map<std::string, Count> groups;
     std::vector<const QuotaClaim*> due, kept;
     for (const auto& [key, claim] : deciding) {
         const bool is_counted = role_of(claim->one) == Ask::holder && !is_per_node(*claim->one.job);
-        if (!claim->is_live && claim->due_below > 0)
-            (is_counted ? due : kept).push_back(claim);
-        else if (is_counted)
-            ++instances[claim->one->task_group()];
+        const bool is_due = !claim->is_live && claim->due_below > 0;
+        if (is_due) (is_counted ? due : kept).push_back(claim);
+        if (!is_counted) continue;
+        Count& count = groups[claim->one->task_group()];
+        if (!is_due)
+            ++(claim->is_live ? count.live : count.ended);
+        else if (claim->one.is_wanted())
+            ++count.to_reschedule;
     }
     std::ranges::stable_sort(due, std::greater{}, [](const QuotaClaim* claim) {
         return std::tuple{claim->due_below, claim->may_run,
                           claim->may_run ? 0 : claim->one->alloc_modify_index()};
     });
     for (const QuotaClaim* const claim : due) {
-        if (instances[claim->one->task_group()]++ < claim->due_below) kept.push_back(claim);
+        Count& count = groups[claim->one->task_group()];
+        // Only so many of the ended instances are sure to outlast a scale-down.
+        const std::int32_t staying =
+            std::clamp(claim->due_below - count.live - count.to_reschedule, 0, count.ended);
+        if (count.live + staying + count.kept++ < claim->due_below) kept.push_back(claim);
     }
     return kept;
 }
