@@ -119,13 +119,16 @@ private:
         if (claims == fleet_.quota_claims.end() || records_.deployment_is("running") ||
             records_.deployment_is("paused"))
             return;
-        const auto is_blocked = [](const auto& one) { return one->status() == "blocked"; };
-        const bool lacks_room = std::ranges::any_of(records_.waiting, is_blocked);
         for (const QuotaClaim* const claim : kept_room(*claims->second)) {
-            // Batch work that was taken away ends as `complete`, and may still run again.
-            if (lacks_room && job_.type() == "batch" && claim->one.is("complete")) continue;
-            if (claim->one->task_group() == group_.name() && !claim->may_run && !is_per_node(job_))
-                duties.push_back({"free the quota of " + claim->one.text()});
+            const Instance& one = claim->one;
+            if (one->task_group() != group_.name() || claim->may_run || is_per_node(job_)) continue;
+            // Batch work that was taken away ends as `complete`. It runs again once it has a node.
+            if (job_.type() == "batch" && one.is("complete")) {
+                duties.push_back({.action = "repeat " + one.text() + ", or free its quota",
+                                  .fit = fits_anywhere(fleet_, {job_, group_, one->name()})});
+            } else {
+                duties.push_back({"free the quota of " + one.text()});
+            }
         }
     }
 
