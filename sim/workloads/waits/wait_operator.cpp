@@ -37,8 +37,16 @@ std::string wait_in_words(const schema::Wait& wait) {
     return "the wait `" + wait.kind() + "` (" + wait.subject() + ": " + wait.reason() + ")";
 }
 
-// Its command leads to a new attempt, which may wait in the same way.
-bool may_recur(const schema::Wait& wait) {
+// Its command leads to a new attempt, which may wait in the same way. A system job has no
+// reschedule delay: each evaluation replaces what has failed, also the one that a command creates.
+bool may_recur(const state::StateView& view, const schema::Wait& wait) {
+    if (wait.kind() == "predecessor" || wait.kind() == "stop") {
+        auto holder = view.allocation(state::to_uuid(wait.allocation_id()));
+        if (holder && wait.kind() == "predecessor")
+            holder = view.allocation(state::to_uuid(holder->body.previous_allocation()));
+        return holder && holder->job->type() == "system" &&
+               holder->client_status == state::ClientStatus::failed;
+    }
     return wait.kind() == "reschedule" || wait.kind() == "deployment" ||
            (wait.kind() == "start" && !wait.command().starts_with("drover var put"));
 }
@@ -123,7 +131,7 @@ void WaitOperator::survey(World& world, Duration interval, Duration older_than) 
     const std::map<std::string, Instant> earlier = std::exchange(first_seen_, {});
     for (const schema::Wait& wait : surveyed_) {
         const auto known = earlier.find(wait.id());
-        if (known == earlier.end() && !retries && may_recur(wait)) continue;
+        if (known == earlier.end() && !retries && may_recur(view, wait)) continue;
         const Instant since = known == earlier.end() ? world.now() : known->second;
         first_seen_[wait.id()] = since;
         const auto has_same_job = [&](const auto& one) {
