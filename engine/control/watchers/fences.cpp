@@ -2,6 +2,7 @@
 #include "engine/control/watchers/fences.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "engine/base/saturating.hpp"
 #include "engine/base/sometimes.hpp"
@@ -11,6 +12,24 @@
 #include "engine/state/rules/holding.hpp"
 
 namespace drover::control {
+namespace {
+
+// The scheduler has delayed the replacement by the wall clock, which may have been ahead.
+void end_scheduler_delays(const state::StateView& view, const Mint& mint,
+                          schema::NodeFence& fence) {
+    std::set<state::JobKey> jobs;
+    for (const auto& fenced : fence.allocations().transitions()) {
+        const state::AllocationPtr row = view.allocation(state::to_uuid(fenced.allocation_id()));
+        const auto delayed = view.evaluation(state::to_uuid(row->body.followup_eval_id()));
+        const state::JobPtr job = view.job(state::job_of(*row));
+        if (job && delayed && delayed->status() == "pending" &&
+            delayed->wait_until() > mint.wall.value() && jobs.insert(state::job_of(*row)).second)
+            *fence.mutable_allocations()->add_evaluations() =
+                new_evaluation(mint, *job, "node-update");
+    }
+}
+
+}  // namespace
 
 void add_fenced(schema::NodeFence& fence, const Uuid& allocation) {
     schema::AllocationTransition::One& one = *fence.mutable_allocations()->add_transitions();
@@ -101,6 +120,7 @@ EntryPtr Fences::check(const state::StateView& view, const Uuid& node, Instant n
     SOMETIMES("control.silent_node_fenced");
     fence.set_node_id(node.raw());
     fence.set_evidence(schema::NodeFence::TIMED_OUT);
+    end_scheduler_delays(view, mint, fence);
     return fence_entry(new_entry(mint), view, std::move(fence));
 }
 
