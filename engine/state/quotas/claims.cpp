@@ -104,7 +104,10 @@ std::int64_t lowest_count_since(const StateView& view, const JobPtr& job,
         if (version->version() <= seen) continue;
         if (version->version() > seen + 1) return 0;  // a dropped version may have stopped it
         const std::int64_t next = desired_count(version, group);
-        if (next < count) lowest = std::min(lowest, next);
+        // The same holds if a sibling's high index had left a lower one free.
+        const bool is_after_stop =
+            row.server_terminal() && version->job_modify_index() > row.body.alloc_modify_index();
+        if (next < count || is_after_stop) lowest = std::min({lowest, count, next});
         count = next;
         seen = version->version();
     }

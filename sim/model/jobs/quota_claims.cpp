@@ -78,6 +78,8 @@ std::int32_t count_since(const JobRecords& records, const Instance& one) {
         // A version that has left the history may have stopped the job.
         if (version->version() != number + 1) return 0;
         if (count_in(*version) < count) lowest = std::min(lowest, count_in(*version));
+        if (!one.is_wanted() && version->job_modify_index() > one->alloc_modify_index())
+            lowest = std::min(lowest, count);
         count = count_in(*version);
         number = version->version();
     }
