@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "drivers/shared/os/tree_walk.hpp"
 #include "engine/base/saturating.hpp"
 #include "io/os/file_status.hpp"
 #include "io/runtime/clock.hpp"
@@ -25,17 +24,11 @@ std::uint32_t percent(std::uint64_t used, std::uint64_t all) {
     return all == 0 ? 0 : static_cast<std::uint32_t>(used * 100 / all);
 }
 
-// Sums the blocks below `folder`. The names of a file share its blocks.
-std::uint64_t bytes_below(const fs::path& folder) {
-    const drivers::UniqueFd root{os::open_file(folder.string(), O_RDONLY | os::only_directory)};
-    std::uint64_t bytes = 0;
-    for (drivers::TreeWalk walk{root.get()}; const auto entry = walk.next();) {
-        const os::FileStatus& file = entry->status;
-        if (file.is_regular())
-            bytes += static_cast<std::uint64_t>(file.allocated_bytes) /
-                     std::max<std::uint64_t>(file.links, 1);
-    }
-    return bytes;
+// The names of a file share its blocks.
+std::uint64_t share_of(const os::FileStatus& file) {
+    if (!file.is_regular()) return 0;
+    return static_cast<std::uint64_t>(file.allocated_bytes) /
+           std::max<std::uint64_t>(file.links, 1);
 }
 
 // Blocks that are reserved for root do not count as free, because tasks cannot use them.
@@ -64,22 +57,28 @@ DiskWatch::DiskWatch(std::string directory, Duration interval, Notify notify, Sp
 }
 
 void DiskWatch::look_later() {
-    strand_.after(std::min<Duration>(next_scan_ - io::now(), space_interval), [this] { look(); });
+    const Duration pause = std::min<Duration>(next_scan_ - io::now(), space_interval);
+    strand_.after(scan_ ? Duration{} : pause, [this] { look(); });
 }
 
 void DiskWatch::look() {
-    report_space(space_);
-    if (io::now() >= next_scan_) {
-        auto measured = measure();
+    if (!scan_ || io::now() >= next_space_report_) {
+        report_space(space_);
+        next_space_report_ = io::now() + space_interval;
+    }
+    if (!scan_ && io::now() >= next_scan_) scan_ = begin_scan();
+    if (scan_ && !walk_some(*scan_)) {
+        client::DisksMeasured& measured = scan_->measured;
         const bool nearly_full = measured.used_percent >= 70 || measured.inodes_percent >= 60;
         next_scan_ = saturating_add(io::now(),
                                     nearly_full ? std::min(interval_, pause_when_full) : interval_);
         report_(std::move(measured));
+        scan_.reset();
     }
     look_later();
 }
 
-client::DisksMeasured DiskWatch::measure() {
+DiskWatch::Scan DiskWatch::begin_scan() {
     client::DisksMeasured measured;
     if (const auto disk = os::file_system_of(directory_)) {
         const std::uint64_t used = disk->bytes - disk->free_bytes;
@@ -92,16 +91,29 @@ client::DisksMeasured DiskWatch::measure() {
         const auto id = Uuid::from_text(entry.path().filename().string());
         if (id) held[*id] = reported_[*id];
     }
-    auto next = held.upper_bound(walked_last_);
-    for (std::size_t i = 0; i < std::min(held.size(), walked_at_once); ++i, ++next) {
-        if (next == held.end()) next = held.begin();
-        auto& [id, reported] = *next;
-        walked_last_ = id;
-        const std::uint64_t bytes = bytes_below(fs::path{directory_} / id.text());
-        if (bytes >= reported + step) measured.bytes.emplace_back(id, reported = bytes);
-    }
     reported_ = std::move(held);
-    return measured;
+    return {std::move(measured), std::min(reported_.size(), walked_at_once)};
+}
+
+bool DiskWatch::walk_some(Scan& scan) {
+    constexpr int entries_at_a_time = 1024;
+    if (!scan.walk) {
+        if (scan.allocations_left-- == 0) return false;
+        const auto next = reported_.upper_bound(walked_last_);
+        walked_last_ = (next == reported_.end() ? reported_.begin() : next)->first;
+        const fs::path folder = fs::path{directory_} / walked_last_.text();
+        scan.root.reset(os::open_file(folder.string(), O_RDONLY | os::only_directory));
+        scan.walk.emplace(scan.root.get());
+        scan.bytes = 0;
+    }
+    for (int i = 0; const auto entry = scan.walk->next();) {
+        scan.bytes += share_of(entry->status);
+        if (++i == entries_at_a_time) return true;
+    }
+    scan.walk.reset();
+    if (std::uint64_t& reported = reported_[walked_last_]; scan.bytes >= reported + step)
+        scan.measured.bytes.emplace_back(walked_last_, reported = scan.bytes);
+    return true;
 }
 
 }  // namespace drover::agent

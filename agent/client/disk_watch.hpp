@@ -3,9 +3,11 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "drivers/shared/os/tree_walk.hpp"
 #include "engine/base/time.hpp"
 #include "engine/client/boundary.hpp"
 #include "io/runtime/strand.hpp"
@@ -25,9 +27,21 @@ public:
     DiskWatch(std::string directory, Duration interval, Notify notify, Space space = {});
 
 private:
+    // The allocations are walked in steps, so that a large tree delays neither the reports of free
+    // space nor the agent's exit.
+    struct Scan {
+        client::DisksMeasured measured;
+        std::size_t allocations_left{};
+        drivers::UniqueFd root{};
+        std::optional<drivers::TreeWalk> walk{};
+        std::uint64_t bytes{};
+    };
+
     void look_later();
     void look();
-    [[nodiscard]] client::DisksMeasured measure();
+    [[nodiscard]] Scan begin_scan();
+    // Returns false when the scan is complete.
+    [[nodiscard]] bool walk_some(Scan& scan);
 
     const std::string directory_;
     const Duration interval_;
@@ -35,7 +49,8 @@ private:
     const Space space_;
     std::map<Uuid, std::uint64_t> reported_;
     Uuid walked_last_;
-    Instant next_scan_;
+    Instant next_scan_, next_space_report_{};
+    std::optional<Scan> scan_;
     io::Strand strand_;
 };
 

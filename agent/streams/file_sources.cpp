@@ -39,6 +39,7 @@ Result<FileSource> open_output(const std::string& alloc_dir, const FileRequest& 
                 std::move(*reader))]() -> Result<std::optional<FileChunk>> {
         auto next = reader->next(chunk_size_max);
         if (!next) return tl::unexpected{next.error()};
+        if (reader->is_busy()) return FileChunk{"", 0, "", source_is_busy};
         if (!*next) return std::nullopt;
         return FileChunk{"alloc/logs/" + (*next)->file, (*next)->offset, std::move((*next)->bytes),
                          (*next)->truncated ? "file truncated" : ""};

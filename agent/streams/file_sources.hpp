@@ -11,6 +11,8 @@ namespace drover::agent {
 
 // Returns the next chunk, or nullopt if no data is available now. The call never blocks.
 using FileSource = std::function<Result<std::optional<FileChunk>>()>;
+// The event of a chunk that is not sent. The source has used up its share of work without a result.
+inline constexpr const char* source_is_busy = "busy";
 
 [[nodiscard]] Result<FileSource> open_source(const std::string& alloc_dir,
                                              const FileRequest& request);

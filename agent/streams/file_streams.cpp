@@ -33,20 +33,17 @@ private:
         // The task's end is checked before reading, so that its final output is not missed.
         const bool follows = request_.follow && !(files_.has_ended && files_.has_ended());
         if (!source_) {
-            if (auto opened = open_source(files_.directory, request_)) {
-                source_ = std::move(*opened);
-            } else if (waits_for_output() && opened.error().code == Errc::not_found) {
-                if (!follows) return over({});
-                return poll_interval;  // the log file may not exist yet
-            } else {
-                return over(opened.error());
-            }
+            auto opened = open_source(files_.directory, request_);
+            if (!opened) return after_error(opened.error(), follows);
+            source_ = std::move(*opened);
         }
         for (int i = 0; i < chunks_at_a_time; ++i) {
             if (!chunk_) {
                 auto next = source_();
-                if (!next) return over(next.error());
+                if (!next) return after_error(next.error(), follows);
                 if (!*next) return follows ? std::optional{poll_interval} : over({});
+                if ((*next)->event == source_is_busy) break;
+                has_read_ = true;
                 chunk_ = std::move(*next);
             }
             const ChunkResult taken = receiver_.on_chunk(*chunk_);
@@ -63,8 +60,13 @@ private:
         return std::nullopt;
     }
 
-    [[nodiscard]] bool waits_for_output() const {
-        return request_.follow && request_.wanted == FileRequest::Wanted::output;
+    // A followed log may not exist yet.
+    std::optional<Duration> after_error(const Error& error, bool follows) {
+        const bool waits = request_.follow && request_.wanted == FileRequest::Wanted::output &&
+                           error.code == Errc::not_found && !has_read_;
+        if (!waits) return over(error);
+        source_ = nullptr;
+        return follows ? std::optional{poll_interval} : over({});
     }
 
     const LocalFiles files_;
@@ -72,6 +74,7 @@ private:
     const FileReceiver receiver_;
     FileSource source_;               // opened by the first tick
     std::optional<FileChunk> chunk_;  // held back because the receiver was full
+    bool has_read_{};
     const std::unique_ptr<Poller::Handle> turn_;
 };
 

@@ -15,6 +15,7 @@
 #include "engine/base/text.hpp"
 #include "engine/schema/view.pb.h"
 #include "io/os/bytes.hpp"
+#include "io/os/file_status.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -78,6 +79,8 @@ public:
         }
     }
 
+    void finish_file(std::uint64_t number) { resume_at_ = {number, 0}; }
+
     [[nodiscard]] bool is_full() const {
         return found_bytes_ >= found_bytes_max ||
                (owed_context_ == 0 &&
@@ -137,29 +140,40 @@ std::int64_t scan_block(std::string_view block, LogPosition start, LineCollector
     return start.offset + std::ssize(block);
 }
 
-Result<schema::LogMatches> scan_files(const std::string& log_dir,
-                                      const std::vector<drivers::LogFile>& files,
+Result<schema::LogMatches> scan_files(const std::string& log_dir, const std::string& prefix,
                                       LogPosition before, LineCollector collector) {
-    std::optional<Instant> deadline;  // the first block is always read
+    const auto numbers = drivers::log_file_numbers(log_dir, prefix, drivers::log_files_max);
+    if (!numbers) return tl::unexpected{numbers.error()};
+    std::optional<Instant> deadline;  // it starts with the first step, so that each call has one
+    const auto is_late = [&] {
+        if (!deadline) deadline = io::now() + search_time_max;
+        return io::now() > *deadline;
+    };
     std::string block;
-    for (const drivers::LogFile& file : files | std::views::reverse) {
-        if (file.number > before.file) continue;
-        const drivers::UniqueFd in = drivers::open_log_file(log_dir, file.name, O_RDONLY);
-        if (!in.valid() && errno == ENOENT) break;  // log rotation has removed it
-        if (!in.valid()) return drivers::fail_errno("cannot open log file", file.name, errno);
-        for (std::int64_t end =
-                 std::min(file.size_bytes, file.number == before.file ? before.offset : INT64_MAX);
+    for (const std::uint64_t number : *numbers | std::views::reverse) {
+        if (number > before.file || (number == before.file && before.offset == 0)) continue;
+        if (is_late()) return collector.finish(true);
+        const std::string name = prefix + "." + std::to_string(number);
+        const drivers::UniqueFd in = drivers::open_log_file(log_dir, name, O_RDONLY);
+        const int error = errno;
+        const auto status = in.valid() ? os::status_of(in.get())
+                                       : os::status_of(log_dir + "/" + name, os::no_follow);
+        // Log rotation has removed it, or the task has planted something else.
+        const std::int64_t size = status && status->is_regular() ? status->size : 0;
+        if (size > 0 && !in.valid())
+            return drivers::fail_errno("cannot open log file", name, error);
+        for (std::int64_t end = std::min(size, number == before.file ? before.offset : INT64_MAX);
              end > 0;) {
-            if (collector.is_full() || (deadline && io::now() > *deadline))
-                return collector.finish(true);
+            if (collector.is_full()) return collector.finish(true);
             const std::int64_t start = std::max<std::int64_t>(end - search_block_bytes, 0);
             block.resize(static_cast<std::size_t>(end - start));
-            const ssize_t size = os::read_at(in.get(), block.data(), block.size(), start);
-            if (size < 0) return drivers::fail_errno("cannot read log file", file.name, errno);
-            if (!deadline) deadline = io::now() + search_time_max;
-            end = scan_block({block.data(), static_cast<std::size_t>(size)}, {file.number, start},
+            const ssize_t count = os::read_at(in.get(), block.data(), block.size(), start);
+            if (count < 0) return drivers::fail_errno("cannot read log file", name, errno);
+            end = scan_block({block.data(), static_cast<std::size_t>(count)}, {number, start},
                              collector);
+            if (end > 0 && is_late()) return collector.finish(true);
         }
+        collector.finish_file(number);
     }
     return collector.finish(false);
 }
@@ -185,10 +199,10 @@ Result<schema::LogMatches> search_log(const std::string& log_dir, const std::str
         return fail(Errc::invalid_argument, "regex is too complex; use smaller repetition counts");
     const auto before = parse_position(search.before);
     if (!before) return tl::unexpected{before.error()};
-    const auto files = drivers::list_log_files(
-        log_dir, task, search.is_stderr ? drivers::LogStream::err : drivers::LogStream::out);
-    if (!files) return tl::unexpected{files.error()};
-    return scan_files(log_dir, *files, *before, {pattern, search});
+    const auto prefix = drivers::log_prefix_of(
+        task, search.is_stderr ? drivers::LogStream::err : drivers::LogStream::out);
+    if (!prefix) return tl::unexpected{prefix.error()};
+    return scan_files(log_dir, *prefix, *before, {pattern, search});
 }
 
 }  // namespace drover::agent

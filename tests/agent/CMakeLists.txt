@@ -7,6 +7,7 @@ add_subdirectory(api)
 add_subdirectory(cli)
 add_subdirectory(client)
 add_subdirectory(go_template)
+add_subdirectory(growth)
 add_subdirectory(server)
 
 find_package(LibArchive REQUIRED)

@@ -8,29 +8,15 @@
 namespace drover::drivers {
 namespace {
 
-std::string prefix_of(const std::string& task, LogStream stream) {
-    return task + (stream == LogStream::out ? ".stdout" : ".stderr");
-}
+constexpr int files_at_a_time = 64;
 
 }  // namespace
 
-Result<std::vector<LogFile>> list_log_files(const std::string& log_dir, const std::string& task,
-                                            LogStream stream) {
+Result<std::string> log_prefix_of(const std::string& task, LogStream stream) {
     if (!is_plain_name(task)) {
         return fail(Errc::invalid_argument, "task name \"" + task + "\" cannot be a file name");
     }
-    const std::string prefix = prefix_of(task, stream);
-    const auto numbers = log_file_numbers(log_dir, prefix);
-    if (!numbers) return tl::unexpected{numbers.error()};
-    const UniqueFd folder = open_log_directory(log_dir);
-    std::vector<LogFile> files;
-    for (const std::uint64_t number : *numbers) {
-        const std::string name = prefix + "." + std::to_string(number);
-        const auto status = os::status_at(folder.get(), name, os::no_follow);
-        // What the task planted here instead of a file is no log; what vanished was rotated away.
-        if (status && status->is_regular()) files.push_back({name, number, status->size});
-    }
-    return files;
+    return task + (stream == LogStream::out ? ".stdout" : ".stderr");
 }
 
 LogReader::LogReader(std::string log_dir, std::string prefix)
@@ -42,31 +28,44 @@ Result<LogReader> LogReader::open(const std::string& log_dir, const std::string&
         return fail(Errc::invalid_argument,
                     "offset " + std::to_string(offset_bytes) + " must not be negative");
     }
-    const auto files = list_log_files(log_dir, task, stream);
-    if (!files) return tl::unexpected{files.error()};
-    if (files->empty()) {
-        return fail(Errc::not_found, "task \"" + task + "\" has written no log in " + log_dir);
-    }
-    std::int64_t total = 0;
-    for (const auto& file : *files) total += file.size_bytes;
-    std::int64_t skip = std::min(offset_bytes, total);
-    if (origin == LogOrigin::end) skip = total - skip;
-    LogReader reader{log_dir, prefix_of(task, stream)};
-    for (const auto& file : *files) {
-        const bool last = file.number == files->back().number;
-        if (skip > file.size_bytes || (skip == file.size_bytes && !last)) {
-            skip -= file.size_bytes;
-            continue;
-        }
-        if (auto opened = reader.open_file(file.number, skip); !opened) {
-            return tl::unexpected{opened.error()};
-        }
-        return reader;
-    }
-    return fail(Errc::internal, "the logs of task \"" + task + "\" changed while being opened");
+    const auto prefix = log_prefix_of(task, stream);
+    if (!prefix) return tl::unexpected{prefix.error()};
+    LogReader reader{log_dir, *prefix};
+    using Order = LogBacklog::Order;
+    Seek& seek = reader.seek_.emplace(
+        Seek{origin, offset_bytes,
+             LogBacklog{origin == LogOrigin::start ? Order::oldest_first : Order::newest_first}});
+    return seek.files.begin_listing(log_dir, *prefix, 0)
+        .and_then([&] { return reader.seek_some(seek); })
+        .map([&] { return std::move(reader); });
 }
 
-Result<void> LogReader::open_file(std::uint64_t number, std::int64_t offset) {
+Result<void> LogReader::seek_some(Seek& seek) {
+    if (auto listed = seek.files.list_some(); !listed || seek.files.is_listing()) return listed;
+    const bool is_backward = seek.origin == LogOrigin::end;
+    for (int i = 0; !seek.files.empty(); ++i) {
+        if (i == files_at_a_time) return {};
+        const auto passed = file_.valid() ? std::optional{number_} : std::nullopt;
+        const auto size = open_file(seek.files.front());
+        seek.files.pop();
+        if (!size && size.error().code == Errc::not_found) continue;  // it was rotated away
+        if (!size) return tl::unexpected{size.error()};
+        if (is_backward && passed) later_.add(*passed);
+        const std::int64_t skipped = std::min(seek.bytes_left, *size);
+        offset_ = is_backward ? *size - skipped : skipped;
+        seek.bytes_left -= skipped;
+        if (is_backward ? seek.bytes_left == 0 : skipped < *size) break;
+    }
+    if (!file_.valid()) {
+        return fail(Errc::not_found, "task \"" + prefix_.substr(0, prefix_.rfind('.')) +
+                                         "\" has written no log in " + log_dir_);
+    }
+    if (!is_backward) later_ = std::move(seek.files);
+    seek_.reset();
+    return {};
+}
+
+Result<std::int64_t> LogReader::open_file(std::uint64_t number) {
     const std::string name = prefix_ + "." + std::to_string(number), path = log_dir_ + "/" + name;
     UniqueFd file = open_log_file(log_dir_, name, O_RDONLY);
     if (!file.valid()) return fail_errno("cannot open log file", path, errno);
@@ -75,8 +74,8 @@ Result<void> LogReader::open_file(std::uint64_t number, std::int64_t offset) {
     if (!status->is_regular()) return fail(Errc::conflict, path + " is no plain file");
     file_ = std::move(file);
     number_ = number;
-    offset_ = offset;
-    return {};
+    offset_ = 0;
+    return status->size;
 }
 
 Result<std::optional<LogChunk>> LogReader::read(std::size_t size_bytes_max) {
@@ -84,11 +83,13 @@ Result<std::optional<LogChunk>> LogReader::read(std::size_t size_bytes_max) {
     chunk.file = prefix_ + "." + std::to_string(number_);
     const auto status = os::status_of(file_.get());
     if (!status) return fail_errno("cannot examine", chunk.file, errno);
+    if (status->size == offset_) return std::nullopt;
     if (status->size < offset_) {
         offset_ = 0;
         chunk.truncated = true;
     }
     chunk.offset = offset_;
+    size_bytes_max = std::min(size_bytes_max, static_cast<std::size_t>(status->size - offset_));
     chunk.bytes.resize(size_bytes_max);
     ssize_t count = 0;
     do {
@@ -101,36 +102,63 @@ Result<std::optional<LogChunk>> LogReader::read(std::size_t size_bytes_max) {
     return chunk;
 }
 
-Result<bool> LogReader::open_next_file() {
-    const auto numbers = log_file_numbers(log_dir_, prefix_);
-    if (!numbers) return tl::unexpected{numbers.error()};
-    for (const std::uint64_t number : *numbers) {
-        if (number <= number_) continue;
-        auto opened = open_file(number, 0);
-        if (opened) return true;
-        // Rotated away between the listing and now, or planted by the task: the one after it is
-        // next. Only a shortage of the host's is worth coming back for.
-        if (opened.error().code == Errc::overloaded) return tl::unexpected{opened.error()};
-    }
-    return false;
+bool LogReader::has_successor() const {
+    const auto status = os::status_at(open_log_directory(log_dir_).get(),
+                                      prefix_ + "." + std::to_string(number_ + 1), os::no_follow);
+    return status && status->is_regular();
 }
 
-Result<std::optional<LogChunk>> LogReader::next(std::size_t size_bytes_max) {
-    size_bytes_max = std::max<std::size_t>(size_bytes_max, 1);
-    while (true) {
+// A directory's time is coarse, so the removal of the open file counts as a change of its own.
+bool LogReader::has_directory_changed() {
+    const auto directory = os::status_of(log_dir_, os::no_follow),
+               file = os::status_of(file_.get());
+    if (!directory || !file) return true;
+    const std::pair now{directory->modified, file->links == 0};
+    return std::exchange(listed_at_, now) != now;
+}
+
+// A listing is needed only after a gap in the numbers, such as when the writer has overtaken us.
+Result<void> LogReader::find_later_files() {
+    const auto needs_files = [this] { return later_.empty() && !later_.is_listing(); };
+    if (needs_files() && !has_successor() && has_directory_changed()) {
+        if (auto begun = later_.begin_listing(log_dir_, prefix_, number_ + 1); !begun) return begun;
+    }
+    if (auto listed = later_.list_some(); !listed) return listed;
+    if (needs_files() && has_successor()) later_.add(number_ + 1);
+    return {};
+}
+
+Result<std::optional<LogChunk>> LogReader::read_across_files(std::size_t size_bytes_max) {
+    for (int i = 0; i < files_at_a_time; ++i) {
         auto chunk = read(size_bytes_max);
         if (!chunk || *chunk) return chunk;
-        const auto numbers = log_file_numbers(log_dir_, prefix_);
-        if (!numbers) return tl::unexpected{numbers.error()};
-        if (numbers->empty() || numbers->back() <= number_) return std::nullopt;
+        if (auto found = find_later_files(); !found) return tl::unexpected{found.error()};
+        if (later_.is_listing()) break;
+        if (later_.empty()) return std::nullopt;
         // The next file exists, so this one is complete, but it may have been completed after we
         // looked: read it once more before leaving it.
         chunk = read(size_bytes_max);
         if (!chunk || *chunk) return chunk;
-        auto moved = open_next_file();
-        if (!moved) return tl::unexpected{moved.error()};
-        if (!*moved) return std::nullopt;
+        // Rotated away between the listing and now, or planted by the task: the one after it is
+        // next. Only a shortage of the host's is worth coming back for.
+        const auto opened = open_file(later_.front());
+        if (!opened && opened.error().code == Errc::overloaded)
+            return tl::unexpected{opened.error()};
+        later_.pop();
+        if (!opened && opened.error().code != Errc::not_found && later_.empty())
+            return std::nullopt;
     }
+    is_busy_ = true;
+    return std::nullopt;
+}
+
+Result<std::optional<LogChunk>> LogReader::next(std::size_t size_bytes_max) {
+    if (seek_) {
+        if (auto sought = seek_some(*seek_); !sought) return tl::unexpected{sought.error()};
+    }
+    is_busy_ = seek_.has_value();
+    if (is_busy_) return std::nullopt;
+    return read_across_files(std::max<std::size_t>(size_bytes_max, 1));
 }
 
 }  // namespace drover::drivers

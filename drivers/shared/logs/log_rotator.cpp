@@ -3,7 +3,6 @@
 #include <cerrno>
 #include <charconv>
 
-#include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
 
 namespace drover::drivers {
@@ -19,23 +18,38 @@ UniqueFd open_log_file(const std::string& directory, const std::string& name, in
     return UniqueFd{os::open_at(folder.get(), name, flags | os::no_follow | os::no_wait)};
 }
 
-Result<std::vector<std::uint64_t>> log_file_numbers(const std::string& directory,
-                                                    const std::string& prefix) {
+Result<os::Listing> list_log_directory(const std::string& directory) {
     const UniqueFd folder = open_log_directory(directory);
-    const os::Listing listing = folder.valid() ? os::open_listing(folder.get()) : nullptr;
+    os::Listing listing = folder.valid() ? os::open_listing(folder.get()) : nullptr;
     if (!listing) return fail_errno("cannot list", directory, errno);
+    return listing;
+}
+
+std::optional<std::uint64_t> log_file_number(std::string_view name, const std::string& prefix) {
+    if (!name.starts_with(prefix) || !name.substr(prefix.size()).starts_with('.'))
+        return std::nullopt;
+    name.remove_prefix(prefix.size() + 1);
+    std::uint64_t number = 0;
+    std::from_chars(name.data(), name.data() + name.size(), number);
+    // Only the spelling we write ourselves: "007" or a number without a successor is not ours.
+    if (name != std::to_string(number) || number == UINT64_MAX) return std::nullopt;
+    return number;
+}
+
+Error too_many_log_files(const std::string& directory) {
+    return {Errc::unsupported, directory + " holds more than " + std::to_string(log_files_max) +
+                                   " files; remove some, or read one by its name"};
+}
+
+Result<std::vector<std::uint64_t>> log_file_numbers(const std::string& directory,
+                                                    const std::string& prefix,
+                                                    std::size_t entries_max) {
+    const auto listing = list_log_directory(directory);
+    if (!listing) return tl::unexpected{listing.error()};
     std::vector<std::uint64_t> numbers;
-    while (const auto entry = listing()) {
-        std::string_view name = *entry;
-        if (!name.starts_with(prefix + ".")) continue;
-        name.remove_prefix(prefix.size() + 1);
-        std::uint64_t number = 0;
-        const auto parsed = std::from_chars(name.data(), name.data() + name.size(), number);
-        const bool whole = parsed.ec == std::errc{} && parsed.ptr == name.data() + name.size();
-        // Only the spelling we write ourselves: "007" or a number without a successor is not ours.
-        if (whole && name == std::to_string(number) && number < UINT64_MAX) {
-            numbers.push_back(number);
-        }
+    for (std::size_t entries = 1; const auto name = (*listing)(); ++entries) {
+        if (entries > entries_max) return tl::unexpected{too_many_log_files(directory)};
+        if (const auto number = log_file_number(*name, prefix)) numbers.push_back(*number);
     }
     std::sort(numbers.begin(), numbers.end());
     return numbers;
@@ -53,7 +67,8 @@ LogRotator::LogRotator(std::string directory, std::string prefix, LogLimits limi
 Result<void> LogRotator::open() {
     const auto numbers = log_file_numbers(directory_, prefix_);
     if (!numbers) return tl::unexpected{numbers.error()};
-    if (auto opened = open_file(numbers->empty() ? 0 : numbers->back()); !opened) return opened;
+    kept_.assign(numbers->begin(), numbers->end());
+    if (auto opened = open_file(kept_.empty() ? 0 : kept_.back()); !opened) return opened;
     remove_old_files();
     return {};
 }
@@ -70,18 +85,15 @@ Result<void> LogRotator::open_file(std::uint64_t number) {
     os::set_mode(file.get(), readable_file);  // for a log shipper beside the task
     file_ = std::move(file);
     number_ = number;
+    if (kept_.empty() || kept_.back() != number) kept_.push_back(number);
     written_bytes_ = status->size;
     return {};
 }
 
 void LogRotator::remove_old_files() {
-    const auto numbers = log_file_numbers(directory_, prefix_);
-    if (!numbers) return;
     const UniqueFd folder = open_log_directory(directory_);
-    const auto kept = static_cast<std::size_t>(limits_.files_max);
-    for (std::size_t i = 0; i + kept < numbers->size(); ++i) {
-        os::remove_at(folder.get(), prefix_ + "." + std::to_string((*numbers)[i]));
-    }
+    for (; std::ssize(kept_) > limits_.files_max; kept_.pop_front())
+        os::remove_at(folder.get(), prefix_ + "." + std::to_string(kept_.front()));
 }
 
 std::size_t LogRotator::share_of(std::string_view bytes) const {

@@ -4,6 +4,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <fstream>
+
 #include "drivers/shared/logs/log_reader.hpp"
 #include "drivers/shared/logs/log_rotator.hpp"
 #include "tests/drivers/support.hpp"
@@ -19,9 +21,9 @@ LogRotator rotator_in(const std::string& directory, LogLimits limits) {
 
 std::vector<std::string> contents(const std::string& directory) {
     std::vector<std::string> texts;
-    const auto files = list_log_files(directory, "web", LogStream::out);
-    for (const auto& file : files.value()) {
-        texts.push_back(content_of(directory + "/" + file.name));
+    const auto numbers = log_file_numbers(directory, "web.stdout");
+    for (const std::uint64_t number : numbers.value()) {
+        texts.push_back(content_of(directory + "/web.stdout." + std::to_string(number)));
     }
     return texts;
 }
@@ -31,6 +33,7 @@ std::string read_all(LogReader& reader, std::size_t size_max = 65536) {
     while (true) {
         const auto chunk = reader.next(size_max);
         EXPECT_TRUE(chunk.has_value());
+        if (chunk && reader.is_busy()) continue;
         if (!chunk || !*chunk) return text;
         EXPECT_LE((*chunk)->bytes.size(), size_max);
         text += (*chunk)->bytes;
@@ -113,8 +116,7 @@ TEST(LogRotator, only_the_newest_files_are_kept_across_restarts) {
     auto rotator = rotator_in(root.path(), limits);
     EXPECT_TRUE(rotator.write("e\n").has_value());
     EXPECT_EQ(contents(root.path()), (std::vector<std::string>{"ccc\n", "d\ne\n"}));
-    const auto files = list_log_files(root.path(), "web", LogStream::out);
-    EXPECT_EQ(files->front().number, 2U) << "numbers go on";
+    EXPECT_EQ(log_file_numbers(root.path(), "web.stdout")->front(), 2U) << "numbers go on";
 }
 
 TEST(LogRotator, other_files_in_the_directory_are_left_alone) {
@@ -187,6 +189,20 @@ TEST(LogReader, a_truncated_file_is_read_again_from_its_start_and_said_so) {
     EXPECT_TRUE((*chunk)->truncated);
     EXPECT_EQ((*chunk)->offset, 0);
     EXPECT_EQ((*chunk)->bytes, "new\n");
+}
+
+TEST(LogReader, many_files_with_gaps_are_read_in_order_from_either_end) {
+    TemporaryDirectory root;
+    std::string all;
+    for (int i = 0; i < 1500; ++i) {
+        const std::string line = i % 300 < 100 ? "" : std::to_string(i) + "\n";
+        std::ofstream{root.path() + "/web.stdout." + std::to_string(3 * i)} << line;
+        all += line;
+    }
+    auto from_start = reader_of(root.path(), LogOrigin::start, 700);
+    EXPECT_EQ(read_all(from_start), all.substr(700));
+    auto from_end = reader_of(root.path(), LogOrigin::end, 3001);
+    EXPECT_EQ(read_all(from_end), all.substr(all.size() - 3001));
 }
 
 TEST(LogReader, chunks_name_their_file_and_offset) {

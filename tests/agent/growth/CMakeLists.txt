@@ -1,0 +1,1 @@
+drover_test(task_files_growth_test drover_cli allocation_meter)
