@@ -115,6 +115,7 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
         const GossipKeyRequest& key_request) override;
     [[nodiscard]] bool offer(std::function<void()> work) override;
     [[nodiscard]] bool offer_parsing(std::function<void()> work) override;
+    [[nodiscard]] Poller& shared_poller() override { return poller; }
     [[nodiscard]] bool offer_serf_work(std::function<void()> work) override;
     std::unique_ptr<FileStream> read_files(const Uuid& node, FileRequest request,
                                            FileReceiver receiver) override;

@@ -21,6 +21,7 @@
 
 namespace drover::agent {
 
+class Poller;
 class AuditLog;
 
 // What `agent/self` and `agent/health` tell beside the configuration.
@@ -82,6 +83,8 @@ public:
     [[nodiscard]] virtual bool offer_parsing(std::function<void()> work) {
         return offer(std::move(work));
     }
+
+    [[nodiscard]] virtual Poller& shared_poller() = 0;
 
     // Files of an allocation: here, or on the node that holds it. `node` is that node. A listing
     // and the facts about a file come as JSON.

@@ -5,11 +5,12 @@
 #include "agent/api/http/prediction_process.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "io/runtime/clock.hpp"
+#include "io/runtime/poller.hpp"
 
 namespace drover::agent {
 namespace {
 
-// Another prediction may replace one whose caller has been silent for so long.
+// A prediction ends when its caller has been silent for so long.
 constexpr Duration prediction_lease = std::chrono::seconds{5};
 constexpr std::size_t prediction_option_bytes_max = 256;
 // None of these options of `sim what-if` names a file.
@@ -28,6 +29,7 @@ struct PredictionSlot {
     std::optional<PredictionKey> holder;
     Instant asked_at;
     PredictionProcess process;
+    std::unique_ptr<Poller::Handle> lease_check;
 };
 
 PredictionSlot& prediction_slot() {
@@ -45,6 +47,17 @@ void release_slot(const PredictionKey& key) {
     if (slot.holder == key) slot.holder.reset();
 }
 
+// A request that holds the lock may be waiting for this call, in order to replace the handle.
+std::optional<Duration> check_lease() {
+    constexpr Duration interval = std::chrono::seconds{1};
+    PredictionSlot& slot = prediction_slot();
+    const std::unique_lock lock{slot.mutex, std::try_to_lock};
+    if (!lock || io::now() - slot.asked_at <= prediction_lease) return interval;
+    slot.holder.reset();
+    slot.process.stop();
+    return std::nullopt;
+}
+
 void launch_prediction(const Exchange& exchange, const PredictionKey& key,
                        const std::string& snapshot, const std::string& health) {
     PredictionSlot& slot = prediction_slot();
@@ -52,7 +65,10 @@ void launch_prediction(const Exchange& exchange, const PredictionKey& key,
     if (slot.holder != key) return answer_waiting(exchange, "queued");
     slot.asked_at = io::now();
     const auto started = slot.process.start(key.options, snapshot, health);
-    if (started) return answer_waiting(exchange, "running");
+    if (started) {
+        slot.lease_check = exchange.backend().shared_poller().begin(check_lease);
+        return answer_waiting(exchange, "running");
+    }
     slot.holder.reset();
     exchange.fail(started.error().code == Errc::unsupported ? 501 : 500, started.error().message);
 }
@@ -79,6 +95,7 @@ bool take_slot(const Exchange& exchange, const PredictionKey& key) {
     PredictionSlot& slot = prediction_slot();
     const std::lock_guard lock{slot.mutex};
     if (!slot.holder || io::now() - slot.asked_at > prediction_lease) {
+        slot.lease_check.reset();
         slot.process.stop();
         slot.holder = key;
         slot.asked_at = io::now();
