@@ -12,6 +12,7 @@
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/template_calls.hpp"
 #include "engine/state/rules/group_index.hpp"
 
 namespace drover::migration {
@@ -21,12 +22,8 @@ using enum Finding::Kind;
 
 // Nomad does not store leases, so Drover has to read such a secret again.
 bool may_read_dynamic_secret(const schema::Template& block) {
-    static const RE2 call{R"re(\{\{[^}]*?\bsecret\s+([^}]*))re"};
-    re2::StringPiece text{block.embedded_tmpl()};
-    for (std::string arguments; RE2::FindAndConsume(&text, call, &arguments);) {
-        if (arguments.find("/data/") == std::string::npos) return true;
-    }
-    return !block.source_path().empty();
+    const auto is_dynamic = [](std::string_view path) { return path.find("/data/") == path.npos; };
+    return !block.source_path().empty() || schema::calls(block, {"secret"}, is_dynamic);
 }
 
 bool has_implicit_identity(const schema::Task& task) {
@@ -64,7 +61,9 @@ void review_job(const schema::Job& job, const std::set<std::string>& clouds, Fin
     for (const std::string& text : review.errors)
         all.insert({job.stop() ? differs : blocks, subject, text});
     for (const std::string& text : review.warnings) all.insert({differs, subject, text});
-    static const RE2 attribute{R"(attr\.(?:unique\.)?platform\.(\w+))", RE2::Latin1};
+    // An attribute is read by ${...}, or by a template's `env`.
+    static const RE2 attribute{R"re((?:\$\{ *|\benv\s+["`])attr\.(?:unique\.)?platform\.(\w+))re",
+                               RE2::Latin1};
     const std::string bytes = job.SerializeAsString();
     re2::StringPiece rest{bytes};
     for (std::string cloud; RE2::FindAndConsume(&rest, attribute, &cloud);) {

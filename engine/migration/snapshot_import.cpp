@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "engine/migration/job_rows.hpp"
 #include "engine/migration/volumes.hpp"
 #include "engine/scheduler/feasible/node_class.hpp"
 #include "engine/schema/acl.pb.h"
@@ -23,6 +24,7 @@
 #include "engine/schema/submission.pb.h"
 #include "engine/server/snapshots/snapshot.hpp"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/rules/invariants.hpp"
 #include "engine/state/rules/scheduler_configuration.hpp"
 
 namespace drover::migration {
@@ -162,6 +164,7 @@ public:
                 return tl::unexpected{done.error()};
             write_.put<state::Variables>(std::move(variable));
         }
+        complete_job_rows(*tables_, write_);
         bind_volumes(write_);
         auto settings = state::effective_scheduler_configuration(state::borrowed_view(*tables_));
         settings.set_held(true);
@@ -174,6 +177,8 @@ public:
             if (number_in(server, "Suffrage") == 0) add_voter(server, position.conf);
         }
         tables_->freeze();
+        if (const auto broken = state::broken_invariant(*tables_))
+            return fail(Errc::corrupt, "its records contradict each other: " + *broken);
         return ImportedCluster{state::StateView{tables_}, position, std::move(skipped_)};
     }
 
@@ -226,6 +231,7 @@ private:
             if (auto csi = take_csi_plugins(*node); !csi->plugins().empty())
                 write_.put<state::CsiNodes>(std::move(csi));
             schema::set_attributes(*node, {{schema::csi_attribute, "1"}});
+            if (node->has_drain_strategy()) node->set_scheduling_eligibility("ineligible");
             node->set_computed_class(scheduler::computed_class(*node));
             write_.put<state::Nodes>(node);
         });

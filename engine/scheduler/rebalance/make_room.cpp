@@ -124,8 +124,10 @@ void make_room_for_blocked(Layout& layout, const state::StateView& view,
     for (const state::EvaluationPtr& evaluation : blocked) {
         const state::JobKey key{evaluation->namespace_(), evaluation->job_id()};
         const state::JobPtr job = view.job(key);
-        if (!job || job->stop() || !served.emplace(key, evaluation->node_id()).second) continue;
-        for (const schema::TaskGroupSummary& summary : view.job_summary(key)->summary()) {
+        const state::JobSummaryPtr counts = view.job_summary(key);  // 0.5.0's import may lack it
+        if (!job || !counts || job->stop() || !served.emplace(key, evaluation->node_id()).second)
+            continue;
+        for (const schema::TaskGroupSummary& summary : counts->summary()) {
             Layout::Group* const group =
                 summary.queued() > 0 ? layout.group(job, summary.group()) : nullptr;
             if (group == nullptr) continue;

@@ -140,7 +140,8 @@ void keep_newer_tasks(schema::Allocation& report, const state::AllocationRow& ro
 bool was_drained(const state::StateView& view, const state::AllocationRow& row) {
     const auto transition = row.body.desired_transition();
     if (row.job->type() == "batch") return transition.migrate_disable_placement();
-    return transition.migrate() && view.node(row.node_id)->scheduling_eligibility() == "ineligible";
+    const state::NodePtr node = view.node(row.node_id);
+    return transition.migrate() && node && node->scheduling_eligibility() == "ineligible";
 }
 
 // "complete" would count as done. Agents before 0.4.0 report it after stop_on_client_after, and

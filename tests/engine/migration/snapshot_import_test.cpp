@@ -1,10 +1,13 @@
 // Snapshots that real Nomad has written become a sound, held state.
+#include <archive.h>
+#include <archive_entry.h>
 #include <gtest/gtest.h>
 
 #include <sstream>
 
 #include "engine/migration/findings.hpp"
 #include "engine/schema/entry.pb.h"
+#include "engine/state/rules/invariants.hpp"
 #include "engine/state/rules/scheduler_configuration.hpp"
 #include "io/nomad_snapshot/nomad_snapshot.hpp"
 #include "tests/engine/migration/files.hpp"
@@ -38,6 +41,43 @@ TEST_P(NomadSnapshot, is_refused_if_damaged) {
         EXPECT_FALSE(io::read_nomad_snapshot(changed, nullptr, notes)) << at;
         EXPECT_FALSE(io::read_nomad_snapshot(file.substr(0, at), nullptr, notes)) << at;
     }
+}
+
+std::string records_in(const std::string& file) {
+    const std::unique_ptr<archive, decltype(&archive_read_free)> tar{::archive_read_new(),
+                                                                     ::archive_read_free};
+    ::archive_read_support_filter_gzip(tar.get());
+    ::archive_read_support_format_tar(tar.get());
+    ::archive_read_open_memory(tar.get(), file.data(), file.size());
+    for (archive_entry* entry{}; ::archive_read_next_header(tar.get(), &entry) == ARCHIVE_OK;) {
+        std::string bytes(static_cast<std::size_t>(::archive_entry_size(entry)), '\0');
+        ::archive_read_data(tar.get(), bytes.data(), bytes.size());
+        if (std::string_view{::archive_entry_pathname(entry)} == "state.bin") return bytes;
+    }
+    return {};
+}
+
+TEST_P(NomadSnapshot, is_sound_or_refused_without_any_one_record) {
+    const Json summary_type{7}, version_type{9};
+    const std::string all = records_in(file);
+    std::size_t at = 0;
+    MessagePackReader reader{[&] { return std::string_view{all}.substr(at++, 1); }};
+    ASSERT_TRUE(reader.next());
+    int rebuilt = 0;
+    while (at < all.size()) {
+        const std::size_t begin = at;
+        const Json type = reader.next().value();
+        ASSERT_TRUE(reader.next());
+        const std::string rest = all.substr(0, begin) + all.substr(at);
+        const auto cluster = import_snapshot(
+            Json::Object{{"Version", 1}, {"Index", 9999}, {"Term", 1}}, source_of(rest));
+        const bool is_derived = type == summary_type || type == version_type;
+        EXPECT_TRUE(cluster || !is_derived) << begin;
+        if (!cluster) continue;
+        rebuilt += is_derived ? 1 : 0;
+        EXPECT_EQ(state::broken_invariant(cluster->view.tables()), std::nullopt) << begin;
+    }
+    EXPECT_GT(rebuilt, 5);
 }
 
 INSTANTIATE_TEST_SUITE_P(Of, NomadSnapshot, testing::Values("1.7.7", "1.11.3"));
