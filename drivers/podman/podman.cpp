@@ -152,6 +152,8 @@ Result<PluginOptions> podman_options_of(const Config& options) {
     read.containers.reports_oom = false;
     read.containers.checks_bind_sources = false;
     read.containers.follow_drops_lines = true;
+    read.containers.frames_terminal_output = true;
+    read.containers.images.searches_registries = true;
     read.policy.ulimits = default_ulimits();
     read.policy.runtimes = {"crun", "runc"};
     for (const Config& logging : blocks_in(options, "logging")) {

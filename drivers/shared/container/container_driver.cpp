@@ -408,6 +408,9 @@ Result<void> ContainerDriver::watch(const Task& task, const ContainerProcess& pr
                               SharedCores::of(task.cores, task.container, process),
                               options_.follow_drops_lines, options_.exit_timeout};
     if (!options_.reports_oom) host.memory = MemoryWatch::of(process.id.pid);
+    // Without frames, Podman's timestamps of the parts of a line look like output.
+    const bool asks_podman = task.has_terminal && options_.frames_terminal_output;
+    if (asks_podman) host.logs_api = "/v4.0.0/libpod";
     // Replace watches one at a time, because a new log copier resumes where the old one stopped.
     const std::lock_guard one{watching_mutex_};
     if (const auto before = watch_of(task.container)) before->forget();
@@ -415,7 +418,8 @@ Result<void> ContainerDriver::watch(const Task& task, const ContainerProcess& pr
     if (!task.logs.disabled) {
         if (auto made = make_directories(task.folder); !made) return made;
         logs = std::make_unique<LogCopier>(
-            LogCopier::Place{task.log_dir, task.task, task.folder, task.logs}, task.has_terminal,
+            LogCopier::Place{task.log_dir, task.task, task.folder, task.logs},
+            task.has_terminal && !asks_podman,
             [this, container = task.container](const std::string& message) {
                 report_gap(container, message);
             });

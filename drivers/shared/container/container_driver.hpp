@@ -34,9 +34,10 @@ struct ContainerOptions {
     } dangling{};
     std::vector<std::string> warnings;  // about plugin options that have no effect
     bool copies_output = true;
-    bool reports_oom = true;          // the runtime reports OOM kills
-    bool checks_bind_sources = true;  // the runtime rejects a bind whose source is missing
-    bool follow_drops_lines = false;  // followed logs lose lines once the container exits
+    bool reports_oom = true;              // the runtime reports OOM kills
+    bool checks_bind_sources = true;      // the runtime rejects a bind whose source is missing
+    bool follow_drops_lines = false;      // followed logs lose lines once the container exits
+    bool frames_terminal_output = false;  // the runtime has Podman's own route for logs
     // How long to wait for an unreachable runtime to report the exit code of an exited container.
     Duration exit_timeout = std::chrono::seconds{30};
 };

@@ -183,7 +183,7 @@ void ContainerWatch::read_output(bool follow, Step then, bool may_tail) {
     const std::string since = std::to_string(logs_->begin_stream(is_tail));
     const std::uint64_t stream = ++streams_;
     output_request_ = loop_.start(
-        {.path = path_ + "/logs?stdout=1&stderr=1&timestamps=1&since=" + since +
+        {.path = host_.logs_api + path_ + "/logs?stdout=1&stderr=1&timestamps=1&since=" + since +
                  (is_tail ? "&tail=1000" : "") + (follow ? "&follow=1" : ""),
          .timeout = follow ? Duration{} : request_timeout},
         [self = shared_from_this(), stream, follow, then](std::string_view bytes) {

@@ -28,6 +28,7 @@ public:
         std::optional<SharedCores> cores;
         bool follow_drops_lines = false;  // see ContainerOptions
         Duration exit_timeout{};          // see ContainerOptions
+        std::string logs_api{};           // comes before the path of the logs
     };
 
     ContainerWatch(HttpLoop& loop, const std::string& container, std::string wait_path,

@@ -4,6 +4,8 @@
 
 #include "drivers/shared/os/posix.hpp"
 #include "drivers/shared/os/run_program.hpp"
+#include "engine/base/strings.hpp"
+#include "engine/base/text.hpp"
 
 namespace drover::drivers {
 
@@ -16,8 +18,12 @@ Result<std::string> ask_credential_helper(const std::string& name, const std::st
     const auto printed = run_to_end({program, "get"}, registry, std::nullopt, helper_timeout);
     if (!printed) return tl::unexpected{printed.error()};
     if (printed->output.starts_with('{')) return printed->output;
-    return fail(Errc::not_found, program + " has no login for " + registry + ": " +
-                                     (printed->output.empty() ? printed->errors : printed->output));
+    const std::string message =
+        clean_text(trimmed(printed->output.empty() ? printed->errors : printed->output), 500);
+    // The helpers' protocol defines this text.
+    return fail(
+        message.starts_with("credentials not found") ? Errc::not_found : Errc::permission_denied,
+        program + " has no login for " + registry + ": " + message);
 }
 
 }  // namespace drover::drivers

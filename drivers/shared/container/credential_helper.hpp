@@ -8,7 +8,8 @@
 
 namespace drover::drivers {
 
-// Returns the helper's output, or not_found if it has no credentials. The timeout is 30 seconds.
+// Returns the helper's output, not_found if it has no credentials, or permission_denied if it
+// reports another failure. The timeout is 30 seconds.
 [[nodiscard]] Result<std::string> ask_credential_helper(const std::string& name,
                                                         const std::string& registry);
 

@@ -29,17 +29,17 @@ ImageName split_image_name(const std::string& name) {
     return {name.substr(0, colon), name.substr(colon + 1)};
 }
 
-void ImagePull::begin(const std::string& login, bool any_certificate) {
+void ImagePull::begin(const Route& route) {
     const ImageName name = split_image_name(image_);
     HttpRequest request{.method = "POST",
                         .path = "/images/create?fromImage=" + percent_encoded(name.repository) +
                                 "&tag=" + percent_encoded(name.version)};
-    // Docker's API cannot skip TLS verification, so use Podman's native API.
-    if (any_certificate) {
-        request.path = "/v4.0.0/libpod/images/pull?policy=always&tlsVerify=false&reference=" +
-                       percent_encoded(image_);
+    if (route.is_native) {
+        request.path =
+            "/v4.0.0/libpod/images/pull?policy=always&reference=" + percent_encoded(image_) +
+            (route.any_certificate ? "&tlsVerify=false" : "");
     }
-    if (!login.empty()) request.headers.push_back(login);
+    if (!route.login.empty()) request.headers.push_back(route.login);
     const std::lock_guard lock{mutex_};
     request_ = loop_.start(
         std::move(request),

@@ -33,8 +33,13 @@ public:
 
     ImagePull(HttpLoop& loop, std::string image) : loop_{loop}, image_{std::move(image)} {}
 
-    // `login` is the X-Registry-Auth header, or empty.
-    void begin(const std::string& login, bool any_certificate);
+    struct Route {
+        std::string login{};     // the X-Registry-Auth header
+        bool is_native{};        // Podman's own API applies registries.conf to a short name
+        bool any_certificate{};  // needs that API
+    };
+
+    void begin(const Route& route);
     // Completes without pulling, because another pull has fetched the image meanwhile.
     void skip();
     // Blocks until the pull finishes, `limits` expire or the stop token is triggered. The pull is

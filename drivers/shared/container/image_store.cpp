@@ -47,13 +47,31 @@ Result<ConfigValue> ImageStore::provide(const ImageRequest& request,
 Result<void> ImageStore::fetch(const ImageRequest& request,
                                const ImagePull::Progress& on_progress) {
     if (!request.archive.empty()) return load(request);
-    auto login = login_of(request);
-    if (!login && !request.login_may_fail) return tl::unexpected{login.error()};
-    const std::string header = login.value_or("");
-    auto pulled = pull(request, header, on_progress);
-    if (!pulled && !header.empty() && request.login_may_fail && !request.given_up.stop_requested())
-        pulled = pull(request, "", on_progress);
+    const bool searches = options_.searches_registries && is_short_name(request.name);
+    auto pulled = pull_with_login(request, searches, on_progress);
+    // Podman says this if registries.conf names no registry for short names.
+    if (!pulled && searches &&
+        pulled.error().message.find("no unqualified-search registries") != std::string::npos)
+        return pull_with_login(request, false, on_progress);
     return pulled;
+}
+
+Result<void> ImageStore::pull_with_login(const ImageRequest& request, bool searches,
+                                         const ImagePull::Progress& on_progress) {
+    const auto login = login_of(request, searches);
+    // A public image needs no login, so a helper that reports a failure does not end the pull.
+    if (!login && !request.login_may_fail && login.error().code != Errc::permission_denied)
+        return tl::unexpected{login.error()};
+    if (!login && on_progress) on_progress("Pulling without a login: " + login.error().message);
+    ImagePull::Route route{login.value_or(""), searches || request.any_certificate,
+                           request.any_certificate};
+    auto pulled = pull(request, route, on_progress);
+    if (!pulled && !login) pulled.error().message += "; " + login.error().message;
+    if (pulled || route.login.empty() || !request.login_may_fail ||
+        request.given_up.stop_requested())
+        return pulled;
+    route.login.clear();
+    return pull(request, route, on_progress);
 }
 
 Result<void> ImageStore::load(const ImageRequest& request) {
@@ -74,16 +92,17 @@ Result<void> ImageStore::load(const ImageRequest& request) {
     return {};
 }
 
-Result<std::string> ImageStore::login_of(const ImageRequest& request) const {
+Result<std::string> ImageStore::login_of(const ImageRequest& request, bool searches) const {
     if (request.login) return login_header(*request.login);
     const auto found = find_login(options_.logins, request.name);
     if (!found) return tl::unexpected{found.error()};
-    return *found ? login_header(**found) : std::string{};
+    return *found ? login_header(**found, searches ? registry_of(request.name) : "")
+                  : std::string{};
 }
 
-Result<void> ImageStore::pull(const ImageRequest& request, const std::string& login,
+Result<void> ImageStore::pull(const ImageRequest& request, const ImagePull::Route& route,
                               const ImagePull::Progress& on_progress) {
-    const std::string key = request.name + "\n" + login;
+    const std::string key = request.name + (route.is_native ? "\nnative\n" : "\n") + route.login;
     std::shared_ptr<ImagePull> pull;
     bool is_first = false;
     {
@@ -97,7 +116,7 @@ Result<void> ImageStore::pull(const ImageRequest& request, const std::string& lo
     }
     if (is_first) {
         const bool has_come = !request.force_pull && !is_latest_tag(request) && find(request.name);
-        has_come ? pull->skip() : pull->begin(login, request.any_certificate);
+        has_come ? pull->skip() : pull->begin(route);
     }
     PullLimits limits = options_.limits;
     limits.total = request.pull_timeout.value_or(limits.total);

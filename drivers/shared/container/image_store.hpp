@@ -19,6 +19,7 @@ namespace drover::drivers {
 struct ImageOptions {
     LoginSources logins;
     PullLimits limits;
+    bool searches_registries = false;  // the runtime decides where a short name comes from
     bool clean = true;
     Duration clean_after = std::chrono::minutes{3};
 };
@@ -61,8 +62,10 @@ private:
     [[nodiscard]] Result<void> fetch(const ImageRequest& request,
                                      const ImagePull::Progress& on_progress);
     [[nodiscard]] Result<void> load(const ImageRequest& request);
-    [[nodiscard]] Result<std::string> login_of(const ImageRequest& request) const;
-    [[nodiscard]] Result<void> pull(const ImageRequest& request, const std::string& login,
+    [[nodiscard]] Result<std::string> login_of(const ImageRequest& request, bool searches) const;
+    [[nodiscard]] Result<void> pull_with_login(const ImageRequest& request, bool searches,
+                                               const ImagePull::Progress& on_progress);
+    [[nodiscard]] Result<void> pull(const ImageRequest& request, const ImagePull::Route& route,
                                     const ImagePull::Progress& on_progress);
     void clean(const std::string& image, std::uint64_t released);
 

@@ -28,12 +28,6 @@ std::int64_t size_of(const std::string& directory, const std::string& prefix,
     return ::lstat(path.c_str(), &info) == 0 ? std::int64_t{info.st_size} : 0;
 }
 
-FilePosition end_of(const std::string& directory, const std::string& prefix) {
-    const auto numbers = log_file_numbers(directory, prefix);
-    if (!numbers || numbers->empty()) return {};
-    return {numbers->back(), size_of(directory, prefix, numbers->back())};
-}
-
 // Returns how many bytes the log files hold after `position`.
 std::int64_t size_after(const std::string& directory, const std::string& prefix,
                         FilePosition position) {
@@ -99,7 +93,9 @@ void LogCopier::save() {
     std::ostringstream position;
     for (std::size_t i = 0; i < outputs_.size(); ++i) {
         const Output& output = outputs_[i];
-        const FilePosition written = end_of(place_.log_dir, prefix_of(place_.task, i));
+        const std::uint64_t number = output.rotator.number();
+        const FilePosition written{number,
+                                   size_of(place_.log_dir, prefix_of(place_.task, i), number)};
         position << output.newest << ' ' << output.newest_size << ' ' << output.surplus << ' '
                  << written.number << ' ' << written.size << '\n';
     }

@@ -8,7 +8,7 @@ namespace drover::drivers {
 namespace {
 
 constexpr std::int64_t mebibyte = 1024 * 1024;
-constexpr std::int64_t cpu_shares_min = 2;
+constexpr std::int64_t cpu_shares_min = 2, cpu_shares_max = 262'144;  // the kernel's range
 constexpr std::int64_t cpu_period_us = 100'000;
 constexpr std::int64_t cpu_quota_min_us = 1'000;
 
@@ -32,7 +32,8 @@ void read_memory(ContainerBuilder& builder) {
 void read_cpu(ContainerBuilder& builder) {
     ConfigReader& reader = builder.reader;
     const TaskLimits& limits = builder.spec.limits;
-    if (limits.cpu_mhz > 0) builder.host["CpuShares"] = std::max(limits.cpu_mhz, cpu_shares_min);
+    if (limits.cpu_mhz > 0)
+        builder.host["CpuShares"] = std::clamp(limits.cpu_mhz, cpu_shares_min, cpu_shares_max);
     std::string cores;
     for (const auto core : limits.cores) cores += (cores.empty() ? "" : ",") + std::to_string(core);
     if (cores.empty()) {

@@ -83,12 +83,14 @@ Result<std::optional<RegistryLogin>> login_in_file(const std::string& path,
 
 }  // namespace
 
-std::string registry_of(const std::string& image) {
+bool is_short_name(const std::string& image) {
     const std::size_t slash = image.find('/');
-    if (slash == std::string::npos) return hub;
-    const std::string first = image.substr(0, slash);
-    const bool is_host = first.find_first_of(".:") != std::string::npos || first == "localhost";
-    return is_host ? host_in(first) : hub;
+    return slash == std::string::npos ||
+           (image.find_first_of(".:") > slash && !image.starts_with("localhost/"));
+}
+
+std::string registry_of(const std::string& image) {
+    return is_short_name(image) ? hub : host_in(image);
 }
 
 Result<std::optional<RegistryLogin>> find_login(const LoginSources& sources,
@@ -102,7 +104,7 @@ Result<std::optional<RegistryLogin>> find_login(const LoginSources& sources,
     return std::nullopt;
 }
 
-std::string login_header(const RegistryLogin& login) {
+std::string login_header(const RegistryLogin& login, const std::string& only_for) {
     ConfigValue::Object object{{"serveraddress", login.server}};
     if (login.user == user_of_tokens) {
         object["identitytoken"] = login.password;
@@ -111,6 +113,7 @@ std::string login_header(const RegistryLogin& login) {
         object["password"] = login.password;
         if (!login.email.empty()) object["email"] = login.email;
     }
+    if (!only_for.empty()) object = ConfigValue::Object{{only_for, ConfigValue{object}}};
     return "X-Registry-Auth: " + base64_for_url(base64_encoded(to_json(object)));
 }
 

@@ -24,12 +24,16 @@ struct LoginSources {
     std::string helper;  // "ecr-login" means the program docker-credential-ecr-login
 };
 
+// Whether the name has no registry host.
+[[nodiscard]] bool is_short_name(const std::string& image);
 // Returns the image's registry host, which defaults to "docker.io".
 [[nodiscard]] std::string registry_of(const std::string& image);
 // Returns nullopt if neither source has credentials for the image's registry.
 [[nodiscard]] Result<std::optional<RegistryLogin>> find_login(const LoginSources& sources,
                                                               const std::string& image);
-// Builds the X-Registry-Auth header that passes the credentials to the runtime.
-[[nodiscard]] std::string login_header(const RegistryLogin& login);
+// Builds the X-Registry-Auth header that passes the credentials to the runtime. Only Podman
+// understands `only_for`, which keeps them from all other registries.
+[[nodiscard]] std::string login_header(const RegistryLogin& login,
+                                       const std::string& only_for = "");
 
 }  // namespace drover::drivers

@@ -1,6 +1,7 @@
 // Runs a short-lived program to completion and returns its output.
 #pragma once
 
+#include <atomic>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,11 +19,12 @@ struct ProgramOutput {
     std::string errors;
 };
 
-// See Spawn for `command` and `environment`. If the program runs longer than `time`, its process
-// group is killed.
+// See Spawn for `command` and `environment`. If the program runs longer than `time`, or
+// `stopping` is set, its process group is killed.
 [[nodiscard]] Result<ProgramOutput> run_to_end(std::vector<std::string> command,
                                                std::string_view input,
                                                std::optional<std::vector<std::string>> environment,
-                                               Duration time);
+                                               Duration time,
+                                               const std::atomic<bool>& stopping = false);
 
 }  // namespace drover::drivers

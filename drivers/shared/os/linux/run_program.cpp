@@ -49,16 +49,19 @@ struct OutputPipe {
 
 // Returns false if the time is up. The end of the pipes does not count, because a process that the
 // program leaves behind may hold them.
-bool collect_until_exit(pid_t child, OutputPipe& output, OutputPipe& errors, Duration time) {
+bool collect_until_exit(pid_t child, OutputPipe& output, OutputPipe& errors, Duration time,
+                        const std::atomic<bool>& stopping) {
     using Clock = std::chrono::steady_clock;
     const UniqueFd process{static_cast<int>(::syscall(SYS_pidfd_open, child, 0))};
     const auto deadline = Clock::now() + time;
-    while (Clock::now() < deadline) {
+    constexpr std::int64_t stop_check_ms = 200;
+    while (Clock::now() < deadline && !stopping) {
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
         std::array<pollfd, 3> all{pollfd{process.get(), POLLIN, 0},
                                   pollfd{output.reading.get(), POLLIN, 0},
                                   pollfd{errors.reading.get(), POLLIN, 0}};
-        (void)::poll(all.data(), all.size(), std::max(static_cast<int>(left.count()), 0));
+        (void)::poll(all.data(), all.size(),
+                     static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, stop_check_ms)));
         output.collect();
         errors.collect();
         if (all[0].revents != 0) return true;
@@ -70,8 +73,8 @@ bool collect_until_exit(pid_t child, OutputPipe& output, OutputPipe& errors, Dur
 }  // namespace
 
 Result<ProgramOutput> run_to_end(std::vector<std::string> command, std::string_view input,
-                                 std::optional<std::vector<std::string>> environment,
-                                 Duration time) {
+                                 std::optional<std::vector<std::string>> environment, Duration time,
+                                 const std::atomic<bool>& stopping) {
     const std::string file = command.front();
     // The input is an in-memory file, so writing it cannot block if the program never reads it.
     const UniqueFd given{::memfd_create("input", MFD_CLOEXEC)};
@@ -90,7 +93,7 @@ Result<ProgramOutput> run_to_end(std::vector<std::string> command, std::string_v
     if (!child) return tl::unexpected{child.error()};
     output.writing.reset();
     errors.writing.reset();
-    const bool has_ended = collect_until_exit(*child, output, errors, time);
+    const bool has_ended = collect_until_exit(*child, output, errors, time, stopping);
     if (!has_ended) ::kill(-*child, SIGKILL);
     const int status = wait_for_child(*child);
     if (has_ended) return ProgramOutput{status, std::move(output.text), std::move(errors.text)};
