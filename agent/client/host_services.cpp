@@ -5,6 +5,7 @@
 #include "agent/client/client_host.hpp"
 #include "agent/client/consul_vault/consul_vault.hpp"
 #include "agent/client/fingerprint/container_runtimes.hpp"
+#include "engine/consul_vault/fingerprint.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/node_attributes.hpp"
 
@@ -14,13 +15,13 @@ Result<void> ClientHost::prepare_external() {
     auto started = ConsulVault::start(config_, node_.initial(), ask_);
     if (!started) return tl::unexpected{started.error()};
     external_ = std::move(*started);
-    schema::set_attributes(node_.initial(), external_->first_attributes());
+    consul_vault::set_attributes(node_.initial(), external_->first_attributes());
     return {};
 }
 
 void ClientHost::begin_external(std::set<std::string> allocations) {
     const auto on_attributes = [this](const ConsulVault::Variables& attributes) {
-        node_.update([&](schema::Node& node) { schema::set_attributes(node, attributes); });
+        node_.update([&](schema::Node& node) { consul_vault::set_attributes(node, attributes); });
     };
     external_->begin(
         {on_attributes,

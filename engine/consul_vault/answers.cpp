@@ -45,7 +45,9 @@ std::uint64_t number_in_header(const std::map<std::string, std::string>& headers
 Answer answer_to(const Call& call, const std::string& server, int status,
                  const std::map<std::string, std::string>& headers, const std::string& body) {
     Answer answer{status};
-    auto json = schema::parse_json(body);
+    // Ordinary JSON takes three or four times its size, and a list of zeros twenty times and more.
+    const std::size_t memory_max = 6 * call.answer_bytes_max;
+    auto json = schema::parse_json(body, {.memory_bytes = memory_max});
     const bool is_garbage = !json && body.find_first_not_of(" \r\n") != std::string::npos;
     if (json) answer.json = std::move(*json);
     answer.index = number_in_header(headers, "x-consul-index");
@@ -54,7 +56,8 @@ Answer answer_to(const Call& call, const std::string& server, int status,
         answer.error =
             server + " answered " + std::to_string(status) + error_text_in(call, body, answer.json);
     } else if (is_garbage) {
-        return {.error = server + " answered with something other than JSON"};
+        return {.error = server + " answered with something other than JSON" +
+                         (body.size() > memory_max / 128 ? ", or with too many values" : "")};
     }
     return answer;
 }

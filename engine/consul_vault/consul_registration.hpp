@@ -29,7 +29,7 @@ void add_mesh_registration(const client::ServiceInstance& instance, Json& regist
 [[nodiscard]] bool has_sidecar_check(const Json& registration);
 
 struct GatewayEntry {
-    std::string cluster, space;
+    std::string cluster, space, partition;
     Json body;  // for /v1/config
 };
 [[nodiscard]] std::vector<GatewayEntry> gateway_entries(const schema::Job& job);

@@ -6,6 +6,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/base/text.hpp"
 #include "engine/consul_vault/parts.hpp"
+#include "engine/schema/objects/mesh.hpp"
 
 namespace drover::consul_vault {
 namespace {
@@ -18,14 +19,17 @@ constexpr const char* vault_health =
     "/v1/sys/health?drsecondarycode=299&performancestandbycode=299&sealedcode=299&standbycode=299&"
     "uninitcode=299";
 
-void add_mesh_attributes(const Json& self, const std::string& prefix, bool uses_tls, Json& found) {
+void add_mesh_attributes(const Json& self, const std::string& prefix,
+                         const ConsulSettings& settings, Json& found) {
     const Json& details = member(self, "DebugConfig");
     // Since Consul 1.14, gRPC with TLS has a port of its own.
     const std::int64_t plain = number_in(details, "GRPCPort"),
                        secure = number_in(details, "GRPCTLSPort");
+    const bool takes_secure =
+        secure > 0 && settings.can_use_grpc_tls && (settings.uses_tls || plain <= 0);
     if (details.find("GRPCPort") != nullptr)
-        found.set(prefix + "grpc",
-                  std::to_string(secure > 0 && (uses_tls || plain <= 0) ? secure : plain));
+        found.set(prefix + "grpc", std::to_string(takes_secure ? secure : plain));
+    if (secure > 0) found.set(prefix + "grpc_tls", std::to_string(secure));
     if (const auto& versions =
             items_of(member(member(member(self, "xDS"), "SupportedProxies"), "envoy"));
         !versions.empty())
@@ -44,7 +48,8 @@ void add_mesh_attributes(const Json& self, const std::string& prefix, bool uses_
 }
 
 // Returns null if the response did not come from Consul.
-Json consul_attributes(const Json& self, const std::string& prefix, bool uses_tls) {
+Json consul_attributes(const Json& self, const std::string& prefix,
+                       const ConsulSettings& settings) {
     const Json& config = member(self, "Config");
     const Json& details = member(self, "DebugConfig");
     const std::string version = text_in(config, "Version");
@@ -59,7 +64,7 @@ Json consul_attributes(const Json& self, const std::string& prefix, bool uses_tl
                               {prefix + "datacenter", text_in(config, "Datacenter")},
                               {prefix + "revision", text_in(config, "Revision")},
                               {"unique." + prefix + "name", text_in(config, "NodeName")}};
-    add_mesh_attributes(self, prefix, uses_tls, found);
+    add_mesh_attributes(self, prefix, settings, found);
     if (const Json& segment = member(member(member(self, "Member"), "Tags"), "segment");
         segment.text() != nullptr)
         found.set(prefix + "segment", segment);
@@ -97,6 +102,19 @@ std::string prefix_of(const Cluster& cluster) {
 
 }  // namespace
 
+void set_attributes(schema::Node& node, Attributes attributes) {
+    for (auto& [name, value] : attributes) {
+        if (name.ends_with(".dns.addr") && (value == "0.0.0.0" || value == "::"))
+            value = schema::attribute_of(node, "unique.network.ip-address");
+    }
+    schema::set_attributes(node, attributes);
+}
+
+std::string Fingerprinter::partition_query(const std::string& cluster) const {
+    const auto found = attributes_.find(prefix_of({Product::consul, cluster}) + "partition");
+    return consul_vault::partition_query(found == attributes_.end() ? "" : found->second);
+}
+
 void Fingerprinter::begin(Turn& turn, const std::vector<Json>& records) {
     const auto begin_with = [&](const Cluster& cluster) {
         const std::string prefix = prefix_of(cluster);
@@ -126,12 +144,17 @@ void Fingerprinter::take(Turn& turn, const Cluster& cluster, const Answer& answe
                          unsigned failures) {
     const bool is_vault = cluster.product == Product::vault;
     const std::string prefix = prefix_of(cluster);
-    const Json found = is_vault ? vault_attributes(answer.json, prefix)
-                                : consul_attributes(answer.json, prefix,
-                                                    turn.settings.consul.at(cluster.name).uses_tls);
+    const Json found =
+        is_vault ? vault_attributes(answer.json, prefix)
+                 : consul_attributes(answer.json, prefix, turn.settings.consul.at(cluster.name));
     if (merge_attributes(found, attributes_)) {
         turn.save(RecordKind::attributes, prefix, found);
         turn.effects.emplace_back(AttributesChanged{attributes_});
+        if (found.find(prefix + "grpc_tls") != nullptr &&
+            schema::port_number(text_in(found, prefix + "grpc")) == 0)
+            turn.warn(
+                "Consul offers gRPC only with TLS, so this node gets no Connect proxy; set "
+                "consul.grpc_ca_file");
     }
     if (found.is_null() && failures == 0) {
         const std::string name = (is_vault ? "the Vault cluster " : "the Consul cluster ") +

@@ -7,8 +7,12 @@
 #include <vector>
 
 #include "engine/consul_vault/agenda.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 
 namespace drover::consul_vault {
+
+// A Consul that serves DNS on all addresses gets the node's own.
+void set_attributes(schema::Node& node, Attributes attributes);
 
 class Fingerprinter {
 public:
@@ -18,6 +22,8 @@ public:
     [[nodiscard]] const Attributes& attributes() const { return attributes_; }
     // Returns true once every cluster has saved attributes or has been queried.
     [[nodiscard]] bool is_complete() const { return unasked_.empty(); }
+    // Returns the query that names the admin partition of that cluster's agent.
+    [[nodiscard]] std::string partition_query(const std::string& cluster) const;
 
 private:
     static void look(Turn& turn, const Cluster& cluster, unsigned failures);

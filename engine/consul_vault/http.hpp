@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "engine/base/percent_encoding.hpp"
 #include "engine/base/result.hpp"
 #include "engine/consul_vault/json.hpp"
 
@@ -17,7 +18,14 @@ struct Call {
     Json body{};           // null means no body
     Duration wait{};       // the wait of a blocking query; added to the timeout
     std::string hidden{};  // a secret in the body, which is masked in errors
+    std::size_t answer_bytes_max = std::size_t{32} << 20;
 };
+
+// Consul's community edition refuses the parameter, so the default partition has none.
+[[nodiscard]] inline std::string partition_query(const std::string& partition) {
+    return partition.empty() || partition == "default" ? ""
+                                                       : "?partition=" + percent_encoded(partition);
+}
 
 struct Answer {
     int status{};                     // 0 if there was no usable response

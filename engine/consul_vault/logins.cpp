@@ -2,6 +2,7 @@
 #include "engine/consul_vault/logins.hpp"
 
 #include "engine/base/percent_encoding.hpp"
+#include "engine/consul_vault/parts.hpp"
 #include "engine/consul_vault/vault_path.hpp"
 
 namespace drover::consul_vault {
@@ -28,7 +29,8 @@ void present_to_consul(Turn& turn, const Token& blank, const Json& workload, con
     const Json body = Json::Object{{"AuthMethod", method},
                                    {"BearerToken", jwt},
                                    {"Meta", Json::Object{{"requested_by", requester}}}};
-    turn.send(blank.issuer(), {"POST", "/v1/acl/login", "", blank.space, body, {}, jwt},
+    const std::string partition = turn.parts.fingerprinter.partition_query(blank.cluster);
+    turn.send(blank.issuer(), {"POST", "/v1/acl/login" + partition, "", blank.space, body, {}, jwt},
               [=](Turn& later, const Answer& answer) {
                   Token token = blank;
                   token.secret = text_in(answer.json, "SecretID");

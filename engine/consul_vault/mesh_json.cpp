@@ -7,12 +7,13 @@
 #include "engine/consul_vault/consul_registration.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/objects/mesh.hpp"
+#include "engine/schema/objects/port_index.hpp"
 #include "engine/schema/objects/services.hpp"
 
 namespace drover::consul_vault {
 namespace {
 
-// What users write in a `config` block stays as it is.
+// The maps that users write stay as they are, because an empty value means something there.
 Json without_unset(Json json) {
     if (json.array() != nullptr) {
         for (Json& item : *json.array()) item = without_unset(std::move(item));
@@ -20,7 +21,8 @@ Json without_unset(Json json) {
     if (json.object() == nullptr) return json;
     Json::Object kept;
     for (const auto& [name, value] : members_of(json)) {
-        Json one = name == "Config" ? value : without_unset(value);
+        const bool is_map = name == "Config" || name == "Meta" || name == "Add" || name == "Set";
+        Json one = is_map ? value : without_unset(value);
         const std::initializer_list<Json> unset{Json{}, false,         0,
                                                 "",     Json::Array{}, Json::Object{}};
         if (std::ranges::count(unset, one) == 0) kept.emplace_back(name, std::move(one));
@@ -28,11 +30,10 @@ Json without_unset(Json json) {
     return kept;
 }
 
-schema::PortMapping allocated_port(const client::ServiceInstance& instance,
-                                   const std::string& label) {
-    const auto& ports = instance.mesh_allocation->allocated_resources().shared().ports();
-    const auto found = std::ranges::find(ports, label, &schema::PortMapping::label);
-    return found == ports.end() ? schema::PortMapping{} : *found;
+const schema::PortMapping& allocated_port(const schema::AllocatedPorts& ports,
+                                          const std::string& label) {
+    const schema::PortMapping* const port = ports.find(label);
+    return port != nullptr ? *port : schema::PortMapping::default_instance();
 }
 
 Json sidecar_config(const schema::Allocation& allocation, const schema::PortMapping& port,
@@ -60,11 +61,12 @@ Json sidecar_config(const schema::Allocation& allocation, const schema::PortMapp
 
 Json sidecar_registration(const client::ServiceInstance& instance) {
     const schema::ConsulSidecarService& block = instance.service.connect().sidecar_service();
-    const schema::PortMapping port = allocated_port(instance, instance.mesh_port);
+    const schema::AllocatedPorts ports = schema::ports_of(*instance.mesh_allocation);
+    const schema::PortMapping& port = allocated_port(ports, instance.mesh_port);
     Json::Array paths;
     for (const schema::ConsulExposePath& path : block.proxy().expose().paths())
         paths.emplace_back(schema::to_json_value(path))
-            .set("ListenerPort", allocated_port(instance, path.listener_port()).value());
+            .set("ListenerPort", allocated_port(ports, path.listener_port()).value());
     Json proxy = schema::to_json_value(block.proxy());
     proxy.set("Expose", Json::Object{{"Paths", std::move(paths)}});
     proxy.set("Config", sidecar_config(*instance.mesh_allocation, port, member(proxy, "Config")));
@@ -90,11 +92,11 @@ Json sidecar_registration(const client::ServiceInstance& instance) {
 
 Json gateway_config(const client::ServiceInstance& instance) {
     const schema::ConsulGatewayProxy& proxy = instance.service.connect().gateway().proxy();
+    const int lan_port =
+        allocated_port(schema::ports_of(*instance.mesh_allocation), instance.mesh_port).value();
     Json::Object addresses;
     for (const auto& one : proxy.envoy_gateway_bind_addresses()) {
-        const int allocated = one.name() == "lan"
-                                  ? allocated_port(instance, instance.mesh_port).value()
-                                  : instance.port;
+        const int allocated = one.name() == "lan" ? lan_port : instance.port;
         addresses.emplace_back(one.name(),
                                Json::Object{{"Address", one.address()},
                                             {"Port", one.port() < 0 ? allocated : one.port()}});
@@ -159,7 +161,8 @@ std::vector<GatewayEntry> gateway_entries(const schema::Job& job) {
             body.set("Name", service.name());
             const std::string& space = group.consul().namespace_();
             entries.push_back({schema::consul_cluster_of(service, group, nullptr),
-                               space.empty() ? job.consul_namespace() : space, std::move(body)});
+                               space.empty() ? job.consul_namespace() : space,
+                               group.consul().partition(), std::move(body)});
         }
     }
     return entries;

@@ -32,9 +32,10 @@ void Revocations::finish(Turn& turn, const Token& token) {
 
 void Revocations::attempt(Turn& turn, const Token& token, unsigned failures) {
     if (!turn.settings.has(token.issuer())) return finish(turn, token);
+    const std::string partition = turn.parts.fingerprinter.partition_query(token.cluster);
     const Call call = token.product == Product::vault
                           ? Call{"PUT", "/v1/auth/token/revoke-self", token.secret, token.space}
-                          : Call{"POST", "/v1/acl/logout", token.secret, token.space};
+                          : Call{"POST", "/v1/acl/logout" + partition, token.secret, token.space};
     turn.send(token.issuer(), call, [=](Turn& later, const Answer& answer) {
         // The server rejects the request if the token has already expired, which also ends the
         // retries.

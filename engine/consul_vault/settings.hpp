@@ -19,6 +19,7 @@ struct ConsulSettings {
     std::string space{};  // the default namespace
     std::string service_auth_method{}, task_auth_method{};
     bool uses_tls{};
+    bool can_use_grpc_tls{};  // the agent has a CA, or an address, for that port
 };
 
 struct VaultSettings {

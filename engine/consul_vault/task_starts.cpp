@@ -48,7 +48,12 @@ void TaskStarts::on_token(Turn& turn, RequestId id, const Result<Token>& token) 
     const auto found = starts_.find(id);
     if (found == starts_.end()) return;
     Start& start = found->second;
-    if (token) {
+    const bool goes_without = !token && token.error().code == Errc::permission_denied &&
+                              start.open.consul && start.open.consul->is_optional;
+    if (goes_without)
+        turn.effects.emplace_back(
+            LoginDelayed{id, "Templates cannot read Consul: " + token.error().message});
+    if (token || goes_without) {
         if (!std::exchange(start.open.consul, std::nullopt)) start.open.vault.reset();
         start.failures = 0;
         return attempt(turn, id);

@@ -9,19 +9,10 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/objects/mesh.hpp"
 #include "engine/schema/objects/services.hpp"
+#include "engine/schema/objects/template_calls.hpp"
 
 namespace drover::consul_vault {
 namespace {
-
-// This heuristic prefers false positives, because an unnecessary login costs little.
-bool may_read_consul(const schema::Template& block) {
-    const std::string& text = block.embedded_tmpl();
-    return text.empty() ||
-           std::ranges::any_of(
-               std::initializer_list<const char*>{"key", "ls ", "safeLs", "tree", "safeTree",
-                                                  "service", "node", "datacenters"},
-               [&](const char* word) { return text.find(word) != std::string::npos; });
-}
 
 std::optional<ConsulUse> consul_use_of(const client::StartTask& start, const Settings& settings) {
     if (settings.consul.empty()) return std::nullopt;
@@ -32,15 +23,16 @@ std::optional<ConsulUse> consul_use_of(const client::StartTask& start, const Set
     if (found == settings.consul.end()) return std::nullopt;
     const bool is_declared = std::ranges::count(task.identities(), "consul_" + found->first,
                                                 &schema::WorkloadIdentity::name) != 0;
-    if (!task.has_consul() && !group.has_consul() && !is_declared &&
-        std::ranges::none_of(task.templates(), may_read_consul))
-        return std::nullopt;
+    const bool is_needed = task.has_consul() || group.has_consul() || is_declared ||
+                           std::ranges::any_of(task.templates(), schema::calls_consul);
+    const auto is_file = [](const schema::Template& one) { return !one.source_path().empty(); };
+    if (!is_needed && std::ranges::none_of(task.templates(), is_file)) return std::nullopt;
     std::string space = task.consul().namespace_();
     if (space.empty()) space = group.consul().namespace_();
     if (space.empty()) space = start.job->head().consul_namespace();
     if (space.empty()) space = found->second.space;
     if (space == "default") space.clear();
-    return ConsulUse{found->first, std::move(space), is_declared};
+    return ConsulUse{found->first, std::move(space), is_declared, {}, !is_needed};
 }
 
 // The proxies of a group share its network, and those on the host let the kernel choose a port.
@@ -54,8 +46,15 @@ std::optional<MeshUse> mesh_use_of(const client::StartTask& start, const Setting
     const auto index = std::ranges::find(group.tasks(), start.key.task, &schema::Task::name) -
                        group.tasks().begin();
     const auto port = [&](int first) { return std::to_string(is_on_host ? 0 : first + index); };
-    return MeshUse{schema::mesh_role(service->connect()), service->name(), is_on_host,
-                   "127.0.0.2:" + port(19000), "127.0.0.1:" + port(19100)};
+    MeshUse use{schema::mesh_role(service->connect()), service->name(), is_on_host,
+                "127.0.0.2:" + port(19000), "127.0.0.1:" + port(19100)};
+    // The agent's own variable of that name does not count, which raw_exec passes on to its tasks.
+    constexpr const char* variable = "CONSUL_GRPC_ADDR";
+    if (std::ranges::count(start.task->env(), variable, &schema::StringPair::key) == 0) return use;
+    for (const auto& [name, value] : start.environment) {
+        if (name == variable) use.grpc_address = value;
+    }
+    return use;
 }
 
 }  // namespace

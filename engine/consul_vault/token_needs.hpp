@@ -15,6 +15,7 @@ struct ConsulUse {
     std::string cluster, space;
     bool is_declared{};  // the task has an `identity` block for this cluster
     Json service{};      // if set, the login is with the identity of this workload, for the mesh
+    bool is_optional{};  // only a template from a file may need it, and its text is not known yet
 };
 
 // The task is a proxy, or speaks Connect itself.
@@ -23,6 +24,7 @@ struct MeshUse {
     std::string service;
     bool is_on_host{};
     std::string admin_address{}, ready_address{};  // of Envoy
+    std::string grpc_address{};                    // of Consul, if the task sets one
 };
 
 struct TokenNeeds {

@@ -33,6 +33,10 @@ inline constexpr std::size_t name_bytes_max = 1024;
 // system job counts one allocation per group on each of `nodes` nodes.
 [[nodiscard]] Result<void> check_workload(const schema::Job& job, std::uint64_t nodes = 1);
 
+// Checks the variables that a node builds for all tasks of one allocation. A stored job is exempt,
+// and its node starts its tasks a few at a time.
+[[nodiscard]] Result<void> check_environments(const schema::Job& job);
+
 // Lists the fields reachable from `root` that lack a complete table row, and the rows that match no
 // field. A test requires the list to be empty for schema::Request.
 [[nodiscard]] std::vector<std::string> gaps_in_bounds(const google::protobuf::Descriptor& root);

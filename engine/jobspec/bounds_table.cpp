@@ -203,7 +203,7 @@ constexpr BoundRow rows[]{
     {"Service", "tags canary_tags", some_lines},
     {"Service", "checks", some_large_blocks},
     {"Service", "meta canary_meta tagged_addresses", some_pairs},
-    {"Service", "connect", stored_as_is(4 * mib)},
+    {"Service", "connect", {.total_bytes = 4 * mib}},
     {"ServiceWeights", "passing warning", compared},
     {"ServiceCheck", "port_label task_name tls_server_name grpc_service advertise", a_name},
     {"ServiceCheck", "type protocol address_mode initial_status method on_update", a_word},
@@ -216,6 +216,33 @@ constexpr BoundRow rows[]{
      compared},
     {"CheckRestart", "limit", compared},
     {"CheckRestart", "grace", saturates},
+
+    // ---- a connect block; its expansion draws on the job's budget
+    {"ConsulConnect", "gateway", stored_as_is(4 * mib)},
+    {"ConsulSidecarService", "tags", some_lines},
+    {"ConsulSidecarService", "port", a_name},
+    {"ConsulSidecarService", "meta", some_pairs},
+    {"SidecarTask", "name driver user", a_name},
+    {"SidecarTask", "kill_signal", a_word},
+    {"SidecarTask", "config env meta", some_pairs},
+    {"SidecarTask", "volume_mounts identities", some_large_blocks},
+    {"ConsulProxy", "local_service_address", a_name},
+    {"ConsulProxy", "local_service_port", validated},
+    {"ConsulProxy", "upstreams config", some_pairs},
+    {"ConsulUpstream", "destination_name destination_namespace destination_peer "
+     "destination_partition destination_type datacenter local_bind_address "
+     "local_bind_socket_path local_bind_socket_mode", a_name},
+    {"ConsulUpstream", "local_bind_port", validated},
+    {"ConsulUpstream", "config", some_pairs},
+    {"ConsulMeshGateway", "mode", a_word},
+    {"ConsulTransparentProxy", "uid", a_word},
+    {"ConsulTransparentProxy", "outbound_port exclude_outbound_ports", validated},
+    {"ConsulTransparentProxy", "exclude_inbound_ports exclude_outbound_cidrs exclude_uids",
+     {.reason = "validate() checks each, and the size of the connect block bounds their number"}},
+    {"ConsulExposeConfig", "paths", some_pairs},
+    {"ConsulExposePath", "path", a_line},
+    {"ConsulExposePath", "protocol listener_port", a_name},
+    {"ConsulExposePath", "local_path_port", validated},
 
     // ---- the envelope of a request
     {"Request", "region region_hops", compared},

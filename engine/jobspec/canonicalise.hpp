@@ -27,8 +27,6 @@ void canonicalise_placement(google::protobuf::RepeatedPtrField<schema::Constrain
 void canonicalise_network(schema::NetworkResource& network);
 void canonicalise_resources(schema::Resources& resources);
 void canonicalise_log_config(schema::LogConfig& logs);
-// `text` is the name of a service.
-void replace_all(std::string& text, std::string_view from, const std::string& to);
 
 [[nodiscard]] schema::RestartPolicy default_restart(const std::string& job_type);
 

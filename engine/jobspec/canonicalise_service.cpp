@@ -5,6 +5,15 @@
 namespace drover::jobspec {
 namespace {
 
+// Stops once the name is beyond its bound, which validation then reports: each of the names that
+// are filled in may hold further placeholders.
+void replace_all(std::string& text, std::string_view from, const std::string& to) {
+    for (std::size_t at = text.find(from); at != std::string::npos && text.size() <= name_bytes_max;
+         at = text.find(from, at + to.size())) {
+        text.replace(at, from.size(), to);
+    }
+}
+
 // A service may be named after the job's parts; these are known here, unlike node attributes.
 void name_service(const schema::Job& job, const schema::TaskGroup& group, const schema::Task* task,
                   schema::Service& service) {
@@ -40,15 +49,6 @@ void canonicalise_connect(schema::ConsulConnect& connect) {
 }
 
 }  // namespace
-
-// Stops once the name is beyond its bound, which validation then reports: each of the names that
-// are filled in may hold further placeholders.
-void replace_all(std::string& text, std::string_view from, const std::string& to) {
-    for (std::size_t at = text.find(from); at != std::string::npos && text.size() <= name_bytes_max;
-         at = text.find(from, at + to.size())) {
-        text.replace(at, from.size(), to);
-    }
-}
 
 void canonicalise_service(const schema::Job& job, const schema::TaskGroup& group,
                           const schema::Task* task, schema::Service& service) {

@@ -171,7 +171,8 @@ Validation validate(const schema::Job& job, const ValidationLimits& limits) {
     const Findings findings{validation, {}};
     validate_identity(job, findings);
     validate_numbers(job, limits, findings);
-    if (auto within = check_workload(job); !within) {
+    if (auto within = check_workload(job).and_then([&] { return check_environments(job); });
+        !within) {
         validation.errors.push_back(std::move(within.error().message));
         return validation;
     }

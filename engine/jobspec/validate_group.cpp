@@ -198,9 +198,12 @@ void validate_scaling(const schema::TaskGroup& group, Findings findings) {
     findings.require(scaling.min() <= scaling.max(), "min " + std::to_string(scaling.min()) +
                                                          " is more than max " +
                                                          std::to_string(scaling.max()));
-    findings.require(
-        group.count() >= scaling.min() && group.count() <= scaling.max(),
-        "the count " + std::to_string(group.count()) + " of the group is not between min and max");
+    // Nomad's clients look for the words after the colon.
+    findings.require(group.count() >= scaling.min() && group.count() <= scaling.max(),
+                     "the count " + std::to_string(group.count()) +
+                         " of the group is not between min and max: it must not be " +
+                         (group.count() < scaling.min() ? "less than minimum count"
+                                                        : "greater than maximum count"));
 }
 
 void validate_volumes(const schema::Job& job, const schema::TaskGroup& group,
@@ -225,7 +228,8 @@ void validate_volumes(const schema::Job& job, const schema::TaskGroup& group,
     }
 }
 
-void validate_tasks(const schema::Job& job, const schema::TaskGroup& group, Findings findings) {
+void validate_tasks(const schema::Job& job, const schema::TaskGroup& group,
+                    const schema::DeclaredPorts& ports, Findings findings) {
     std::set<std::string> names;
     int leaders = 0;
     bool main_task = false;
@@ -240,7 +244,7 @@ void validate_tasks(const schema::Job& job, const schema::TaskGroup& group, Find
         if (restart.SerializeAsString() != group.restart_policy().SerializeAsString()) {
             validate_restart(restart, Level::task, of_task.at("restart"));
         }
-        validate_task(job, group, task, of_task);
+        validate_task(job, group, task, ports, of_task);
     }
     findings.require(leaders <= 1, "only one task can be the leader");
     const bool is_gateway = std::ranges::any_of(
@@ -289,8 +293,9 @@ void validate_group(const schema::Job& job, const schema::TaskGroup& group, Find
     warn_of_old_ways(group, findings);
     validate_volumes(job, group, findings);
     validate_networks(group, findings);
-    validate_services(group, nullptr, findings);
-    validate_tasks(job, group, findings);
+    const schema::DeclaredPorts ports = schema::ports_of(group);
+    validate_services(group, nullptr, ports, findings);
+    validate_tasks(job, group, ports, findings);
 }
 
 }  // namespace drover::jobspec

@@ -116,19 +116,6 @@ void validate_service(const schema::Service& service, bool of_group, Findings fi
     }
 }
 
-bool has_port(const schema::TaskGroup& group, const schema::Task* task, const std::string& label) {
-    const auto holds = [&](const schema::NetworkResource& network) {
-        const auto same = [&](const schema::Port& port) { return port.label() == label; };
-        return std::any_of(network.reserved_ports().begin(), network.reserved_ports().end(),
-                           same) ||
-               std::any_of(network.dynamic_ports().begin(), network.dynamic_ports().end(), same);
-    };
-    const auto any = [&](const auto& networks) {
-        return std::any_of(networks.begin(), networks.end(), holds);
-    };
-    return any(group.networks()) || (task != nullptr && any(task->resources().networks()));
-}
-
 void validate_named_tasks(const schema::TaskGroup& group, const schema::Service& service,
                           Findings findings) {
     if (service.has_connect()) return;  // it may name its sidecar
@@ -149,8 +136,14 @@ bool is_number(std::string_view text) {
 }  // namespace
 
 void validate_services(const schema::TaskGroup& group, const schema::Task* task,
-                       Findings findings) {
-    if (task == nullptr) validate_connect(group, findings);
+                       const schema::DeclaredPorts& ports, Findings findings) {
+    schema::DeclaredPorts own_ports;
+    if (task == nullptr) {
+        validate_connect(group, ports, findings);
+    } else {
+        for (const auto& network : task->resources().networks())
+            schema::add_ports(network, own_ports);
+    }
     std::set<std::pair<std::string, std::string>> seen;
     for (const schema::Service& service : task == nullptr ? group.services() : task->services()) {
         Findings of_one = findings.at("service " + quoted(service.name()));
@@ -161,7 +154,8 @@ void validate_services(const schema::TaskGroup& group, const schema::Task* task,
         const std::string& label = service.port_label();
         const bool by_driver = service.address_mode() == "driver" || is_number(label) ||
                                label.find("${") != std::string::npos || service.has_connect();
-        of_one.require(label.empty() || by_driver || has_port(group, task, label),
+        of_one.require(label.empty() || by_driver || ports.find(label) != nullptr ||
+                           own_ports.find(label) != nullptr,
                        "port " + quoted(label) + " is no port of the group's network");
     }
 }

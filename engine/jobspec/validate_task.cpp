@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/cron/expression.hpp"
+#include "engine/cron/time_of_day.hpp"
 #include "engine/jobspec/validator.hpp"
 
 namespace drover::jobspec {
@@ -52,8 +53,8 @@ void validate_identities(const schema::Task& task, Findings findings) {
 
 void validate_schedule(const schema::TaskScheduleCron& cron, Findings findings) {
     for (const auto& [name, expression] :
-         {std::pair{"start", &cron.start()}, std::pair{"end", &cron.end()}}) {
-        const auto read = cron::Expression::parse(*expression);
+         {std::pair{"start", cron.start()}, std::pair{"end", cron::end_expression(cron.end())}}) {
+        const auto read = cron::Expression::parse(expression);
         findings.require(read.has_value(),
                          std::string{name} + ": " + (read ? "" : read.error().message));
     }
@@ -68,6 +69,8 @@ void validate_secrets(const schema::Task& task, const Findings& findings) {
         of_one.require(names.insert(secret.name()).second, "names must be unique");
         of_one.require(!secret.provider().empty(), "provider is missing");
         of_one.require(!secret.path().empty(), "path is missing");
+        of_one.require(secret.path().find('\0') == std::string::npos,
+                       "path must not contain a NUL byte");
         of_one.require(secret.provider() != "vault" || task.has_vault(),
                        "provider vault needs a vault block");
     }
@@ -201,7 +204,7 @@ void validate_csi_plugin(const schema::Task& task, Findings findings) {
 }  // namespace
 
 void validate_task(const schema::Job& job, const schema::TaskGroup& group, const schema::Task& task,
-                   Findings findings) {
+                   const schema::DeclaredPorts& ports, Findings findings) {
     findings.require(!task.name().empty(), "name is missing");
     findings.require(task.name() != "alloc", "the name alloc is reserved");
     findings.require(
@@ -229,7 +232,7 @@ void validate_task(const schema::Job& job, const schema::TaskGroup& group, const
     validate_mounts(group, task, findings);
     validate_csi_plugin(task, findings.at("csi_plugin"));
     if (task.has_vault()) validate_vault(task.vault(), findings.at("vault"));
-    validate_services(group, &task, findings);
+    validate_services(group, &task, ports, findings);
     if (task.kind().starts_with("connect-proxy:")) {
         findings.require(task.services().empty() && !task.leader(),
                          "a connect proxy has no services and is not the leader");

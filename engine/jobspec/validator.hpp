@@ -9,6 +9,7 @@
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/jobspec.hpp"
+#include "engine/schema/objects/port_index.hpp"
 
 namespace drover::jobspec {
 
@@ -64,12 +65,14 @@ void validate_spreads(const google::protobuf::RepeatedPtrField<schema::Spread>& 
 void validate_update(const schema::UpdateStrategy& update, Findings findings);
 
 void validate_group(const schema::Job& job, const schema::TaskGroup& group, Findings findings);
-void validate_connect(const schema::TaskGroup& group, const Findings& findings);
+void validate_connect(const schema::TaskGroup& group, const schema::DeclaredPorts& ports,
+                      const Findings& findings);
 void validate_networks(const schema::TaskGroup& group, Findings findings);
 void validate_task(const schema::Job& job, const schema::TaskGroup& group, const schema::Task& task,
-                   Findings findings);
+                   const schema::DeclaredPorts& ports, Findings findings);
 void validate_resources(const schema::Task& task, Findings findings);
 void validate_templates(const schema::Task& task, Findings findings);
-void validate_services(const schema::TaskGroup& group, const schema::Task* task, Findings findings);
+void validate_services(const schema::TaskGroup& group, const schema::Task* task,
+                       const schema::DeclaredPorts& ports, Findings findings);
 
 }  // namespace drover::jobspec

@@ -2,6 +2,7 @@
 // group and task. Sizes are estimated from the job alone. See bounds.hpp.
 #include <algorithm>
 
+#include "engine/base/quoted.hpp"
 #include "engine/base/saturating.hpp"
 #include "engine/jobspec/bounds.hpp"
 #include "engine/schema/job.pb.h"
@@ -130,7 +131,47 @@ Result<void> check_patterns(const schema::Job& job, schema::WorkBudget& budget) 
     return spent;
 }
 
+std::int64_t port_bytes(const google::protobuf::RepeatedPtrField<schema::NetworkResource>& networks,
+                        std::int64_t prefix_bytes) {
+    std::int64_t bytes = 0;
+    for (const schema::NetworkResource& network : networks) {
+        bytes += bytes_of_all(network.reserved_ports(), bytes_per_part + prefix_bytes) +
+                 bytes_of_all(network.dynamic_ports(), bytes_per_part + prefix_bytes);
+    }
+    return bytes;
+}
+
+// Estimates the variables that each task gets of its group.
+std::int64_t environment_bytes(const schema::TaskGroup& group) {
+    constexpr std::int64_t of_group_port = 10, of_task_port = 3, of_upstream = 6, of_meta = 2;
+    std::int64_t bytes = of_group_port * port_bytes(group.networks(), 0) +
+                         of_meta * bytes_of_all(group.meta(), bytes_per_part);
+    for (const schema::Task& task : group.tasks())
+        bytes += of_task_port * port_bytes(task.resources().networks(), bytes_of(task.name()));
+    for (const schema::Service& service : group.services()) {
+        for (const auto& upstream : service.connect().sidecar_service().proxy().upstreams())
+            bytes += of_upstream * (bytes_per_part + bytes_of(upstream.destination_name()));
+    }
+    return bytes;
+}
+
 }  // namespace
+
+Result<void> check_environments(const schema::Job& job) {
+    constexpr std::int64_t bytes_max = std::int64_t{160} << 20;
+    const std::int64_t of_job = 2 * bytes_of_all(job.meta(), bytes_per_part);
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        const std::int64_t bytes = (of_job + environment_bytes(group)) * group.tasks_size();
+        if (bytes <= bytes_max) continue;
+        return fail(Errc::invalid_argument,
+                    "group " + quoted(group.name()) +
+                        ": the variables for ports, upstreams and meta that each of its " +
+                        std::to_string(group.tasks_size()) + " tasks gets take " +
+                        std::to_string(bytes) + " bytes, and the limit is " +
+                        std::to_string(bytes_max) + "; split the group");
+    }
+    return {};
+}
 
 Result<void> check_workload(const schema::Job& job, std::uint64_t nodes) {
     schema::WorkBudget budget{*schema::Job::descriptor()};

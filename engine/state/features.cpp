@@ -120,6 +120,8 @@ bool has_parts_of_sixth_level(const schema::Entry& entry) {
     const schema::AllocationClientUpdate& reports = entry.update_allocations();
     return std::ranges::any_of(entry.register_job().job().task_groups(),
                                &schema::TaskGroup::has_allow_overlap) ||
+           has_cluster_rules(entry.change_namespace().namespace_()) ||
+           std::ranges::any_of(entry.change_region().rows().namespaces(), has_cluster_rules) ||
            entry.change_scheduler_configuration().configuration().has_allow_overlap() ||
            std::ranges::any_of(reports.allocations(), &schema::Allocation::has_check_results) ||
            std::ranges::any_of(reports.with_known_tasks(), &schema::Allocation::has_check_results);
@@ -150,6 +152,10 @@ struct LevelsWithTypes {
 };
 
 }  // namespace
+
+bool has_cluster_rules(const schema::Namespace& space) {
+    return space.has_vault_configuration() || space.has_consul_configuration();
+}
 
 std::span<const FeatureLevel> feature_levels() {
     static const LevelsWithTypes complete;

@@ -15,6 +15,7 @@
 
 namespace drover::schema {
 class Entry;
+class Namespace;
 class ServerInfo;
 }  // namespace drover::schema
 
@@ -65,13 +66,15 @@ inline constexpr std::uint32_t sealed_secrets_level = 4;
 inline constexpr std::uint32_t completions_level = 4;
 inline constexpr std::uint32_t holders_level = 5;     // claims and restores follow holding.hpp
 inline constexpr std::uint32_t elapsed_run_limit_level = 5;  // max_run_duration counts elapsed time
-inline constexpr std::uint32_t sealed_volumes_level = 5;  // CSI secrets are encrypted
-inline constexpr std::uint32_t hold_level = 5;            // a cluster can be held
-inline constexpr std::uint32_t connect_level = 5;         // connect blocks get their proxies
-inline constexpr std::uint32_t compact_ports_level = 5;   // batches hold ports as numbers
+inline constexpr std::uint32_t sealed_volumes_level = 5;     // CSI secrets are encrypted
+inline constexpr std::uint32_t hold_level = 5;               // a cluster can be held
+inline constexpr std::uint32_t connect_level = 5;            // connect blocks get their proxies
+inline constexpr std::uint32_t compact_ports_level = 5;      // batches hold ports as numbers
 inline constexpr std::uint32_t serving_level = 6;  // checks are stored; restarts ask serving.hpp
 inline constexpr std::uint32_t overlap_level = 6;  // a group can decline the wait for its name
-inline constexpr std::uint32_t rehearsal_level = 7;  // always newest_level + 1
+inline constexpr std::uint32_t cluster_rules_level = 6;  // namespaces limit Vault and Consul
+inline constexpr std::uint32_t late_launch_level = 6;    // a purged job keeps no launch time
+inline constexpr std::uint32_t rehearsal_level = 7;      // always newest_level + 1
 
 // The level that each release introduced.
 inline constexpr std::uint32_t release_0_2_level = 2;
@@ -88,6 +91,7 @@ inline constexpr std::uint32_t release_0_6_level = 6;
 [[nodiscard]] std::uint32_t level_of_entry_type(std::uint32_t type);
 // Of this very entry: an old type may have parts that a later level brought.
 [[nodiscard]] std::uint32_t level_of_contents(const schema::Entry& entry);
+[[nodiscard]] bool has_cluster_rules(const schema::Namespace& space);
 // What a server must support to apply the entry: what its proposer wrote, the first where it wrote
 // nothing.
 [[nodiscard]] std::uint32_t needed_level(const schema::Entry& entry);

@@ -28,7 +28,7 @@ Redaction redaction_of(const client::StartTask& start, const schema::Node& node,
     std::optional<client::Interpolation> known;  // built lazily; most tasks use no variable
     redaction.hide_references(*written, [&](const std::string& reference) {
         if (!known) {
-            known.emplace(node, region);
+            known.emplace(node, region, group->tasks_size());
             known->add_environment({start.environment.begin(), start.environment.end()});
         }
         return known->text(reference);
@@ -57,11 +57,11 @@ Result<void> add_variables(const client::StartTask& start, const schema::Node& n
     for (const auto& [name, value] : added) prepared.redaction.hide_variable(name, value);
     added.merge(prepared.environment);
     prepared.environment = std::move(added);
-    client::Interpolation interpolation{node, region};
-    interpolation.add_environment(prepared.environment);
-    interpolation.add_environment(secrets);
     const auto group = start.job->group(start.allocation->task_group());
     if (!group) return {};
+    client::Interpolation interpolation{node, region, group->tasks_size()};
+    interpolation.add_environment(prepared.environment);
+    interpolation.add_environment(secrets);
     for (const schema::Task& written : group->tasks()) {
         if (written.name() != start.key.task) continue;
         // The job refers to its own variables by their original names, which may contain any
@@ -88,11 +88,7 @@ std::vector<schema::Secret> interpolated_secrets(
     if (secrets.empty()) return secrets;
     client::Interpolation interpolation{node, region};
     interpolation.add_environment(environment);
-    for (schema::Secret& secret : secrets) {
-        secret.set_path(interpolation.text(secret.path()));
-        for (auto& pair : *secret.mutable_env()) pair.set_value(interpolation.text(pair.value()));
-        for (auto& pair : *secret.mutable_config()) interpolation.apply(*pair.mutable_value());
-    }
+    for (schema::Secret& secret : secrets) interpolation.apply(secret);
     return secrets;
 }
 

@@ -56,8 +56,25 @@ TimeZones read_time_zones(const std::string& folder) {
     return zones;
 }
 
+void add_local_zone(TimeZones& zones, const std::string& file) {
+    const char* const variable = std::getenv("TZ");
+    std::string name = variable != nullptr ? variable : file;
+    if (name.starts_with(':')) name.erase(0, 1);
+    TimeZone local{{0, 0}};
+    if (const auto named = zones.find(name); named != zones.end()) {
+        local = named->second;
+    } else if (name.starts_with('/')) {
+        if (auto zone = parse_zone_file(read_file(name, file_size_max))) local = std::move(*zone);
+    }
+    zones["Local"] = std::move(local);
+}
+
 std::shared_ptr<const TimeZones> time_zones() {
-    static const auto zones = std::make_shared<const TimeZones>(read_time_zones());
+    static const auto zones = [] {
+        TimeZones all = read_time_zones();
+        add_local_zone(all);
+        return std::make_shared<const TimeZones>(std::move(all));
+    }();
     return zones;
 }
 

@@ -12,7 +12,9 @@ namespace drover::io {
 // Every zone in the folder (or in $TZDIR, where that is set), from 1970 until 2100. Empty where
 // there is no database: then jobs may name UTC only.
 [[nodiscard]] TimeZones read_time_zones(const std::string& folder = os::time_zone_folder());
-// The same, read once in a process.
+// Adds "Local": the zone that $TZ names, or else that of the file, or else UTC.
+void add_local_zone(TimeZones& zones, const std::string& file = "/etc/localtime");
+// Both, read once in a process.
 [[nodiscard]] std::shared_ptr<const TimeZones> time_zones();
 
 }  // namespace drover::io

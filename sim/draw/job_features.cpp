@@ -153,7 +153,8 @@ constexpr JobFeature feature_table[]{
      "meta {;tier = '${meta.rack}';};logs {;max_files = 2;};"
      "action 'flush' {;command = 'flush';}"},
     {"schedule", 8, "service,current", Scope::task,
-     "schedule {;cron {;<start = '1 * * * *';end = '0|start = '2 * * * *';end = '1> * * * *';};}"},
+     "schedule {;cron {;<start = '1 * * * *';end = '0 * * * *'|"
+     "start = '2 * * * * *';end = '1 *'>;};}"},
     {"artifact", 10, "", Scope::task, "artifact {;source = 'https://example.com/app.tgz';}"},
     {"identity", 15, "current", Scope::task,
      "identity {;name = 'api';aud = ['example.com'];file = true;ttl = '<20..60>s';"

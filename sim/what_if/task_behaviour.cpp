@@ -31,7 +31,7 @@ bool is_crashing(const schema::TaskState& task, WallTime now) {
     bool is_requested = false;
     for (const schema::TaskEvent& event : task.events()) {
         if (event.type() == "Started") started_at = event.time();
-        if (event.type() == "Restart Signaled") is_requested = true;
+        if (event.type() == "Restart Signaled" || event.type() == "Pausing") is_requested = true;
         if (event.type() != "Restarting" || std::exchange(is_requested, false)) continue;
         failed_at = event.time();
         life = time_between(started_at, failed_at);
@@ -130,7 +130,7 @@ void TaskBehaviour::add_times(const state::AllocationRow& row, Group& group) {
         for (const schema::TaskEvent& event : task.events()) {
             const std::string& type = event.type();
             if (type == "Task Setup") set_up_at = event.time();
-            if (type == "Killing") signalled_at = event.time();
+            if (type == "Killing" || type == "Pausing") signalled_at = event.time();
             // A wait for a retry or for a template's data does not recur at the next start.
             if (type == "Restarting" || type == "Template") set_up_at = 0;
             if (type == "Started")

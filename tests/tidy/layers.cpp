@@ -39,7 +39,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"engine/client/",
          "core > handover > volumes > allocation > services > task > node > records > ."},
         {"engine/control/", "leader > watchers > evaluations keys backups > ."},
-        {"engine/jobspec/", "connect > . > hcl"},
+        {"engine/jobspec/", "connect consul_vault > . > hcl"},
         {"engine/jobspec/hcl/", "functions > ."},
         {"engine/schema/", "diff objects > json > wire > ."},
         {"engine/server/", "core > members > writes > tracking > snapshots > ."},

@@ -12,6 +12,7 @@
 #include "agent/job_functions/host_inputs.hpp"
 #include "engine/jobspec/bounds.hpp"
 #include "engine/jobspec/connect/expansion.hpp"
+#include "engine/jobspec/consul_vault/clusters.hpp"
 #include "engine/jobspec/implied_constraints.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/schema/diff/diff.hpp"
@@ -177,8 +178,7 @@ void parse_job(const ExchangePtr& exchange) {
 void validate(const Exchange& exchange, schema::Job job) {
     const auto within = jobspec::check_bounds(job).and_then([&job] {
         jobspec::canonicalise(job);
-        jobspec::expand_connect(job);
-        return jobspec::check_workload(job);
+        return jobspec::expand_connect(job).and_then([&] { return jobspec::check_workload(job); });
     });
     if (!within) return exchange.fail(400, within.error().message);
     jobspec::ValidationLimits limits = host_rules();
@@ -359,9 +359,10 @@ JsonValue planned_json(const schema::Response& response, bool diff, const schema
         {"Warnings", plan.warnings()}};
     if (diff) {
         schema::Job canonical = plan.has_regional_job() ? plan.regional_job() : planned;
+        jobspec::use_default_clusters(canonical, plan.vault_cluster(), plan.consul_cluster());
         if (canonical.node_pool().empty()) canonical.set_node_pool(plan.node_pool());
         jobspec::canonicalise(canonical);
-        jobspec::expand_connect(canonical);
+        (void)jobspec::expand_connect(canonical);  // the servers have accepted it
         jobspec::add_implied_constraints(canonical);
         schema::JobDiff difference =
             schema::diff_jobs(plan.has_previous() ? &plan.previous() : nullptr, &canonical);

@@ -1,8 +1,10 @@
 // /v1/namespaces and /v1/namespace/:name.
 #include "agent/api/json/acl.hpp"
+#include "agent/api/json/known_keys.hpp"
 #include "agent/api/json/namespaces.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/json/field_plan.hpp"
 
 namespace drover::agent {
 
@@ -12,7 +14,6 @@ namespace {
 
 JsonValue namespace_json(schema::Namespace row) {
     JsonValue json = namespace_to_json(row);
-    for (const char* key : {"VaultConfiguration", "ConsulConfiguration"}) json.set(key, {});
     // The hash is the same in all regions, but the indexes are not.
     row.clear_create_index();
     row.clear_modify_index();
@@ -34,12 +35,26 @@ void answer_written(Exchange& one, const schema::Response& response) {
 
 std::string ignored_namespace_fields(const JsonValue& body) {
     std::string ignored;
-    for (const char* key : {"VaultConfiguration", "ConsulConfiguration", "RequiredExtraClaims",
-                            "OptionalExtraClaims"}) {
+    for (const char* key : {"RequiredExtraClaims", "OptionalExtraClaims"}) {
         if (const JsonValue* const value = body.find(key); value != nullptr && !value->is_null())
             ignored.append(ignored.empty() ? "" : ", ").append(key);
     }
     return ignored;
+}
+
+// A misspelt key would silently allow what the rule is meant to forbid.
+Result<void> check_rule_keys(const JsonValue& body) {
+    if (body.object() == nullptr) return {};
+    for (const auto& [key, value] : *body.object()) {
+        const schema::FieldPlan* const plan =
+            schema::plan_of(*schema::Namespace::descriptor()).find(key);
+        if (plan == nullptr ||
+            plan->field->message_type() != schema::NamespaceClusters::descriptor())
+            continue;
+        if (auto known = check_json_keys(value, *plan->field->message_type(), key + "."); !known)
+            return known;
+    }
+    return {};
 }
 
 // `name` is that of the path, where it has one.
@@ -51,6 +66,8 @@ void write_namespace(const ExchangePtr& exchange, const std::string* name) {
     if (auto read = namespace_from_json(*body, wanted); !read) {
         return exchange->fail(400, "the namespace cannot be read: " + read.error().message);
     }
+    if (auto known = check_rule_keys(*body); !known)
+        return exchange->fail(400, "the namespace cannot be read: " + known.error().message);
     if (name != nullptr && wanted.name() != *name) {
         return exchange->fail(400, "Namespace name does not match request path");
     }

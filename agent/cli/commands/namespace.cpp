@@ -114,9 +114,14 @@ int namespace_status(const Invocation& invocation) {
                       {"DisabledNetworkModes", joined(may, "DisabledNetworkModes", "<none>")}})
               << "\nMetadata\n"
               << meta_text(*found);
-    if (const JsonValue& rules = at(*found, "NodePoolConfiguration"); !rules.is_null()) {
+    for (const auto& [key, title] : {std::pair{"NodePoolConfiguration", "Node Pool Configuration"},
+                                     {"VaultConfiguration", "Vault Configuration"},
+                                     {"ConsulConfiguration", "Consul Configuration"}}) {
+        const JsonValue& rules = at(*found, key);
+        if (rules.is_null()) continue;
         const char* const unlisted = at(rules, "Allowed").is_null() ? "*" : "<none>";
-        std::cout << "\nNode Pool Configuration\n"
+        std::cout << "\n"
+                  << title << "\n"
                   << key_values({{"Default", text(rules, "Default")},
                                  {"Allowed", joined(rules, "Allowed", unlisted)},
                                  {"Denied", joined(rules, "Denied", "<none>")}});

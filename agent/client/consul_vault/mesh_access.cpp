@@ -41,11 +41,17 @@ MeshAccess::MeshAccess(const ConsulCluster& cluster, const consul_vault::Attribu
       grpc_address_{cluster.grpc_address},
       directory_{alloc_dir, task.first},
       task_{task.second} {
-    if (!grpc_address_.empty()) return;
-    const auto port = attributes.find(schema::cluster_attribute("consul", cluster.name, "grpc"));
+    const auto port = [&](const char* key, const char* otherwise) -> std::string {
+        const auto found = attributes.find(schema::cluster_attribute("consul", cluster.name, key));
+        return ":" + (found == attributes.end() ? otherwise : found->second);
+    };
     const std::string& http = cluster.endpoint.address;
-    grpc_address_ = (http.starts_with("unix:") ? "127.0.0.1" : io::Url::of(http).host) + ":" +
-                    (port == attributes.end() ? "8502" : port->second);
+    if (grpc_address_.empty())
+        grpc_address_ = (http.starts_with("unix:") ? "127.0.0.1" : io::Url::of(http).host) +
+                        port("grpc", "8502");
+    if (grpc_address_.find("://") == std::string::npos &&
+        grpc_address_.ends_with(port("grpc_tls", "")))
+        grpc_address_.insert(0, "https://");
 }
 
 MeshAccess::Socket MeshAccess::socket(bool is_native) const {
@@ -74,8 +80,10 @@ std::vector<std::string> MeshAccess::command(const consul_vault::BootstrapProxy&
     const auto add = [&](const char* flag, const std::string& value) {
         if (!value.empty()) words.insert(words.end(), {flag, value});
     };
-    add("-grpc-addr",
-        order.use.is_on_host ? grpc_address_ : "unix://alloc/tmp/" + socket(false).name);
+    const std::string& own = order.use.grpc_address;
+    add("-grpc-addr", !own.empty()           ? own
+                      : order.use.is_on_host ? grpc_address_
+                                             : "unix://alloc/tmp/" + socket(false).name);
     add("-http-addr", without_http_scheme(http.address));
     add("-admin-bind", order.use.admin_address);
     add("-address", order.use.ready_address);
@@ -83,6 +91,12 @@ std::vector<std::string> MeshAccess::command(const consul_vault::BootstrapProxy&
     words.emplace_back("-bootstrap");
     if (order.use.role != "proxy") add("-gateway", order.use.role);
     add("-grpc-ca-file", cluster_.grpc_ca_file);
+    // Behind a socket, only a CA for gRPC makes the proxy speak TLS.
+    if (cluster_.grpc_ca_file.empty() &&
+        (own.empty() ? grpc_address_ : own).starts_with("https:")) {
+        add("-grpc-ca-file", http.ca_file);
+        add("-grpc-ca-path", http.ca_path);
+    }
     add("-ca-file", http.ca_file);
     add("-ca-path", http.ca_path);
     add("-client-cert", http.cert_file);

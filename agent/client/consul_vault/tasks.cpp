@@ -143,16 +143,17 @@ void ConsulVault::add_sources(const client::TaskKey& key, const schema::Task& ta
     // log_in() has stored a token, possibly an empty one, for every task that reads from Consul.
     const auto token = host_->token_of(name, Product::consul);
     const auto cluster = clusters.consul.find(token ? token->cluster : "");
-    if (cluster == clusters.consul.end()) return;
-    const external::ConsulAccess access{
-        host_->loop().poster(),
-        &host_->loop(),
-        &cluster->second,
-        token->secret.empty() ? cluster->second.token : token->secret,
-        token->space,
-        templates_.block_query_wait,
-        templates_.consul_retry,
-        clusters.max_stale};
+    if (cluster == clusters.consul.end()) return;  // an optional login may have been refused
+    const external::ConsulAccess access{host_->loop().poster(),
+                                        &host_->loop(),
+                                        &cluster->second,
+                                        token->secret.empty() && templates_.uses_agent_consul_token
+                                            ? cluster->second.token
+                                            : token->secret,
+                                        token->space,
+                                        templates_.block_query_wait,
+                                        templates_.consul_retry,
+                                        clusters.max_stale};
     sources.functions.emplace_back(
         [access](go_template::Functions& all, lookups::LookupResolver& resolver) {
             external::add_consul_functions(access, all, resolver);

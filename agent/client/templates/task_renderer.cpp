@@ -5,6 +5,7 @@
 
 #include "agent/client/task_dir/crash_log.hpp"
 #include "agent/log/log.hpp"
+#include "engine/schema/objects/template_calls.hpp"
 #include "engine/templates/env_file.hpp"
 #include "io/runtime/clock.hpp"
 
@@ -22,9 +23,7 @@ SetupFailure failure_of(const schema::Template& block, const std::string& why, b
 }
 
 bool may_tell_time(const schema::Template& block) {
-    const std::string& text = block.embedded_tmpl();
-    return !block.source_path().empty() || text.find("timestamp") != std::string::npos ||
-           text.find("sprig_now") != std::string::npos;
+    return schema::may_call(block, {"timestamp", "sprig_now"});
 }
 
 templates::WorkDone poll_files(const RenderedTemplate& last) {

@@ -33,7 +33,13 @@ Result<std::string> text_of(const schema::Template& block, const TemplateView& v
     RenderedTemplate read;
     auto text = read_named(block.source_path(), view, read);
     if (text) return text;
-    const bool escapes = read.files.empty();
+    // The node's own files are out of reach, so such a path was looked up in the task's directory.
+    const std::string& path = block.source_path();
+    const bool is_of_node = os::is_absolute(path) && !view.rules.reads_anywhere &&
+                            !path.starts_with(view.directory.path()) &&
+                            !path.starts_with("/local/") && !path.starts_with("/alloc/") &&
+                            !path.starts_with("/secrets/");
+    const bool escapes = read.files.empty() || is_of_node;
     return fail(text.error().code,
                 (escapes ? "template source path escapes alloc directory: " : "source: ") +
                     text.error().message);

@@ -22,8 +22,8 @@ Result<void> write_entry(const external::ConsulCluster& consul,
                          const consul_vault::GatewayEntry& entry) {
     const std::string& space = entry.space.empty() ? consul.space : entry.space;
     const auto answer = external::send_and_wait(
-        consul.endpoint,
-        {"PUT", "/v1/config", consul.token, space == "default" ? "" : space, entry.body});
+        consul.endpoint, {"PUT", "/v1/config" + consul_vault::partition_query(entry.partition),
+                          consul.token, space == "default" ? "" : space, entry.body});
     return answer.ok()
                ? Result<void>{}
                : fail(answer.status == 0 ? Errc::internal : Errc::invalid_argument, answer.error);

@@ -7,6 +7,7 @@
 #include "engine/client/instants.hpp"
 #include "engine/client/task/task_events.hpp"
 #include "engine/schema/objects/services.hpp"
+#include "engine/schema/objects/template_calls.hpp"
 
 namespace drover::client {
 namespace {
@@ -15,8 +16,7 @@ namespace {
 bool may_list_own_service(const schema::TaskGroup& group) {
     const auto is_native = [](const auto& service) { return service.provider() == "nomad"; };
     const auto may_list = [](const schema::Template& one) {
-        return !one.source_path().empty() ||
-               one.embedded_tmpl().find("nomadService") != std::string::npos;
+        return schema::may_call(one, {"nomadService", "nomadServices"});
     };
     return std::ranges::any_of(group.services(), is_native) &&
            std::ranges::any_of(group.tasks(), [&](const auto& task) {

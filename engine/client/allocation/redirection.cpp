@@ -8,6 +8,7 @@
 #include "engine/schema/json_value.hpp"
 #include "engine/schema/objects/mesh.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/port_index.hpp"
 #include "engine/schema/objects/services.hpp"
 
 namespace drover::client {
@@ -15,11 +16,10 @@ namespace {
 
 using schema::JsonValue;
 
-int inner_port(const schema::Allocation& allocation, const std::string& label) {
-    for (const auto& port : allocation.allocated_resources().shared().ports()) {
-        if (port.label() == label) return port.to() > 0 ? port.to() : port.value();
-    }
-    return schema::port_number(label);
+int inner_port(const schema::AllocatedPorts& ports, const std::string& label) {
+    const schema::PortMapping* const port = ports.find(label);
+    if (port == nullptr) return schema::port_number(label);
+    return port->to() > 0 ? port->to() : port->value();
 }
 
 int default_of(const schema::Node& node, const std::string& key) {
@@ -29,12 +29,12 @@ int default_of(const schema::Node& node, const std::string& key) {
 }
 
 // Static ports and exposed paths are meant for callers outside the mesh.
-JsonValue::Array open_ports(const schema::Allocation& allocation,
+JsonValue::Array open_ports(const schema::AllocatedPorts& allocated,
                             const schema::NetworkResource& network,
                             const schema::ConsulProxy& proxy) {
     std::set<std::string> ports;
     const auto add = [&](const std::string& label) {
-        ports.insert(std::to_string(inner_port(allocation, label)));
+        ports.insert(std::to_string(inner_port(allocated, label)));
     };
     for (const std::string& label : proxy.transparent_proxy().exclude_inbound_ports()) add(label);
     for (const auto& path : proxy.expose().paths()) add(path.listener_port());
@@ -47,9 +47,8 @@ void use_consul_dns(const schema::Node& node, const std::string& cluster, JsonVa
     const auto attribute = [&](const std::string& name) {
         return std::string{schema::attribute_of(node, name)};
     };
-    std::string address =
+    const std::string address =
         attribute(schema::cluster_attribute("unique.consul", cluster, "dns.addr"));
-    if (address == "0.0.0.0" || address == "::") address = attribute("unique.network.ip-address");
     const int port =
         schema::port_number(attribute(schema::cluster_attribute("consul", cluster, "dns.port")));
     if (address.empty() || port == 0) return;
@@ -76,17 +75,18 @@ void add_redirection(const schema::Node& node, const schema::TaskGroup& group,
         if (!proxy.has_transparent_proxy() || schema::mesh_task_of(group, service) == nullptr)
             continue;
         const schema::ConsulTransparentProxy& block = proxy.transparent_proxy();
+        const schema::AllocatedPorts ports = schema::ports_of(allocation);
         JsonValue::Array outbound;
         for (const std::uint32_t port : block.exclude_outbound_ports())
             outbound.emplace_back(std::to_string(port));
         JsonValue rules = JsonValue::Object{
             {"ProxyUserID",
              block.uid().empty() ? std::to_string(default_of(node, "uid")) : block.uid()},
-            {"ProxyInboundPort", inner_port(allocation, schema::sidecar_port_label(service))},
+            {"ProxyInboundPort", inner_port(ports, schema::sidecar_port_label(service))},
             {"ProxyOutboundPort", block.outbound_port() == 0
                                       ? default_of(node, "outbound_port")
                                       : static_cast<int>(block.outbound_port())},
-            {"ExcludeInboundPorts", open_ports(allocation, network, proxy)},
+            {"ExcludeInboundPorts", open_ports(ports, network, proxy)},
             {"ExcludeOutboundPorts", std::move(outbound)},
             {"ExcludeOutboundCIDRs", JsonValue::Array(block.exclude_outbound_cidrs().begin(),
                                                       block.exclude_outbound_cidrs().end())},

@@ -15,6 +15,15 @@ bool lacks_leader(const schema::Response& response) {
            response.failure().code() == static_cast<std::uint32_t>(Errc::no_leader);
 }
 
+bool lacks_region(const schema::Response& response) {
+    return response.failure().message().starts_with("No path to region");
+}
+
+// Only a server of the node's region takes these.
+bool is_for_own_region(const schema::Request& request) {
+    return request.has_register_node() || request.has_update_node_status();
+}
+
 bool is_idempotent(const schema::Request& request) { return request.has_query(); }
 
 // Allocations, templates and DNS depend on these watches, and must not go stale for the minutes
@@ -64,8 +73,12 @@ void Failover::answered(RequestId id, const std::string& server, ResponsePtr res
                         Effects& effects) {
     // A server without a leader may be partitioned from the others, or removed.
     const bool is_leaderless = response && lacks_leader(*response);
-    !response || is_leaderless ? choice_.failed(server) : choice_.answered(server);
     const auto found = requests_.find(id);
+    if (!response || !lacks_region(*response)) {
+        !response || is_leaderless ? choice_.failed(server) : choice_.answered(server);
+    } else if (found != requests_.end() && is_for_own_region(*found->second.request)) {
+        return failed(id, server, server + ": " + response->failure().message(), true, effects);
+    }
     if (found != requests_.end() && found->second.server == server) {
         requests_.erase(found);
         effects.emplace_back(

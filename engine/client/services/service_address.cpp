@@ -16,9 +16,7 @@ namespace {
 std::optional<schema::PortMapping> port_labelled(const Networks& networks,
                                                  const std::string& label) {
     const schema::AllocatedResources& resources = networks.allocation.allocated_resources();
-    for (const auto& port : resources.shared().ports()) {
-        if (port.label() == label) return port;
-    }
+    if (const schema::PortMapping* const port = networks.group_ports.find(label)) return *port;
     for (const auto& task : resources.tasks()) {
         if (!networks.task.empty() && task.task() != networks.task) continue;
         for (const auto& network : task.networks()) {

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "engine/base/result.hpp"
+#include "engine/schema/objects/port_index.hpp"
 
 namespace drover::schema {
 class Allocation;
@@ -23,6 +24,7 @@ struct Networks {
     const schema::Allocation& allocation;
     const std::string& task;              // empty for a group service
     const schema::DriverNetwork* driver;  // null if the task has no address of its own
+    schema::AllocatedPorts group_ports = schema::ports_of(allocation);
 };
 
 // `label` names a port of the group or the task, or is a number, or is empty.

@@ -121,6 +121,8 @@ public:
             if (!target) return tl::unexpected{target.error()};
             made.checks.push_back(std::make_shared<const CheckTarget>(std::move(*target)));
         }
+        if (interpolation_.is_exhausted())
+            return fail(Errc::invalid_argument, Interpolation::exhausted_text);
         add_sidecar_check(made);
         return made;
     }
@@ -155,9 +157,7 @@ private:
         CheckTarget target = unaddressed_target(made, check);
         target.task.clear();  // the service's task says nothing about its proxy
         target.is_of_sidecar = true;
-        const auto& ports = networks_.allocation.allocated_resources().shared().ports();
-        const auto port = std::ranges::find(ports, made.mesh_port, &schema::PortMapping::label);
-        if (port != ports.end()) {
+        if (const schema::PortMapping* const port = networks_.group_ports.find(made.mesh_port)) {
             target.address = port->host_ip();
             target.port = port->value();
         }

@@ -168,12 +168,16 @@ void add_group_ports(Variables& variables, const schema::Allocation& allocation)
 Variables upstream_variables(const schema::TaskGroup& group, const Interpolation& known) {
     Variables variables;
     for (const schema::Service& service : group.services()) {
-        if (schema::mesh_task_of(group, service) == nullptr) continue;
-        for (const auto& one : service.connect().sidecar_service().proxy().upstreams()) {
-            const std::string name = known.text(one.destination_name());
-            variables["NOMAD_UPSTREAM_IP_" + name] = "127.0.0.1";
-            variables["NOMAD_UPSTREAM_PORT_" + name] = std::to_string(one.local_bind_port());
-            variables["NOMAD_UPSTREAM_ADDR_" + name] = address("127.0.0.1", one.local_bind_port());
+        const auto& upstreams = service.connect().sidecar_service().proxy().upstreams();
+        if (upstreams.empty() || schema::mesh_task_of(group, service) == nullptr) continue;
+        for (const auto& one : upstreams) {
+            // Each copy of the name draws on the budget.
+            const auto set = [&](const char* prefix, std::string value) {
+                variables[prefix + known.text(one.destination_name())] = std::move(value);
+            };
+            set("NOMAD_UPSTREAM_IP_", "127.0.0.1");
+            set("NOMAD_UPSTREAM_PORT_", std::to_string(one.local_bind_port()));
+            set("NOMAD_UPSTREAM_ADDR_", address("127.0.0.1", one.local_bind_port()));
         }
     }
     return variables;
@@ -206,7 +210,7 @@ Interpolation group_interpolation(const Config& config, const Assignment& assign
     const schema::Job job = assignment.job()->head();
     add_allocation(variables, config, assignment, job);
     add_group_ports(variables, *assignment.allocation());
-    variables["NOMAD_ALLOC_DIR"] = config.alloc_dir + "/" + assignment.id().text() + "/alloc";
+    variables["NOMAD_ALLOC_DIR"] = config.alloc_dir + "/" + assignment.id().text();
     Interpolation known{*config.node, config.region};
     known.add_environment(variables);
     add_meta(known, assignment, job, nullptr);
@@ -225,7 +229,7 @@ TaskEnvironment task_environment(const Config& config, const Assignment& assignm
     add_group_ports(variables, *assignment.allocation());
     add_task_ports(variables, *assignment.allocation(), name);
 
-    Interpolation interpolation{*config.node, config.region};
+    Interpolation interpolation{*config.node, config.region, assignment.group().tasks_size()};
     interpolation.add_environment(variables);
     // Meta comes before the host's variables: the caller of a dispatch must not read those.
     variables.merge(add_meta(interpolation, assignment, job, task.get()));
@@ -254,6 +258,15 @@ TaskEnvironment task_environment(const Config& config, const Assignment& assignm
     cleaned.merge(upstreams);  // these also keep their dashes
     interpolation.add_environment(cleaned);
     return {std::move(cleaned), std::move(interpolation)};
+}
+
+std::size_t memory_in_host(const TaskEnvironment& environment) {
+    // The host keeps several copies of each variable, however short it is.
+    constexpr std::size_t bytes_per_variable = 256;
+    std::size_t bytes = 0;
+    for (const auto& [name, value] : environment.variables)
+        bytes += bytes_per_variable + name.size() + value.size();
+    return bytes;
 }
 
 }  // namespace drover::client

@@ -21,6 +21,9 @@ struct TaskEnvironment {
 [[nodiscard]] TaskEnvironment task_environment(const Config& config, const Assignment& assignment,
                                                const std::string& task);
 
+// Estimates the bytes that the host needs for the variables while it starts the task.
+[[nodiscard]] std::size_t memory_in_host(const TaskEnvironment& environment);
+
 // What is known before any of its tasks is looked at.
 [[nodiscard]] Interpolation group_interpolation(const Config& config, const Assignment& assignment);
 

@@ -1,5 +1,6 @@
 #include "engine/client/task/interpolation.hpp"
 
+#include <algorithm>
 #include <cctype>
 
 #include "engine/base/uuid.hpp"
@@ -57,6 +58,12 @@ std::string variable_name(std::string_view name) {
     }
     return cleaned;
 }
+
+Interpolation::Interpolation(const schema::Node& node, std::string_view region, int tasks)
+    : node_{&node},
+      region_{region},
+      bytes_max_{std::min(inserted_bytes_max,
+                          allocation_bytes_max / static_cast<std::size_t>(std::max(tasks, 1)))} {}
 
 void Interpolation::add_environment(const Variables& environment) {
     auto next = environment_.begin();
@@ -151,6 +158,14 @@ void Interpolation::apply(schema::Task& task) const {
         for (auto& pair : *one.mutable_getter_headers()) pair.set_value(text(pair.value()));
     }
     for (auto& one : *task.mutable_volume_mounts()) one.set_destination(text(one.destination()));
+    // The host interpolates these later, with more variables. They draw on the budget here.
+    for (schema::Secret one : task.secrets()) apply(one);
+}
+
+void Interpolation::apply(schema::Secret& secret) const {
+    secret.set_path(text(secret.path()));
+    for (auto& pair : *secret.mutable_env()) pair.set_value(text(pair.value()));
+    for (auto& pair : *secret.mutable_config()) apply(*pair.mutable_value());
 }
 
 }  // namespace drover::client

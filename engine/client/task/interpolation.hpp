@@ -24,8 +24,8 @@ class Interpolation {
 public:
     using Variables = std::map<std::string, std::string>;
 
-    Interpolation(const schema::Node& node, std::string_view region)
-        : node_{&node}, region_{region} {}
+    // `tasks` is the number of those that share the budget of their allocation.
+    Interpolation(const schema::Node& node, std::string_view region, int tasks = 1);
 
     // Environment variables, known by their plain name and as env["NAME"]. Those of the agent are
     // also known with their labels as the job wrote them, such as NOMAD_PORT_my-port.
@@ -36,14 +36,17 @@ public:
     void apply(schema::Value& value) const;
     // The configuration and the user; the environment is made elsewhere.
     void apply(schema::Task& task) const;
+    void apply(schema::Secret& secret) const;
 
     // A short text may name a long value any number of times. Once all calls together have put in
     // this much, further names stay as they stand, and the task must not start.
     static constexpr std::size_t inserted_bytes_max = std::size_t{32} << 20;
+    static constexpr std::size_t allocation_bytes_max = std::size_t{64} << 20;
     static constexpr const char* exhausted_text =
-        "the values of all ${...} in the task come to more than 32 MiB; name large values less "
-        "often, or put them into a file with a template";
-    [[nodiscard]] bool is_exhausted() const { return inserted_bytes_ > inserted_bytes_max; }
+        "the values of all ${...} in the task come to more than 32 MiB, or than its equal share "
+        "of the group's 64 MiB; name large values less often, or put them into a file with a "
+        "template";
+    [[nodiscard]] bool is_exhausted() const { return inserted_bytes_ > bytes_max_; }
 
 private:
     [[nodiscard]] std::optional<std::string> find(std::string_view name) const;
@@ -51,6 +54,7 @@ private:
     const schema::Node* node_;
     std::string region_;
     Variables environment_;
+    std::size_t bytes_max_;
     mutable std::size_t inserted_bytes_ = 0;
 };
 

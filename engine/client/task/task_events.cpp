@@ -243,7 +243,17 @@ schema::TaskEvent unhealthy(const std::string& reason) {
     return with_message("Alloc Unhealthy", reason);
 }
 
-schema::TaskEvent paused() { return event("Paused", "The task is paused"); }
+schema::TaskEvent pause_changed(bool is_paused, bool is_forced) {
+    const std::string type = is_paused ? "Pausing" : "Running";
+    return event(type, type + (is_forced ? " due to override" : " due to schedule"));
+}
+
+bool announces_pause(const schema::TaskState& state) {
+    for (int i = state.events_size(); i-- > 0 && state.events(i).type() != "Started";) {
+        if (state.events(i).type() == "Pausing") return true;
+    }
+    return false;
+}
 
 schema::TaskEvent disk_full() {
     return event("Disk Full", "The node's disk is full, so lines of the task's logs may be lost");
@@ -301,7 +311,7 @@ PendingRestart pending_restart(const schema::TaskState& state) {
 bool awaits_shutdown_delay(const schema::TaskState& state) {
     for (int i = state.events_size(); i-- > 0;) {
         const std::string& type = state.events(i).type();
-        if (type == "Started" || type == "Killing") return false;
+        if (type == "Started" || type == "Killing" || type == "Pausing") return false;
         if (type == shutdown_delay_type) return true;
     }
     return false;

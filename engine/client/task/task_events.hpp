@@ -41,7 +41,9 @@ constexpr const char* by_user = "User requested a restart";
 [[nodiscard]] schema::TaskEvent awaiting_servers(Duration grace);
 [[nodiscard]] bool is_servers_unreachable(const schema::TaskEvent& event);
 [[nodiscard]] bool is_awaiting_servers(const schema::TaskEvent& event);
-[[nodiscard]] schema::TaskEvent paused();
+[[nodiscard]] schema::TaskEvent pause_changed(bool is_paused, bool is_forced);
+// Whether an event says that the latest process is stopped for a pause.
+[[nodiscard]] bool announces_pause(const schema::TaskState& state);
 [[nodiscard]] schema::TaskEvent disk_full();
 [[nodiscard]] schema::TaskEvent disk_exceeded(std::uint64_t used_mib, std::int64_t asked_mib);
 [[nodiscard]] schema::TaskEvent unhealthy(const std::string& reason);

@@ -22,6 +22,9 @@ bool TaskRunner::change_hours(HoursAsked::Wish wish, const Assignment& assignmen
 
 void TaskRunner::tell_hours(const std::string& told, Turn& turn) {
     const bool was_paused = std::exchange(paused_, keeps_from_running(told));
+    if (was_paused != paused_)
+        events::append(edit(), events::pause_changed(paused_, told.starts_with("force")), turn.wall,
+                       turn.config.task_events_max);
     // The pause has stopped the process. Its exit is no failure, even for a restarted agent.
     // A recovered task still counts as running while its network is being restored.
     const bool was_stopped =

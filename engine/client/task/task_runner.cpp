@@ -195,8 +195,7 @@ void TaskRunner::start(const Assignment& assignment, Turn& turn) {
         const schema::Job job = assignment.job()->head();
         if (job.dispatched() || !job.payload().empty()) payload = job.payload();
     }
-    std::size_t bytes = 0;
-    for (const auto& [name, value] : environment.variables) bytes += name.size() + value.size();
+    const std::size_t bytes = task->ByteSizeLong() + memory_in_host(environment);
     turn.starting_bytes += bytes;
     phase_ = Starting{std::nullopt, bytes};
     const bool keeps_templates =
@@ -377,7 +376,8 @@ void TaskRunner::finish_attempt(const ExitStatus& status, const Assignment& assi
     }
     if (paused_) {
         SOMETIMES("client.task_paused");
-        events::append(edit(), events::paused(), turn.wall, turn.config.task_events_max);
+        events::append(edit(), events::restarting({}, "The task is paused"), turn.wall,
+                       turn.config.task_events_max);
         edit().set_state("pending");
         restart_asked_ = false;
         phase_ = Waiting{};
@@ -499,7 +499,8 @@ void TaskRunner::send_stop(const Assignment& assignment, Turn& turn) {
     const auto* before = std::get_if<Stopping>(&phase_);
     Duration patience = std::max(turn.config.stop_retry, Duration{std::chrono::milliseconds{100}});
     if (before != nullptr) patience = std::min(2 * before->patience, 64 * patience);
-    if (before == nullptr) note(events::killing(timeout), turn);
+    const bool is_announced = paused_ && !kill_ && events::announces_pause(state());
+    if (before == nullptr && !is_announced) note(events::killing(timeout), turn);
     phase_ = Stopping{after(after(turn.now, timeout), patience), patience};
     turn.ask(StopTask{key(), *handle_, task->kill_signal(), timeout});
 }

@@ -103,13 +103,14 @@ void override_with(schema::SidecarTask& block, schema::Task& task) {
 
 }  // namespace
 
-void add_proxy_task(schema::TaskGroup& group, schema::Service& service) {
+const schema::Task& add_proxy_task(schema::TaskGroup& group, schema::Service& service) {
     if (schema::mesh_task_of(group, service) == nullptr)
         group.mutable_tasks()->Add(envoy_task(group, service));
-    if (!service.connect().has_sidecar_task()) return;
-    override_with(*service.mutable_connect()->mutable_sidecar_task(),
-                  *std::ranges::find(*group.mutable_tasks(), schema::mesh_kind(service),
-                                     &schema::Task::kind));
+    schema::Task& task =
+        *std::ranges::find(*group.mutable_tasks(), schema::mesh_kind(service), &schema::Task::kind);
+    if (service.connect().has_sidecar_task())
+        override_with(*service.mutable_connect()->mutable_sidecar_task(), task);
+    return task;
 }
 
 }  // namespace drover::jobspec

@@ -6,6 +6,6 @@
 namespace drover::jobspec {
 
 // Adds the task unless the group has it, and lays the service's `sidecar_task` over it.
-void add_proxy_task(schema::TaskGroup& group, schema::Service& service);
+const schema::Task& add_proxy_task(schema::TaskGroup& group, schema::Service& service);
 
 }  // namespace drover::jobspec

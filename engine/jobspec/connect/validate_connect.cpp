@@ -4,15 +4,16 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/connect/expansion.hpp"
+#include "engine/jobspec/hcl/functions/network.hpp"
 #include "engine/jobspec/validator.hpp"
 #include "engine/schema/objects/mesh.hpp"
 
 namespace drover::jobspec {
 namespace {
 
-void require_port(std::int64_t port, const std::string& field, Findings findings) {
-    findings.require(port > 0 && port <= UINT16_MAX,
-                     field + " is " + std::to_string(port) + "; write a port from 1 to 65535");
+void require_port(std::int64_t port, const char* field, Findings& findings) {
+    if (port > 0 && port <= UINT16_MAX) return;
+    findings.error(field + (" is " + std::to_string(port)) + "; write a port from 1 to 65535");
 }
 
 void validate_upstream(const schema::ConsulUpstream& upstream, std::set<std::string>& listeners,
@@ -20,10 +21,10 @@ void validate_upstream(const schema::ConsulUpstream& upstream, std::set<std::str
     findings.require(!upstream.destination_name().empty(),
                      "destination_name is missing; name the service to reach");
     std::string address = upstream.local_bind_socket_path();
-    if (address.empty()) {
+    if (address.empty() || upstream.local_bind_port() != 0)
         require_port(upstream.local_bind_port(), "local_bind_port", findings);
+    if (address.empty())
         address = upstream.local_bind_address() + ":" + std::to_string(upstream.local_bind_port());
-    }
     findings.require(listeners.insert(address).second,
                      "another upstream of the group listens at " + quoted(address) +
                          "; change local_bind_port or local_bind_socket_path");
@@ -32,7 +33,7 @@ void validate_upstream(const schema::ConsulUpstream& upstream, std::set<std::str
                          "; write local, remote or none");
 }
 
-void validate_redirection(const schema::TaskGroup& group,
+void validate_redirection(const schema::TaskGroup& group, const schema::DeclaredPorts& ports,
                           const schema::ConsulTransparentProxy& block, Findings findings) {
     findings.require(
         std::ranges::count_if(group.services(), &schema::Service::has_connect) == 1,
@@ -50,29 +51,35 @@ void validate_redirection(const schema::TaskGroup& group,
     for (const std::uint32_t port : block.exclude_outbound_ports())
         require_port(port, "one of exclude_outbound_ports", findings);
     for (const std::string& port : block.exclude_inbound_ports())
-        findings.require(
-            schema::port_number(port) != 0 || schema::group_port(group, port) != nullptr,
-            "exclude_inbound_ports has " + quoted(port) +
-                "; write a number, or a port of the group's network");
+        findings.require(schema::port_number(port) != 0 || ports.find(port) != nullptr,
+                         "exclude_inbound_ports has " + quoted(port) +
+                             "; write a number, or a port of the group's network");
     for (const std::string& range : block.exclude_outbound_cidrs())
         findings.require(
-            std::ranges::count(range, '/') == 1 &&
-                range.find_first_not_of("0123456789abcdefABCDEF.:/") == std::string::npos,
+            hcl::is_network_prefix(range),
             "exclude_outbound_cidrs has " + quoted(range) + "; write a range such as 10.0.0.0/8");
 }
 
-void validate_sidecar(const schema::TaskGroup& group, const schema::ConsulProxy& proxy,
-                      std::set<std::string>& listeners, Findings findings) {
+void validate_sidecar(const schema::TaskGroup& group, const schema::DeclaredPorts& ports,
+                      const schema::ConsulProxy& proxy, std::set<std::string>& listeners,
+                      Findings findings) {
+    if (proxy.local_service_port() != 0)
+        require_port(proxy.local_service_port(), "local_service_port", findings);
+    for (const schema::ConsulExposePath& path : proxy.expose().paths()) {
+        if (path.local_path_port() != 0)
+            require_port(path.local_path_port(), "expose.path.local_path_port", findings);
+    }
     for (const schema::ConsulUpstream& one : proxy.upstreams())
         validate_upstream(one, listeners,
                           findings.at("upstreams " + quoted(one.destination_name())));
     for (const schema::ConsulExposePath& path : proxy.expose().paths())
-        findings.require(schema::group_port(group, path.listener_port()) != nullptr ||
+        findings.require(ports.find(path.listener_port()) != nullptr ||
                              path.listener_port().find("${") != std::string::npos,
                          "expose.path.listener_port is " + quoted(path.listener_port()) +
                              "; name a port of the group's network");
     if (proxy.has_transparent_proxy())
-        validate_redirection(group, proxy.transparent_proxy(), findings.at("transparent_proxy"));
+        validate_redirection(group, ports, proxy.transparent_proxy(),
+                             findings.at("transparent_proxy"));
 }
 
 void validate_listener(const schema::ConsulIngressListener& listener, Findings findings) {
@@ -88,6 +95,22 @@ void validate_listener(const schema::ConsulIngressListener& listener, Findings f
             !is_one_of(listener.protocol(), {"", "tcp"}) ||
                 (one.name() != "*" && one.hosts().empty()),
             "the protocol tcp allows no hosts and no name \"*\"; set protocol = \"http\"");
+    }
+}
+
+void validate_gateway_proxy(const schema::ConsulGatewayProxy& proxy, Findings findings) {
+    const std::string& discovery = proxy.envoy_dns_discovery_type();
+    findings.require(
+        is_one_of(discovery, {"", "STRICT_DNS", "LOGICAL_DNS"}),
+        "envoy_dns_discovery_type is " + quoted(discovery) + "; write STRICT_DNS or LOGICAL_DNS");
+    findings.require(proxy.connect_timeout() >= 0,
+                     "connect_timeout is " + duration_text(Duration{proxy.connect_timeout()}) +
+                         "; write a time such as 5s");
+    for (const auto& one : proxy.envoy_gateway_bind_addresses()) {
+        // The node replaces -1 by the service's port.
+        if (one.port() == -1 || one.port() == 0) continue;
+        Findings here = findings.at("envoy_gateway_bind_addresses " + quoted(one.name()));
+        require_port(one.port(), "port", here);
     }
 }
 
@@ -114,14 +137,12 @@ void validate_gateway(const schema::Service& service, Findings findings) {
                 " has half of a TLS set-up; set ca_file, and cert_file only together with "
                 "key_file");
     }
-    const std::string& discovery = gateway.proxy().envoy_dns_discovery_type();
-    findings.require(is_one_of(discovery, {"", "STRICT_DNS", "LOGICAL_DNS"}),
-                     "proxy.envoy_dns_discovery_type is " + quoted(discovery) +
-                         "; write STRICT_DNS or LOGICAL_DNS");
+    validate_gateway_proxy(gateway.proxy(), findings.at("proxy"));
 }
 
-void validate_block(const schema::TaskGroup& group, const schema::Service& service,
-                    std::set<std::string>& listeners, Findings findings) {
+void validate_block(const schema::TaskGroup& group, const schema::DeclaredPorts& ports,
+                    const schema::Service& service, std::set<std::string>& listeners,
+                    Findings findings) {
     const schema::ConsulConnect& block = service.connect();
     if (int{block.native()} + int{block.has_sidecar_service()} + int{block.has_gateway()} != 1)
         return findings.error("write exactly one of sidecar_service, gateway and native = true");
@@ -146,21 +167,23 @@ void validate_block(const schema::TaskGroup& group, const schema::Service& servi
         service.name().find("${") != std::string::npos ||
             std::ranges::none_of(service.name(), [](char c) { return c >= 'A' && c <= 'Z'; }),
         "the mesh cannot route a name with capitals; write the service's name in lower case");
-    validate_sidecar(group, block.sidecar_service().proxy(), listeners,
+    validate_sidecar(group, ports, block.sidecar_service().proxy(), listeners,
                      findings.at("sidecar_service"));
 }
 
 }  // namespace
 
-void validate_connect(const schema::TaskGroup& group, const Findings& findings) {
+void validate_connect(const schema::TaskGroup& group, const schema::DeclaredPorts& ports,
+                      const Findings& findings) {
     std::set<std::string> listeners;
     for (const schema::Service& service : group.services()) {
         Findings own = findings.at("service " + quoted(service.name()));
-        if (service.has_connect()) validate_block(group, service, listeners, own.at("connect"));
+        if (service.has_connect())
+            validate_block(group, ports, service, listeners, own.at("connect"));
         if (std::ranges::none_of(service.checks(), &schema::ServiceCheck::expose)) continue;
         if (!service.connect().has_sidecar_service()) {
             own.warning("a check with expose is not run without connect.sidecar_service");
-        } else if (local_port_of(group, service) == 0) {
+        } else if (local_port_of(ports, service) == 0) {
             own.error("a check with expose needs the service's port inside the network, and " +
                       quoted(service.port_label()) +
                       " has none; write a number, or give the port `to`");

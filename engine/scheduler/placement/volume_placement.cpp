@@ -7,6 +7,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/scheduler/feasible/constraint.hpp"
+#include "engine/scheduler/placement/namespace_rules.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
@@ -40,6 +41,11 @@ std::string objection_to_volume(const state::NodeFacts& facts, const schema::Hos
     return {};
 }
 
+bool allows_node(const schema::NamespaceNodePools& rules, const schema::Node& node) {
+    return allows_pool(rules, node.node_pool()) ||
+           allows_pool(rules, std::string{state::all_nodes});
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> nodes_for_volume(const state::StateView& view,
@@ -49,11 +55,15 @@ Result<std::vector<std::string>> nodes_for_volume(const state::StateView& view,
         conditions.emplace_back(one.l_target(), one.operand(), one.r_target());
     std::vector<std::tuple<std::int64_t, std::int64_t, std::string>> loads;
     std::map<std::string, std::size_t> reasons;
+    const state::NamespacePtr home = view.find<state::Namespaces>(volume.namespace_());
     const Uuid named = state::to_uuid(volume.node_id());
     for (const state::NodeFacts& facts : volume.node_id().empty()
                                              ? view.node_facts().all()
                                              : view.node_facts().between(named, named)) {
         std::string why = objection_to_volume(facts, volume, conditions);
+        if (why.empty() && home && !allows_node(home->node_pool_configuration(), *facts.node))
+            why =
+                "the namespace does not allow the pool " + drover::quoted(facts.node->node_pool());
         if (why.empty()) why = state::lack_of_room(view.tables(), *facts.node, volume);
         if (!why.empty()) {
             ++reasons[why];

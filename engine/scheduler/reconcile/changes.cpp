@@ -2,6 +2,7 @@
 
 #include <google/protobuf/util/message_differencer.h>
 
+#include <algorithm>
 #include <map>
 #include <vector>
 
@@ -86,6 +87,25 @@ std::map<std::string, std::string> meta_of(const schema::Job& job, const schema:
     return meta;
 }
 
+// Each task has these in its NOMAD_UPSTREAM_ variables.
+std::map<std::string, int> upstream_ports(const schema::TaskGroup& group) {
+    std::map<std::string, int> ports;
+    for (const auto& service : group.services()) {
+        for (const auto& one : service.connect().sidecar_service().proxy().upstreams())
+            ports[one.destination_name()] = one.local_bind_port();
+    }
+    return ports;
+}
+
+// A task can do without the variables of a new upstream, but it must not keep a wrong port.
+bool moves_an_upstream(const schema::TaskGroup& old_group, const schema::TaskGroup& new_group) {
+    const auto now = upstream_ports(new_group);
+    return std::ranges::any_of(upstream_ports(old_group), [&](const auto& before) {
+        const auto found = now.find(before.first);
+        return found != now.end() && found->second != before.second;
+    });
+}
+
 // Changing a Connect service changes its sidecar. Adding or removing a service needs no
 // replacement.
 bool same_services(const schema::TaskGroup& old_group, const schema::TaskGroup& new_group,
@@ -116,6 +136,7 @@ bool groups_differ(const schema::Job& old_job, const schema::TaskGroup* before,
     Comparison comparison;
     if (!comparison.same_job(old_job, new_job) || !comparison.same(*before, *after)) return true;
     if (!same_services(*before, *after, comparison) || !same_consul(*before, *after)) return true;
+    if (moves_an_upstream(*before, *after)) return true;
     for (const auto& task : before->tasks()) {
         for (const auto& same : after->tasks()) {
             if (task.name() != same.name()) continue;

@@ -43,7 +43,10 @@ const Task* mesh_task_of(const TaskGroup& group, const Service& service) {
 
 const Service* mesh_service_of(const TaskGroup& group, const Task& task) {
     if (task.kind().empty()) return nullptr;
-    const auto found = std::ranges::find(group.services(), task.kind(), mesh_kind);
+    const std::string_view name = std::string_view{task.kind()}.substr(task.kind().find(':') + 1);
+    const auto found = std::ranges::find_if(group.services(), [&](const Service& one) {
+        return one.name() == name && mesh_kind(one) == task.kind();
+    });
     return found == group.services().end() || !found->has_connect() ? nullptr : &*found;
 }
 
@@ -56,16 +59,6 @@ bool has_idle_connect(const TaskGroup& group) {
 bool is_on_host_network(const TaskGroup& group) {
     return group.networks().empty() || group.networks(0).mode().empty() ||
            group.networks(0).mode() == "host";
-}
-
-const Port* group_port(const TaskGroup& group, const std::string& label) {
-    for (const NetworkResource& network : group.networks()) {
-        for (const auto* const ports : {&network.reserved_ports(), &network.dynamic_ports()}) {
-            const auto found = std::ranges::find(*ports, label, &Port::label);
-            if (found != ports->end()) return &*found;
-        }
-    }
-    return nullptr;
 }
 
 int port_number(const std::string& text) {

@@ -22,8 +22,6 @@ namespace drover::schema {
 
 [[nodiscard]] bool has_idle_connect(const TaskGroup& group);
 [[nodiscard]] bool is_on_host_network(const TaskGroup& group);
-// Returns null unless the group's network has that port.
-[[nodiscard]] const Port* group_port(const TaskGroup& group, const std::string& label);
 // Returns 0 unless the text is a number from 1 to 65535.
 [[nodiscard]] int port_number(const std::string& text);
 

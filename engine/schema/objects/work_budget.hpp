@@ -39,6 +39,9 @@ private:
 
 // Estimates the memory of a message from its schema, with the same result on every machine.
 [[nodiscard]] std::int64_t memory_of(const google::protobuf::Message& message);
+// A request above this estimate is not sent again to a new leader, in case it has ended the old
+// one.
+inline constexpr std::int64_t resent_request_bytes_max = std::int64_t{1} << 20;
 // Estimates what each allocation repeats of a part of its job: all but the `shared_fields`.
 [[nodiscard]] std::int64_t unshared_bytes(const google::protobuf::Message& part);
 

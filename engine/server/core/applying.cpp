@@ -52,7 +52,7 @@ bool Server::Core::is_watched() const { return leadership_ || requests_.size() >
 void Server::Core::apply_one(Step& step, const raft::Entry& entry) {
     const std::uint64_t index = entry.index.value();
     snapshots_.applied(entry.payload().size());
-    for (const RequestKey key : requests_.disproved_by(entry.term)) hold(step, key);
+    for (const RequestKey key : requests_.disproved_by(entry.term)) resend(step, key);
     const bool is_conf_change = entry.kind == raft::EntryKind::conf_change;
     if (!is_conf_change && !entry.payload().empty()) return apply_command(step, entry);
     again_ = again_ || leadership_.has_value();
@@ -112,7 +112,7 @@ void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
 std::optional<RequestKey> Server::Core::settle_slots(Step& step, const raft::Entry& entry) {
     const ProposalTracker::Settled settled = slots_.settle(entry);
     for (const RequestKey key : settled.never) {
-        if (requests_.find(key) != nullptr) hold(step, key);
+        if (requests_.find(key) != nullptr) resend(step, key);
     }
     if (settled.committed && requests_.find(*settled.committed) != nullptr) {
         SOMETIMES("server.proposal_settled");

@@ -159,6 +159,7 @@ private:
     void forward(Step& step, RequestKey key, raft::RaftId leader);
     void forward_from_outside(Step& step, RequestKey key, raft::RaftId member);
     void hold(Step& step, RequestKey key, std::optional<Error> why = std::nullopt);
+    void resend(Step& step, RequestKey key);
     void retry_held(Step& step);
     void expire(Step& step, RequestKey key);
     void leader_changed(Step& step);

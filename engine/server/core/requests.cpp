@@ -7,6 +7,7 @@
 #include "engine/base/match.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/base/text.hpp"
+#include "engine/schema/objects/work_budget.hpp"
 #include "engine/schema/wire/decoding.hpp"
 #include "engine/server/core/core.hpp"
 #include "engine/server/members/feature_level.hpp"
@@ -292,6 +293,17 @@ void Server::Core::hold(Step& step, RequestKey key, std::optional<Error> why) {
     const bool elsewhere = leader && *leader != raft_.id() && leader != not_done_by;
     const Duration pause = elsewhere ? Duration::zero() : retry_interval;
     requests_.wake_at(key, std::min(step.now + pause, pending.hold_until));
+}
+
+// The write was lost with its leader. If it has ended that leader, it would end each next one too.
+void Server::Core::resend(Step& step, RequestKey key) {
+    if (schema::memory_of(*requests_.at(key).request) <= schema::resent_request_bytes_max)
+        return hold(step, key);
+    refuse(step, key,
+           {Errc::overloaded,
+            "the leader changed, and this write did not happen; the servers do not repeat a "
+            "request of more than 1 MiB by themselves, so check the old leader's log, and send it "
+            "again"});
 }
 
 void Server::Core::retry_held(Step& step) {

@@ -7,6 +7,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/server/members/feature_level.hpp"
 #include "engine/server/members/removal.hpp"
+#include "engine/state/features.hpp"
 
 namespace drover::server {
 namespace {
@@ -35,6 +36,15 @@ Route route_of_write(const Pending& pending, const Group& group, bool ready) {
             if (group.view.feature_level() == 0) return {Way::hold, {}, std::move(may.error())};
             return rejection(std::move(may.error()));
         }
+    }
+    // A leader of an earlier release would store these rules, and not enforce them.
+    if (state::has_cluster_rules(pending.request->upsert_namespace()) &&
+        group.view.feature_level() < state::cluster_rules_level) {
+        Error why{Errc::unsupported, "a namespace's rules for Vault and Consul need " +
+                                         state::level_text(state::cluster_rules_level) +
+                                         "; run `drover operator upgrade finalize`"};
+        if (group.view.feature_level() == 0) return {Way::hold, {}, std::move(why)};
+        return rejection(std::move(why));
     }
     // Reject a write forwarded in another term: the forwarder treats the end of that term as proof
     // that the write never happens.

@@ -25,6 +25,7 @@ struct PlanForRequest {
     std::string warnings;
     std::optional<WallTime> next_launch{};
     std::string node_pool{};
+    state::NamespacePtr home{};  // null if the namespace is not stored
 };
 struct PlanForLeader {
     raft::RaftId leader;

@@ -12,5 +12,8 @@ namespace drover::server {
 
 [[nodiscard]] Result<void> admit_connect(const state::StateView& view, schema::Job& job,
                                          std::vector<std::string>& warnings);
+// Refuses a gateway that a job of another namespace has.
+[[nodiscard]] Result<void> check_gateway_names(const state::StateView& view,
+                                               const schema::Job& job);
 
 }  // namespace drover::server

@@ -114,6 +114,11 @@ struct AdmittedJob {
 // Returns whether a job's source is kept. Adds a warning if the user expects it to be.
 bool admit_source(const state::StateView& view, const schema::JobSubmission& submission,
                   const JobBounds& bounds, std::string& warnings);
+// Checks the job's node pool and clusters. Whatever starts more work of a stored job does that too.
+[[nodiscard]] Result<void> check_namespace_rules(const state::StateView& view,
+                                                 const schema::Job& job);
+void use_default_clusters(const state::StateView& view, const std::string& namespace_,
+                          schema::Job& job);
 [[nodiscard]] Result<void> check_capabilities(const state::StateView& view, const schema::Job& job);
 // Keeps groups that use Consul or Vault to the nodes that have it. Where no node has, the group is
 // placed anywhere, as in release 0.2.0, and a warning says what it will lack.

@@ -1,9 +1,11 @@
 // Turns requests for ACL policies, roles and tokens into log entries, and builds their responses.
 // See draft.hpp.
+#include <algorithm>
 #include <set>
 
 #include "engine/acl/policy/policy.hpp"
 #include "engine/acl/policy/workload.hpp"
+#include "engine/schema/node.pb.h"
 #include "engine/server/writes/writes.hpp"
 #include "engine/state/query/shown_acl.hpp"
 #include "engine/state/rules/bootstrap.hpp"
@@ -121,6 +123,20 @@ Result<void> complete_new_token(const DraftContext& context, schema::AclToken& t
     return {};
 }
 
+// Other callers can read accessors, and a node knows its own secret.
+Result<void> check_chosen_secret(const state::StateView& view, const Uuid& secret) {
+    const auto nodes = view.nodes();
+    const bool is_of_node = std::any_of(
+        nodes.begin(), nodes.end(),
+        [&](const state::NodePtr& node) { return Uuid::from_text(node->secret_id()) == secret; });
+    if (secret != Uuid{} && !is_of_node && !view.node(secret) &&
+        !view.find<state::AclTokens>(secret))
+        return {};
+    return fail(Errc::invalid_argument,
+                "token 0 invalid: SecretID is all zeros, a token's accessor, or a node's ID or "
+                "secret; use a new random UUID");
+}
+
 // Creates a token with the IDs that it has in another cluster.
 Result<void> complete_uploaded_token(const DraftContext& context, schema::AclToken& token) {
     const schema::AclToken given = token;
@@ -131,6 +147,12 @@ Result<void> complete_uploaded_token(const DraftContext& context, schema::AclTok
     if (!secret || secret->raw() == given.accessor_id())
         return fail(Errc::invalid_argument,
                     "token 0 invalid: SecretID must be a UUID, and differ from AccessorID");
+    if (auto good = check_chosen_secret(context.view, *secret); !good) return good;
+    const Uuid accessor = state::to_uuid(given.accessor_id());
+    if (accessor == Uuid{} ||
+        context.view.tables().derived.accessors_by_secret.contains(accessor.text()))
+        return fail(Errc::invalid_argument,
+                    "token 0 invalid: AccessorID is all zeros or in use; use a new random UUID");
     if (auto made = complete_new_token(context, token); !made) return made;
     token.set_accessor_id(given.accessor_id());
     token.set_secret_id(given.secret_id());
@@ -176,6 +198,10 @@ Result<void> complete_bootstrap(const DraftContext& context, AclChange::Bootstra
     const std::string chosen = bootstrap.token().secret_id();
     if (!chosen.empty() && !Uuid::from_text(chosen))
         return fail(Errc::invalid_argument, "invalid acl token");
+    // A refusal that depended on the state would tell anybody which IDs exist.
+    if (!chosen.empty() && Uuid::from_text(chosen) == Uuid{})
+        return fail(Errc::invalid_argument,
+                    "invalid acl token: it is all zeros; use a random UUID");
     bootstrap.Clear();
     schema::AclToken& token = *bootstrap.mutable_token();
     token.set_name("Bootstrap Token");

@@ -12,6 +12,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/server/writes/admit_connect.hpp"
 #include "engine/server/writes/draft.hpp"
+#include "engine/server/writes/older_nodes.hpp"
 #include "engine/server/writes/writes.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/global_rows.hpp"
@@ -220,8 +221,9 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
     }
     jobspec::CanonicaliseDefaults defaults;
     defaults.namespace_ = namespace_of(request);
-    defaults.node_pool =
-        default_pool(view, job.namespace_().empty() ? defaults.namespace_ : job.namespace_());
+    const std::string home = job.namespace_().empty() ? defaults.namespace_ : job.namespace_();
+    defaults.node_pool = default_pool(view, home);
+    use_default_clusters(view, home, admitted.job);
     if (!request.region().empty()) defaults.region = request.region();
     if (job.priority() == 0) admitted.job.set_priority(bounds.default_priority);
     jobspec::canonicalise(admitted.job, defaults);
@@ -229,6 +231,7 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
     if (auto allowed = admit_connect(view, admitted.job, of_connect); !allowed)
         return tl::unexpected{allowed.error()};
     jobspec::add_implied_constraints(admitted.job);
+    avoid_older_nodes(view, admitted.job);
     jobspec::Validation validation = jobspec::review(
         admitted.job, {.priority_max = bounds.priority_max, .total_count_max = max_count});
     if (!validation.errors.empty()) {
@@ -237,6 +240,8 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
     if (auto allowed = check_capabilities(view, admitted.job); !allowed) {
         return tl::unexpected{allowed.error()};
     }
+    if (auto allowed = check_gateway_names(view, admitted.job); !allowed)
+        return tl::unexpected{allowed.error()};
     if (auto allowed = check_kind(view, admitted.job); !allowed) {
         return tl::unexpected{allowed.error()};
     }

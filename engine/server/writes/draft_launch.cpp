@@ -143,6 +143,8 @@ Result<Draft> draft_dispatch_job(const DraftContext& context) {
         return tl::unexpected{fits.error()};
     }
     if (auto fits = check_meta(config, request); !fits) return tl::unexpected{fits.error()};
+    if (auto allowed = check_namespace_rules(context.view, *parent); !allowed)
+        return tl::unexpected{allowed.error()};
     auto entry = entry_for(context);
     auto& body = *entry->mutable_register_job();
     *body.mutable_job() = dispatched_child(context, *parent);
@@ -167,6 +169,8 @@ Result<Draft> draft_force_periodic_job(const DraftContext& context) {
                     "job " + quoted(key.id) +
                         " is not launched by time: it is not periodic, not enabled, or stopped");
     }
+    if (auto allowed = check_namespace_rules(context.view, *parent); !allowed)
+        return tl::unexpected{allowed.error()};
     auto entry = entry_for(context);
     control::fill_launch(*entry->mutable_register_job(), *parent, context.mint.wall, context.mint);
     if (auto within = jobspec::check_workload(entry->register_job().job()); !within) {

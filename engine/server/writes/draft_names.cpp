@@ -5,8 +5,9 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/jobspec/consul_vault/clusters.hpp"
 #include "engine/jobspec/hcl/functions/text.hpp"
-#include "engine/scheduler/feasible/text.hpp"
+#include "engine/scheduler/placement/namespace_rules.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/namespace.pb.h"
 #include "engine/schema/node_pool.pb.h"
@@ -86,37 +87,36 @@ tl::unexpected<Error> not_allowed(const schema::Job& job, const std::string& whe
                                             "it does");
 }
 
-bool matches_any(const auto& patterns, const std::string& pool) {
-    return std::ranges::any_of(
-        patterns, [&](const std::string& one) { return scheduler::glob_matches(one, pool); });
-}
-
-std::string default_of(const schema::NamespaceNodePools& rules) {
-    return rules.default_().empty() ? std::string{state::default_name} : rules.default_();
-}
-
-// The pool "all" includes the denied ones.
-bool allows_pool(const schema::NamespaceNodePools& rules, const std::string& pool) {
-    if (pool == default_of(rules)) return true;
-    if (rules.allows_only_default() || !rules.allowed().empty())
-        return matches_any(rules.allowed(), pool);
-    return pool == state::all_nodes ? rules.denied().empty() : !matches_any(rules.denied(), pool);
-}
-
-Result<void> check_rules(const schema::NamespaceNodePools& rules) {
-    const auto refuse = [](const std::string& why) {
-        return fail(Errc::invalid_argument, "invalid node pool configuration: " + why);
+// `kind` is "node pool", "Vault cluster" or "Consul cluster".
+template <class Rules>
+Result<void> check_rules(const Rules& rules, const std::string& kind) {
+    const auto refuse = [&](const std::string& why) {
+        return fail(Errc::invalid_argument, "invalid " + kind + " configuration: " + why);
     };
+    const std::string fallback = scheduler::default_of(rules);
     if (!rules.denied().empty() && (rules.allows_only_default() || !rules.allowed().empty()))
         return refuse("allowed and denied exclude each other; keep one of them");
     for (const std::string& pattern : rules.denied().empty() ? rules.allowed() : rules.denied()) {
         if (!is_name(pattern, "-_*"))
             return refuse(quoted(pattern) + " must have 1 to 128 letters, digits, -, _ and *");
     }
-    if (contains(rules.denied(), default_of(rules)))
-        return refuse("the default pool " + quoted(default_of(rules)) +
+    if (contains(rules.denied(), fallback))
+        return refuse("the default " + kind.substr(kind.find(' ') + 1) + " " + quoted(fallback) +
                       " is denied; choose another");
-    return check_pool_name(default_of(rules));
+    if (is_name(fallback, "-_")) return {};
+    return fail(Errc::invalid_argument, "invalid " + kind + " name " + quoted(fallback) +
+                                            ": write 1 to 128 letters, digits, - and _");
+}
+
+Result<void> check_clusters(const schema::Job& job, const schema::NamespaceClusters& rules,
+                            const std::string& kind,
+                            std::set<std::string> (*clusters_of)(const schema::Job&)) {
+    if (rules.ByteSizeLong() == 0) return {};
+    for (const std::string& name : clusters_of(job)) {
+        if (!scheduler::allows(rules, name))
+            return not_allowed(job, "job " + quoted(job.id()), kind + " " + quoted(name));
+    }
+    return {};
 }
 
 }  // namespace
@@ -138,13 +138,34 @@ Result<void> check_name_and_description(const char* kind, const std::string& nam
 
 std::string default_pool(const state::StateView& view, const std::string& namespace_) {
     const state::NamespacePtr space = view.find<state::Namespaces>(namespace_);
-    return space ? default_of(space->node_pool_configuration()) : std::string{state::default_name};
+    return space ? scheduler::default_of(space->node_pool_configuration())
+                 : std::string{state::default_name};
+}
+
+void use_default_clusters(const state::StateView& view, const std::string& namespace_,
+                          schema::Job& job) {
+    if (const state::NamespacePtr space = view.find<state::Namespaces>(namespace_))
+        jobspec::use_default_clusters(job, space->vault_configuration().default_(),
+                                      space->consul_configuration().default_());
+}
+
+Result<void> check_namespace_rules(const state::StateView& view, const schema::Job& job) {
+    const state::NamespacePtr space = view.find<state::Namespaces>(job.namespace_());
+    if (!space) return {};
+    const std::string pool = job.node_pool().empty() ? "default" : job.node_pool();
+    if (!scheduler::allows_pool(space->node_pool_configuration(), pool))
+        return not_allowed(job, "job " + quoted(job.id()), "node pool " + quoted(pool));
+    return check_clusters(job, space->vault_configuration(), "Vault cluster",
+                          jobspec::vault_clusters_of)
+        .and_then([&] {
+            return check_clusters(job, space->consul_configuration(), "Consul cluster",
+                                  jobspec::consul_clusters_of);
+        });
 }
 
 Result<void> check_capabilities(const state::StateView& view, const schema::Job& job) {
+    if (auto allowed = check_namespace_rules(view, job); !allowed) return allowed;
     const state::NamespacePtr space = state::find_namespace(view.tables(), job.namespace_());
-    if (space && !allows_pool(space->node_pool_configuration(), job.node_pool()))
-        return not_allowed(job, "job " + quoted(job.id()), "node pool " + quoted(job.node_pool()));
     if (!space || !space->has_capabilities()) return {};
     const schema::NamespaceCapabilities& may = space->capabilities();
     for (const schema::TaskGroup& group : job.task_groups()) {
@@ -187,9 +208,10 @@ Result<Draft> draft_delete_node_pool(const DraftContext& context) {
 Result<Draft> draft_upsert_namespace(const DraftContext& context) {
     const schema::Namespace& wanted = context.request.upsert_namespace();
     const auto checked =
-        check_name_and_description("namespace", wanted.name(), wanted.description()).and_then([&] {
-            return check_rules(wanted.node_pool_configuration());
-        });
+        check_name_and_description("namespace", wanted.name(), wanted.description())
+            .and_then([&] { return check_rules(wanted.node_pool_configuration(), "node pool"); })
+            .and_then([&] { return check_rules(wanted.vault_configuration(), "Vault cluster"); })
+            .and_then([&] { return check_rules(wanted.consul_configuration(), "Consul cluster"); });
     if (!checked) return tl::unexpected{checked.error()};
     auto entry = entry_for(context);
     schema::Namespace& stored = *entry->mutable_change_namespace()->mutable_namespace_() = wanted;

@@ -43,9 +43,8 @@ Result<void> check_limit(const schema::QuotaLimit& limit) {
         if (auto valid = check_pool_name(pool.node_pool()); !valid) return valid;
         if (!pools.insert(pool.node_pool()).second)
             return invalid_limit(limit, named + " twice; merge the blocks");
-        if (!pool.node_pools().empty() || pool.storage().variables_mb() != 0)
-            return invalid_limit(limit,
-                                 named + " with pools or variables; move these to region_limit");
+        if (!pool.node_pools().empty())
+            return invalid_limit(limit, named + " with pools; move these to region_limit");
         if (auto valid = check_devices(limit, pool); !valid) return valid;
     }
     return check_devices(limit, resources);

@@ -141,6 +141,10 @@ Result<Draft> draft_scale_job(const DraftContext& context) {
           check_single_writer(*group, request.count()), check_no_deployment(context, job)}) {
         if (!checked) return tl::unexpected{checked.error()};
     }
+    if (request.count() > group->count()) {
+        if (auto allowed = check_namespace_rules(context.view, job); !allowed)
+            return tl::unexpected{allowed.error()};
+    }
     group->set_count(static_cast<std::int32_t>(request.count()));
     if (auto within = jobspec::check_workload(job); !within) return tl::unexpected{within.error()};
     // It was admitted when it was registered; only its count, which was judged here, is another.

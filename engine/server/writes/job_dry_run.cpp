@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/schema/job.pb.h"
+#include "engine/schema/namespace.pb.h"
 #include "engine/schema/request.pb.h"
 #include "engine/server/writes/draft.hpp"
 
@@ -34,7 +35,8 @@ Result<JobDryRun> dry_run_job(const state::StateView& view, state::StateConfig s
     return JobDryRun{tried.view(),
                      std::make_shared<const schema::Evaluation>(std::move(evaluation)),
                      PlanForRequest{key, view.job(job), std::move(admitted->warnings), *due,
-                                    entry->register_job().job().node_pool()}};
+                                    entry->register_job().job().node_pool(),
+                                    view.find<state::Namespaces>(job.namespace_)}};
 }
 
 void fill_planned(schema::Response& response, const PlanForRequest& planned_for,
@@ -45,6 +47,10 @@ void fill_planned(schema::Response& response, const PlanForRequest& planned_for,
     *planned.mutable_created() = output.created();
     planned.set_warnings(planned_for.warnings);
     planned.set_node_pool(planned_for.node_pool);
+    if (const state::NamespacePtr& home = planned_for.home) {
+        planned.set_vault_cluster(home->vault_configuration().default_());
+        planned.set_consul_cluster(home->consul_configuration().default_());
+    }
     if (planned_for.next_launch) {
         planned.set_next_periodic_launch_ns(planned_for.next_launch->value());
     }

@@ -31,6 +31,7 @@ std::int64_t signalled_at(const schema::TaskState& task) {
     for (auto one = events.rbegin(); one != events.rend() && one->type() != "Started"; ++one) {
         // With a reason, the event only announces a stop, which a restart of the agent may undo.
         if (one->type() == "Killing" && one->kill_reason().empty()) return one->time();
+        if (one->type() == "Pausing") return one->time();
     }
     return 0;
 }
@@ -38,7 +39,7 @@ std::int64_t signalled_at(const schema::TaskState& task) {
 bool lasting_tasks_run(const AllocationRow& row, const schema::TaskGroup& group) {
     // These cases spare most rows the parsing of their task states.
     const auto mentions = [&](std::string_view text) { return row.body.task_states_contain(text); };
-    if (!mentions("Killing") &&
+    if (!mentions("Killing") && !mentions("Pausing") &&
         (group.tasks_size() == 1 || (!mentions("pending") && !mentions("dead"))))
         return true;
     const bool is_finite = row.job->type().ends_with("batch");

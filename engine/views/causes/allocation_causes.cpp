@@ -42,7 +42,7 @@ const schema::TaskEvent* latest_failure(const schema::TaskState& task) {
             exit = &*event;
         } else if (!failure_text(*event).empty()) {
             return &*event;
-        } else if (event->type() == "Restart Signaled") {
+        } else if (event->type() == "Restart Signaled" || event->type() == "Pausing") {
             return nullptr;
         }
     }
@@ -168,7 +168,7 @@ Wait task_wait(const state::AllocationRow& row, const schema::TaskState& task, c
     if (cause.kind() == Cause::TASK_FAILED) spec.reason = "waits for a restart of " + spec.reason;
     if (auto remedy = variable_remedy(last.display_message())) spec.remedy = std::move(*remedy);
     if (cause.kind() == Cause::RESTART) spec.kind = WaitKind::budget;
-    if (last.type() == "Paused") {
+    if (task.paused().ends_with("pause")) {
         spec.kind = WaitKind::pause;
         spec.remedy = remedies::resume_task(row, task.task());
     }
@@ -187,7 +187,7 @@ std::optional<Cause> of_pending_task(const state::AllocationRow& row,
                                      const schema::TaskState& task) {
     if (task.events().empty()) return std::nullopt;
     const schema::TaskEvent& last = latest_progress(task);
-    if (last.type() == "Paused")
+    if (task.paused().ends_with("pause"))
         return make_cause(Cause::UPDATING, Cause::TASK_BLOCKED, "is paused");
     if (last.display_message().starts_with("Waiting for Consul Connect"))
         return make_cause(Cause::WAITING, Cause::TASK_BLOCKED,

@@ -114,7 +114,8 @@ std::string without_remedy(std::string reason) {
 const schema::TaskEvent& latest_progress(const schema::TaskState& task) {
     auto event = task.events().rbegin();
     while (event + 1 != task.events().rend() &&
-           (event->type() == "Alloc Unhealthy" || event->type() == "Signaling"))
+           (event->type() == "Alloc Unhealthy" || event->type() == "Signaling" ||
+            event->type() == "Pausing" || event->type() == "Running"))
         ++event;
     return *event;
 }

@@ -5,6 +5,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/match.hpp"
+#include "engine/consul_vault/fingerprint.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/node_attributes.hpp"
@@ -157,7 +158,7 @@ void NodeProcess::move(World& world) {
 void NodeProcess::set_attributes(World& world,
                                  const std::map<std::string, std::string>& attributes) {
     auto node = std::make_shared<schema::Node>(*node_);
-    schema::set_attributes(*node, attributes);
+    consul_vault::set_attributes(*node, attributes);
     node_ = std::move(node);
     after(world, Duration{}, [](World& later, NodeProcess& same) {
         same.tell(later, client::NodeChanged{same.node_});

@@ -43,6 +43,7 @@ bool is_being_killed(const schema::TaskState& task) {
     for (const schema::TaskEvent& event : task.events()) {
         if (event.type() == "Started") is_signalled = false;
         if (event.type() == "Killing" && event.kill_reason().empty()) is_signalled = true;
+        if (event.type() == "Pausing") is_signalled = true;
     }
     return is_signalled;
 }

@@ -16,7 +16,8 @@ std::optional<Duration> time_to_next(const std::string& cron, WallTime wall) {
     const bool is_daily = (fields >> std::ws).peek() != '*' && fields >> hour;
     std::string rest;
     std::getline(fields, rest);
-    if (rest != (is_daily ? " * * *" : "* * * *")) return std::nullopt;
+    std::erase(rest, ' ');  // an end may have only two fields, and a start may have a year
+    if (rest.find_first_not_of('*') != std::string::npos || rest.size() > 5) return std::nullopt;
     const Duration period = is_daily ? 24h : 1h;
     return period - (Duration{wall.value()} - hour * 1h - minute * 1min) % period;
 }

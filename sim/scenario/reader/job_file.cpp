@@ -186,8 +186,9 @@ JobLoad read_job_file(Section& section, Scenario& scenario) {
         parse_job_source(section, std::filesystem::path{scenario.file}.parent_path());
     jobspec::canonicalise(job);
     localize(job, warnings);
-    jobspec::expand_connect(job);
-    const jobspec::Validation review = jobspec::review(job);
+    const auto expanded = jobspec::expand_connect(job);
+    const jobspec::Validation review =
+        expanded ? jobspec::review(job) : jobspec::Validation{{expanded.error().message}, {}};
     if (!review.errors.empty())
         section.refuse(section.has("file") ? "file" : "hcl", jobspec::error_text(review.errors));
     warnings.insert(warnings.end(), review.warnings.begin(), review.warnings.end());

@@ -50,8 +50,7 @@ capabilities {
 )"},
                                          idle);
     ASSERT_TRUE(from_hcl.has_value()) << from_hcl.error().message;
-    EXPECT_EQ(idle, Keys{"vault"});
-    idle.clear();
+    EXPECT_EQ(from_hcl->vault_configuration().default_(), "theirs");
     const auto from_json = read_namespace(
         {"team.json",
          R"({"Name":"team","Description":"ours","Quota":"small","Meta":{"owner":"me"},
@@ -61,7 +60,7 @@ capabilities {
         idle);
     ASSERT_TRUE(from_json.has_value()) << from_json.error().message;
     EXPECT_EQ(from_hcl->SerializeAsString(), from_json->SerializeAsString());
-    EXPECT_EQ(idle, Keys{"VaultConfiguration"});
+    EXPECT_EQ(idle, Keys{});
 }
 
 TEST(Specification, no_restriction_of_a_namespace_is_dropped_in_silence) {

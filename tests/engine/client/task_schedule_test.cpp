@@ -1,6 +1,7 @@
 // Tests task schedules, and pausing a task.
 #include <gtest/gtest.h>
 
+#include "engine/client/task/task_schedule.hpp"
 #include "tests/engine/client/scripted_host.hpp"
 
 namespace drover::client {
@@ -54,6 +55,24 @@ TEST(Hours, AScheduleStartsAndStopsItsTask) {
     EXPECT_GE(running, 19);
     EXPECT_LE(running, 21);
     EXPECT_EQ(host.task_state(1, "web").restarts(), 0U);
+}
+
+TEST(Hours, AnEndOfMinuteAndHourClosesEachStart) {
+    const auto is_open_on = [](int day_from_thursday, int hour, const char* start,
+                               const char* end) {
+        schema::TaskSchedule schedule;
+        schedule.mutable_cron()->set_start(start);
+        schedule.mutable_cron()->set_end(end);
+        const WallTime now = WallTime{0} + hours{24 * (700 + day_from_thursday) + hour};
+        return schedule_window(schedule, {}, now).open;
+    };
+    constexpr const char *weekdays = "0 30 9 * * MON-FRI *", *nights = "0 0 22 * * FRI *";
+    EXPECT_FALSE(is_open_on(1, 9, weekdays, "0 16"));
+    EXPECT_TRUE(is_open_on(1, 10, weekdays, "0 16"));
+    EXPECT_FALSE(is_open_on(1, 16, weekdays, "0 16"));
+    EXPECT_FALSE(is_open_on(2, 10, weekdays, "0 16"));
+    EXPECT_TRUE(is_open_on(2, 3, nights, "0 6"));
+    EXPECT_FALSE(is_open_on(3, 3, nights, "0 6"));
 }
 
 // A schedule change is applied in place, without replacing the task.

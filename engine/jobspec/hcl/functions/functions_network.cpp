@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "engine/jobspec/hcl/function.hpp"
+#include "engine/jobspec/hcl/functions/network.hpp"
 
 namespace drover::hcl {
 namespace {
@@ -245,6 +246,8 @@ constexpr std::array table{
 };
 
 }  // namespace
+
+bool is_network_prefix(std::string_view text) { return parse_prefix(text).has_value(); }
 
 std::span<const Function> network_functions() { return table; }
 
