@@ -284,7 +284,7 @@ Orders Leader::work(const state::StateView& applied, Moment moment) {
     for (EntryPtr& entry : fences_.work(applied, moment.now, {moment.wall, prng_})) {
         outbox_.push_back(std::move(entry));
     }
-    for (EntryPtr& entry : periodic_.work(applied, moment, prng_)) {
+    for (EntryPtr& entry : periodic_.work(applied, future_, moment, prng_)) {
         outbox_.push_back(std::move(entry));
     }
     if (EntryPtr entry = garbage_.work(applied, moment, prng_)) {

@@ -208,7 +208,8 @@ void Periodic::refused(const Uuid& request, Instant now) {
     if (land(request, false)) next_look_ = now + retry_pause;
 }
 
-std::vector<EntryPtr> Periodic::work(const state::StateView& applied, Moment moment, Prng& prng) {
+std::vector<EntryPtr> Periodic::work(const state::StateView& applied, Future& future, Moment moment,
+                                     Prng& prng) {
     std::vector<EntryPtr> entries;
     const Moment last = std::exchange(last_work_, moment).value_or(moment);
     if (state::is_in_future(moment.wall, last.wall + (moment.now - last.now))) {
@@ -225,6 +226,12 @@ std::vector<EntryPtr> Periodic::work(const state::StateView& applied, Moment mom
         const auto following = watched.schedule.next(due);
         const bool missed = following && *following <= moment.wall;
         WallTime launch = missed ? whole_seconds(moment.wall) : due;
+        // The job's stop or purge may be in the log already, and a launch must not follow it.
+        if (const state::JobPtr later = future.view(applied).job(key);
+            !later || !cron::is_launched_by_time(*later)) {
+            wait_after(key, watched, launch);
+            continue;
+        }
         if (job && job->periodic().prohibit_overlap() && has_running_launch(applied, *job)) {
             SOMETIMES("control.launch_would_overlap");
             wait_after(key, watched, launch);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "engine/base/invariant.hpp"
+#include "engine/control/evaluations/future.hpp"
 #include "engine/control/evaluations/lanes.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/cron/schedule.hpp"
@@ -33,8 +34,8 @@ public:
     // A launch could not be proposed, or was refused: it is tried again.
     void refused(const Uuid& request, Instant now);
 
-    [[nodiscard]] std::vector<EntryPtr> work(const state::StateView& applied, Moment moment,
-                                             Prng& prng);
+    [[nodiscard]] std::vector<EntryPtr> work(const state::StateView& applied, Future& future,
+                                             Moment moment, Prng& prng);
     [[nodiscard]] std::optional<Instant> next_deadline() const { return next_look_; }
     [[nodiscard]] bool watches(const state::JobKey& job) const { return watched_.contains(job); }
 

@@ -218,6 +218,8 @@ void record_launch(Context& context, const schema::JobRegistration& body) {
     const std::string& parent = body.job().parent_id();
     const bool is_launch = !parent.empty() && !body.job().has_periodic();
     const JobKey key{body.job().namespace_(), is_launch ? parent : body.job().id()};
+    // A forced launch can follow the purge of its job in the log.
+    if (context.tables().feature_level >= late_launch_level && !context.job(key)) return;
     const auto* stored = context.tables().of<PeriodicLaunches>().find(key);
     if (stored != nullptr && (*stored)->launch() >= body.periodic_launch_ns()) {
         if (context.tables().feature_level < rewinding_level) return;
