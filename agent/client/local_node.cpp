@@ -18,6 +18,19 @@
 #include "engine/state/types.hpp"
 
 namespace drover::agent {
+namespace {
+
+void replace_attributes(schema::Node& node, std::string_view prefix, std::string_view other_prefix,
+                        const std::map<std::string, std::string>& found) {
+    auto& all = *node.mutable_attributes();
+    for (auto one = all.begin(); one != all.end();)
+        one = one->key().starts_with(prefix) || one->key().starts_with(other_prefix)
+                  ? all.erase(one)
+                  : one + 1;
+    schema::set_attributes(node, found);
+}
+
+}  // namespace
 
 Result<void> LocalNode::fingerprint(const std::string& http_address, ParallelProbes& probes,
                                     bool is_complete) {
@@ -28,7 +41,13 @@ Result<void> LocalNode::fingerprint(const std::string& http_address, ParallelPro
     node_ = std::move(*node);
     schema::set_attributes(*node_, volumes::fingerprint(volumes::Directories{config_}));
     schema::set_attributes(*node_, fingerprint_secret_providers(config_));
-    schema::set_attributes(*node_, fingerprint_platform(config_));
+    const auto platform = fingerprint_platform(config_);
+    lacks_platform_ = !platform;
+    if (lacks_platform_)
+        log(LogLevel::warn, "client.fingerprint",
+            "cloud " + config_.cloud + ": " + platform.error().message +
+                "; the platform attributes stay as they were until a retry succeeds");
+    schema::set_attributes(*node_, platform ? *platform : saved_platform(config_));
     if (volumes::runs_csi_plugins) schema::set_attributes(*node_, {{schema::csi_attribute, "1"}});
     unanswered_plugins_ = probes.unanswered_plugins();
     auto meta = load_node_meta(config_);
@@ -84,13 +103,7 @@ void LocalNode::reload_plugin_programs() {
         auto found = volumes::fingerprint(volumes::Directories{config_});
         found.merge(fingerprint_secret_providers(config_));
         update([&](schema::Node& node) {
-            auto& all = *node.mutable_attributes();
-            for (auto one = all.begin(); one != all.end();)
-                one = one->key().starts_with("plugins.host_volume.") ||
-                              one->key().starts_with("plugins.secrets.")
-                          ? all.erase(one)
-                          : one + 1;
-            schema::set_attributes(node, found);
+            replace_attributes(node, "plugins.host_volume.", "plugins.secrets.", found);
         });
     });
 }
@@ -113,6 +126,14 @@ void LocalNode::retry_network_plugins() {
     update([&](schema::Node& node) {
         for (const auto& [name, error] : found.unanswered) unanswered_plugins_.insert(name);
         schema::set_attributes(node, found.attributes);
+    });
+}
+
+Result<void> LocalNode::retry_platform() {
+    return fingerprint_platform(config_).map([this](const auto& found) {
+        update([&](schema::Node& node) {
+            replace_attributes(node, "platform.", "unique.platform.", found);
+        });
     });
 }
 

@@ -52,6 +52,9 @@ public:
     // These two block on other processes.
     void refresh_runtimes();
     void retry_network_plugins();
+    // Whether the cloud's metadata service failed at the start. The retry blocks.
+    [[nodiscard]] bool lacks_platform() const { return lacks_platform_; }
+    [[nodiscard]] Result<void> retry_platform();
 
     // Saves the changes; see NodeMeta::changed(). Use these two from one thread at a time.
     [[nodiscard]] Result<void> change_meta(const std::string& changes);
@@ -72,7 +75,7 @@ private:
     std::shared_ptr<schema::Node> node_;
     std::set<std::string> unanswered_plugins_;
 
-    bool slow_probes_begun_{};
+    bool slow_probes_begun_{}, lacks_platform_{};
     std::promise<void> completed_;
     std::shared_future<void> completion_{completed_.get_future()};
 };

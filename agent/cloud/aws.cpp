@@ -67,16 +67,18 @@ Result<io::CurlRequest> aws_request(const Settings& settings, const std::string&
 }
 
 Result<std::string> call_aws(const Settings& settings, const std::string& service,
-                             std::vector<std::string> headers, const std::string& body) {
+                             std::vector<std::string> headers, const std::string& body,
+                             const std::atomic<bool>& stopping) {
     return aws_request(settings, service, std::move(headers))
         .and_then([&](io::CurlRequest request) {
             request.body = body;
-            return fetch(std::move(request));
+            return fetch(std::move(request), stopping);
         });
 }
 
 // Without MaxResults, EC2 returns all instances at once.
-Result<std::vector<std::string>> tagged_instances(const Settings& settings) {
+Result<std::vector<std::string>> tagged_instances(const Settings& settings,
+                                                  const std::atomic<bool>& stopping) {
     const std::string query = "Action=DescribeInstances&Version=2016-11-15&Filter.1.Name=" +
                               percent_encoded("tag:" + settings.at("tag_key")) +
                               "&Filter.1.Value.1=" + percent_encoded(settings.at("tag_value")) +
@@ -86,7 +88,8 @@ Result<std::vector<std::string>> tagged_instances(const Settings& settings) {
                                 : type == "public_v4"
                                     ? "ipAddress"
                                     : "networkInterfaceSet/item/ipv6AddressesSet/item/ipv6Address";
-    return call_aws(settings, "ec2", {"Content-Type: application/x-www-form-urlencoded"}, query)
+    return call_aws(settings, "ec2", {"Content-Type: application/x-www-form-urlencoded"}, query,
+                    stopping)
         .and_then([&](const std::string& xml) {
             return io::xml_texts(
                 xml, "DescribeInstancesResponse/reservationSet/item/instancesSet/item/" + address);

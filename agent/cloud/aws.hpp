@@ -18,10 +18,12 @@ struct AwsCredentials {
                                                   std::vector<std::string> headers);
 [[nodiscard]] Result<std::string> call_aws(const Settings& settings, const std::string& service,
                                            std::vector<std::string> headers,
-                                           const std::string& body);
+                                           const std::string& body,
+                                           const std::atomic<bool>& stopping = false);
 
 // Returns the addresses of the running instances with a tag. The settings also have tag_key,
 // tag_value and addr_type.
-[[nodiscard]] Result<std::vector<std::string>> tagged_instances(const Settings& settings);
+[[nodiscard]] Result<std::vector<std::string>> tagged_instances(const Settings& settings,
+                                                                const std::atomic<bool>& stopping);
 
 }  // namespace drover::agent::cloud

@@ -14,7 +14,6 @@ namespace drover::agent::external {
 namespace {
 
 constexpr std::string_view unix_scheme = "unix://";
-constexpr std::size_t answer_bytes_max = std::size_t{32} << 20U;
 constexpr std::size_t calls_max = 50'000;
 // The limit of concurrent requests per server, not counting blocking queries. A Consul agent
 // accepts 200 connections from one address.
@@ -35,7 +34,8 @@ bool has_control_character(const std::string& text) {
 io::CurlRequest curl_request(const Endpoint& endpoint, const Call& call) {
     const bool is_vault = endpoint.product == Product::vault;
     // Consul adds up to 1/16 of the wait as jitter.
-    io::CurlRequest request{{}, endpoint.timeout + call.wait + call.wait / 16, answer_bytes_max};
+    io::CurlRequest request{
+        {}, endpoint.timeout + call.wait + call.wait / 16, call.answer_bytes_max};
     request.connect_timeout = endpoint.timeout;
     request.is_path_literal = true;
     request.user_password = endpoint.auth;
@@ -69,7 +69,9 @@ io::CurlRequest curl_request(const Endpoint& endpoint, const Call& call) {
 Answer answer_of(const Endpoint& endpoint, const Call& call, const io::CurlResponse& response) {
     const std::string server =
         (endpoint.product == Product::vault ? "Vault at " : "Consul at ") + endpoint.address;
-    if (response.code == CURLE_WRITE_ERROR) return {.error = server + " sent more than 32 MiB"};
+    if (response.code == CURLE_WRITE_ERROR)
+        return {.error = server + " sent more than " +
+                         std::to_string(call.answer_bytes_max >> 20U) + " MiB"};
     if (response.code != CURLE_OK)
         return {.error = server + " gave no answer: " + ::curl_easy_strerror(response.code)};
     return consul_vault::answer_to(call, server, response.status, response.headers, response.body);
@@ -164,11 +166,17 @@ private:
     std::map<Ticket, Exchange> exchanges_;
 };
 
-Answer send_and_wait(const Endpoint& endpoint, const Call& call) {
+Answer send_and_wait(const Endpoint& endpoint, const Call& call,
+                     const std::atomic<bool>& stopping) {
+    std::promise<Answer> answered;
+    auto answer = answered.get_future();
     HttpLoop loop;
-    return loop
-        .await<Answer>([&](const HttpLoop::OnAnswer& then) { loop.send(endpoint, call, then); })
-        .value_or(Answer{.error = "the request has timed out"});
+    loop.post(
+        [&] { loop.send(endpoint, call, [&](const Answer& one) { answered.set_value(one); }); });
+    while (answer.wait_for(std::chrono::milliseconds{100}) != std::future_status::ready) {
+        if (stopping) return {.error = "the agent is stopping"};
+    }
+    return answer.get();
 }
 
 HttpLoop::HttpLoop() : parts_{std::make_unique<Parts>()} {}

@@ -2,6 +2,7 @@
 // that only its callbacks use needs no lock.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <future>
@@ -25,7 +26,8 @@ using consul_vault::text_in;
 using consul_vault::truth_in;
 
 // Sends one request outside any loop, and blocks.
-[[nodiscard]] Answer send_and_wait(const Endpoint& endpoint, const Call& call);
+[[nodiscard]] Answer send_and_wait(const Endpoint& endpoint, const Call& call,
+                                   const std::atomic<bool>& stopping = false);
 
 class HttpLoop {
 public:

@@ -18,6 +18,7 @@ using consul_vault::text_in;
 
 constexpr Duration metadata_timeout = std::chrono::seconds{2};
 constexpr std::size_t attribute_bytes_max = 1024, attributes_max = 512;
+constexpr std::size_t json_bytes_max = std::size_t{32} << 20;
 
 class PlatformReader {
 public:
@@ -39,7 +40,7 @@ private:
     }
 
     Json get_json(const std::string& path) {
-        return schema::parse_json(get(path)).value_or(Json{});
+        return schema::parse_json(get(path), {.memory_bytes = json_bytes_max}).value_or(Json{});
     }
 
     // A name that begins with "unique." passes that prefix on to the attribute.
@@ -62,8 +63,10 @@ private:
         for (const std::string key : {"instance-id", "hostname", "mac", "local-hostname",
                                       "local-ipv4", "public-hostname", "public-ipv4"})
             add("unique." + key, get(key));
-        if (const std::string mac = get("mac"); !mac.empty())
-            add("unique.public-ipv6", get("network/interfaces/macs/" + mac + "/ipv6s"));
+        const std::string mac = get("mac");
+        if (mac.empty()) return;
+        const std::string addresses = get("network/interfaces/macs/" + mac + "/ipv6s");
+        add("unique.public-ipv6", addresses.substr(0, addresses.find('\n')));
     }
 
     void read_gce() {
@@ -90,24 +93,30 @@ private:
         }
     }
 
+    static Json first_of(const Json& list) {
+        return items_of(list).empty() ? Json{} : items_of(list).front();
+    }
+
+    // The service allows five requests a second, so one request reads the whole document.
     void read_azure() {
-        for (const auto& [key, path] : {std::pair{"location", "location"},
-                                        {"zone", "zone"},
-                                        {"vm-size", "vmSize"},
-                                        {"resource-group", "resourceGroupName"},
-                                        {"scale-set", "vmScaleSetName"},
-                                        {"unique.id", "vmId"},
-                                        {"unique.name", "name"}})
-            add(key, get(std::string{"compute/"} + path));
-        add("unique.mac", get("network/interface/0/macAddress"));
+        const Json instance = get_json("?api-version=2019-06-04&format=json");
+        const Json& compute = member(instance, "compute");
+        for (const auto& [key, field] : {std::pair{"location", "location"},
+                                         {"zone", "zone"},
+                                         {"vm-size", "vmSize"},
+                                         {"resource-group", "resourceGroupName"},
+                                         {"scale-set", "vmScaleSetName"},
+                                         {"unique.id", "vmId"},
+                                         {"unique.name", "name"}})
+            add(key, text_in(compute, field));
+        const Json device = first_of(member(member(instance, "network"), "interface"));
+        add("unique.mac", text_in(device, "macAddress"));
         for (const std::string family : {"ipv4", "ipv6"}) {
-            add("unique.local-" + family,
-                get("network/interface/0/" + family + "/ipAddress/0/privateIpAddress"));
-            add("unique.public-" + family,
-                get("network/interface/0/" + family + "/ipAddress/0/publicIpAddress"));
+            const Json address = first_of(member(member(device, family), "ipAddress"));
+            add("unique.local-" + family, text_in(address, "privateIpAddress"));
+            add("unique.public-" + family, text_in(address, "publicIpAddress"));
         }
-        for (const Json all = get_json("compute/tagsList?api-version=2019-06-04&format=json");
-             const Json& tag : items_of(all))
+        for (const Json& tag : items_of(member(compute, "tagsList")))
             add(text_in(tag, "name"), text_in(tag, "value"), "tag.");
     }
 
@@ -134,7 +143,7 @@ Result<Metadata> Metadata::open(const std::string& cloud) {
     }
     if (cloud == "azure") {
         service.url_ = metadata_url("AZURE_ENV_URL", "/metadata/instance");
-        service.query_ = "?api-version=2019-06-04&format=text";
+        service.url_.pop_back();  // only a query follows
         service.headers_ = {"Metadata: true"};
         return service;
     }
@@ -154,9 +163,10 @@ Result<Metadata> Metadata::open(const std::string& cloud) {
 }
 
 Result<std::string> Metadata::read(const std::string& path) const {
-    const std::string url = url_ + path + (path.find('?') == std::string::npos ? query_ : "");
-    return fetch(
-               {.url = url, .timeout = metadata_timeout, .headers = headers_, .uses_proxy = false})
+    return fetch({.url = url_ + path,
+                  .timeout = metadata_timeout,
+                  .headers = headers_,
+                  .uses_proxy = false})
         .map([](const std::string& text) { return std::string{trimmed(text)}; });
 }
 

@@ -12,7 +12,7 @@ public:
     [[nodiscard]] Result<std::string> read(const std::string& path) const;
 
 private:
-    std::string url_, query_;
+    std::string url_;
     std::vector<std::string> headers_;
 };
 

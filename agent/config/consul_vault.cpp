@@ -282,8 +282,14 @@ bool joins_through_consul(const Config& config) {
 consul_vault::Settings settings_of(const ExternalClusters& clusters) {
     consul_vault::Settings settings;
     for (const auto& [name, one] : clusters.consul) {
-        settings.consul[name] = {one.token, one.space, one.service_auth_method,
-                                 one.task_auth_method, one.endpoint.address.starts_with("https:")};
+        const bool has_ca =
+            !(one.grpc_ca_file + one.endpoint.ca_file + one.endpoint.ca_path).empty();
+        settings.consul[name] = {one.token,
+                                 one.space,
+                                 one.service_auth_method,
+                                 one.task_auth_method,
+                                 one.endpoint.address.starts_with("https:"),
+                                 has_ca || !one.grpc_address.empty()};
     }
     for (const auto& [name, one] : clusters.vault)
         settings.vault[name] = {one.space, one.role, one.auth_path};

@@ -1,4 +1,4 @@
-// SHA-256, HMAC and random bytes, as OIDC needs them. All functions return raw bytes.
+// Digests, HMAC and random bytes, as OIDC and S3 need them. All functions return raw bytes.
 #pragma once
 
 #include <openssl/evp.h>
@@ -23,6 +23,15 @@ inline std::string sha256_of(std::string_view text) {
     std::string sum(32, '\0');
     ENSURE(EVP_Digest(text.data(), text.size(), jwt::writable_bytes(sum), nullptr, EVP_sha256(),
                       nullptr) == 1);
+    return sum;
+}
+
+// Is empty if OpenSSL's configuration forbids MD5.
+inline std::string md5_of(std::string_view text) {
+    std::string sum(16, '\0');
+    if (EVP_Digest(text.data(), text.size(), jwt::writable_bytes(sum), nullptr, EVP_md5(),
+                   nullptr) != 1)
+        sum.clear();
     return sum;
 }
 

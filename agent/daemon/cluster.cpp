@@ -288,11 +288,15 @@ Result<void> Agent::Impl::start_discovery() {
         if (join) join->greet(addresses);
         if (link && !link->has_server()) link->turn_to(addresses);
     };
+    std::function<Result<void>()> read_platform;
+    if (client && client->node().lacks_platform())
+        read_platform = [this] { return client->node().retry_platform(); };
     discovery = std::make_unique<DiscoveryHost>(
         config_,
         DiscoveryHost::Agent{[this] { return addressing(); },
                              [this] { return server ? server->leader() != 0 : link->has_server(); },
-                             use_servers, [this](const std::string& reason) { halt(reason); }},
+                             use_servers, [this](const std::string& reason) { halt(reason); },
+                             read_platform},
         poller);
     return {};
 }

@@ -14,12 +14,25 @@ using external::Json;
 // Nomad's servers may be in the catalog too, and they lack this key.
 constexpr const char* region_meta_key = "drover-region";
 constexpr std::size_t datacenters_max = 9;
+constexpr std::size_t catalog_bytes_max = std::size_t{4} << 20;
+
+// A service without an address has that of its node.
+std::string address_in(const Json& entry) {
+    const std::string host = external::text_in(entry, "ServiceAddress");
+    return io::join_address(host.empty() ? external::text_in(entry, "Address") : host,
+                            static_cast<std::uint16_t>(external::number_in(entry, "ServicePort")));
+}
 
 }  // namespace
 
+external::Call ConsulDirectory::call(const char* method, std::string target, Json body) const {
+    return {method, std::move(target), consul_.token, consul_.space, std::move(body)};
+}
+
 external::Answer ConsulDirectory::send(const char* method, std::string target, Json body) const {
-    return external::send_and_wait(consul_.endpoint, {method, std::move(target), consul_.token,
-                                                      consul_.space, std::move(body)});
+    external::Call request = call(method, std::move(target), std::move(body));
+    if (request.target.starts_with("/v1/catalog/")) request.answer_bytes_max = catalog_bytes_max;
+    return external::send_and_wait(consul_.endpoint, request, stopping_);
 }
 
 Json ConsulDirectory::registration(const std::string& role, const std::string& tag,
@@ -82,7 +95,8 @@ Result<void> ConsulDirectory::advertise(const Addressing& addresses) {
 
 void ConsulDirectory::withdraw() {
     for (const std::string& id : std::exchange(registered_, {})) {
-        if (send("PUT", "/v1/agent/service/deregister/" + percent_encoded(id)).status == 0) return;
+        const auto request = call("PUT", "/v1/agent/service/deregister/" + percent_encoded(id));
+        if (external::send_and_wait(consul_.endpoint, request).status == 0) return;
     }
 }
 
@@ -92,7 +106,7 @@ Result<std::vector<std::string>> ConsulDirectory::servers(const std::string& tag
     if (!datacenters.ok()) return datacenters.failure();
     const std::size_t enough =
         config_.server.enabled ? std::max(config_.server.bootstrap_expect, 2U) : 1;
-    std::vector<std::string> found;
+    std::vector<std::string> found, unmarked;
     Result<void> status;
     for (std::size_t asked = 0; const Json& name : external::items_of(datacenters.json)) {
         if (name.text() == nullptr || ++asked > datacenters_max || found.size() >= enough) break;
@@ -101,13 +115,15 @@ Result<std::vector<std::string>> ConsulDirectory::servers(const std::string& tag
                             "?stale&tag=" + tag + "&dc=" + percent_encoded(*name.text()));
         if (!answer.ok()) status = answer.failure();
         for (const Json& one : external::items_of(answer.json)) {
-            if (external::text_in(external::member(one, "ServiceMeta"), region_meta_key) ==
-                config_.region)
-                found.push_back(io::join_address(
-                    external::text_in(one, "ServiceAddress"),
-                    static_cast<std::uint16_t>(external::number_in(one, "ServicePort"))));
+            const std::string region =
+                external::text_in(external::member(one, "ServiceMeta"), region_meta_key);
+            if (region == config_.region) found.push_back(address_in(one));
+            if (region.empty() && !external::text_in(one, "ServiceID").starts_with("_nomad-server"))
+                unmarked.push_back(address_in(one));
         }
     }
+    // A server would federate with another region, whereas a node moves on to the next address.
+    if (!config_.server.enabled) found.insert(found.end(), unmarked.begin(), unmarked.end());
     if (found.empty() && !status) return tl::unexpected{status.error()};
     return found;
 }

@@ -20,9 +20,11 @@ namespace {
 
 using AddressList = std::vector<std::string>;
 
-Result<AddressList> printed_words(const std::vector<std::string>& command) {
+Result<AddressList> printed_words(const std::vector<std::string>& command,
+                                  const std::atomic<bool>& stopping) {
     constexpr std::size_t error_bytes_max = 300;
-    const auto done = drivers::run_to_end(command, "", std::nullopt, std::chrono::seconds{30});
+    const auto done =
+        drivers::run_to_end(command, "", std::nullopt, std::chrono::seconds{30}, stopping);
     if (!done) return tl::unexpected{done.error()};
     if (done->status != 0)
         return fail(Errc::internal, "the program has failed: " +
@@ -31,9 +33,10 @@ Result<AddressList> printed_words(const std::vector<std::string>& command) {
     return AddressList{std::istream_iterator<std::string>{words}, {}};
 }
 
-Result<AddressList> look_up(const JoinSource& source, std::uint16_t port) {
-    auto found = source.command.empty() ? cloud::tagged_instances(source.aws)
-                                        : printed_words(source.command);
+Result<AddressList> look_up(const JoinSource& source, std::uint16_t port,
+                            const std::atomic<bool>& stopping) {
+    auto found = source.command.empty() ? cloud::tagged_instances(source.aws, stopping)
+                                        : printed_words(source.command, stopping);
     if (!found) return found;
     for (std::string& address : *found) {
         const auto complete = io::complete_address(clean_text(address, 300), port);
@@ -52,9 +55,12 @@ DiscoveryHost::DiscoveryHost(const Config& config, Agent agent, Poller& poller)
     for (const JoinSource& source : agent_.addressing().sources) {
         add({source.command.empty() ? "provider=aws" : "exec=" + source.command.front(),
              join.retry_interval, join.retry_max},
-            [source, port] { return look_up(source, port); });
+            [this, source, port] { return look_up(source, port, stopping_); });
     }
     add_consul(config);
+    if (agent_.read_platform)
+        add({.name = "cloud " + config.cloud, .is_renewal = true, .is_once = true},
+            [this] { return agent_.read_platform().map([] { return AddressList{}; }); });
     for (const KeyService& service : config.security.keyring.protection.services) {
         if (config.server.enabled && service.provider == "transit" &&
             cloud::setting(service.settings, "disable_renewal", "") != "true")
@@ -73,6 +79,7 @@ DiscoveryHost::DiscoveryHost(const Config& config, Agent agent, Poller& poller)
 
 DiscoveryHost::~DiscoveryHost() {
     polling_.reset();
+    stopping_ = true;
     work_.stop();
     if (consul_) consul_->withdraw();
 }
@@ -91,7 +98,7 @@ void DiscoveryHost::add_renewal(std::string name, const std::function<Result<voi
 void DiscoveryHost::add_consul(const Config& config) {
     const auto cluster = external::own_consul(config);
     if (!cluster) return log(LogLevel::warn, "agent.discovery", cluster.error().message);
-    consul_.emplace(config, *cluster);
+    consul_.emplace(config, *cluster, stopping_);
     const bool is_named = (config.external && config.external->consul.contains("default")) ||
                           !external::own_variable("CONSUL_HTTP_ADDR").empty();
     if (cluster->auto_advertise.value_or(
@@ -99,8 +106,10 @@ void DiscoveryHost::add_consul(const Config& config) {
         add_renewal(
             "the agent's registration in Consul",
             [this] { return consul_->advertise(agent_.addressing()); }, !is_named);
-    if (!external::joins_through_consul(config)) return;
-    add({"discovery through Consul"},
+    const bool is_fallback = !external::joins_through_consul(config);
+    if (is_fallback && (config.server.enabled || !cluster->client.auto_join.value_or(is_named)))
+        return;
+    add({.name = "discovery through Consul", .is_fallback = is_fallback},
         [this, tag = config.server.enabled ? "serf" : "rpc"] { return consul_->servers(tag); });
 }
 
@@ -108,6 +117,7 @@ void DiscoveryHost::step(const std::function<void(Discovery::Effects&)>& change)
     const auto call = [this](const Discovery::Call& one) {
         work_.deliver([this, source = one.source] {
             auto found = lookups_[source]();
+            if (stopping_) return;
             step([&](Discovery::Effects& effects) {
                 engine_->ended(io::now(), source, std::move(found), effects);
             });

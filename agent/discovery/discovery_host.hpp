@@ -19,6 +19,8 @@ public:
         std::function<bool()> has_servers;
         std::function<void(const std::vector<std::string>&)> use_servers;
         std::function<void(const std::string&)> halt;
+        // Is empty unless the cloud's metadata service failed when the node started.
+        std::function<Result<void>()> read_platform{};
     };
 
     DiscoveryHost(const Config& config, Agent agent, Poller& poller);
@@ -38,6 +40,7 @@ private:
     void step(const std::function<void(Discovery::Effects&)>& change);
 
     Agent agent_;
+    std::atomic<bool> stopping_{};
     std::optional<ConsulDirectory> consul_;
     std::vector<Discovery::Source> sources_;
     std::vector<Lookup> lookups_;

@@ -16,9 +16,11 @@ Discovery::Discovery(const std::vector<Source>& sources) {
 
 void Discovery::poll(Instant now, bool has_servers, Effects& effects) {
     has_had_servers_ |= has_servers;
+    alone_since_ = has_servers ? std::nullopt : std::optional{alone_since_.value_or(now)};
+    const bool needs_fallback = alone_since_ && now - *alone_since_ >= fallback_delay;
     for (std::size_t i = 0; i < all_.size(); ++i) {
         Progress& one = all_[i];
-        if (has_servers && !one.found.empty()) {
+        if (one.source.is_fallback ? !needs_fallback : has_servers && !one.found.empty()) {
             one.attempts = 0;
         } else if (one.due_at && *one.due_at <= now) {
             one.due_at.reset();
@@ -56,6 +58,7 @@ void Discovery::ended(Instant now, std::size_t source, Result<std::vector<std::s
         return;
     }
     one.last_error.clear();
+    if (one.source.is_once) one.due_at.reset();
     if (found->empty()) return;
     if (std::exchange(one.found, *found) != *found)
         effects.emplace_back(Report{Severity::info, name + " names " + joined(*found, ", ")});

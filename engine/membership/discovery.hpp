@@ -21,6 +21,8 @@ public:
         std::uint32_t attempts_max{};  // lookups in a row that may find nothing; 0: no limit
         bool is_renewal{};             // it is repeated for as long as the agent runs
         bool is_quiet{};               // it is a default, so a failure is no warning
+        bool is_fallback{};            // it is asked only after some time without servers
+        bool is_once{};                // a renewal that ends with its first success
     };
     // The host completes it with ended(). A source has one call at a time.
     struct Call {
@@ -35,6 +37,7 @@ public:
     using Effects = std::vector<std::variant<Call, UseServers, GiveUp, Report>>;
 
     static constexpr Duration poll_interval = std::chrono::milliseconds{250};
+    static constexpr Duration fallback_delay = std::chrono::seconds{5};
     static constexpr std::size_t addresses_max = 256;
 
     explicit Discovery(const std::vector<Source>& sources);
@@ -56,6 +59,7 @@ private:
 
     std::vector<Progress> all_;
     bool has_had_servers_{};
+    std::optional<Instant> alone_since_;
 };
 
 }  // namespace drover::membership

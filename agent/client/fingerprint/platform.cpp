@@ -2,25 +2,31 @@
 #include "agent/client/fingerprint/platform.hpp"
 
 #include "agent/cloud/metadata.hpp"
-#include "agent/log/log.hpp"
 #include "engine/consul_vault/json.hpp"
 #include "io/disk/durable_file.hpp"
 
 namespace drover::agent {
+namespace {
 
-std::map<std::string, std::string> fingerprint_platform(const Config& config) {
-    using Json = schema::JsonValue;
+std::string platform_file(const Config& config) {
+    return config.client_dir() + "/platform-" + config.cloud + ".json";
+}
+
+}  // namespace
+
+Result<std::map<std::string, std::string>> fingerprint_platform(const Config& config) {
     if (config.cloud.empty() || !config.client.fingerprints("env_" + config.cloud)) return {};
-    const std::string file = config.client_dir() + "/platform-" + config.cloud + ".json";
-    const auto found = cloud::platform_attributes(config.cloud);
-    if (found) {
+    auto found = cloud::platform_attributes(config.cloud);
+    if (found)
         (void)io::write_file_durably(
-            file, schema::print_json(Json::Object(found->begin(), found->end())));
-        return *found;
-    }
-    log(LogLevel::warn, "client.fingerprint",
-        "cloud " + config.cloud + ": " + found.error().message +
-            "; the platform attributes stay as they were until the agent restarts");
+            platform_file(config),
+            schema::print_json(schema::JsonValue::Object(found->begin(), found->end())));
+    return found;
+}
+
+std::map<std::string, std::string> saved_platform(const Config& config) {
+    using Json = schema::JsonValue;
+    const std::string file = platform_file(config);
     const Json saved = schema::parse_json(io::read_file(file, 0, std::size_t{8} << 20).value_or(""))
                            .value_or(Json{});
     std::map<std::string, std::string> attributes;

@@ -4,6 +4,7 @@
 #include "agent/crypto/digests.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "agent/server/backups/snapshot_store.hpp"
+#include "engine/base/base64.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/strings.hpp"
 #include "io/curl/xml_texts.hpp"
@@ -84,6 +85,9 @@ private:
         request->body_bytes_max = file_bytes_max;
         if (method == "PUT") {
             request->headers.emplace_back("Content-Type: application/octet-stream");
+            // A bucket with Object Lock refuses an upload without a checksum.
+            if (const std::string sum = login::md5_of(body); !sum.empty())
+                request->headers.push_back("Content-MD5: " + base64_encoded(sum));
             request->body = body;
         }
         return cloud::fetch(std::move(*request), stopping_);

@@ -49,6 +49,22 @@ TEST(Discovery, rests_until_the_servers_are_lost) {
     EXPECT_EQ(agent.servers, std::vector<std::string>{"new"});
 }
 
+TEST(Discovery, asks_a_fallback_only_while_the_servers_stay_lost) {
+    Lookups agent{Discovery{{{.name = "source", .is_fallback = true}}}};
+    agent.run(4, false, {"found"});
+    agent.run(100, true, {"found"});
+    agent.run(4, false, {"found"});
+    EXPECT_TRUE(agent.servers.empty());
+    agent.run(2, false, {"found"});
+    EXPECT_EQ(agent.servers, std::vector<std::string>{"found"});
+}
+
+TEST(Discovery, does_not_repeat_what_is_needed_once) {
+    Lookups agent{Discovery{{{.name = "source", .is_renewal = true, .is_once = true}}}};
+    agent.run(3600, true, {});
+    EXPECT_EQ(agent.calls, 1);
+}
+
 TEST(Discovery, obeys_retry_max) {
     Lookups agent{Discovery{{{.name = "source", .attempts_max = 3}}}};
     agent.run(100, false, {});

@@ -6,12 +6,14 @@
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
+#include <thread>
 #include <vector>
 
 #include "agent/client/artifacts/getter/proxy.hpp"
 #include "agent/client/artifacts/getter/steps.hpp"
 #include "agent/client/artifacts/getter/url_text.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/client/task/s3_retries.hpp"
 #include "io/curl/curl_handle.hpp"
 
 namespace drover::agent::fetch {
@@ -152,10 +154,8 @@ void decode_gzip(const FetchRequest& request, const std::string& path) {
     if (error != Z_OK) give_up("its gzip encoding is damaged or cut short; check the server");
 }
 
-}  // namespace
-
-void download(const FetchRequest& request, const Source& source, const std::string& to,
-              const std::function<bool()>& is_wanted) {
+void download_once(const FetchRequest& request, const Source& source, const std::string& to,
+                   const std::function<bool()>& is_wanted) {
     const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl{io::new_curl_handle(),
                                                                    ::curl_easy_cleanup};
     const OwnedFile file{std::fopen(to.c_str(), "wb"), std::fclose};
@@ -180,6 +180,21 @@ void download(const FetchRequest& request, const Source& source, const std::stri
                       true, status};
     if (with_gzip && is_gzip_encoded(curl.get()) && !(is_wanted && is_wanted()))
         decode_gzip(request, to);
+}
+
+}  // namespace
+
+void download(const FetchRequest& request, const Source& source, const std::string& to,
+              const std::function<bool()>& is_wanted) {
+    for (int failures = 1;; ++failures) {
+        try {
+            return download_once(request, source, to, is_wanted);
+        } catch (const Failure& failure) {
+            const auto pause = client::pause_before_s3_retry(failure.status, failures);
+            if (!source.s3 || !pause) throw;
+            std::this_thread::sleep_for(*pause);  // the getter is a process of its own
+        }
+    }
 }
 
 }  // namespace drover::agent::fetch

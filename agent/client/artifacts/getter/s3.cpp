@@ -9,15 +9,21 @@
 namespace drover::agent::fetch {
 namespace {
 
-constexpr std::string_view amazon_domain = ".amazonaws.com";
+// Returns the host without Amazon's domain, or nothing for another host.
+std::string_view amazon_labels_of(std::string_view host_and_path) {
+    const std::string_view host = host_and_path.substr(0, host_and_path.find('/'));
+    for (const std::string_view domain : {".amazonaws.com", ".amazonaws.com.cn"}) {
+        if (host.ends_with(domain)) return host.substr(0, host.size() - domain.size());
+    }
+    return {};
+}
 
 // Derives the region from the last label before ".amazonaws.com", which is "s3", "s3-REGION" or
 // "REGION".
 std::string region_of(std::string_view url) {
     url = url.substr(url.find("://") + 3);
     if (!names_s3(url)) return "us-east-1";
-    std::string_view label = url.substr(0, url.find('/'));
-    label.remove_suffix(amazon_domain.size());
+    std::string_view label = amazon_labels_of(url);
     label.remove_prefix(label.rfind('.') + 1);
     if (label.starts_with("s3-")) label.remove_prefix(3);
     return std::string{label == "s3" ? "us-east-1" : label};
@@ -32,9 +38,8 @@ bool is_one_word(std::string_view text) {
 }  // namespace
 
 bool names_s3(std::string_view host_and_path) {
-    const std::string_view host = host_and_path.substr(0, host_and_path.find('/'));
-    return host.ends_with(amazon_domain) &&
-           (host.starts_with("s3") || host.find(".s3") != std::string_view::npos);
+    const std::string_view labels = amazon_labels_of(host_and_path);
+    return labels.starts_with("s3") || labels.find(".s3") != std::string_view::npos;
 }
 
 Result<S3Access> take_s3_access(std::string_view url, std::map<std::string, std::string>& options) {
