@@ -104,7 +104,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     PrestartConfig rules;
     rules.ask_server = ask_own_cluster();
     rules.external = external_.get();
-    rules.secret_plugin_dir = secret_plugin_directory(config_);
+    rules.secret_plugins = secret_plugins_of(config_);
     rules.alloc_dir = config_.alloc_dir();
     rules.client_dir = config_.client_dir();
     rules.csi_dir = volumes::csi_directory(config_.data_dir);

@@ -243,7 +243,7 @@ TemplateTask Prestart::templates_of(const client::TaskKey& key, const schema::Ta
 
 Result<void> Prestart::call_secret_plugins(TemplateTask& task) const {
     return fetch_plugin_secrets(
-        rules_.secret_plugin_dir, task.secrets,
+        rules_.secret_plugins, task.secrets,
         {{"NOMAD_NAMESPACE", task.origin.namespace_}, {"NOMAD_JOB_ID", task.origin.job}},
         task.view.sources);
 }

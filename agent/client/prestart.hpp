@@ -13,6 +13,7 @@
 
 #include "agent/client/artifacts/artifacts.hpp"
 #include "agent/client/identity/identity_files.hpp"
+#include "agent/client/secret_plugins.hpp"
 #include "agent/client/templates/cluster_reader.hpp"
 #include "agent/client/templates/saved_values.hpp"
 #include "agent/client/templates/template_file.hpp"
@@ -48,7 +49,7 @@ struct PrestartConfig {
     lookups::AskCluster ask_server{};
     ConsulVault* external{};  // may be null; must outlive Prestart
     std::string csi_dir{};
-    std::string secret_plugin_dir{};
+    SecretPlugins secret_plugins{};
 };
 
 class Prestart {

@@ -1,10 +1,10 @@
 // See secret_plugins.hpp.
 #include "agent/client/secret_plugins.hpp"
 
-#include <array>
 #include <atomic>
 #include <filesystem>
 
+#include "agent/client/code_loaders.hpp"
 #include "agent/client/volumes/program_plugin.hpp"
 #include "agent/log/log.hpp"
 #include "engine/base/quoted.hpp"
@@ -25,15 +25,18 @@ std::string provider_attribute(const std::string& name) {
     return "plugins.secrets." + name + ".version";
 }
 
-// The plugin runs as the agent's user, and these variables would let a job choose its code.
-bool loads_code(std::string_view name) {
-    constexpr std::array names{"PATH",      "HOME",         "ENV",       "IFS",       "PS4",
-                               "SHELLOPTS", "NODE_OPTIONS", "NODE_PATH", "CLASSPATH", "ZDOTDIR"};
-    constexpr std::array prefixes{"LD_",  "BASH", "GCONV_", "GLIBC_", "OPENSSL_", "PYTHON",
-                                  "PERL", "RUBY", "JAVA_",  "_JAVA_", "JDK_"};
-    return std::ranges::find(names, name) != names.end() ||
-           std::ranges::any_of(prefixes, [&](const char* one) { return name.starts_with(one); }) ||
-           name.find('=') != std::string_view::npos;
+Result<void> check_variable(const SecretPlugins& plugins, const schema::StringPair& pair) {
+    const auto refuse = [&](const std::string& reason) {
+        return fail(Errc::invalid_argument, "env " + drover::quoted(pair.key()) + reason);
+    };
+    if ((pair.key() + pair.value()).find('\0') != std::string::npos)
+        return refuse(" has a NUL byte: remove it");
+    if (pair.key().find('=') != std::string::npos ||
+        (!plugins.allowed_env && loads_code(pair.key())))
+        return refuse(" could change the plugin's code: remove it");
+    if (plugins.allowed_env && std::ranges::count(*plugins.allowed_env, pair.key()) == 0)
+        return refuse(" is not in this node's client.secret_plugin_env_allowlist: remove it");
+    return {};
 }
 
 Result<std::string> secret_plugin_version(const std::filesystem::path& file) {
@@ -52,21 +55,22 @@ Result<std::string> secret_plugin_version(const std::filesystem::path& file) {
 }
 
 // An error never quotes the plugin's output, which may hold the secret.
-Result<JsonValue> fetch_from_plugin(const std::string& directory, const schema::Secret& block,
+Result<JsonValue> fetch_from_plugin(const SecretPlugins& plugins, const schema::Secret& block,
                                     PluginVariables variables) {
     if (block.provider().find('/') != std::string::npos)
         return fail(Errc::invalid_argument, "the name of a provider has no slash");
     if (!block.config().empty())
         return fail(Errc::invalid_argument, "a plugin takes no config block: use env");
+    if (block.path().find('\0') != std::string::npos)
+        return fail(Errc::invalid_argument, "the path has a NUL byte: remove it");
     variables["CPI_OPERATION"] = "fetch";
     for (const schema::StringPair& pair : block.env()) {
-        if (loads_code(pair.key()))
-            return fail(Errc::invalid_argument, "env " + drover::quoted(pair.key()) +
-                                                    " could change the plugin's code: remove it");
+        if (auto allowed = check_variable(plugins, pair); !allowed)
+            return tl::unexpected{allowed.error()};
         variables.try_emplace(pair.key(), pair.value());
     }
-    const auto output =
-        volumes::output_of({directory + "/" + block.provider(), "fetch", block.path()}, variables);
+    const auto output = volumes::output_of(
+        {plugins.directory + "/" + block.provider(), "fetch", block.path()}, variables);
     if (!output) return tl::unexpected{output.error()};
     const JsonValue json = schema::parse_json(*output).value_or(JsonValue{});
     if (const std::string error = schema::text_member(json, "error"); !error.empty())
@@ -92,16 +96,17 @@ lookups::Lookup constant_lookup(const schema::Secret& block, const JsonValue& va
 
 }  // namespace
 
-std::string secret_plugin_directory(const Config& config) {
+SecretPlugins secret_plugins_of(const Config& config) {
     const std::string& given = config.client.common_plugin_dir;
-    return (given.empty() ? config.data_dir + "/common_plugins" : given) + "/secrets";
+    return {(given.empty() ? config.data_dir + "/common_plugins" : given) + "/secrets",
+            config.client.secret_plugin_env_allowlist};
 }
 
 std::map<std::string, std::string> fingerprint_secret_providers(const Config& config) {
     std::map<std::string, std::string> attributes{{provider_attribute("nomad"), "1.0.0"},
                                                   {provider_attribute("vault"), "1.0.0"}};
     std::error_code error;
-    for (std::filesystem::directory_iterator file{secret_plugin_directory(config), error};
+    for (std::filesystem::directory_iterator file{secret_plugins_of(config).directory, error};
          !error && file != std::filesystem::directory_iterator{}; file.increment(error)) {
         const std::string name = file->path().filename().string();
         if (const auto version = secret_plugin_version(file->path())) {
@@ -115,13 +120,13 @@ std::map<std::string, std::string> fingerprint_secret_providers(const Config& co
     return attributes;
 }
 
-Result<void> fetch_plugin_secrets(const std::string& directory,
+Result<void> fetch_plugin_secrets(const SecretPlugins& plugins,
                                   const std::vector<schema::Secret>& blocks,
                                   const PluginVariables& variables, TemplateSources& sources) {
     const auto results = std::make_shared<std::map<std::string, lookups::Lookup>>();
     for (const schema::Secret& block : blocks) {
         if (is_built_in_provider(block.provider())) continue;
-        const auto value = fetch_from_plugin(directory, block, variables);
+        const auto value = fetch_from_plugin(plugins, block, variables);
         if (!value)
             return fail(value.error().code,
                         "secret " + drover::quoted(block.name()) + ": " + value.error().message);

@@ -153,6 +153,7 @@ struct ClientBlock {
     HostVolumes host_volumes;
     std::string host_volumes_dir, host_volume_plugin_dir;  // empty: below data_dir
     std::string common_plugin_dir;                         // empty: below data_dir
+    std::optional<std::vector<std::string>> secret_plugin_env_allowlist;
     bool gc_volumes_on_node_gc = false;
     network::NetworkOptions network;
     std::map<std::string, drivers::Config> drivers;  // options of their plugin blocks, by name

@@ -18,7 +18,8 @@ using TemplateRetry = templates::Retry;
 
 struct TemplateRules : templates::WaitRules {
     std::vector<std::string> denied{"executeTemplate", "plugin", "writeToFile"};
-    bool reads_anywhere{};  // disable_file_sandbox
+    bool reads_anywhere{};               // disable_file_sandbox
+    bool uses_agent_consul_token{true};  // for a task without a token of its own
     Duration block_query_wait{std::chrono::minutes{5}};
     TemplateRetry nomad_retry{}, consul_retry{}, vault_retry{};
 };

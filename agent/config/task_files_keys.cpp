@@ -57,7 +57,8 @@ void read_templates(ConfigBlock& block, TemplateRules& rules, std::vector<std::s
     if (auto bounds = block.block("wait_bounds"))
         read_wait(*bounds, rules.wait_min_least, rules.wait_max_most);
     read_lookup_rules(block, rules);
-    block.accept({"vault_default_lease_duration", "use_client_consul_token"}, ignored);
+    block.read("use_client_consul_token", rules.uses_agent_consul_token);
+    block.accept({"vault_default_lease_duration"}, ignored);
     block.finish();
 }
 
@@ -99,6 +100,9 @@ void read_task_file_settings(ConfigBlock& block, ClientBlock& client,
     block.read("host_volumes_dir", client.host_volumes_dir);
     block.read("host_volume_plugin_dir", client.host_volume_plugin_dir);
     block.read("common_plugin_dir", client.common_plugin_dir);
+    std::vector<std::string> allowed_env;
+    block.read("secret_plugin_env_allowlist", allowed_env);
+    if (block.has("secret_plugin_env_allowlist")) client.secret_plugin_env_allowlist = allowed_env;
     block.read("gc_volumes_on_node_gc", client.gc_volumes_on_node_gc);
     for (auto& [name, volume] : block.labelled("host_volume")) {
         HostVolume& one = client.host_volumes[name];
