@@ -203,7 +203,7 @@ int write_example(const std::string& noun, const std::string& name, const std::s
 }
 
 int print(const schema::JsonValue& json) {
-    raw_output() << schema::print_json(json, true);
+    raw_output() << json_for_terminal(schema::print_json(json, true));
     return 0;
 }
 

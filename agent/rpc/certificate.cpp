@@ -52,7 +52,7 @@ Result<std::unique_ptr<AgentCertificate>> AgentCertificate::load(const Config& c
                                                                  const PeerRights& rights,
                                                                  Poller& poller) {
     std::unique_ptr<AgentCertificate> own{new AgentCertificate{config, rights}};
-    auto credentials = own->read();
+    auto credentials = read_credentials(config, rights);
     if (!credentials) return tl::unexpected{credentials.error()};
     own->credentials_ = std::move(*credentials);
     if (const auto warning = chain_warning(config.security.tls, *own->credentials_);
@@ -62,23 +62,24 @@ Result<std::unique_ptr<AgentCertificate>> AgentCertificate::load(const Config& c
     return own;
 }
 
-Result<std::shared_ptr<io::Credentials>> AgentCertificate::read() const {
-    const TlsBlock& tls = config_.security.tls;
+Result<std::shared_ptr<io::Credentials>> read_credentials(const Config& config,
+                                                          const PeerRights& rights) {
+    const TlsBlock& tls = config.security.tls;
     auto loaded =
         io::Credentials::load({tls.ca_file, "", tls.cert_file, tls.key_file}, rules_of(tls));
     if (!loaded) return fail(Errc::invalid_argument, "tls: " + loaded.error().message);
-    const bool is_server = config_.server.enabled;
+    const bool is_server = config.server.enabled;
     const auto unfit = [&](const std::string& why) {
         return fail(Errc::invalid_argument, "tls.cert_file " + tls.cert_file + ": " + why +
                                                 "; `drover tls cert create " +
                                                 (is_server ? "-server" : "-client") + " -region " +
-                                                config_.region + "` makes one for this agent");
+                                                config.region + "` makes one for this agent");
     };
     io::Peer self;
     self.certificate = (*loaded)->certificates().front();
     if (tls.rpc) {
         const auto named =
-            rights_.check(self, is_server ? PeerAction::answer_dial : PeerAction::connect);
+            rights.check(self, is_server ? PeerAction::answer_dial : PeerAction::connect);
         if (!named) return unfit(named.error().message);
         if (!has_use(*self.certificate, "TLS Web Client Authentication"))
             return unfit("its extended key usage lacks clientAuth");
@@ -90,7 +91,7 @@ Result<std::shared_ptr<io::Credentials>> AgentCertificate::read() const {
 
 // The files are read twice: once to validate them, and once to put them into use.
 Result<void> AgentCertificate::replace() {
-    const auto candidate = read();
+    const auto candidate = read_credentials(config_, rights_);
     if (!candidate) return tl::unexpected{candidate.error()};
     const io::Certificate next = (*candidate)->certificates().front();
     const WallTime now = io::wall_now();

@@ -13,6 +13,10 @@
 
 namespace drover::agent {
 
+// Reads the files of the `tls` block, and fails if the certificate does not fit this agent.
+[[nodiscard]] Result<std::shared_ptr<io::Credentials>> read_credentials(const Config& config,
+                                                                        const PeerRights& rights);
+
 class AgentCertificate {
 public:
     // The arguments must outlive the result. Loading fails if other agents would reject the
@@ -31,7 +35,6 @@ public:
 private:
     AgentCertificate(const Config& config, const PeerRights& rights)
         : config_{config}, rights_{rights} {}
-    [[nodiscard]] Result<std::shared_ptr<io::Credentials>> read() const;
     [[nodiscard]] Result<void> replace();
     // Returns the time until the next check.
     [[nodiscard]] Duration warn_of_expiry() const;

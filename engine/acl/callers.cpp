@@ -90,8 +90,9 @@ Result<CallerPtr> Callers::of_token(const std::string& secret, const state::Stat
     const Uuid* const accessor = view.tables().derived.accessors_by_secret.find(secret);
     if (accessor == nullptr) return not_valid("ACL token not found");
     const auto token = view.find<state::AclTokens>(*accessor);
+    // Programs look for either half of this text.
     if (token->has_expiration_time() && token->expiration_time() <= now.value())
-        return not_valid("ACL token expired");
+        return not_valid("Permission denied (ACL token expired)");
     Caller caller{Kind::token, "token:" + accessor->text(), *accessor, everything()};
     if (token->type() == "management") return std::make_shared<const Caller>(std::move(caller));
     caller.policies.assign(token->policies().begin(), token->policies().end());

@@ -24,7 +24,14 @@ constexpr std::size_t usual_headers_max = 8;
 constexpr std::size_t warnings_max = 16;
 constexpr std::size_t warned_name_bytes_max = 64;
 
-unsigned status_of(const schema::Failure& failure) {
+// Nomad answers a conflict with 500, and its clients expect that on its own routes.
+bool has_conflict_status(std::string_view path) {
+    return (path.starts_with("/v1/node/") && path.ends_with("/fence")) ||
+           path.starts_with("/v1/operator/rebalance") || path.starts_with("/v1/quota") ||
+           path.starts_with("/v1/operator/regions") || path.starts_with("/v1/operator/upgrade");
+}
+
+unsigned status_of(const schema::Failure& failure, std::string_view path) {
     if (failure.message().starts_with("No path to region")) return 500;
     switch (static_cast<Errc>(failure.code())) {
         case Errc::invalid_argument:
@@ -33,6 +40,8 @@ unsigned status_of(const schema::Failure& failure) {
             return 404;
         case Errc::permission_denied:
             return 403;
+        case Errc::conflict:
+            return has_conflict_status(path) ? 409 : 500;
         case Errc::unsupported:
             return 501;
         case Errc::overloaded:
@@ -221,7 +230,8 @@ void Exchange::fail(const schema::Response& response) const {
         headers = json_headers(&response, {});
         headers.erase(headers.begin());  // its Content-Type
     }
-    send_failure(status_of(failure), error_text(failure, request_), std::move(headers));
+    send_failure(status_of(failure, request_.path), error_text(failure, request_),
+                 std::move(headers));
 }
 
 io::HttpFields Exchange::json_headers(const schema::Response* response,

@@ -66,7 +66,7 @@ void answer_health(const ExchangePtr& exchange, const AgentFacts& facts) {
                          const char* unready) {
         const bool ok = is_ready && problem.empty();
         const std::string message = ok ? "ok" : problem.empty() ? unready : problem;
-        json.set(part, JsonValue::Object{{"ok", ok}, {"message", message}});
+        json.set(part, JsonValue::Object{{"message", message}, {"ok", ok}});
         healthy = healthy && ok;
     };
     if (wants_client && (config.client.enabled || is_chosen)) {

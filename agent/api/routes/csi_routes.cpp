@@ -29,6 +29,23 @@ JsonValue::Array csi_allocation_stubs(const schema::Response& response) {
     return stubs;
 }
 
+// Nomad puts as many nulls before the topologies that a plugin has reported, and programs such as
+// Terraform's provider address them by their position.
+bool has_reported_topologies(const schema::CsiVolume& volume) {
+    const auto bytes = [](const schema::CsiTopology& one) { return one.SerializeAsString(); };
+    return !std::ranges::equal(volume.topologies(), volume.requested_topologies().required(), {},
+                               bytes, bytes);
+}
+
+JsonValue without_null_topologies(JsonValue volume) {
+    const JsonValue* const given = volume.find("Topologies");
+    if (given == nullptr || given->array() == nullptr) return volume;
+    JsonValue::Array topologies = *given->array();
+    std::erase(topologies, JsonValue{});
+    volume.set("Topologies", std::move(topologies));
+    return volume;
+}
+
 JsonValue csi_volume_json(const schema::CsiVolume& volume, const schema::Response& response) {
     JsonValue json = schema::to_json_value(volume);
     JsonValue::Object readers, writers;
@@ -36,6 +53,12 @@ JsonValue csi_volume_json(const schema::CsiVolume& volume, const schema::Respons
         if (claim.state() != "waiting")
             (claim.writes() ? writers : readers)
                 .emplace_back(id_text(claim.alloc_id()), JsonValue{});
+    }
+    if (has_reported_topologies(volume)) {
+        JsonValue::Array topologies(static_cast<std::size_t>(volume.topologies_size()));
+        for (const auto& one : volume.topologies())
+            topologies.push_back(schema::to_json_value(one));
+        json.set("Topologies", std::move(topologies));
     }
     json.set("ReadAllocs", std::move(readers));
     json.set("WriteAllocs", std::move(writers));
@@ -179,7 +202,8 @@ void run_csi_body(Exchange& exchange, CsiRequest::Kind kind) {
         CsiRequest& request = requests.emplace_back();
         request.set_kind(kind);
         const auto read = is_snapshot ? schema::from_json_value(item, *request.mutable_snapshot())
-                                      : schema::from_json_value(item, *request.mutable_volume());
+                                      : schema::from_json_value(without_null_topologies(item),
+                                                                *request.mutable_volume());
         if (!read) return exchange.fail(400, member + " cannot be read: " + read.error().message);
         if (is_snapshot) request.mutable_volume()->set_id(request.snapshot().source_volume_id());
     }

@@ -1,7 +1,11 @@
 // See quota_routes.hpp.
 #include "agent/api/routes/quota_routes.hpp"
 
+#include "agent/api/http/agent_operations.hpp"
 #include "agent/api/json/known_keys.hpp"
+#include "agent/api/json/quotas.hpp"
+#include "engine/base/percent_encoding.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent {
@@ -36,6 +40,46 @@ Result<void> read_quota_body(const schema::JsonValue& body, const std::string& n
     return {};
 }
 
+// `regions` has a name on each line.
+std::string quota_warning(const schema::QuotaSpec& quota, const std::string& regions,
+                          std::vector<std::string> idle) {
+    constexpr std::size_t parts_max = 5;
+    const auto known = split(regions, '\n');
+    for (const schema::QuotaLimit& limit : quota.limits()) {
+        if (!regions.empty() && std::ranges::count(known, limit.region()) == 0)
+            idle.push_back("there is no region " + percent_encoded(limit.region()) +
+                           ", so its limit");
+        for (const schema::QuotaResources& pool : limit.region_limit().node_pools()) {
+            if (pool.storage().variables_mb() != 0)
+                idle.push_back("variables belong to no node pool, so their limit in " +
+                               pool.node_pool());
+        }
+    }
+    idle.resize(std::min(idle.size(), parts_max));
+    for (std::string& one : idle) one += " has no effect";
+    return joined(idle, "; ");
+}
+
+void write_quota(const ExchangePtr& exchange, const std::string& name) {
+    auto body = exchange->body();
+    if (!body) return;
+    std::vector<std::string> idle;
+    adapt_nomad_quota(*body, idle);
+    auto request = exchange->envelope();
+    if (const auto read = read_quota_body(*body, name, *request->mutable_upsert_quota()); !read)
+        return exchange->fail(400, read.error().message);
+    exchange->ask(request, [request, idle](Exchange& one, const schema::Response& response) {
+        auto regions = one.envelope();
+        regions->mutable_host_call()->set_name(regions_call);
+        regions->mutable_host_call()->set_payload(all_regions);
+        one.consult(std::move(regions), [request, idle, written = response](
+                                            Exchange& same, const schema::Response& known) {
+            same.warn(quota_warning(request->upsert_quota(), known.host_answer(), idle));
+            same.answer_empty(&written);
+        });
+    });
+}
+
 }  // namespace
 
 void route_quotas(const ExchangePtr& exchange, const Rest& rest) {
@@ -65,14 +109,8 @@ void route_quota(const ExchangePtr& exchange, const Rest& rest) {
     }
     if (is_usage || (!exchange->is_write() && !exchange->is_delete()))
         return exchange->invalid_method();
-    if (exchange->is_delete()) {
-        request->set_delete_quota(name);
-    } else {
-        const auto body = exchange->body();
-        if (!body) return;
-        if (const auto read = read_quota_body(*body, name, *request->mutable_upsert_quota()); !read)
-            return exchange->fail(400, read.error().message);
-    }
+    if (!exchange->is_delete()) return write_quota(exchange, name);
+    request->set_delete_quota(name);
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         one.answer_empty(&response);
     });

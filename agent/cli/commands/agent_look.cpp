@@ -114,7 +114,7 @@ int export_log(const Invocation& invocation) {
 
 Result<std::string> event_line(const Flags& flags, const JsonValue& event) {
     if (const std::string* const form = flags.value("t")) return render_template(*form, event);
-    if (flags.on("json")) return schema::print_json(event);
+    if (flags.on("json")) return json_for_terminal(schema::print_json(event));
     const std::string space = text(event, "Namespace");
     return on_one_line(std::to_string(integer(event, "Index")) + "  " + text(event, "Topic") +
                        "  " + text(event, "Type") + "  " + (space.empty() ? "" : space + "/") +

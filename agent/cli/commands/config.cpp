@@ -1,4 +1,5 @@
 // `config validate`: reads and checks an agent's configuration without starting the agent.
+#include <fstream>
 #include <iostream>
 #include <limits>
 
@@ -7,9 +8,24 @@
 #include "agent/config/addresses.hpp"
 #include "agent/config/config.hpp"
 #include "agent/config/plugin_programs.hpp"
+#include "agent/rpc/certificate.hpp"
 
 namespace drover::agent::cli {
 namespace {
+
+// The configuration may be meant for another machine, which has the files.
+Result<void> check_certificate(Config& config) {
+    const TlsBlock& tls = config.security.tls;
+    if (!tls.http && !tls.rpc) return {};
+    for (const std::string& file : {tls.ca_file, tls.cert_file, tls.key_file}) {
+        if (file.empty() || std::ifstream{file}) continue;
+        config.warnings.push_back("the certificate is not checked, because " + file +
+                                  " cannot be read here");
+        return {};
+    }
+    return read_credentials(config, {config.region, tls.verify_server_hostname})
+        .map([](const auto&) {});
+}
 
 int config_validate(const Invocation& invocation) {
     Config config;
@@ -28,6 +44,7 @@ int config_validate(const Invocation& invocation) {
             valid = tl::unexpected{found.error()};
         }
     }
+    if (valid) valid = check_certificate(config);
     if (valid) {
         const PluginPrograms programs = find_plugin_programs(config);
         for (const std::string& warning : programs.warnings) config.warnings.push_back(warning);
@@ -45,8 +62,9 @@ std::vector<Command> config_commands() {
              .usage = "<path> [<path>...]",
              .summary = "Check the configuration of an agent",
              .help = "The command merges the files and directories in the same way as the agent, "
-                     "and the result must be a complete configuration. Addresses, ports and "
-                     "certificates are checked only when the agent starts.",
+                     "and the result must be a complete configuration. It checks the certificate "
+                     "if its files can be read. Addresses and ports are checked only when the "
+                     "agent starts.",
              .arguments = {1, std::numeric_limits<std::size_t>::max()},
              .run = config_validate,
              .uses_api = false}};

@@ -96,24 +96,22 @@ void add_limit_rows(std::vector<Row>& rows, const std::string& region, const Jso
     }
 }
 
-void warn_of_unknown_regions(ApiClient& api, const schema::QuotaSpec& quota) {
-    const auto regions = api.get("/v1/regions");
-    for (const schema::QuotaLimit& limit : quota.limits()) {
-        if (regions && std::ranges::count(elements(regions->json), JsonValue{limit.region()}) == 0)
-            std::cerr << "Warning: there is no region \"" << limit.region()
-                      << "\", so its limit has no effect\n";
-    }
+void print_warning(const Reply& reply) {
+    if (const std::string warning = text(reply.json, "Warning"); !warning.empty())
+        std::cerr << "Warning: " << warning << "\n";
 }
 
 int quota_apply(const Invocation& invocation) {
     const std::string& path = invocation.arguments()[0];
+    std::vector<std::string> idle;
     const auto quota = read_source(path).and_then([&](const std::string& contents) {
-        return read_quota({path, contents, invocation.flags.on("json")});
+        return read_quota({path, contents, invocation.flags.on("json")}, idle);
     });
+    for (const std::string& key : idle) std::cerr << "Warning: " << key << " has no effect\n";
     if (!quota) return report_error("Error reading the quota: " + quota.error().message);
     const auto reply = invocation.api->put("/v1/quota", schema::to_json_value(*quota));
     if (!reply) return report_error("Error applying quota: " + reply.error().message);
-    warn_of_unknown_regions(*invocation.api, *quota);
+    print_warning(*reply);
     std::cout << "Quota \"" << quota->name() << "\" is applied\n";
     return 0;
 }
@@ -165,8 +163,8 @@ Result<std::string> change_limits(const Invocation& invocation) {
             !named.insert(limit).second)
             return fail(Errc::invalid_argument, limit + " is given twice; keep one value");
     }
-    return api.put("/v1/quota", schema::to_json_value(quota)).map([&](const Reply&) {
-        warn_of_unknown_regions(api, quota);
+    return api.put("/v1/quota", schema::to_json_value(quota)).map([&](const Reply& reply) {
+        print_warning(reply);
         return *region;
     });
 }
@@ -191,7 +189,8 @@ int quota_delete(const Invocation& invocation) {
 int quota_init(const Invocation& invocation) {
     const bool is_json = invocation.flags.on("json");
     const std::string usual = is_json ? "spec.json" : "spec.hcl";
-    const JsonValue json = schema::to_json_value(read_quota({usual, example_quota}).value());
+    std::vector<std::string> idle;
+    const JsonValue json = schema::to_json_value(read_quota({usual, example_quota}, idle).value());
     return write_example("quota",
                          invocation.arguments().empty() ? usual : invocation.arguments()[0],
                          is_json ? schema::print_json(json, true) : example_quota);

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <iostream>
 
+#include "agent/cli/files/json_file.hpp"
 #include "agent/job_functions/file_set.hpp"
 #include "agent/job_functions/host_inputs.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
@@ -64,12 +65,6 @@ Result<std::string> read_source(const std::string& path) {
 
 namespace {
 
-// No job in HCL begins with a brace, and every one in JSON does.
-bool holds_json(std::string_view text) {
-    const std::size_t first = text.find_first_not_of(" \t\r\n");
-    return first != std::string_view::npos && text[first] == '{';
-}
-
 Result<jobspec::Parsed> read_json_job(const std::string& path, const std::string& text,
                                       const Flags& flags) {
     for (const char* flag : {"var", "var-file"}) {
@@ -77,12 +72,14 @@ Result<jobspec::Parsed> read_json_job(const std::string& path, const std::string
         return fail(Errc::invalid_argument, path + " holds JSON, which has no variables: leave -" +
                                                 flag + " out, or write the job in HCL");
     }
-    if (!holds_json(text) && text.find("job") != std::string::npos) {
+    if (!is_json_file(text) && text.find("job") != std::string::npos) {
         return fail(Errc::invalid_argument, path + " is not JSON: leave -json out to read HCL");
     }
     auto job = jobspec::parse_json(text);
-    if (!job) return fail(Errc::invalid_argument, path + ": " + job.error().message);
-    return std::move(*job);
+    if (job) return std::move(*job);
+    const bool is_malformed = !schema::parse_json(text);
+    return fail(Errc::invalid_argument, path + ": " + job.error().message +
+                                            (is_malformed ? likely_json_mistake(text) : ""));
 }
 
 Result<jobspec::VariableInputs> read_variables(const Flags& flags) {
@@ -150,7 +147,7 @@ Result<bool> provide(const jobspec::Diagnostics& diagnostics, const fs::path& fo
 Result<jobspec::Parsed> read_job_file(const std::string& path, const Flags& flags) {
     auto text = read_source(path);
     if (!text) return tl::unexpected{text.error()};
-    if (flags.on("json") || holds_json(*text)) return read_json_job(path, *text, flags);
+    if (flags.on("json") || is_json_file(*text)) return read_json_job(path, *text, flags);
     const auto variables = read_variables(flags);
     if (!variables) return tl::unexpected{variables.error()};
     jobspec::FileInputs files = host_inputs();

@@ -16,8 +16,23 @@ char first_character_of(std::string_view text) {
     return at == std::string_view::npos ? '\0' : text[at];
 }
 
-// Returns a hint about the first common mistake outside of strings, such as a comment or a trailing
-// comma.
+std::optional<std::string> repeated_json_key(const schema::JsonValue& json) {
+    if (const auto* const items = json.array()) {
+        for (const schema::JsonValue& item : *items) {
+            if (auto key = repeated_json_key(item)) return key;
+        }
+    } else if (const auto* const members = json.object()) {
+        std::set<std::string_view> seen;
+        for (const auto& [name, value] : *members) {
+            if (!seen.insert(name).second) return name;
+            if (auto key = repeated_json_key(value)) return key;
+        }
+    }
+    return std::nullopt;
+}
+
+}  // namespace
+
 std::string likely_json_mistake(std::string_view text) {
     if (text.find_first_not_of(json_blanks) == std::string_view::npos) return "; the file is empty";
     bool is_in_string = false;
@@ -39,23 +54,6 @@ std::string likely_json_mistake(std::string_view text) {
     }
     return {};
 }
-
-std::optional<std::string> repeated_json_key(const schema::JsonValue& json) {
-    if (const auto* const items = json.array()) {
-        for (const schema::JsonValue& item : *items) {
-            if (auto key = repeated_json_key(item)) return key;
-        }
-    } else if (const auto* const members = json.object()) {
-        std::set<std::string_view> seen;
-        for (const auto& [name, value] : *members) {
-            if (!seen.insert(name).second) return name;
-            if (auto key = repeated_json_key(value)) return key;
-        }
-    }
-    return std::nullopt;
-}
-
-}  // namespace
 
 bool is_json_file(std::string_view text) {
     while (true) {

@@ -13,6 +13,10 @@ namespace drover::agent::cli {
 // are skipped, so that JSON with comments gets a JSON error and not an HCL error.
 [[nodiscard]] bool is_json_file(std::string_view text);
 
+// Returns a hint about the first common mistake outside of strings, such as a comment or a trailing
+// comma.
+[[nodiscard]] std::string likely_json_mistake(std::string_view text);
+
 // Rejects invalid UTF-8 and duplicate keys. Errors name the file and the cause, but never a value.
 [[nodiscard]] Result<schema::JsonValue> parse_json_file(const std::string& name,
                                                         std::string_view text);

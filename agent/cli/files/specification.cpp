@@ -5,6 +5,7 @@
 
 #include "agent/api/json/known_keys.hpp"
 #include "agent/api/json/namespaces.hpp"
+#include "agent/api/json/quotas.hpp"
 #include "agent/cli/files/json_file.hpp"
 #include "agent/cli/files/quota_file.hpp"
 #include "agent/config/config_block.hpp"
@@ -58,6 +59,15 @@ void read_body(ConfigBlock& root, schema::NodePool& pool, std::vector<std::strin
     block.finish();
 }
 
+template <class Rules>
+void read_rules(ConfigBlock& block, Rules& rules) {
+    block.read("default", *rules.mutable_default_());
+    read_texts(block, "allowed", *rules.mutable_allowed());
+    read_texts(block, "denied", *rules.mutable_denied());
+    if (block.has("allowed")) rules.set_allows_only_default(rules.allowed().empty());
+    block.finish();
+}
+
 void read_body(ConfigBlock& root, schema::Namespace& wanted, std::vector<std::string>& idle) {
     root.read("name", *wanted.mutable_name());
     root.read("description", *wanted.mutable_description());
@@ -72,15 +82,13 @@ void read_body(ConfigBlock& root, schema::Namespace& wanted, std::vector<std::st
         block.finish();
     }
     root.read("quota", *wanted.mutable_quota());
-    for (ConfigBlock& block : root.blocks("node_pool_config")) {
-        schema::NamespaceNodePools& rules = *wanted.mutable_node_pool_configuration();
-        block.read("default", *rules.mutable_default_());
-        read_texts(block, "allowed", *rules.mutable_allowed());
-        read_texts(block, "denied", *rules.mutable_denied());
-        if (block.has("allowed")) rules.set_allows_only_default(rules.allowed().empty());
-        block.finish();
-    }
-    root.accept({"vault", "consul", "required_extra_claims", "optional_extra_claims"}, idle);
+    for (ConfigBlock& block : root.blocks("node_pool_config"))
+        read_rules(block, *wanted.mutable_node_pool_configuration());
+    for (ConfigBlock& block : root.blocks("vault"))
+        read_rules(block, *wanted.mutable_vault_configuration());
+    for (ConfigBlock& block : root.blocks("consul"))
+        read_rules(block, *wanted.mutable_consul_configuration());
+    root.accept({"required_extra_claims", "optional_extra_claims"}, idle);
 }
 
 void read_body(ConfigBlock& root, schema::QuotaSpec& quota, std::vector<std::string>& /*idle*/) {
@@ -118,6 +126,7 @@ Result<Message> read_json(const SpecificationText& text, std::vector<std::string
             json->remove(key);
         }
     }
+    if constexpr (std::is_same_v<Message, schema::QuotaSpec>) adapt_nomad_quota(*json, idle);
     Message message;
     const auto done = check_json_keys(*json, *Message::descriptor(), "").and_then([&] {
         if constexpr (std::is_same_v<Message, schema::Namespace>)
@@ -149,16 +158,14 @@ Result<schema::NodePool> read_node_pool(const SpecificationText& file) {
     return read<schema::NodePool>(file, none);
 }
 
-Result<schema::QuotaSpec> read_quota(const SpecificationText& file) {
-    std::vector<std::string> none;
-    return read<schema::QuotaSpec>(file, none);
+Result<schema::QuotaSpec> read_quota(const SpecificationText& file,
+                                     std::vector<std::string>& idle) {
+    return read<schema::QuotaSpec>(file, idle);
 }
 
 Result<schema::Namespace> read_namespace(const SpecificationText& file,
                                          std::vector<std::string>& idle) {
-    return read<schema::Namespace>(file, idle,
-                                   {"VaultConfiguration", "ConsulConfiguration",
-                                    "RequiredExtraClaims", "OptionalExtraClaims"});
+    return read<schema::Namespace>(file, idle, {"RequiredExtraClaims", "OptionalExtraClaims"});
 }
 
 }  // namespace drover::agent::cli

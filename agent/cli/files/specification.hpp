@@ -20,7 +20,8 @@ struct SpecificationText {
 
 // Errors name the place.
 [[nodiscard]] Result<schema::NodePool> read_node_pool(const SpecificationText& file);
-[[nodiscard]] Result<schema::QuotaSpec> read_quota(const SpecificationText& file);
+[[nodiscard]] Result<schema::QuotaSpec> read_quota(const SpecificationText& file,
+                                                   std::vector<std::string>& idle);
 // `idle` gets the keys that are known and have no effect in this release.
 [[nodiscard]] Result<schema::Namespace> read_namespace(const SpecificationText& file,
                                                        std::vector<std::string>& idle);

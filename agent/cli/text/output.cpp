@@ -1,6 +1,7 @@
 // Implements output.hpp.
 #include "agent/cli/text/output.hpp"
 
+#include <algorithm>
 #include <iostream>
 #include <streambuf>
 
@@ -60,6 +61,26 @@ EscapedOutput::~EscapedOutput() {
 }
 
 std::ostream& raw_output() { return unescaped_stream != nullptr ? *unescaped_stream : std::cout; }
+
+std::string json_for_terminal(std::string_view json) {
+    std::string shown;
+    while (!json.empty()) {
+        const std::string_view letter = json.substr(0, std::max<std::size_t>(utf8_length(json), 1));
+        json.remove_prefix(letter.size());
+        const auto first = static_cast<unsigned char>(letter[0]);
+        if (first < 0x7F || letter.size() > 3 || escaped_for_terminal(letter) == letter) {
+            shown += letter;
+            continue;
+        }
+        unsigned code = letter.size() == 1 ? first : first & (0x7FU >> letter.size());
+        for (const char next : letter.substr(1))
+            code = code << 6U | (static_cast<unsigned char>(next) & 0x3FU);
+        shown += "\\u";
+        for (const unsigned shift : {12U, 8U, 4U, 0U})
+            shown += "0123456789abcdef"[code >> shift & 15U];
+    }
+    return shown;
+}
 
 std::string on_one_line(std::string_view text) { return escaped_for_terminal(text); }
 

@@ -25,6 +25,9 @@ private:
 // Returns standard output without escaping, for requested data: logs, files, JSON and templates.
 [[nodiscard]] std::ostream& raw_output();
 
+// Writes the controls that JSON allows in a string as \u escapes, which leaves its value the same.
+[[nodiscard]] std::string json_for_terminal(std::string_view json);
+
 // Escapes a name or value for use inside a line. Line feeds and tabs are escaped too.
 [[nodiscard]] std::string on_one_line(std::string_view text);
 

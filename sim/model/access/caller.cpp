@@ -16,7 +16,7 @@ void give_policy(Caller& caller, const std::string& name, const Store& store) {
 
 Caller holder_of(const schema::AclToken& token, const Store& store, WallTime now) {
     if (token.has_expiration_time() && now.value() >= token.expiration_time())
-        return {.denial = "ACL token expired"};
+        return {.denial = "Permission denied (ACL token expired)"};
     if (token.type() == "management") return {Caller::Kind::management, id_of(token)};
     Caller caller{Caller::Kind::client, id_of(token)};
     for (const std::string& name : token.policies()) give_policy(caller, name, store);

@@ -44,15 +44,30 @@ bool forbids_pool(const schema::NamespaceNodePools& rules, const std::string& po
     if (!rules.denied().empty())
         return pool == "all" || std::ranges::any_of(rules.denied(), matches);
     return (rules.allows_only_default() || !rules.allowed().empty()) &&
-           std::ranges::none_of(rules.allowed(), matches);
+           std::ranges::none_of(rules.allowed(), [&](const std::string& pattern) {
+               return pool == "all" ? has_word("all *", pattern) : matches(pattern);
+           });
+}
+
+// The simulated clients deny Consul clusters only by their names.
+std::string against_rules(const Proposal& write, const schema::Job& job) {
+    const auto* const home = write.store.find<schema::Namespace>("namespaces", write.space);
+    if (home == nullptr) return {};
+    if (forbids_pool(home->node_pool_configuration(), job.node_pool()))
+        return "the namespace forbids the node pool";
+    const auto& denied = home->consul_configuration().denied();
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        if (group.has_consul() && std::ranges::count(denied, group.consul().cluster()) != 0)
+            return "the namespace forbids the Consul cluster";
+    }
+    return {};
 }
 
 // A version that was scaled with PolicyOverride cannot be registered again.
 std::string inadmissible_job(const Proposal& write, const schema::Job& job) {
     const auto* const home = write.store.find<schema::Namespace>("namespaces", write.space);
     if (home == nullptr) return {};
-    if (forbids_pool(home->node_pool_configuration(), job.node_pool()))
-        return "the namespace forbids the node pool";
+    if (std::string why = against_rules(write, job); !why.empty()) return why;
     const auto& enabled = home->capabilities().enabled_task_drivers();
     for (const schema::TaskGroup& group : job.task_groups()) {
         if (group.has_count() && is_outside_limits(group, group.count()))
@@ -106,8 +121,10 @@ Refusals of_scaling(const Proposal& write) {
         return {"the count is not valid"};
     if (!body.policy_override() && exceeds_limits(body, *write.job))
         return {"the count is outside the scaling limits"};
-    return {missing_home(write, *write.job),
-            is_deploying(write.store, *write.job) ? "a deployment is active" : ""};
+    if (is_deploying(write.store, *write.job))
+        return {missing_home(write, *write.job), "a deployment is active"};
+    const bool grows = body.count() > find_group(*write.job, body.group()).count();
+    return {missing_home(write, *write.job), grows ? against_rules(write, *write.job) : ""};
 }
 
 std::string wrong_parameters(const schema::DispatchJobRequest& body, const schema::Job& parent) {
@@ -126,8 +143,9 @@ std::string wrong_parameters(const schema::DispatchJobRequest& body, const schem
 
 Refusals of_dispatch(const Proposal& write) {
     if (write.job == nullptr) return {.on_arrival = "the job does not exist"};
+    const std::string wrong = wrong_parameters(write.request.dispatch_job(), *write.job);
     return {missing_home(write, *write.job),
-            wrong_parameters(write.request.dispatch_job(), *write.job)};
+            wrong.empty() ? against_rules(write, *write.job) : wrong};
 }
 
 Refusals of_tagging(const Proposal& write) {

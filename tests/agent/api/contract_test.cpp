@@ -430,7 +430,7 @@ TEST_F(Contract, an_upgrade_is_shown_and_finalized) {
     EXPECT_EQ(agent_->send("PUT", path + "?level=x").status, 400U);
     const std::string next = std::to_string(state::rehearsal_level);
     const auto refused = agent_->send("PUT", path + "?level=" + next);
-    EXPECT_EQ(refused.status, 500U);
+    EXPECT_EQ(refused.status, 409U);
     EXPECT_NE(refused.body.find("feature level " + next + " is not supported by"),
               std::string::npos)
         << refused.body;

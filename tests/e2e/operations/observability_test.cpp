@@ -86,7 +86,7 @@ TEST(LoneServer, serves_metrics_without_a_leader_and_denies_profiles) {
              {"/v1/agent/monitor/export?on_disk=true", "400 No nomad log file defined"},
              {"/v1/client/metadata", "400 No local Node and node_id not provided"},
              {"/v1/agent/health?type=client",
-              R"(500 {"client":{"ok":false,"message":"client not enabled"}})"}})
+              R"(500 {"client":{"message":"client not enabled","ok":false}})"}})
         EXPECT_EQ(status_and_body(agent.send("GET", target)), expected) << target;
 }
 

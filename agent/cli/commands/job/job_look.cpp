@@ -6,6 +6,7 @@
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
+#include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -21,7 +22,9 @@ int print_source(const Invocation& invocation, const JsonValue& job) {
                                            {{"version", version}});
     if (!reply) return report_error("Error retrieving the job's source: " + reply.error().message);
     const std::string source = text(reply->json, "Source");
-    raw_output() << source << (source.ends_with('\n') ? "" : "\n");
+    // A file gets the source as it was submitted.
+    (os::is_terminal(STDOUT_FILENO) ? std::cout : raw_output())
+        << source << (source.ends_with('\n') ? "" : "\n");
     if (!invocation.flags.on("with-vars")) return 0;
     std::cerr << text(reply->json, "Variables");
     for (const auto& [name, value] : object(reply->json, "VariableFlags"))

@@ -83,8 +83,9 @@ int job_validate(const Invocation& invocation) {
     } else {
         // If the request fails, validate the job locally with the same rules.
         jobspec::canonicalise(parsed->job);
-        jobspec::expand_connect(parsed->job);
-        validation = jobspec::review(parsed->job, host_rules());
+        const auto expanded = jobspec::expand_connect(parsed->job);
+        validation = expanded ? jobspec::review(parsed->job, host_rules())
+                              : jobspec::Validation{{expanded.error().message}, {}};
         print_warnings(jobspec::warning_text(validation.warnings));
     }
     if (!validation.errors.empty()) {

@@ -33,7 +33,8 @@ int raft_logs(const Invocation& invocation) {
     offline::LogVisitor visitor;
     visitor.on_entry = [&](const LoggedEntry& entry) {
         if (json) {
-            raw_output() << schema::print_json(entry_json(entry), pretty) << (pretty ? "" : "\n");
+            raw_output() << json_for_terminal(schema::print_json(entry_json(entry), pretty))
+                         << (pretty ? "" : "\n");
         } else {
             std::cout << entry.index << " " << entry.term << " " << entry.type << " "
                       << schema::print_json(entry.body) << "\n";

@@ -198,8 +198,8 @@ Result<std::string> variable_format(const Flags& flags, const std::vector<std::s
 }
 
 int print_variable(const Flags& flags, const std::string& format, const JsonValue& json) {
-    if (format == "json") raw_output() << variable_as_json(json);
-    if (format == "hcl") raw_output() << variable_as_hcl(json);
+    if (format == "json") raw_output() << json_for_terminal(variable_as_json(json));
+    if (format == "hcl") raw_output() << json_for_terminal(variable_as_hcl(json));
     if (format == "table") std::cout << variable_as_table(json);
     if (format != "go-template") return 0;
     const auto rendered = render_template(*flags.value("template"), json);

@@ -224,8 +224,9 @@ int show_csi_volume(const Invocation& invocation, const JsonValue& stub) {
                           short_id(text(one, "NodeID"), verbose), scalar_text(one, "Writes"),
                           text(one, "State"), text(one, "Reason")});
     if (!list(volume, "Topologies").empty()) std::cout << "\nTopologies\n";
-    for (const JsonValue& one : list(volume, "Topologies"))
-        std::cout << scalar_text(one, "Segments") << '\n';
+    JsonValue::Array topologies = list(volume, "Topologies");
+    std::erase(topologies, JsonValue{});
+    for (const JsonValue& one : topologies) std::cout << scalar_text(one, "Segments") << '\n';
     std::cout << "\nCapabilities\n"
               << columns(modes) << "\nClaims\n"
               << (claims.size() == 1 ? "No claims\n" : columns(claims));

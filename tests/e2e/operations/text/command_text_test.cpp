@@ -64,7 +64,7 @@ TEST(CommandText, control_characters_are_escaped_unless_raw_output_is_asked_for)
         EXPECT_TRUE(printed.has(words[1] == "status" ? R"(a\x1b[2J)" : escaped)) << printed.text;
     }
     EXPECT_EQ(run_cli(machine, {"var", "get", "-item=key", "a"}).text, value);
-    EXPECT_TRUE(run_cli(machine, {"var", "get", "-out=json", "a"}).has("\\nb\u009b"));
+    EXPECT_TRUE(run_cli(machine, {"var", "get", "-out=json", "a"}).has(R"(\nb\u009b)"));
     EXPECT_EQ(
         run_cli(machine, {"var", "get", "-out=go-template", "-template={{.Items.key}}", "a"}).text,
         value + "\n");

@@ -301,7 +301,8 @@ TEST(Routes, an_empty_wrong_expired_revoked_or_foreign_token_is_refused_on_serve
     for (const BadCaller& caller :
          {BadCaller{"an empty", "", "Permission denied"},
           BadCaller{"a wrong", unknown_id, "ACL token not found"},
-          BadCaller{"an expired", cluster.expired_token().secret, "ACL token expired"},
+          BadCaller{"an expired", cluster.expired_token().secret,
+                    "Permission denied (ACL token expired)"},
           BadCaller{"another cluster's", foreign_identity(cluster.allocation), "", false, true},
           BadCaller{"a revoked", revoked.secret, "ACL token not found"},
           BadCaller{"a foreign", foreign.secret, "Permission denied", true}}) {

@@ -108,7 +108,7 @@ std::vector<std::pair<std::string, std::string>> bad_tokens(AclCluster& cluster,
     return {{"", "Permission denied"},
             {allocation.text(), "ACL token not found"},
             {revoked.secret, "ACL token not found"},
-            {cluster.expired_token().secret, "ACL token expired"},
+            {cluster.expired_token().secret, "Permission denied (ACL token expired)"},
             {cluster.token_with(R"(namespace "other" { policy = "write" })").secret,
              "Permission denied"},
             {foreign_identity(allocation.text()), "Permission denied"}};
