@@ -15,7 +15,7 @@ PACKAGES = g++ clang-19 cmake ninja-build pkg-config ccache mold \
 	file dpkg-dev containernetworking-plugins iproute2 iptables nftables vde-switch vde-wirefilter curl python3 node-typescript $(NPM_PACKAGE)
 # Some builds of Node.js include npm, and conflict with Debian's package of it.
 NPM_PACKAGE = $(if $(shell command -v npm),,npm)
-TEST_PACKAGES = chromium-headless-shell python3-grpcio python3-msgpack procps haproxy
+TEST_PACKAGES = chromium-headless-shell python3-grpcio python3-msgpack procps haproxy valgrind
 COMPILER_amd64 = g++-x86-64-linux-gnu
 COMPILER_arm64 = g++-aarch64-linux-gnu
 CROSS_COMPILER = $(or $(COMPILER_$(ARCH)),$(error ARCH is "$(ARCH)"; write amd64 or arm64))

@@ -1,19 +1,20 @@
 // See allocation_meter.hpp.
 #include "tests/engine/growth/allocation_meter.hpp"
 
+#include <atomic>
 #include <cstdlib>
 #include <new>
 
 namespace {
 
-std::int64_t allocated_bytes = 0;
-std::int64_t allocated_bytes_max = INT64_MAX;
+std::atomic<std::int64_t> allocated_bytes = 0;
+std::atomic<std::int64_t> allocated_bytes_max = INT64_MAX;
 
 }  // namespace
 
 [[gnu::noinline]] void* operator new(std::size_t size) {
-    allocated_bytes += static_cast<std::int64_t>(size);
-    void* const block = allocated_bytes > allocated_bytes_max ? nullptr : std::malloc(size);
+    const std::int64_t sum = allocated_bytes += static_cast<std::int64_t>(size);
+    void* const block = sum > allocated_bytes_max ? nullptr : std::malloc(size);
     if (block != nullptr) return block;
     allocated_bytes_max = INT64_MAX;
     throw std::bad_alloc{};

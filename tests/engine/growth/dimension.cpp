@@ -28,7 +28,14 @@ void append_text(Message& message, const Field* field, const std::string& more) 
 
 // Equal elements would be refused, merged, or found in a cache.
 void make_distinct(Message& element, int number) {
-    static const std::set<std::string> keys{"name", "key", "label", "id", "dest_path", "r_target"};
+    static const std::set<std::string> keys{"name",
+                                            "key",
+                                            "label",
+                                            "id",
+                                            "dest_path",
+                                            "r_target",
+                                            "destination_name",
+                                            "local_bind_address"};
     for (int i = 0; i < element.GetDescriptor()->field_count(); ++i) {
         const Field* const field = element.GetDescriptor()->field(i);
         if (field->type() == Field::TYPE_STRING && keys.contains(field->name()))
@@ -50,6 +57,8 @@ void grow_list(Message& message, const Field* field, int size) {
             access.AddString(&message, field, access.GetRepeatedString(message, field, 0) + suffix);
         }
     }
+    // Other fields may name the original, and a search finds it last.
+    if (size > 1) access.SwapElements(&message, field, 0, access.FieldSize(message, field) - 1);
 }
 
 void add_number(Message& message, const Field* field, int number) {
@@ -107,10 +116,35 @@ std::string Dimension::name() const {
     return kind == Kind::list ? text + "[]" : text;
 }
 
-void Dimension::grow(Message& root, int size) const {
+Message& Dimension::owner_in(Message& root) const {
     Message* message = &root;
     for (const Field* const field : std::span{path}.first(path.size() - 1))
         message = &first_part(*message, field);
+    return *message;
+}
+
+bool Dimension::is_set_in(const Message& root) const {
+    const Message* message = &root;
+    for (const Field* const field : path) {
+        const auto& access = *message->GetReflection();
+        if (field->is_repeated() ? access.FieldSize(*message, field) == 0
+                                 : !access.HasField(*message, field))
+            return false;
+        if (field->message_type() != nullptr)
+            message = field->is_repeated() ? &access.GetRepeatedMessage(*message, field, 0)
+                                           : &access.GetMessage(*message, field);
+    }
+    return true;
+}
+
+void Dimension::write(Message& root, const std::string& text, bool replaces) const {
+    Message& message = owner_in(root);
+    if (replaces) message.GetReflection()->ClearField(&message, path.back());
+    append_text(message, path.back(), text);
+}
+
+void Dimension::grow(Message& root, int size) const {
+    Message* const message = &owner_in(root);
     if (kind == Kind::text)
         return append_text(*message, path.back(), std::string(static_cast<std::size_t>(size), 'a'));
     if (!is_integer(path.back())) return grow_list(*message, path.back(), size);

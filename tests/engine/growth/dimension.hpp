@@ -18,6 +18,12 @@ struct Dimension {
     [[nodiscard]] std::string name() const;
     // Gives a list `size` elements, a count that value, and a text that many more bytes.
     void grow(google::protobuf::Message& root, int size) const;
+    // Appends to a text, or replaces it.
+    void write(google::protobuf::Message& root, const std::string& text, bool replaces) const;
+    [[nodiscard]] bool is_set_in(const google::protobuf::Message& root) const;
+
+private:
+    google::protobuf::Message& owner_in(google::protobuf::Message& root) const;
 };
 
 // Covers every field of the messages that are present, and of their absent parts. A field comes

@@ -20,14 +20,23 @@ using google::protobuf::Message;
 
 constexpr const char* node_text = R"(register_node { node {
     id: "node-of-16-bytes" secret_id: "secret" name: "node" datacenter: "dc1" status: "ready"
+    attributes { key: "consul.grpc" value: "8502" }
+    attributes { key: "consul.version" value: "1.20.0" }
     attributes { key: "driver.mock" value: "1" }
     attributes { key: "kernel.name" value: "linux" }
     attributes { key: "nomad.service_discovery" value: "true" }
+    attributes { key: "plugins.cni.version.bridge" value: "1.5.0" }
+    attributes { key: "plugins.cni.version.consul-cni" value: "1.5.0" }
+    attributes { key: "plugins.cni.version.firewall" value: "1.5.0" }
+    attributes { key: "plugins.cni.version.host-local" value: "1.5.0" }
+    attributes { key: "plugins.cni.version.loopback" value: "1.5.0" }
+    attributes { key: "plugins.cni.version.portmap" value: "1.5.0" }
     attributes { key: "plugins.csi.version" value: "1" }
     attributes { key: "plugins.host_volume.mkdir.version" value: "1" }
     node_resources {
       cpu { cpu_shares: 100000000 } memory { memory_mb: 100000000 } disk { disk_mb: 100000000 }
-      networks { mode: "host" device: "eth0" ip: "10.0.0.2" }
+      networks { mode: "host" device: "eth0" ip: "10.0.0.2" } networks { mode: "bridge" }
+      node_networks { mode: "bridge" }
       node_networks { mode: "host" addresses { alias: "default" address: "10.0.0.2" } } } } })";
 
 constexpr const char* plugin_text = R"(report_csi {
@@ -49,10 +58,11 @@ schema::Request request_of(const std::string& text) {
     return request;
 }
 
-schema::Request job_request(const std::string& id, const std::string& more = "") {
-    std::ifstream file{EXAMPLE_JOB};
+schema::Request job_request(const std::string& id, const std::string& more = "",
+                            const std::string& name = "example.nomad.hcl") {
+    std::ifstream file{EXAMPLE_FOLDER "/" + name};
     const std::string source{std::istreambuf_iterator<char>{file}, {}};
-    schema::Job job = jobspec::parse_hcl({EXAMPLE_JOB, source}).value().job;
+    schema::Job job = jobspec::parse_hcl({name, source}).value().job;
     job.set_id(id);
     EXPECT_TRUE(google::protobuf::TextFormat::MergeFromString(more, &job)) << more;
     schema::Request request = request_of("");
@@ -145,6 +155,7 @@ std::map<std::string, schema::Request> written_examples() {
         allocation_of(example_state(), "web").id.raw());
     return {
         {"a job", job_request("new")},
+        {"a job in the mesh", job_request("new", "", "mesh.nomad.hcl")},
         {"a multiregion job", request_of(R"(register_job { job { id: "wide"
              multiregion { regions { name: "global" } }
              task_groups { name: "main" tasks { name: "app" driver: "mock" } } } })")},

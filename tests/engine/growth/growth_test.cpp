@@ -5,30 +5,15 @@
 
 #include <cmath>
 
-#include "engine/schema/objects/work_budget.hpp"
-#include "tests/engine/growth/allocation_meter.hpp"
+#include "tests/engine/growth/cost.hpp"
 #include "tests/engine/growth/dimension.hpp"
 #include "tests/engine/growth/examples.hpp"
-#include "tests/engine/growth/pipeline.hpp"
 #include "tests/long_form.hpp"
 
 namespace drover::growth {
 namespace {
 
-// A request may allocate so much for each byte of its decoded form and for each row, and beyond
-// both. Freed bytes count too, so this bounds time as well as memory.
-constexpr double bytes_per_input_byte = 40, bytes_per_row = 32 << 10, excess_max = 512 << 20;
-constexpr double input_bytes_max = 4 << 20;
 constexpr int elements_max = 5000;
-
-struct Cost {
-    bool is_accepted{};
-    double bytes{}, input{}, rows{};
-
-    [[nodiscard]] double excess() const {
-        return bytes - bytes_per_input_byte * input - bytes_per_row * rows;
-    }
-};
 
 struct Size {
     const Dimension* dimension;
@@ -59,21 +44,11 @@ public:
     }
 
 private:
-    [[nodiscard]] Cost measure(const Sizes& sizes, Depth depth = Depth::apply) const {
+    [[nodiscard]] Cost measure(const Sizes& sizes, Depth depth = Depth::node) const {
         schema::Request request = example_;
         for (const Size& size : sizes) size.dimension->grow(request, size.value);
-        Cost cost{.input = static_cast<double>(schema::memory_of(request))};
-        state::State state = state::State::fork(example_state());
-        const AllocationMeter meter{static_cast<std::int64_t>(3 * excess_max)};
-        try {
-            const Outcome outcome = carry_out(state, request, depth);
-            cost.is_accepted = outcome.refusal.empty();
-            cost.rows = static_cast<double>(outcome.rows);
-        } catch (const std::bad_alloc&) {
-            cost.is_accepted = true;
-        }
-        cost.bytes = static_cast<double>(meter.bytes());
-        if (cost.excess() > excess_max) report(sizes, cost);
+        const Cost cost = cost_of(request, depth);
+        if (cost.excess() > excess_bytes_max) report(sizes, cost);
         return cost;
     }
 
@@ -126,7 +101,7 @@ private:
         const double excess = share(&Cost::excess);
         if (!both.is_accepted || excess < 0.5) return;
         const double product = 1.0 * largest(inner) * largest(outer),
-                     needed = 2 * excess_max / excess;
+                     needed = 2 * excess_bytes_max / excess;
         if (2 * product < needed || needed * share(&Cost::input) > 8 * input_bytes_max) return;
         const double scale = std::min(std::sqrt(needed / product), 1.0);
         const auto scaled = [&](const Axis& axis) {

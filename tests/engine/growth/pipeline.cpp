@@ -33,6 +33,9 @@ state::Changes apply_entry(state::State& state, const schema::Entry& entry, Outc
     if (result.outcome != state::Applied::done) outcome.refusal = result.error.message;
     state::for_each_kind(
         [&]<class Kind>(Kind) { outcome.rows += std::ssize(result.changes.of<Kind>()); });
+    for (const auto& row : result.changes.of<state::Allocations>()) {
+        if (row->body.create_index() == state.applied_index()) outcome.placed = row;
+    }
     return std::move(result.changes);
 }
 
