@@ -13,6 +13,21 @@
 #include "engine/state/view.hpp"
 
 namespace drover::state {
+namespace {
+
+// The canaries of a service run beside the old version, and those of a system job replace it.
+bool stops_nothing_before_promotion(const StateView& view, const schema::Job& job,
+                                    const schema::DeploymentState& group) {
+    if (group.desired_canaries() == 0 || group.promoted()) return false;
+    const auto is_live = [&](const std::string& id) {
+        const AllocationPtr row = view.allocation(to_uuid(id));
+        return row && !row->terminal();
+    };
+    return job.type() == "service" ||
+           std::ranges::count_if(group.placed_canaries(), is_live) >= group.desired_canaries();
+}
+
+}  // namespace
 
 UpdateWaits update_waits(const StateView& view, const JobPtr& job,
                          const schema::Deployment& deployment) {
@@ -25,11 +40,9 @@ UpdateWaits update_waits(const StateView& view, const JobPtr& job,
             row->body.job_version() != job->version())
             outdated[row->body.task_group()].push_back(row.get());
     }
-    // The canaries of a service stop nothing.
     std::erase_if(outdated, [&](const auto& one) {
         const auto* const group = row_of_group(deployment.task_groups(), one.first);
-        return job->type() == "service" && group != nullptr && group->desired_canaries() > 0 &&
-               !group->promoted();
+        return group != nullptr && stops_nothing_before_promotion(view, *job, *group);
     });
     if (outdated.empty()) return {};
     const DisruptionBudget budget{view, job, Disruption::update};
