@@ -13,6 +13,7 @@
 #include "drivers/shared/alloc_dir/task_file.hpp"
 #include "engine/client/records/shared_job.hpp"
 #include "engine/schema/node.pb.h"
+#include "io/runtime/cancel_scope.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -252,6 +253,7 @@ void Prestart::render_templates(const RequestPtr& request) {
     const client::StartTask& start = *request->effect.start;
     TemplateTask task = templates_of(start.key, *start.task, request->prepared->environment,
                                      templates::origin_of(start));
+    const io::CancelScope scope{[&] { return request->given_up.stop_requested(); }};
     if (const auto fetched = call_secret_plugins(task); !fetched) {
         const bool is_recoverable = fetched.error().code != Errc::invalid_argument;
         return finish_step(*request,

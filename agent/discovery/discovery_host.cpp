@@ -13,6 +13,7 @@
 #include "engine/base/text.hpp"
 #include "io/net/address.hpp"
 #include "io/net/ip.hpp"
+#include "io/runtime/cancel_scope.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -23,8 +24,8 @@ using AddressList = std::vector<std::string>;
 Result<AddressList> printed_words(const std::vector<std::string>& command,
                                   const std::atomic<bool>& stopping) {
     constexpr std::size_t error_bytes_max = 300;
-    const auto done =
-        drivers::run_to_end(command, "", std::nullopt, std::chrono::seconds{30}, stopping);
+    const io::CancelScope scope{[&] { return stopping.load(); }};
+    const auto done = drivers::run_to_end(command, "", std::nullopt, std::chrono::seconds{30});
     if (!done) return tl::unexpected{done.error()};
     if (done->status != 0)
         return fail(Errc::internal, "the program has failed: " +

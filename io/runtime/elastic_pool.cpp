@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "io/runtime/blocking_pool.hpp"
+#include "io/runtime/cancel_scope.hpp"
 #include "io/runtime/shared_instance.hpp"
 
 namespace drover::agent {
@@ -85,6 +86,7 @@ std::size_t ElasticPool::threads() const {
 }
 
 void ElasticPool::run() {
+    const io::CancelScope scope{[this] { return is_canceled_.load(); }};
     std::unique_lock lock{mutex_};
     for (auto queue = next_queue(); !stopping_ && queue != queues_.end(); queue = next_queue()) {
         Work work = std::move(queue->second.waiting.front().work);
@@ -124,7 +126,9 @@ void ElasticPool::stop() {
     overseer_.stop();
     std::unique_lock lock{mutex_};
     stopping_ = true;
-    left_.wait(lock, [this] { return threads_ == 0; });
+    const auto is_idle = [this] { return threads_ == 0; };
+    is_canceled_ = !left_.wait_for(lock, std::chrono::seconds{2}, is_idle);
+    left_.wait(lock, is_idle);
 }
 
 }  // namespace drover::agent

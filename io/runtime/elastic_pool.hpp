@@ -8,6 +8,7 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
@@ -50,7 +51,8 @@ public:
     // it is queued moves to the urgent lane and still runs, so it must check the token first.
     void deliver(Lane lane, std::string owner, Work work, std::stop_token given_up = {});
     void deliver(Work work) { deliver(Lane::general, {}, std::move(work)); }
-    // Waits for running work and drops queued work. No work runs after this returns.
+    // Waits for running work, whose CancelScope is canceled after 2 s, and drops queued work. No
+    // work runs after this returns.
     void stop();
     // Returns the number of threads that the work occupies now.
     [[nodiscard]] std::size_t threads() const;
@@ -90,6 +92,7 @@ private:
     std::array<std::size_t, 3> running_{};  // indexed by Lane
     std::uint64_t delivered_ = 0, taken_ = 0;
     bool stopping_ = false;
+    std::atomic<bool> is_canceled_{};
     bool is_overseen_ = false;
     std::size_t threads_ = 0;
     io::Strand overseer_;

@@ -17,7 +17,10 @@ Result<std::string> ask_credential_helper(const std::string& name, const std::st
     const std::string program = "docker-credential-" + name;
     const auto printed = run_to_end({program, "get"}, registry, std::nullopt, helper_timeout);
     if (!printed) return tl::unexpected{printed.error()};
-    if (printed->output.starts_with('{')) return printed->output;
+    if (trimmed(printed->output).starts_with('{')) return printed->output;
+    // Whatever a helper prints on success may be a secret.
+    if (printed->status == 0 && !printed->output.empty())
+        return fail(Errc::permission_denied, program + " printed something other than JSON");
     const std::string message =
         clean_text(trimmed(printed->output.empty() ? printed->errors : printed->output), 500);
     // The helpers' protocol defines this text.

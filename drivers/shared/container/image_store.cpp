@@ -4,6 +4,7 @@
 
 #include "drivers/shared/container/host_path.hpp"
 #include "engine/base/percent_encoding.hpp"
+#include "io/runtime/cancel_scope.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -58,6 +59,7 @@ Result<void> ImageStore::fetch(const ImageRequest& request,
 
 Result<void> ImageStore::pull_with_login(const ImageRequest& request, bool searches,
                                          const ImagePull::Progress& on_progress) {
+    const io::CancelScope scope{[&] { return request.given_up.stop_requested(); }};
     const auto login = login_of(request, searches);
     // A public image needs no login, so a helper that reports a failure does not end the pull.
     if (!login && !request.login_may_fail && login.error().code != Errc::permission_denied)
@@ -94,10 +96,23 @@ Result<void> ImageStore::load(const ImageRequest& request) {
 
 Result<std::string> ImageStore::login_of(const ImageRequest& request, bool searches) const {
     if (request.login) return login_header(*request.login);
+    if (searches) return search_header(options_.logins, search_registries());
     const auto found = find_login(options_.logins, request.name);
     if (!found) return tl::unexpected{found.error()};
-    return *found ? login_header(**found, searches ? registry_of(request.name) : "")
-                  : std::string{};
+    return *found ? login_header(**found) : std::string{};
+}
+
+std::vector<std::string> ImageStore::search_registries() const {
+    if (options_.logins.config_file.empty() && options_.logins.helper.empty()) return {};
+    std::vector<std::string> registries;
+    if (const auto info = runtime_.get("/v4.0.0/libpod/info")) {
+        for (const ConfigValue& one : list_in(*info, {"registries", "search"}))
+            registries.push_back(text_in(one, {}));
+    }
+    // Most aliases of short names point there.
+    if (const std::string hub = registry_of(""); std::ranges::count(registries, hub) == 0)
+        registries.push_back(hub);
+    return registries;
 }
 
 Result<void> ImageStore::pull(const ImageRequest& request, const ImagePull::Route& route,

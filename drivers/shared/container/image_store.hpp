@@ -63,6 +63,7 @@ private:
                                      const ImagePull::Progress& on_progress);
     [[nodiscard]] Result<void> load(const ImageRequest& request);
     [[nodiscard]] Result<std::string> login_of(const ImageRequest& request, bool searches) const;
+    [[nodiscard]] std::vector<std::string> search_registries() const;
     [[nodiscard]] Result<void> pull_with_login(const ImageRequest& request, bool searches,
                                                const ImagePull::Progress& on_progress);
     [[nodiscard]] Result<void> pull(const ImageRequest& request, const ImagePull::Route& route,

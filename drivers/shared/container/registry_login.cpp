@@ -81,6 +81,22 @@ Result<std::optional<RegistryLogin>> login_in_file(const std::string& path,
     return login_of_helper(store, registry);
 }
 
+ConfigValue::Object login_object(const RegistryLogin& login) {
+    ConfigValue::Object object{{"serveraddress", login.server}};
+    if (login.user == user_of_tokens) {
+        object["identitytoken"] = login.password;
+    } else {
+        object["username"] = login.user;
+        object["password"] = login.password;
+        if (!login.email.empty()) object["email"] = login.email;
+    }
+    return object;
+}
+
+std::string header_with(const ConfigValue::Object& object) {
+    return "X-Registry-Auth: " + base64_for_url(base64_encoded(to_json(object)));
+}
+
 }  // namespace
 
 bool is_short_name(const std::string& image) {
@@ -104,17 +120,20 @@ Result<std::optional<RegistryLogin>> find_login(const LoginSources& sources,
     return std::nullopt;
 }
 
-std::string login_header(const RegistryLogin& login, const std::string& only_for) {
-    ConfigValue::Object object{{"serveraddress", login.server}};
-    if (login.user == user_of_tokens) {
-        object["identitytoken"] = login.password;
-    } else {
-        object["username"] = login.user;
-        object["password"] = login.password;
-        if (!login.email.empty()) object["email"] = login.email;
+std::string login_header(const RegistryLogin& login) { return header_with(login_object(login)); }
+
+Result<std::string> search_header(const LoginSources& sources,
+                                  const std::vector<std::string>& registries) {
+    ConfigValue::Object logins;
+    std::optional<Error> failure;
+    for (const std::string& registry : registries) {
+        const auto found = find_login(sources, registry + "/");
+        if (!found && !failure) failure = found.error();
+        if (found && *found) logins[registry] = login_object(**found);
     }
-    if (!only_for.empty()) object = ConfigValue::Object{{only_for, ConfigValue{object}}};
-    return "X-Registry-Auth: " + base64_for_url(base64_encoded(to_json(object)));
+    if (!logins.empty()) return header_with(logins);
+    if (failure) return tl::unexpected{*failure};
+    return std::string{};
 }
 
 }  // namespace drover::drivers

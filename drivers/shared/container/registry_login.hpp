@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "engine/base/result.hpp"
 
@@ -31,9 +32,11 @@ struct LoginSources {
 // Returns nullopt if neither source has credentials for the image's registry.
 [[nodiscard]] Result<std::optional<RegistryLogin>> find_login(const LoginSources& sources,
                                                               const std::string& image);
-// Builds the X-Registry-Auth header that passes the credentials to the runtime. Only Podman
-// understands `only_for`, which keeps them from all other registries.
-[[nodiscard]] std::string login_header(const RegistryLogin& login,
-                                       const std::string& only_for = "");
+// Builds the X-Registry-Auth header that passes the credentials to the runtime.
+[[nodiscard]] std::string login_header(const RegistryLogin& login);
+// Builds Podman's form of that header, which gives each registry its own credentials. It is empty
+// if there are none.
+[[nodiscard]] Result<std::string> search_header(const LoginSources& sources,
+                                                const std::vector<std::string>& registries);
 
 }  // namespace drover::drivers

@@ -1,7 +1,6 @@
 // Runs a short-lived program to completion and returns its output.
 #pragma once
 
-#include <atomic>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,12 +18,11 @@ struct ProgramOutput {
     std::string errors;
 };
 
-// See Spawn for `command` and `environment`. If the program runs longer than `time`, or
-// `stopping` is set, its process group is killed.
+// See Spawn for `command` and `environment`. If the program runs longer than `time`, or an
+// io::CancelScope of this thread is canceled, its process group is killed.
 [[nodiscard]] Result<ProgramOutput> run_to_end(std::vector<std::string> command,
                                                std::string_view input,
                                                std::optional<std::vector<std::string>> environment,
-                                               Duration time,
-                                               const std::atomic<bool>& stopping = false);
+                                               Duration time);
 
 }  // namespace drover::drivers

@@ -15,6 +15,7 @@
 
 #include "drivers/shared/os/posix.hpp"
 #include "drivers/shared/os/spawn.hpp"
+#include "io/runtime/cancel_scope.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -49,13 +50,12 @@ struct OutputPipe {
 
 // Returns false if the time is up. The end of the pipes does not count, because a process that the
 // program leaves behind may hold them.
-bool collect_until_exit(pid_t child, OutputPipe& output, OutputPipe& errors, Duration time,
-                        const std::atomic<bool>& stopping) {
+bool collect_until_exit(pid_t child, OutputPipe& output, OutputPipe& errors, Duration time) {
     using Clock = std::chrono::steady_clock;
     const UniqueFd process{static_cast<int>(::syscall(SYS_pidfd_open, child, 0))};
     const auto deadline = Clock::now() + time;
     constexpr std::int64_t stop_check_ms = 200;
-    while (Clock::now() < deadline && !stopping) {
+    while (Clock::now() < deadline && !io::CancelScope::is_canceled()) {
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
         std::array<pollfd, 3> all{pollfd{process.get(), POLLIN, 0},
                                   pollfd{output.reading.get(), POLLIN, 0},
@@ -73,8 +73,8 @@ bool collect_until_exit(pid_t child, OutputPipe& output, OutputPipe& errors, Dur
 }  // namespace
 
 Result<ProgramOutput> run_to_end(std::vector<std::string> command, std::string_view input,
-                                 std::optional<std::vector<std::string>> environment, Duration time,
-                                 const std::atomic<bool>& stopping) {
+                                 std::optional<std::vector<std::string>> environment,
+                                 Duration time) {
     const std::string file = command.front();
     // The input is an in-memory file, so writing it cannot block if the program never reads it.
     const UniqueFd given{::memfd_create("input", MFD_CLOEXEC)};
@@ -93,10 +93,12 @@ Result<ProgramOutput> run_to_end(std::vector<std::string> command, std::string_v
     if (!child) return tl::unexpected{child.error()};
     output.writing.reset();
     errors.writing.reset();
-    const bool has_ended = collect_until_exit(*child, output, errors, time, stopping);
+    const bool has_ended = collect_until_exit(*child, output, errors, time);
     if (!has_ended) ::kill(-*child, SIGKILL);
     const int status = wait_for_child(*child);
     if (has_ended) return ProgramOutput{status, std::move(output.text), std::move(errors.text)};
+    if (io::CancelScope::is_canceled())
+        return fail(Errc::timed_out, file + " was killed, because its work was canceled");
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(time).count();
     return fail(Errc::timed_out,
                 file + " has not ended within " + std::to_string(seconds) + " s and was killed");
