@@ -40,7 +40,7 @@ Result<void> read_quota_body(const schema::JsonValue& body, const std::string& n
     return {};
 }
 
-// `regions` has a name on each line.
+// `regions` has a name on each line, and is empty if they are unknown.
 std::string quota_warning(const schema::QuotaSpec& quota, const std::string& regions,
                           std::vector<std::string> idle) {
     constexpr std::size_t parts_max = 5;
@@ -74,7 +74,9 @@ void write_quota(const ExchangePtr& exchange, const std::string& name) {
         regions->mutable_host_call()->set_payload(all_regions);
         one.consult(std::move(regions), [request, idle, written = response](
                                             Exchange& same, const schema::Response& known) {
-            same.warn(quota_warning(request->upsert_quota(), known.host_answer(), idle));
+            // The answer lists only the other regions.
+            const std::string all = known.host_answer() + same.backend().config().region;
+            same.warn(quota_warning(request->upsert_quota(), known.has_failure() ? "" : all, idle));
             same.answer_empty(&written);
         });
     });

@@ -1,5 +1,6 @@
 // Requests about jobs. See draft.hpp.
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "engine/base/quoted.hpp"
@@ -164,6 +165,33 @@ std::string decimal_size(std::uint64_t bytes) {
     return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + units.at(unit);
 }
 
+std::set<std::string> schedule_zones(const schema::Job& job) {
+    std::set<std::string> names;
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        for (const schema::Task& task : group.tasks()) {
+            if (task.has_schedule()) names.insert(task.schedule().cron().timezone());
+        }
+    }
+    return names;
+}
+
+// A node would run such a task day and night. A stored job keeps its zones, and a server without
+// the zone database has only "Local", so it cannot judge.
+Result<void> check_schedule_zones(const DraftContext& context, const schema::Job& job) {
+    std::set<std::string> names = schedule_zones(job);
+    if (names.empty() || context.zones == nullptr || context.zones->size() <= 1) return {};
+    if (const state::JobPtr stored = context.view.job(state::key_of(job))) {
+        for (const std::string& name : schedule_zones(*stored)) names.erase(name);
+    }
+    for (const std::string& name : names) {
+        if (!name.empty() && name != "UTC" && name != "Local" && !context.zones->contains(name))
+            return fail(Errc::invalid_argument,
+                        "a task's schedule has the unknown timezone " + quoted(name) +
+                            "; write a name of the IANA database, such as Europe/Berlin");
+    }
+    return {};
+}
+
 }  // namespace
 
 // Source of the usual size is kept, and nobody waits for a job because of it.
@@ -282,6 +310,8 @@ Result<Draft> draft_register_job(const DraftContext& context) {
     if (auto due = next_launch(job, context.zones, context.mint.wall); !due) {
         return tl::unexpected{due.error()};
     }
+    if (auto known = check_schedule_zones(context, job); !known)
+        return tl::unexpected{known.error()};
     job.set_submit_time(context.mint.wall.value());
     if (context.caller->kind == acl::Caller::Kind::token)
         job.set_nomad_token_id(context.caller->id.text());
