@@ -22,7 +22,6 @@ InstructionCounter::InstructionCounter() {
                                    "--tool=callgrind",
                                    "--toggle-collect=counted_request",
                                    "--dump-after=counted_request",
-
                                    "--callgrind-out-file=" + (dumps_.path() / "dump").string(),
                                    GROWTH_PROBE};
     std::vector<char*> arguments(words.size() + 1);

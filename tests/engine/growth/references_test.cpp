@@ -53,11 +53,16 @@ schema::Request with_references(schema::Request example, const Definition& defin
     return example;
 }
 
+struct Reading {
+    double work{};
+    double allowance{};  // the part of the work that another meter bounds
+};
+
 struct Meter {
     const char* unit;
     double limit;
     double share_min;  // less for each unit of a product is the noise of logarithms
-    std::function<double(const schema::Request&)> excess_of;
+    std::function<Reading(const schema::Request&)> read;
 };
 
 class ProductSearch {
@@ -99,9 +104,9 @@ private:
         return size;
     }
 
-    double excess(const Sizes& sizes) {
+    Reading reading(const Sizes& sizes) {
         const auto [known, is_new] = measured_.try_emplace(sizes);
-        if (is_new) known->second = meter_.excess_of(grown(sizes));
+        if (is_new) known->second = meter_.read(grown(sizes));
         return known->second;
     }
 
@@ -112,8 +117,13 @@ private:
         for (int a = std::min(first_size(inner), largest(inner)), b = first_size(outer);;) {
             const Sizes both{{inner, a}, {outer, b}};
             if (!is_within_bounds(both)) return;
+            const auto product_of = [&](double Reading::* figure) {
+                return reading(both).*figure - reading({{inner, a}}).*figure -
+                       reading({{outer, b}}).*figure + reading({}).*figure;
+            };
+            // A refusal makes both negative.
             const double product =
-                excess(both) - excess({{inner, a}}) - excess({{outer, b}}) + excess({});
+                product_of(&Reading::work) - std::max(product_of(&Reading::allowance), 0.0);
             ASSERT_LE(product, meter_.limit)
                 << meter_.unit << " for " << name_in_job(*inner) << " = " << a << " and "
                 << name_in_job(*outer) << " = " << b;
@@ -135,7 +145,7 @@ private:
     std::vector<Dimension> dimensions_;
     const Meter& meter_;
     std::map<const Dimension*, int> largest_;
-    std::map<Sizes, double> measured_;
+    std::map<Sizes, Reading> measured_;
 };
 
 void search_references(const std::string& example, const Meter& meter) {
@@ -148,8 +158,9 @@ void search_references(const std::string& example, const Meter& meter) {
 }
 
 TEST(Growth, of_bytes_along_references_is_linear_or_limited) {
-    const Meter meter{"bytes", excess_bytes_max, 0.2,
-                      [](const schema::Request& request) { return cost_of(request).excess(); }};
+    const Meter meter{"bytes", excess_bytes_max, 0.2, [](const schema::Request& request) {
+                          return Reading{cost_of(request).excess()};
+                      }};
     search_references("a job in the mesh", meter);
     if (is_long_form()) search_references("a job", meter);
 }
@@ -163,7 +174,7 @@ TEST(Growth, of_instructions_along_references_is_linear_or_limited) {
     search_references("a job in the mesh",
                       {"instructions", 3e8, 3, [&](const schema::Request& request) {
                            const auto [instructions, cost] = counter.count(request);
-                           return instructions - 200 * cost.bytes;
+                           return Reading{instructions, 200 * cost.bytes};
                        }});
 }
 
