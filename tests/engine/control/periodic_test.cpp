@@ -27,6 +27,7 @@ struct Clockwork {
     std::int64_t second = 0;
     std::int64_t skew = 0;  // seconds by which the wall clock is ahead
     std::optional<Periodic> periodic;
+    Future future{{}};
 
     explicit Clockwork(std::uint32_t level = 2) {
         world.wall_ns = start_s * 1'000'000'000;
@@ -61,7 +62,7 @@ struct Clockwork {
     }
     // Whatever is due, applied or refused.
     std::size_t work(bool refuse = false) {
-        const auto entries = periodic->work(world.state.view(), moment(), prng);
+        const auto entries = periodic->work(world.state.view(), future, moment(), prng);
         for (const EntryPtr& entry : entries) {
             if (refuse) {
                 periodic->refused(state::to_uuid(entry->request_id()), moment().now);
@@ -168,7 +169,8 @@ TEST(Periodic, nothing_is_launched_twice_while_its_launch_is_on_its_way) {
     Clockwork clock;
     clock.register_periodic("*/20 * * * * * *");
     clock.second = 20;
-    const auto entries = clock.periodic->work(clock.world.state.view(), clock.moment(), clock.prng);
+    const auto entries =
+        clock.periodic->work(clock.world.state.view(), clock.future, clock.moment(), clock.prng);
     ASSERT_EQ(entries.size(), 1U);
     // Somebody changes the job, and its times with it.
     clock.register_periodic("*/10 * * * * * *");
