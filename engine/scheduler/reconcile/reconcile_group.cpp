@@ -527,15 +527,23 @@ std::vector<Placement> GroupRun::missing_placements() {
     const std::size_t existing = holders().size() + duplicates_.size();
     if (existing >= count_) return place;
     const auto before = forgotten();
-    // A failed deployment adds no new name, so what it has lost above the count keeps its own.
-    auto above = job_.failed ? before.lower_bound(count_) : before.end();
-    for (auto& name : names_.next(count_ - existing)) {
+    auto names = names_.next(count_ - existing);
+    if (names.empty()) return place;
+    // A halted deployment adds no new name, so what it has lost above the free ones keeps its own.
+    const bool is_halted = job_.paused || job_.failed || canarying();
+    auto above = is_halted ? before.upper_bound(index_of(names.back())) : before.end();
+    const auto is_spare = [&](const state::AllocationPtr& row) {
+        // A node that stops an allocation by itself reports it as complete.
+        return (row->server_terminal() || row->client_status == state::ClientStatus::complete) &&
+               !classes_.lost.contains(row->id);
+    };
+    for (auto& name : names) {
         if (const auto at = before.find(index_of(name)); at != before.end()) {
             SOMETIMES("scheduler.missed_allocation_replaced");
             place.push_back(replacement_of(at->second));
             continue;
         }
-        while (above != before.end() && !above->second->server_terminal()) ++above;
+        while (above != before.end() && !is_spare(above->second)) ++above;
         if (above != before.end()) {
             place.push_back(replacement_of(above++->second));
             continue;
