@@ -15,6 +15,7 @@ struct Chooser {
     Prng& prng;
     const model::access::Store& store;
     WallTime now;
+    bool has_cluster_rules;  // the feature level allows them
 
     [[nodiscard]] bool percent(std::uint64_t share) const { return prng.chance(share, 100); }
     // `words` has blanks between them.

@@ -122,6 +122,9 @@ schema::Request draw_cluster_write(const Chooser& choose) {
     if (choose.percent(choose.store.rows("namespaces").size() < 3 ? 50 : 10)) {
         draw_namespace(choose, *request.mutable_upsert_namespace());
         if (choose.percent(30)) draw_pool_rules(choose, *request.mutable_upsert_namespace());
+        if (choose.has_cluster_rules && choose.percent(40))
+            request.mutable_upsert_namespace()->mutable_consul_configuration()->add_denied(
+                choose.word("east west"));
     } else if (choose.percent(25)) {
         request.set_delete_namespace(choose.percent(90) ? choose.word("team-a team-b") : "default");
     } else if (choose.percent(40)) {

@@ -86,6 +86,8 @@ schema::Job draw_tenant_job(const Chooser& choose, const std::string& id) {
     task.set_name("app");
     task.set_driver("mock_driver");
     task.mutable_resources()->set_memory_mb(choose.percent(50) ? 32 : 64);
+    if (choose.has_cluster_rules && choose.percent(30))
+        group.mutable_consul()->set_cluster(choose.word("east west"));
     if (id == dispatched_id) return job;
     group.set_count(static_cast<std::int32_t>(choose.prng.between(1, 3)));
     group.mutable_scaling()->set_min(1);

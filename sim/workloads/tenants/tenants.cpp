@@ -64,7 +64,8 @@ void Tenants::act(World& world) {
     const ServerProcess& server = world.servers[prng_.below(world.servers.size())];
     if (!server.runs() || server.view().feature_level() < state::release_0_5_level) return;
     const auto store = stored_objects(server.view());
-    const Chooser choose{prng_, store, world.wall()};
+    const Chooser choose{prng_, store, world.wall(),
+                         server.view().feature_level() >= state::cluster_rules_level};
     write(world, choose);
     for (int left = has_acl_ ? probes_with_acl : probes_without_acl; left > 0; --left)
         probe(world, choose, server.number());
