@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <cmath>
+#include <span>
 #include <utility>
 
 #include "engine/jobspec/bounds.hpp"
@@ -148,8 +149,9 @@ private:
     std::map<Sizes, Reading> measured_;
 };
 
-void search_references(const std::string& example, const Meter& meter) {
-    for (const Definition& definition : definitions) {
+void search_references(const std::string& example, const Meter& meter,
+                       std::span<const Definition> searched = definitions) {
+    for (const Definition& definition : searched) {
         SCOPED_TRACE(example + " that names " + definition.reference);
         ProductSearch search{with_references(written_examples().at(example), definition), meter};
         search.grow_with_each_list(definition.list);
@@ -165,17 +167,20 @@ TEST(Growth, of_bytes_along_references_is_linear_or_limited) {
     if (is_long_form()) search_references("a job", meter);
 }
 
-// Work that allocates is bounded by its bytes, so this looks for the rest, such as repeated
-// searches.
+// Work that allocates is bounded by its bytes, so this looks for the rest: repeated searches for a
+// name. It leaves out the definitions whose values are copied, because Callgrind is slow.
 TEST(Growth, of_instructions_along_references_is_linear_or_limited) {
     if (!is_long_form()) GTEST_SKIP() << "`make test-long` counts instructions";
     InstructionCounter counter;
     if (!counter.is_running()) GTEST_SKIP() << "valgrind is not installed";
-    search_references("a job in the mesh",
-                      {"instructions", 3e8, 3, [&](const schema::Request& request) {
-                           const auto [instructions, cost] = counter.count(request);
-                           return Reading{instructions, 200 * cost.bytes};
-                       }});
+    const Meter meter{"instructions", 3e8, 3, [&](const schema::Request& request) {
+                          const auto [instructions, cost] = counter.count(request);
+                          return Reading{instructions, 200 * cost.bytes};
+                      }};
+    std::vector<Definition> names;
+    std::ranges::copy_if(definitions, std::back_inserter(names),
+                         [](const Definition& one) { return one.value.empty(); });
+    search_references("a job in the mesh", meter, names);
 }
 
 }  // namespace
