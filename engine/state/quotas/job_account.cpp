@@ -75,8 +75,13 @@ JobAccount::Claim JobAccount::claim_for(const AllocationRow& row) const {
         claim.state = is_ending(row) && may_still_run(tables_, row) ? Claim::ending : Claim::ended;
         claim.vacancy = vacancy_of(tables_, job_, row);
         // It counts anyway, so its vacancy is the one that costs nothing more.
-        if (claim.state == Claim::ending)
-            claim.vacancy.decided_at = std::numeric_limits<std::uint64_t>::max();
+        constexpr std::uint64_t first = std::numeric_limits<std::uint64_t>::max();
+        if (claim.state == Claim::ending) {
+            claim.vacancy.decided_at = first;
+        } else if (claim.vacancy.is_wanted) {
+            // It had the room until it failed, and a failure is no decision of the servers.
+            claim.vacancy.decided_at = first - 1;
+        }
         if (claim.state == Claim::ended && claim.vacancy.due_below == 0) return claim;
     } else if (row.client_status == ClientStatus::unknown) {
         claim.state = Claim::unknown;

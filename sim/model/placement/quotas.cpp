@@ -135,8 +135,9 @@ std::vector<const QuotaClaim*> kept_room(const QuotaClaims& claims) {
             ++count.to_reschedule;
     }
     std::ranges::stable_sort(due, std::greater{}, [](const QuotaClaim* claim) {
-        return std::tuple{claim->due_below, claim->may_run,
-                          claim->may_run ? 0 : claim->one->alloc_modify_index()};
+        const bool has_room = claim->may_run || claim->one.is_wanted();
+        return std::tuple{claim->due_below, claim->may_run, has_room,
+                          has_room ? 0 : claim->one->alloc_modify_index()};
     });
     for (const QuotaClaim* const claim : due) {
         Count& count = groups[claim->one->task_group()];
