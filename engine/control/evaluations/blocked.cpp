@@ -277,6 +277,7 @@ void BlockedEvaluations::explain_by(const schema::Node& node, Uuid id,
 
 void BlockedEvaluations::configuration_changed(const state::StateView& view, std::uint64_t index) {
     rules_index_ = index;
+    by_quota_.configuration_changed(view);
     anything_changed(view);
 }
 

@@ -64,6 +64,14 @@ void QuotaWaits::changed(const state::Changes& changes) {
     for (const auto& quota : changes.of<state::Quotas>()) changed_quotas_.insert(quota->name());
 }
 
+void QuotaWaits::configuration_changed(const state::StateView& view) {
+    for (const auto& [need, queue] : queues_) {
+        if (const schema::QuotaSpec* const quota = state::quota_of(view.tables(), need.namespace_))
+            changed_quotas_.insert(quota->name());
+        may_have_room_ = true;
+    }
+}
+
 // A new plan writes the new limit into the evaluation. It places nothing, so no job loses room.
 std::vector<Uuid> QuotaWaits::take_outdated(const state::StateView& view) {
     if (changed_quotas_.empty()) return {};

@@ -22,6 +22,8 @@ public:
     // A woken evaluation has been planned, so the room that was reserved for it is used or free.
     void end_turn(const Uuid& evaluation);
     void changed(const state::Changes& changes);
+    // A successor counts once or twice, by the default of `allow_overlap`, so each need may differ.
+    void configuration_changed(const state::StateView& view);
     // Returns those to wake, and reserves room for them. The caller must remove them.
     [[nodiscard]] std::vector<Uuid> admit(const state::StateView& view);
     [[nodiscard]] bool has_reservation(const Uuid& evaluation) const {
