@@ -26,6 +26,8 @@ void read_default_identity(ConfigBlock& parent, const char* key, DefaultIdentity
     block->read("aud", identity.audience);
     block->read("ttl", identity.ttl);
     block->read("extra_claims", identity.extra_claims);
+    block->read("env", identity.is_in_env);
+    block->read("file", identity.is_in_file);
     block->accept({"env", "file", "filepath"}, ignored);
     block->finish();
     if (identity.audience.empty() && parent.has(key))

@@ -9,6 +9,7 @@
 #include "agent/offline/peers_recovery.hpp"
 #include "agent/offline/read_disk.hpp"
 #include "agent/rpc/pending_response.hpp"
+#include "agent/server/keyring/identity_endpoint.hpp"
 #include "agent/server/keyring/key_work.hpp"
 #include "agent/server/keyring/root_key.hpp"
 #include "engine/base/ensure.hpp"
@@ -204,7 +205,8 @@ server::Config ServerHost::engine_config(std::vector<server::ServerInfoPtr> boot
     engine.control.first_scheduler_configuration = first_configuration(told.first_scheduling);
     engine.control.autopilot = told.autopilot;
     engine.job_bounds = {told.job_default_priority, told.job_max_priority,
-                         static_cast<std::size_t>(told.job_max_source_size)};
+                         static_cast<std::size_t>(told.job_max_source_size),
+                         secrets::identity_defaults(config_)};
     engine.has_event_stream = told.enable_event_broker;
     engine.event_buffer_size = told.event_buffer_size;
     engine.control.zones = io::time_zones();

@@ -120,7 +120,7 @@ Json registration_of(const client::ServiceInstance& instance) {
     if (!service.tagged_addresses().empty()) json.set("TaggedAddresses", std::move(tagged));
     if (service.has_weights()) {
         json.set("Weights", Json::Object{{"Passing", std::max(service.weights().passing(), 1)},
-                                         {"Warning", service.weights().warning()}});
+                                         {"Warning", std::max(service.weights().warning(), 1)}});
     }
     Json::Array checks;
     for (const auto& target : instance.checks) {

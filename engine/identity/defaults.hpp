@@ -14,6 +14,8 @@ struct DefaultIdentity {
     std::vector<std::string> audience{};  // empty means no default identity
     Duration ttl{};
     std::map<std::string, std::string> extra_claims{};
+    // Drover hands no default identity to a task, but a job that Nomad has stored shows these.
+    bool is_in_env{}, is_in_file{};
 };
 
 // Each map is by the name of the cluster.

@@ -76,16 +76,88 @@ void require_network_plugins(schema::TaskGroup& group) {
     }
 }
 
+// The features of a group for which Nomad's servers, or Drover's, add a constraint.
+struct Needs {
+    bool native_service{}, native_check{}, consul{}, vault{}, signal{}, secret{};
+
+    void add_task(const schema::Task& task) {
+        add_services(task);
+        vault = vault || task.has_vault();
+        secret = secret || !task.secrets().empty();
+        signal = signal || !task.kill_signal().empty() || !task.vault().change_signal().empty() ||
+                 std::ranges::any_of(task.templates(), [](const schema::Template& one) {
+                     return !one.change_signal().empty();
+                 });
+    }
+
+    template <class Owner>
+    void add_services(const Owner& owner) {
+        for (const schema::Service& service : owner.services()) {
+            const bool is_native = service.provider() == "nomad";
+            (is_native ? native_service : consul) = true;
+            native_check = native_check || (is_native && !service.checks().empty());
+        }
+    }
+
+    [[nodiscard]] bool implies(const schema::Constraint& one) const {
+        const std::string &target = one.l_target(), &value = one.r_target();
+        const auto is_version_of = [&](const char* prefix, std::string_view versions) {
+            return target.starts_with(prefix) && target.ends_with(".version}") &&
+                   (one.operand() == "is_set" ||
+                    (!value.empty() && versions.find(value) != std::string_view::npos));
+        };
+        if (target == "${attr.os.signals}") return signal && one.operand() == "set_contains";
+        if (target == "${attr.nomad.service_discovery}") return native_service && value == "true";
+        if (target == "${attr.nomad.version}")
+            return (native_check && value == ">= 1.4.0") || value == ">= 1.7.0-a" ||
+                   (consul && value == ">= 1.8.0-dev");
+        return (vault && is_version_of("${attr.vault.", ">= 0.6.1")) ||
+               (consul && is_version_of("${attr.consul.", ">= 1.7.0, >= 1.8.0")) ||
+               (secret && target.starts_with("${attr.plugins.secrets."));
+    }
+};
+
+std::string key_of(const schema::Constraint& one) {
+    return one.l_target() + '\0' + one.operand() + '\0' + one.r_target();
+}
+
 }  // namespace
 
+void add_implied_constraints(schema::TaskGroup& group) {
+    require_signals(group);
+    require_network_plugins(group);
+    if (!std::ranges::any_of(group.tasks(), places_by_memory_node)) return;
+    require(group, "${attr.nomad.version}", "semver", ">= 1.6.3-dev");
+    require(group, "${attr.kernel.name}", "=", "linux");
+}
+
 void add_implied_constraints(schema::Job& job) {
-    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
-        require_signals(group);
-        require_network_plugins(group);
-        if (!std::ranges::any_of(group.tasks(), places_by_memory_node)) continue;
-        require(group, "${attr.nomad.version}", "semver", ">= 1.6.3-dev");
-        require(group, "${attr.kernel.name}", "=", "linux");
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) add_implied_constraints(group);
+}
+
+void remove_implied_constraints(schema::TaskGroup& stored, const schema::TaskGroup& written) {
+    const auto all = std::exchange(*stored.mutable_constraints(), {});
+    add_implied_constraints(stored);
+    std::set<std::string> implied;
+    for (const auto& one : std::exchange(*stored.mutable_constraints(), {}))
+        implied.insert(key_of(one));
+    Needs needs;
+    needs.add_services(stored);
+    for (const schema::Task& task : stored.tasks()) needs.add_task(task);
+    // Servers append their constraints, so the written ones come first.
+    for (const schema::Constraint& one : all) {
+        if (stored.constraints_size() < written.constraints_size() ||
+            (!implied.contains(key_of(one)) && !needs.implies(one)))
+            *stored.add_constraints() = one;
     }
+}
+
+void remove_implied_constraints(schema::Task& stored, const schema::Task& written) {
+    Needs needs;
+    needs.add_task(stored);
+    while (stored.constraints_size() > written.constraints_size() &&
+           needs.implies(*stored.constraints().rbegin()))
+        stored.mutable_constraints()->RemoveLast();
 }
 
 }  // namespace drover::jobspec

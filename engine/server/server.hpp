@@ -17,6 +17,7 @@
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "engine/control/config.hpp"
+#include "engine/identity/defaults.hpp"
 #include "engine/raft/config.hpp"
 #include "engine/raft/raft.hpp"
 #include "engine/server/boundary.hpp"
@@ -45,6 +46,7 @@ struct JobBounds {
     std::int32_t default_priority = 50;
     std::int32_t priority_max = 100;
     std::size_t source_bytes_max = std::size_t{1} << 20;  // a longer source is not kept
+    identity::Defaults identities{};                      // see writes/stored_form.hpp
 };
 
 struct Config {

@@ -315,17 +315,17 @@ void plan_job(const ExchangePtr& exchange, const std::string& id) {
     auto planned = std::make_shared<schema::Job>(*job);
     request->mutable_plan_job()->set_diff(diff);
     *request->mutable_plan_job()->mutable_job() = std::move(*job);
-    exchange->ask(std::move(request), [diff, planned](Exchange& one,
-                                                      const schema::Response& response) {
-        // The response comes on the engine's thread, which cannot wait for a large difference.
-        constexpr std::size_t quick_bytes_max = std::size_t{64} << 10;
-        if (planned->ByteSizeLong() + response.ByteSizeLong() <= quick_bytes_max)
-            return one.answer(planned_json(response, diff, *planned), &response);
-        one.run_in_background(Exchange::Effort::parsing,
-                       [diff, planned, response](const ExchangePtr& same) {
-                           same->answer(planned_json(response, diff, *planned), &response);
-                       });
-    });
+    exchange->ask(
+        std::move(request), [diff, planned](Exchange& one, const schema::Response& response) {
+            // The response comes on the engine's thread, which cannot wait for a large difference.
+            constexpr std::size_t quick_bytes_max = std::size_t{64} << 10;
+            if (planned->ByteSizeLong() + response.ByteSizeLong() <= quick_bytes_max)
+                return one.answer(planned_json(response, diff, *planned), &response);
+            one.run_in_background(
+                Exchange::Effort::parsing, [diff, planned, response](const ExchangePtr& same) {
+                    same->answer(planned_json(response, diff, *planned), &response);
+                });
+        });
 }
 
 // Who would give way is shown as lists show allocations.
@@ -344,6 +344,18 @@ std::string next_launch_text(std::int64_t unix_ns) {
     return unix_ns == 0 ? "0001-01-01T00:00:00Z" : schema::rfc3339_text(unix_ns);
 }
 
+// Only the leader knows which parts of a stored job count as unchanged.
+schema::Job admitted_form(const schema::JobPlanned& plan, const schema::Job& written) {
+    if (plan.has_planned()) return plan.planned();
+    schema::Job canonical = plan.has_regional_job() ? plan.regional_job() : written;
+    jobspec::use_default_clusters(canonical, plan.vault_cluster(), plan.consul_cluster());
+    if (canonical.node_pool().empty()) canonical.set_node_pool(plan.node_pool());
+    jobspec::canonicalise(canonical);
+    (void)jobspec::expand_connect(canonical);  // the servers have accepted it
+    jobspec::add_implied_constraints(canonical);
+    return canonical;
+}
+
 JsonValue planned_json(const schema::Response& response, bool diff, const schema::Job& planned) {
     const auto& plan = response.job_planned();
     JsonValue::Array created;
@@ -358,12 +370,7 @@ JsonValue planned_json(const schema::Response& response, bool diff, const schema
         {"NextPeriodicLaunch", next_launch_text(plan.next_periodic_launch_ns())},
         {"Warnings", plan.warnings()}};
     if (diff) {
-        schema::Job canonical = plan.has_regional_job() ? plan.regional_job() : planned;
-        jobspec::use_default_clusters(canonical, plan.vault_cluster(), plan.consul_cluster());
-        if (canonical.node_pool().empty()) canonical.set_node_pool(plan.node_pool());
-        jobspec::canonicalise(canonical);
-        (void)jobspec::expand_connect(canonical);  // the servers have accepted it
-        jobspec::add_implied_constraints(canonical);
+        const schema::Job canonical = admitted_form(plan, planned);
         schema::JobDiff difference =
             schema::diff_jobs(plan.has_previous() ? &plan.previous() : nullptr, &canonical);
         schema::annotate(difference, plan.annotations());

@@ -29,6 +29,8 @@ tl::unexpected<Error> only_for_its_node() {
         "Permission denied: a node can request only its own identity and those of its workloads");
 }
 
+}  // namespace
+
 identity::Defaults identity_defaults(const Config& config) {
     identity::Defaults defaults;
     if (!config.external) return defaults;
@@ -40,8 +42,6 @@ identity::Defaults identity_defaults(const Config& config) {
     }
     return defaults;
 }
-
-}  // namespace
 
 std::vector<std::string> IdentityEndpoint::names() {
     return {public_keys_call,   issuer_call,       workload_identity_call,

@@ -5,8 +5,11 @@
 #include <vector>
 
 #include "agent/server/keyring/identity_tokens.hpp"
+#include "engine/identity/defaults.hpp"
 
 namespace drover::agent::secrets {
+
+[[nodiscard]] identity::Defaults identity_defaults(const Config& config);
 
 class IdentityEndpoint {
 public:

@@ -26,6 +26,7 @@ struct PlanForRequest {
     std::optional<WallTime> next_launch{};
     std::string node_pool{};
     state::NamespacePtr home{};  // null if the namespace is not stored
+    state::JobPtr planned{};     // null unless the request asks for a diff
 };
 struct PlanForLeader {
     raft::RaftId leader;

@@ -122,7 +122,9 @@ void use_default_clusters(const state::StateView& view, const std::string& names
 [[nodiscard]] Result<void> check_capabilities(const state::StateView& view, const schema::Job& job);
 // Keeps groups that use Consul or Vault to the nodes that have it. Where no node has, the group is
 // placed anywhere, as in release 0.2.0, and a warning says what it will lack.
+// An `unchanged` group gets a constraint only if that excludes a node.
 void require_external_servers(const state::StateView& view, schema::Job& job,
+                              const std::set<std::string>& unchanged,
                               std::vector<std::string>& warnings);
 void warn_of_volume_options(const state::StateView& view, const schema::Job& job,
                             std::vector<std::string>& warnings);

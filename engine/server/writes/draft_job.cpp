@@ -14,6 +14,7 @@
 #include "engine/server/writes/admit_connect.hpp"
 #include "engine/server/writes/draft.hpp"
 #include "engine/server/writes/older_nodes.hpp"
+#include "engine/server/writes/stored_form.hpp"
 #include "engine/server/writes/writes.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/global_rows.hpp"
@@ -255,10 +256,14 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
     if (!request.region().empty()) defaults.region = request.region();
     if (job.priority() == 0) admitted.job.set_priority(bounds.default_priority);
     jobspec::canonicalise(admitted.job, defaults);
-    std::vector<std::string> of_connect;
-    if (auto allowed = admit_connect(view, admitted.job, of_connect); !allowed)
+    std::vector<std::string> notes;
+    if (auto allowed = admit_connect(view, admitted.job, notes); !allowed)
         return tl::unexpected{allowed.error()};
-    jobspec::add_implied_constraints(admitted.job);
+    const auto unchanged = keep_stored_form(admitted.job, view.job(state::key_of(admitted.job)),
+                                            bounds.identities, notes);
+    for (schema::TaskGroup& group : *admitted.job.mutable_task_groups()) {
+        if (!unchanged.contains(group.name())) jobspec::add_implied_constraints(group);
+    }
     avoid_older_nodes(view, admitted.job);
     jobspec::Validation validation = jobspec::review(
         admitted.job, {.priority_max = bounds.priority_max, .total_count_max = max_count});
@@ -276,10 +281,10 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
     if (auto allowed = check_main_tasks(view, admitted.job); !allowed) {
         return tl::unexpected{allowed.error()};
     }
-    validation.warnings.insert(validation.warnings.end(), of_connect.begin(), of_connect.end());
+    validation.warnings.insert(validation.warnings.end(), notes.begin(), notes.end());
     warn_of_idle_memory_max(view, admitted.job, validation.warnings);
     warn_of_idle_multiregion(view, admitted.job, validation.warnings);
-    require_external_servers(view, admitted.job, validation.warnings);
+    require_external_servers(view, admitted.job, unchanged, validation.warnings);
     warn_of_volume_options(view, admitted.job, validation.warnings);
     admitted.warnings = jobspec::warning_text(validation.warnings);
     return admitted;

@@ -9,6 +9,7 @@ namespace drover::server {
 Result<Draft> draft_scheduler_configuration(const DraftContext& context) {
     const auto& request = context.request.set_scheduler_configuration();
     schema::SchedulerConfiguration wanted = request.configuration();
+    wanted.clear_held_since();
     if (wanted.scheduler_algorithm().empty()) wanted.set_scheduler_algorithm("binpack");
     if (wanted.scheduler_algorithm() != "binpack" && wanted.scheduler_algorithm() != "spread") {
         return fail(Errc::invalid_argument, "invalid scheduler algorithm: \"" +

@@ -41,12 +41,19 @@ ExternalNeeds external_needs(const schema::TaskGroup& group) {
     return needs;
 }
 
-bool some_node_has(const state::StateView& view, const std::string& attribute) {
-    const auto nodes = view.nodes();
-    return std::any_of(nodes.begin(), nodes.end(), [&](const auto& node) {
-        return std::ranges::find(node->attributes(), attribute, &schema::StringPair::key) !=
-               node->attributes().end();
-    });
+struct Reach {
+    bool some{}, all{true};  // of the nodes that are not down, for `all`
+};
+
+Reach nodes_with(const state::StateView& view, const std::string& attribute) {
+    Reach reach;
+    for (const state::NodePtr& node : view.nodes()) {
+        const bool has_it = std::ranges::find(node->attributes(), attribute,
+                                              &schema::StringPair::key) != node->attributes().end();
+        reach = {reach.some || has_it, reach.all && (has_it || node->status() == "down")};
+        if (reach.some && !reach.all) break;
+    }
+    return reach;
 }
 
 void require_attribute(schema::TaskGroup& group, const std::string& attribute) {
@@ -62,16 +69,17 @@ void require_attribute(schema::TaskGroup& group, const std::string& attribute) {
 }  // namespace
 
 void require_external_servers(const state::StateView& view, schema::Job& job,
+                              const std::set<std::string>& unchanged,
                               std::vector<std::string>& warnings) {
-    std::map<std::string, bool> reached;
+    std::map<std::string, Reach> reached;
     for (schema::TaskGroup& group : *job.mutable_task_groups()) {
         for (const auto& [attribute, lack] : external_needs(group)) {
             const auto [known, is_new] = reached.try_emplace(attribute);
-            if (is_new) known->second = some_node_has(view, attribute);
-            if (known->second) {
-                require_attribute(group, attribute);
-            } else {
+            if (is_new) known->second = nodes_with(view, attribute);
+            if (!known->second.some) {
                 warnings.push_back("group " + quoted(group.name()) + ": " + lack);
+            } else if (!known->second.all || !unchanged.contains(group.name())) {
+                require_attribute(group, attribute);
             }
         }
     }

@@ -36,7 +36,8 @@ Result<JobDryRun> dry_run_job(const state::StateView& view, state::StateConfig s
                      std::make_shared<const schema::Evaluation>(std::move(evaluation)),
                      PlanForRequest{key, view.job(job), std::move(admitted->warnings), *due,
                                     entry->register_job().job().node_pool(),
-                                    view.find<state::Namespaces>(job.namespace_)}};
+                                    view.find<state::Namespaces>(job.namespace_),
+                                    requested.diff() ? tried.view().job(job) : nullptr}};
 }
 
 void fill_planned(schema::Response& response, const PlanForRequest& planned_for,
@@ -55,6 +56,7 @@ void fill_planned(schema::Response& response, const PlanForRequest& planned_for,
         planned.set_next_periodic_launch_ns(planned_for.next_launch->value());
     }
     if (!planned_for.previous) return;
+    if (planned_for.planned) *planned.mutable_planned() = *planned_for.planned;
     planned.set_job_modify_index(planned_for.previous->job_modify_index());
     *planned.mutable_previous() = *planned_for.previous;
 }

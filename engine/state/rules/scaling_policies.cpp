@@ -45,7 +45,9 @@ std::pair<Uuid, ScalingPolicyPtr> policy_of(const schema::Job& job, const std::s
     policy->set_enabled(written.enabled() && !job.stop());
     policy->set_create_index(job.create_index());
     policy->set_modify_index(job.job_modify_index());
-    const Uuid id = id_of(*policy);
+    // A policy that was imported from Nomad keeps its ID.
+    const auto imported = job.parent_id().empty() ? Uuid::from_text(written.id()) : std::nullopt;
+    const Uuid id = imported ? *imported : id_of(*policy);
     policy->set_id(id.text());
     return {id, std::move(policy)};
 }
