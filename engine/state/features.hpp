@@ -74,6 +74,8 @@ inline constexpr std::uint32_t serving_level = 6;  // checks are stored; restart
 inline constexpr std::uint32_t overlap_level = 6;  // a group can decline the wait for its name
 inline constexpr std::uint32_t cluster_rules_level = 6;  // namespaces limit Vault and Consul
 inline constexpr std::uint32_t late_launch_level = 6;    // a purged job keeps no launch time
+inline constexpr std::uint32_t hold_deadlines_level = 6;  // deadlines stand still during a hold
+inline constexpr std::uint32_t index_order_level = 6;     // a restore keeps the order of versions
 inline constexpr std::uint32_t rehearsal_level = 7;      // always newest_level + 1
 
 // The level that each release introduced.

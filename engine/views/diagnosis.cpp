@@ -8,6 +8,7 @@
 #include "engine/state/rules/children.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/holding.hpp"
+#include "engine/state/rules/placement_order.hpp"
 #include "engine/state/rules/serving.hpp"
 #include "engine/state/rules/start_waits.hpp"
 #include "engine/views/causes/allocation_causes.hpp"
@@ -180,19 +181,19 @@ private:
     // it.
     void examine_failures() {
         if (failures_.empty()) return;
-        std::map<std::pair<std::string_view, Uuid>, std::uint64_t> newest;
-        for (const auto* const row : failures_) newest[slot_of(*row)] = 0;
+        std::map<std::pair<std::string_view, Uuid>, state::PlacementOrder> newest;
+        for (const auto* const row : failures_) newest[slot_of(*row)] = {};
         for (const state::AllocationPtr& row : view_.allocations_of(key_)) {
             const auto found = newest.find(slot_of(*row));
             if (found != newest.end() && !row->server_terminal())
-                found->second = std::max(found->second, row->body.create_index());
+                found->second = std::max(found->second, state::placement_order(*row));
         }
         for (const auto* const row : failures_) {
             schema::GroupStatus& group = result_.groups.at(row->body.task_group());
             const std::int64_t present =
                 placed(group) - replaced_unknown_[group.name()] -
                 (row->job->version() == job_->version() ? group.outdated() : 0);
-            if (newest.at(slot_of(*row)) > row->body.create_index() ||
+            if (newest.at(slot_of(*row)) > state::placement_order(*row) ||
                 (!is_on_all_nodes_ && present >= group.desired()))
                 continue;
             group.set_failed(group.failed() + 1);
@@ -428,8 +429,9 @@ Diagnosis diagnose_children(const state::StateView& view, const schema::Job& job
     Diagnosis sum;
     std::vector<state::JobPtr> children = state::children_of(view.tables(), state::key_of(job));
     if (children.empty()) return sum;
-    const state::JobPtr latest =
-        std::ranges::max(children, {}, [](const auto& one) { return one->create_index(); });
+    const state::JobPtr latest = std::ranges::max(children, {}, [](const auto& one) {
+        return std::pair{one->create_index(), one->submit_time()};
+    });
     sum.children = std::ssize(children);
     sum.last_run = latest->submit_time();
     std::erase_if(children, [&](const auto& one) {

@@ -13,6 +13,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/objects/placement_scores.hpp"
+#include "engine/state/rules/placement_order.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -75,7 +76,7 @@ enum class Presence : std::uint8_t { absent, there, done };
 struct Contender {
     bool trial = false;
     std::uint64_t index{};
-    std::uint64_t placed{};  // Raft index of the entry that placed the allocation
+    state::PlacementOrder placed;
     state::AllocationPtr row;
     AllocationSet Classes::* found = nullptr;
     Presence presence{};
@@ -134,7 +135,7 @@ std::vector<Contender> contenders(const Classes& classes, const Contest& contest
         for (const auto& [id, row] : classes.*found) {
             Contender one{contest.trials.contains(id),
                           index_of(row->body.name()),
-                          row->body.create_index(),
+                          state::placement_order(*row),
                           row,
                           found,
                           {}};

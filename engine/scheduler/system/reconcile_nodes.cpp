@@ -11,6 +11,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/allocation_ends.hpp"
+#include "engine/state/rules/placement_order.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -45,7 +46,7 @@ private:
     NodeReconciliation result_;
     std::map<std::string, std::string, std::less<>> required_;  // name -> group
     std::set<Slot> held_;
-    std::map<Slot, state::AllocationPtr> ended_;  // the newest of each
+    std::map<Slot, state::AllocationPtr> ended_;    // the newest of each
     std::map<Slot, state::AllocationPtr> leaving_;  // asked to go, and stopped by this run
 };
 
@@ -55,9 +56,9 @@ NodeReconciliation NodeRun::run() {
     for (const auto& row : inputs_.allocations) rows.emplace(row->id, row);
     for (const auto& [id, row] : rows) {
         if (row->terminal()) {
-            // Ids follow the leader's clock, so only the index tells which one is the newest.
             auto& newest = ended_[{row->node_id, std::string{row->body.name()}}];
-            if (!newest || newest->body.create_index() <= row->body.create_index()) newest = row;
+            if (!newest || state::placement_order(*newest) <= state::placement_order(*row))
+                newest = row;
         } else {
             look_at(row);
         }

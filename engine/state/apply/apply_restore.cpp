@@ -14,6 +14,7 @@
 
 #include "engine/schema/wire/decoding.hpp"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/apply/restored_indexes.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/state/rules/names.hpp"
@@ -52,76 +53,108 @@ void cap_indexes(Message& row, std::uint64_t index) {
     }
 }
 
-template <class Row>
-std::shared_ptr<const Row> capped(const Row& row, std::uint64_t index) {
-    auto copy = std::make_shared<Row>(row);
-    cap_indexes(*copy, index);
-    return copy;
-}
+// Capping makes indexes equal, and an outdated allocation would then count as current.
+class RowCopier {
+public:
+    RowCopier(const Tables& from, std::uint64_t index, std::uint32_t level)
+        : view_{borrowed_view(from)}, index_{index}, level_{level} {
+        if (level >= index_order_level) indexes_.emplace(from, index);
+    }
 
-// Capping makes indexes equal. From level 5, what the snapshot has superseded stays older than its
-// successor; otherwise an outdated allocation would count as current.
-template <class Row>
-std::shared_ptr<const Row> capped(const Row& row, const Tables& from, std::uint64_t index,
-                                  std::uint32_t level) {
-    auto copy = std::make_shared<Row>(row);
-    cap_indexes(*copy, index);
-    if (level < release_0_5_level) return copy;
-    const StateView view = borrowed_view(from);
-    [[maybe_unused]] const auto beside = [index](std::uint64_t own, std::uint64_t newest) {
-        return std::min(own, own < newest ? index - 1 : index);
-    };
-    if constexpr (std::is_same_v<Row, schema::Job>) {
-        if (const JobPtr job = view.job(key_of(row))) {
-            copy->set_create_index(beside(row.create_index(), job->create_index()));
-            copy->set_job_modify_index(beside(row.job_modify_index(), job->job_modify_index()));
+    template <class Row>
+    [[nodiscard]] std::shared_ptr<Row> copy(const Row& row) const {
+        auto copy = std::make_shared<Row>(row);
+        cap_indexes(*copy, index_);
+        if (indexes_) {
+            keep_order(row, *copy);
+        } else if (level_ >= release_0_5_level) {
+            keep_superseded_older(row, *copy);
         }
-    } else if constexpr (std::is_same_v<Row, schema::Deployment>) {
-        const JobKey key{row.namespace_(), row.job_id()};
-        copy->set_create_index(
-            beside(row.create_index(), view.latest_deployment(key)->create_index()));
-        if (const JobPtr job = view.job(key))
-            copy->set_job_create_index(beside(row.job_create_index(), job->create_index()));
+        return copy;
     }
-    return copy;
-}
 
-// Since level 2 a restored allocation counts as changed: a client that was told of a later state of
-// it is told of this one.
-AllocationPtr restored(const AllocationRow& row, const JobPtr& job, std::uint64_t index,
-                       std::uint32_t level) {
-    auto body = *capped(row.body.unpack(), index);
-    body.set_job_create_index(job->create_index());
-    if (level >= reindexing_level) {
-        body.set_modify_index(index);
-        body.set_alloc_modify_index(index);
+    // Since level 2 a restored allocation counts as changed: a client that was told of a later
+    // state of it is told of this one.
+    [[nodiscard]] AllocationPtr copy(const AllocationRow& row, const JobPtr& job) const {
+        const auto body = copy(row.body.unpack());
+        body->set_job_create_index(job->create_index());
+        if (level_ >= reindexing_level) {
+            body->set_modify_index(index_);
+            body->set_alloc_modify_index(index_);
+        }
+        return make_allocation_row(*body, job);
     }
-    return make_allocation_row(body, job);
-}
+
+private:
+    template <class Row>
+    void keep_order(const Row& row, Row& copy) const {
+        constexpr bool is_job = std::is_same_v<Row, schema::Job>;
+        if constexpr (is_job || requires { row.job_id(), row.namespace_(), row.create_index(); }) {
+            const auto fitted = [&](std::uint64_t index) {
+                if constexpr (is_job) {
+                    return indexes_->of(key_of(row), index);
+                } else {
+                    return indexes_->of({row.namespace_(), row.job_id()}, index);
+                }
+            };
+            copy.set_create_index(fitted(row.create_index()));
+            if constexpr (requires { row.job_create_index(); })
+                copy.set_job_create_index(fitted(row.job_create_index()));
+            if constexpr (requires { row.job_modify_index(); })
+                copy.set_job_modify_index(fitted(row.job_modify_index()));
+            if constexpr (requires { row.job_spec_modify_index(); })
+                copy.set_job_spec_modify_index(fitted(row.job_spec_modify_index()));
+        }
+    }
+
+    // Level 5 keeps only what the snapshot has superseded older than its successor.
+    template <class Row>
+    void keep_superseded_older(const Row& row, Row& copy) const {
+        [[maybe_unused]] const auto beside = [this](std::uint64_t own, std::uint64_t newest) {
+            return std::min(own, own < newest ? index_ - 1 : index_);
+        };
+        if constexpr (std::is_same_v<Row, schema::Job>) {
+            if (const JobPtr job = view_.job(key_of(row))) {
+                copy.set_create_index(beside(row.create_index(), job->create_index()));
+                copy.set_job_modify_index(beside(row.job_modify_index(), job->job_modify_index()));
+            }
+        } else if constexpr (std::is_same_v<Row, schema::Deployment>) {
+            const JobKey key{row.namespace_(), row.job_id()};
+            copy.set_create_index(
+                beside(row.create_index(), view_.latest_deployment(key)->create_index()));
+            if (const JobPtr job = view_.job(key))
+                copy.set_job_create_index(beside(row.job_create_index(), job->create_index()));
+        }
+    }
+
+    StateView view_;
+    std::uint64_t index_;
+    std::uint32_t level_;
+    std::optional<RestoredIndexes> indexes_;
+};
 
 // Who the servers are is a fact of this cluster, and what the file holds of another restoration was
 // never finished. keep_holders() decides which nodes are unconfirmed.
 template <class Kind>
-constexpr bool is_restored = !std::is_same_v<Kind, Servers> &&
-                             !std::is_same_v<Kind, RestorationPieces> &&
-                             !std::is_same_v<Kind, UnconfirmedNodes>;
+constexpr bool is_restored =
+    !std::is_same_v<Kind, Servers> && !std::is_same_v<Kind, RestorationPieces> &&
+    !std::is_same_v<Kind, UnconfirmedNodes>;
 
 void copy_rows(const Tables& from, TableWriter& write, std::uint32_t level) {
-    const std::uint64_t index = write.index();
+    const RowCopier rows{from, write.index(), level};
     for_each_plain_kind([&]<class Kind>(Kind) {
         if constexpr (is_restored<Kind>) {
-            for (const auto& row : from.of<Kind>().all())
-                write.put<Kind>(capped(*row, from, index, level));
+            for (const auto& row : from.of<Kind>().all()) write.put<Kind>(rows.copy(*row));
         }
     });
     if (const auto& row = from.scheduler_configuration) {
-        write.set_scheduler_configuration(capped(*row, index));
+        write.set_scheduler_configuration(rows.copy(*row));
     }
     std::map<AllocationJobKey, JobPtr> jobs;  // many allocations share one
     for (const auto& row : from.of<Allocations>().all()) {
         JobPtr& job = jobs[job_key_of(*row)];
-        if (!job) job = capped(*row->job, from, index, level);
-        write.put_allocation(restored(*row, job, index, level));
+        if (!job) job = rows.copy(*row->job);
+        write.put_allocation(rows.copy(*row, job));
     }
 }
 

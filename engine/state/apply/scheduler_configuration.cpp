@@ -3,6 +3,7 @@
 
 #include "engine/schema/node_pool.pb.h"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/apply/apply_hold.hpp"
 #include "engine/state/features.hpp"
 
 namespace drover::state {
@@ -52,6 +53,8 @@ Result<void> apply_body(Context& context, const schema::SchedulerConfigurationCh
         if (!row->has_held()) row->set_held(true);
         for (const auto& job : context.tables().of<Jobs>().all()) context.touch_turns(key_of(*job));
     }
+    if (context.tables().feature_level >= hold_deadlines_level)
+        time_hold(context, stored.get(), *row);
     // A leader of release 0.5.0 stores the field without knowing it, and does not keep it.
     if (context.tables().feature_level >= overlap_level && stored && stored->allow_overlap() &&
         !row->has_allow_overlap())

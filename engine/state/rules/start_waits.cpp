@@ -112,6 +112,7 @@ std::optional<schema::StartWait> start_wait(const StateView& view, const Allocat
 
 bool has_changed_wait(const StateView& view, const schema::NodeWork& query) {
     if (query.awaits_overlap() && allows_overlap_by_default(view)) return true;
+    if (query.awaits_release() && !is_held(view)) return true;
     return std::ranges::any_of(query.waits(), [&](const schema::StartWait& known) {
         const AllocationPtr row = view.allocation(to_uuid(known.allocation_id()));
         const auto wait = row ? start_wait(view, *row) : std::nullopt;

@@ -82,7 +82,6 @@ void check_storage_changes(const Commit& commit);
 void check_records(const Commit& commit);
 void check_watches(const Commit& commit);
 void check_collection(const Commit& commit);
-void check_hold(const Commit& commit);
 void check_moves(const Commit& commit);
 void check_quota_records(const Commit& commit);
 

@@ -58,11 +58,12 @@ void CommitChecker::judge(World& world, std::uint64_t index, const Proposal& pro
                         world.now() < forced_collection_ends_,
                         result.error.message,
                         result.changes};
-    for (const auto rules : {check_allocation_changes, check_deployment_changes, check_job_changes,
-                             check_node_changes, check_collection, check_allocation_writes,
-                             check_evaluation_changes, check_storage_changes, check_records,
-                             check_watches, check_hold, check_moves, check_quota_records})
+    for (const auto rules :
+         {check_allocation_changes, check_deployment_changes, check_job_changes, check_node_changes,
+          check_collection, check_allocation_writes, check_evaluation_changes,
+          check_storage_changes, check_records, check_watches, check_moves, check_quota_records})
         rules(commit);
+    hold_.check(commit);
 }
 
 }  // namespace drover::sim

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/checkers/decisions/hold_checker.hpp"
 #include "sim/cluster/observer.hpp"
 
 namespace drover::sim {
@@ -20,7 +21,11 @@ public:
                      std::span<const server::Input> inputs) override;
     void server_stepped(World& world, const ServerProcess& server,
                         const std::vector<server::Effect>& effects) override;
-    void servers_replaced(World& /*world*/) override { *this = {}; }
+    void servers_replaced(World& /*world*/) override {
+        const HoldChecker hold = hold_;
+        *this = {};
+        hold_ = hold;
+    }
 
     // Whether this child of a periodic job came more than a minute before its time, by the true
     // clock.
@@ -41,6 +46,7 @@ private:
         before_step_;  // each server's applied and last index
     std::set<state::JobKey> early_launches_;
     Instant forced_collection_ends_{};
+    HoldChecker hold_;
 };
 
 }  // namespace drover::sim

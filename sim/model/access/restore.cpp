@@ -13,6 +13,10 @@ namespace {
 constexpr std::string_view tables_of_holders =
     "csi_attachments csi_nodes csi_operations unconfirmed_nodes";
 
+constexpr std::string_view tables_of_jobs =
+    "jobs job_versions job_summaries job_submissions deployments evaluations allocations "
+    "allocation_jobs periodic_launches scaling_events services volume_claims moves";
+
 // New servers may have a shorter log than those that saved the snapshot.
 void limit_indexes(Message& message, std::uint64_t limit) {
     const google::protobuf::Reflection& reflection = *message.GetReflection();
@@ -31,19 +35,20 @@ void limit_indexes(Message& message, std::uint64_t limit) {
     }
 }
 
-// What the snapshot has superseded stays one index older than its successor.
-bool is_kept_older(const Restore& restore, std::string_view table, const Message& found,
-                   const Message& expected, std::string_view ignored) {
-    const auto limited = [](const Message& row, std::uint64_t limit) {
-        std::unique_ptr<Message> copy{row.New()};
-        copy->CopyFrom(row);
-        limit_indexes(*copy, limit);
-        return copy;
-    };
-    const std::uint64_t index = restore.after.index();
-    return has_word("job_versions deployments allocations allocation_jobs", table) &&
-           are_equal(*limited(found, index), found, "") &&
-           are_equal(*limited(found, index - 1), *limited(expected, index - 1), ignored);
+// A job's rows may get lower indexes than the limit, because their order must fit below it.
+bool is_kept_older(std::string_view table, const Message& found, const Message& expected,
+                   std::string_view ignored) {
+    const std::unique_ptr<Message> copy{found.New()};
+    copy->CopyFrom(found);
+    for (const char* const name :
+         {"create_index", "job_create_index", "job_modify_index", "job_spec_modify_index"}) {
+        const auto* const field = found.GetDescriptor()->FindFieldByName(name);
+        const auto& reflection = *found.GetReflection();
+        if (field != nullptr && reflection.GetUInt64(found, field) != 0 &&
+            reflection.GetUInt64(found, field) < reflection.GetUInt64(expected, field))
+            reflection.SetUInt64(copy.get(), field, reflection.GetUInt64(expected, field));
+    }
+    return has_word(tables_of_jobs, table) && are_equal(*copy, expected, ignored);
 }
 
 // A later CSI volume stays while it is attached, and so does its namespace.
@@ -104,7 +109,7 @@ std::string restore_fault(const Restore& restore, std::string_view table) {
         const auto [first, end] = unmatched.equal_range(row.key());
         const auto found = std::find_if(first, end, [&](const auto& one) {
             return are_equal(*one.second, *expected, ignored) ||
-                   is_kept_older(restore, table, *one.second, *expected, ignored);
+                   is_kept_older(table, *one.second, *expected, ignored);
         });
         if (found == end)
             return (first == end ? "has lost " : "has changed ") + drover::quoted(row.key());

@@ -202,7 +202,8 @@ std::vector<WatchKey> work_keys(const ReadRequest& question) {
     std::vector keys{watch_by(Table::allocations, WatchScope::work, node),
                      watch_by(Table::host_volumes, WatchScope::node, node),
                      watch_row(Table::csi_nodes, node)};
-    if (question.query.node_work().awaits_overlap()) keys.push_back(watch_any(Table::settings));
+    if (question.query.node_work().awaits_overlap() || question.query.node_work().awaits_release())
+        keys.push_back(watch_any(Table::settings));
     for (const schema::StartWait& wait : question.query.node_work().waits()) {
         const Uuid holder_node = to_uuid(wait.holder_node_id());
         keys.push_back(watch_row(Table::nodes, holder_node));
