@@ -2,9 +2,7 @@
 #include "agent/daemon/data_dir.hpp"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
-#include <string_view>
 #include <vector>
 
 #include "agent/client/disk_reserve.hpp"
@@ -22,13 +20,10 @@ namespace fs = std::filesystem;
 // Whether the directory holds only the agent's files. The agent must not change the permissions of
 // a shared directory, such as a user's home.
 bool holds_only_agent_files(const fs::path& data_dir) {
-    constexpr std::array<std::string_view, 8> ours{"alloc",   "artifacts",    "client",
-                                                   "csi",     "host_volumes", "host_volume_plugins",
-                                                   "plugins", "server"};
     std::error_code error;
     const fs::directory_iterator entries{data_dir, error};
     return !error && std::all_of(begin(entries), end(entries), [&](const auto& entry) {
-        return std::ranges::find(ours, entry.path().filename().string()) != ours.end();
+        return std::ranges::count(agent_folders, entry.path().filename().string()) != 0;
     });
 }
 

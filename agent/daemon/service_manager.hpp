@@ -3,6 +3,8 @@
 
 #include <string>
 
+#include "engine/base/time.hpp"
+
 namespace drover::agent {
 
 class ServiceManager {
@@ -13,7 +15,8 @@ public:
 
     void ready(const std::string& status) const;
     void reloading() const;  // the state lasts until the next ready()
-    void stopping() const;
+    // The manager is asked to wait this much longer than usual for the exit.
+    void stopping(Duration extra_time) const;
     void stopped(int exit_code) const;
 
 private:

@@ -14,8 +14,6 @@ using schema::JsonValue;
 
 constexpr const char* own_audience = "nomadproject.io";
 constexpr const char* introduction_subject = "node-introduction:";
-// Allows for clock skew between the server that signs a token and the server that verifies it.
-constexpr std::int64_t early_seconds_max = 60;
 
 std::int64_t unix_seconds(WallTime time) { return time.value() / 1'000'000'000; }
 
@@ -144,10 +142,10 @@ JsonValue node_claims(const Issuer& issuer, const schema::Node& node, Duration t
     return claims;
 }
 
+// `nbf` is not checked. It is always the time of signing, so only a wrong clock puts it in the
+// future, and a token in a task's environment could not be replaced.
 Result<schema::Vouched> vouch_for(const JsonValue& claims, WallTime now) {
     const std::int64_t second = unix_seconds(now);
-    if (integer_member(claims, "nbf").value_or(0) > second + early_seconds_max)
-        return reject_identity("is not valid yet; compare the servers' clocks");
     if (const auto end = integer_member(claims, "exp"); end && *end <= second)
         return reject_identity("has expired");
     if (!is_meant_for_cluster(claims))

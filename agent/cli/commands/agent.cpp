@@ -18,6 +18,7 @@
 #include "agent/daemon/agent.hpp"
 #include "agent/daemon/service_manager.hpp"
 #include "agent/log/log.hpp"
+#include "agent/migration/undo.hpp"
 #include "drivers/shared/os/open_files.hpp"
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
@@ -145,6 +146,8 @@ Result<Config> load(const Flags& flags) {
         *path = os::with_slashes(*path);
     if (auto checked = check(config); !checked) return tl::unexpected{checked.error()};
     place_beside_nomad(config);
+    if (auto wanted = confirm_takeover(config, flags.on("take-over")); !wanted)
+        return tl::unexpected{wanted.error()};
     return config;
 }
 
@@ -183,6 +186,12 @@ void print_banner(const Agent& agent) {
         std::cout << dev_welcome(agent.http_address(), missing_here(*node, os::is_root()));
     }
     std::cout << "==> Drover agent started! Log data will stream in below:\n" << std::endl;
+}
+
+Duration drain_time(const Config& config) {
+    const auto& drain = config.client.drain_on_shutdown;
+    if (!drain || !config.client.enabled) return {};
+    return drain->deadline == Duration{} ? Duration::max() : drain->deadline;
 }
 
 // Leaves the cluster gracefully. A second SIGINT or SIGTERM exits immediately.
@@ -232,14 +241,13 @@ int run_agent(const Invocation& invocation, const ServiceManager& manager) {
             manager.ready("HTTP at " + (*agent)->http_address());
             continue;
         }
-        manager.stopping();
+        const Config& given = (*agent)->config();
+        const bool leaves = (received == os::Signal::interrupt && given.leave_on_interrupt) ||
+                            (received == os::Signal::terminate && given.leave_on_terminate);
+        manager.stopping(leaves ? drain_time(given) : Duration{});
         if (received != os::Signal::wake)
             std::cout << "==> Caught signal: " << os::name_of(received) << "\n";
-        const Config& given = (*agent)->config();
-        if ((received == os::Signal::interrupt && given.leave_on_interrupt) ||
-            (received == os::Signal::terminate && given.leave_on_terminate)) {
-            leave(**agent);
-        }
+        if (leaves) leave(**agent);
         break;
     }
     agent->reset();

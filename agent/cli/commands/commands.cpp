@@ -28,6 +28,7 @@ std::vector<Command> in_table_order() {
                                 quota_commands,
                                 node_status_commands,
                                 node_change_commands,
+                                node_stop_tasks_commands,
                                 node_pool_commands,
                                 node_meta_commands,
                                 operator_fsck_commands,

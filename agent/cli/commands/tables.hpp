@@ -25,6 +25,7 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> namespace_commands();
 [[nodiscard]] std::vector<Command> node_status_commands();
 [[nodiscard]] std::vector<Command> node_change_commands();
+[[nodiscard]] std::vector<Command> node_stop_tasks_commands();
 [[nodiscard]] std::vector<Command> node_pool_commands();
 [[nodiscard]] std::vector<Command> operator_fsck_commands();
 [[nodiscard]] std::vector<Command> operator_raft_commands();

@@ -71,7 +71,11 @@ void ServiceManager::ready(const std::string& status) const {
 void ServiceManager::reloading() const {
     notify(socket_, "RELOADING=1\nMONOTONIC_USEC=" + monotonic_microseconds());
 }
-void ServiceManager::stopping() const { notify(socket_, "STOPPING=1"); }
+void ServiceManager::stopping(Duration extra_time) const {
+    using namespace std::chrono_literals;
+    const std::string timeout = std::to_string(extra_time / 1us + 90s / 1us);
+    notify(socket_, extra_time > 0s ? "STOPPING=1\nEXTEND_TIMEOUT_USEC=" + timeout : "STOPPING=1");
+}
 void ServiceManager::stopped(int /*exit_code*/) const {}  // systemd sees the exit
 
 }  // namespace drover::agent

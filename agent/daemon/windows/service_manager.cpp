@@ -75,7 +75,7 @@ void ServiceManager::ready(const std::string& /*status*/) const { report_state(S
 
 void ServiceManager::reloading() const {}
 
-void ServiceManager::stopping() const { report_state(SERVICE_STOP_PENDING); }
+void ServiceManager::stopping(Duration /*extra_time*/) const { report_state(SERVICE_STOP_PENDING); }
 
 void ServiceManager::stopped(int exit_code) const { report_state(SERVICE_STOPPED, exit_code); }
 

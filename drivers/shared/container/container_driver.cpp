@@ -347,7 +347,11 @@ Result<StartedTask> ContainerDriver::start(const TaskSpec& spec, ExitCallback on
         // Open the task's directories before creating task.folder, whose existence tells a
         // restarted agent to look for a container.
         if (auto opened = open_task_folders(spec); !opened) return tl::unexpected{opened.error()};
-        if (auto made = make_directories(task.folder); !made) return tl::unexpected{made.error()};
+        // After a second takeover, attempts count anew, and the log position there is outdated.
+        if (auto made =
+                remove_tree(task.folder).and_then([&] { return make_directories(task.folder); });
+            !made)
+            return tl::unexpected{made.error()};
         auto launched = launch(name, spec, *order, task.folder);
         if (!launched) {
             remove_network_helpers(spec);

@@ -1,6 +1,8 @@
 // Reads a container's image, command, environment, labels and logging from the task's config.
 #include "drivers/shared/container/container_builder.hpp"
 #include "drivers/shared/container/container_labels.hpp"
+#include "drivers/shared/container/container_watch.hpp"
+#include "drivers/shared/os/signals.hpp"
 
 namespace drover::drivers {
 
@@ -46,6 +48,13 @@ void read_program(ContainerBuilder& builder) {
     builder.order.has_terminal = reader.truth("tty").value_or(false);
     builder.config["Tty"] = builder.order.has_terminal;
     builder.copy_bool("init", builder.host, "Init");
+    // The runtime uses these two when it stops the container itself, as at its own restart.
+    if (const int number = stop_signal(spec.kill_signal, 0); number != 0)
+        builder.config["StopSignal"] = signal_parameter(number);
+    builder.config["StopTimeout"] = std::int64_t{
+        std::chrono::ceil<std::chrono::seconds>(
+            std::clamp<Duration>(spec.kill_timeout, Duration{}, std::chrono::years{10}))
+            .count()};
     if (!spec.user.empty()) builder.config["User"] = spec.user;
     ConfigValue::List environment;
     for (const auto& [name, value] : spec.environment) {

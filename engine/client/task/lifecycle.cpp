@@ -19,6 +19,12 @@ TaskKind kind_of(const schema::Task& task) {
     return TaskKind::main;
 }
 
+Duration kill_timeout_of(const schema::Task& task, Duration limit) {
+    const Duration asked =
+        task.has_kill_timeout() ? Duration{task.kill_timeout()} : std::chrono::seconds{5};
+    return std::clamp(asked, Duration{}, std::max(limit, Duration{}));
+}
+
 bool is_sidecar(TaskKind kind) {
     return kind == TaskKind::prestart_sidecar || kind == TaskKind::poststart_sidecar;
 }

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/time.hpp"
+
 namespace drover::schema {
 class Task;
 }
@@ -23,6 +25,7 @@ enum class TaskKind : std::uint8_t {
 
 [[nodiscard]] TaskKind kind_of(const schema::Task& task);
 [[nodiscard]] bool is_sidecar(TaskKind kind);
+[[nodiscard]] Duration kill_timeout_of(const schema::Task& task, Duration limit);
 
 enum class Situation : std::uint8_t { pending, running, dead };
 

@@ -115,14 +115,17 @@ schema::TaskEvent restore_failed(const std::string& reason) {
 schema::TaskEvent terminated(const ExitStatus& status) {
     const std::string why =
         status.error.empty() && status.out_of_memory ? "OOM Killed" : status.error;
-    std::string text = "Exit Code: " + std::to_string(status.exit_code);
+    // Programs take the code 0 for a success, and nobody knows how such a task has ended.
+    const bool is_unknown = !status.error.empty() && status.exit_code == 0;
+    const int code = is_unknown ? -1 : status.exit_code;
+    std::string text = "Exit Code: " + std::to_string(code);
     if (status.signal != 0) text += ", Signal: " + std::to_string(status.signal);
     if (!why.empty()) text += ", Exit Message: \"" + why + "\"";
     auto made = event("Terminated", text);
-    made.set_exit_code(status.exit_code);
+    made.set_exit_code(code);
     made.set_signal(status.signal);
     made.set_message(why);
-    detail(made, "exit_code", std::to_string(status.exit_code));
+    detail(made, "exit_code", std::to_string(code));
     if (!why.empty()) detail(made, "exit_message", why);
     detail(made, "oom_killed", status.out_of_memory ? "true" : "false");
     detail(made, "signal", std::to_string(status.signal));
@@ -138,6 +141,13 @@ schema::TaskEvent restarting(Duration delay, const std::string& reason) {
     detail(made, "restart_reason", reason);
     detail(made, "start_delay", std::to_string(delay.count()));
     return made;
+}
+
+std::optional<WallTime> restart_time(const schema::TaskState& state) {
+    if (state.state() != "pending" || state.events().empty()) return std::nullopt;
+    const schema::TaskEvent& last = *state.events().rbegin();
+    if (last.type() != "Restarting") return std::nullopt;
+    return WallTime{saturating_add(last.time(), last.start_delay())};
 }
 
 schema::TaskEvent restart_signaled(const std::string& reason) {

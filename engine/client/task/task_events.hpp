@@ -22,6 +22,8 @@ constexpr const char* by_user = "User requested a restart";
 [[nodiscard]] schema::TaskEvent restore_failed(const std::string& reason);
 [[nodiscard]] schema::TaskEvent terminated(const ExitStatus& status);
 [[nodiscard]] schema::TaskEvent restarting(Duration delay, const std::string& reason);
+// When the restart delay of the task ends. The result is empty if the task is in none.
+[[nodiscard]] std::optional<WallTime> restart_time(const schema::TaskState& state);
 [[nodiscard]] schema::TaskEvent check_unhealthy(const std::string& check);
 [[nodiscard]] schema::TaskEvent restart_signaled(const std::string& reason = by_user);
 [[nodiscard]] schema::TaskEvent signaling(const std::string& signal);

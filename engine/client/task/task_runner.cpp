@@ -16,16 +16,9 @@ namespace {
 using Record = schema::ClientTaskRecord;
 
 constexpr StateWriteId announced_by_an_earlier_life{0};  // durable, and not by a write of ours
-constexpr std::int64_t default_kill_timeout_ns = 5'000'000'000;
 // Environments that wait for a driver take no more than this, and one beyond it. Ordinary ones
 // never come near; those of a job with a megabyte of meta would fill the memory together.
 constexpr std::size_t starting_bytes_max = std::size_t{64} << 20;
-
-Duration kill_timeout_of(const schema::Task& task, const Config& config) {
-    const std::int64_t asked =
-        task.has_kill_timeout() ? task.kill_timeout() : default_kill_timeout_ns;
-    return std::clamp(Duration{asked}, Duration{}, std::max(config.kill_timeout_max, Duration{}));
-}
 
 const schema::RestartPolicy& restart_policy_of(const Assignment& assignment,
                                                const schema::Task& task) {
@@ -159,6 +152,9 @@ void TaskRunner::recover(const Assignment& assignment, Turn& turn) {
         // Whether it was started nobody knows. Asking for the same attempt again attaches to it
         // if it was; the announcement is on disk already.
         phase_ = Announcing{announced_by_an_earlier_life};
+    } else if (const auto due = events::restart_time(state()); due && is_adopted()) {
+        const Duration whole{state().events().rbegin()->start_delay()};
+        phase_ = BackingOff{after(turn.now, std::max(std::min(*due - turn.wall, whole), {}))};
     }
 }
 
@@ -494,8 +490,9 @@ void TaskRunner::begin_stop(const Assignment& assignment, Turn& turn) {
 
 void TaskRunner::send_stop(const Assignment& assignment, Turn& turn) {
     const auto task = assignment.task(name_);
-    const Duration timeout =
-        kill_ == ShutdownDelay::force ? Duration{} : kill_timeout_of(*task, turn.config);
+    const Duration timeout = kill_ == ShutdownDelay::force
+                                 ? Duration{}
+                                 : kill_timeout_of(*task, turn.config.kill_timeout_max);
     const auto* before = std::get_if<Stopping>(&phase_);
     Duration patience = std::max(turn.config.stop_retry, Duration{std::chrono::milliseconds{100}});
     if (before != nullptr) patience = std::min(2 * before->patience, 64 * patience);

@@ -47,6 +47,31 @@ Result<void> ensure_for_subnets(const BridgeOptions& bridge, const char* table, 
     return {};
 }
 
+// firewalld rejects forwarded traffic in a table of its own, whatever iptables accepts. A zone that
+// an operator has chosen for the bridge stays. firewall-cmd would start Python for each call.
+Result<void> add_to_firewalld(const BridgeOptions& bridge) {
+    const Folders folders = folders_in(system_folders);
+    const auto busctl = find_plugin(folders, "busctl");
+    if (!busctl || !find_plugin(folders, "firewall-cmd")) return {};
+    const auto call = [&](const Words& method) {
+        Words command{*busctl,
+                      "--auto-start=no",
+                      "call",
+                      "org.fedoraproject.FirewallD1",
+                      "/org/fedoraproject/FirewallD1",
+                      "org.fedoraproject.FirewallD1.zone"};
+        command.insert(command.end(), method.begin(), method.end());
+        return drivers::run_to_end(std::move(command), "", Words{}, iptables_timeout)
+            .value_or(drivers::ProgramOutput{1, "", "it does not answer"});
+    };
+    if (call({"getZoneOfInterface", "s", bridge.name}).output != "s \"\"\n") return {};
+    const auto added = call({"addInterface", "ss", "trusted", bridge.name});
+    if (added.status == 0) return {};
+    return fail(Errc::internal,
+                "firewalld blocks the bridge: " + added.errors.substr(0, added.errors.find('\n')) +
+                    "; run `firewall-cmd --zone=trusted --add-interface=" + bridge.name + "`");
+}
+
 bool mentions(const std::string& chain, const std::string& text) {
     return chain.find(text) != std::string::npos;
 }
@@ -54,9 +79,11 @@ bool mentions(const std::string& chain, const std::string& text) {
 }  // namespace
 
 Result<void> accept_traffic_to(const BridgeOptions& bridge) {
-    return ensure_for_subnets(bridge, "filter", admin_chain, [&](const std::string& subnet) {
-        return Words{"-o", bridge.name, "-d", subnet, "-j", "ACCEPT"};
-    });
+    return ensure_for_subnets(bridge, "filter", admin_chain,
+                              [&](const std::string& subnet) {
+                                  return Words{"-o", bridge.name, "-d", subnet, "-j", "ACCEPT"};
+                              })
+        .and_then([&] { return add_to_firewalld(bridge); });
 }
 
 Result<void> masquerade_traffic_from(const BridgeOptions& bridge) {

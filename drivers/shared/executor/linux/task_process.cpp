@@ -16,6 +16,7 @@
 
 #include "drivers/shared/isolation/capabilities.hpp"
 #include "drivers/shared/isolation/init_process.hpp"
+#include "drivers/shared/os/linux/oom_score.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -209,6 +210,7 @@ void find_program_inside(const TaskOrder& order, Preparation& made) {
     if (::read(made.release.read.get(), &byte, 1) != 1) ::_exit(127);
     redirect_output(made, order.logs.disabled);
     reset_signals();
+    drop_oom_protection();
     if (order.oom_score_adjustment) adjust_oom_score(made, *order.oom_score_adjustment);
     keep_to_cores(made);
     limit_open_files(made, order.open_files);

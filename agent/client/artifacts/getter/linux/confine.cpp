@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "agent/client/artifacts/getter/steps.hpp"
+#include "drivers/shared/os/linux/oom_score.hpp"
 #include "io/system_ca/system_ca.hpp"
 
 namespace drover::agent::fetch {
@@ -118,6 +119,7 @@ std::string home_directory() {
 
 void confine() {
     ::umask(022);  // the enclosing directory keeps other users out
+    drivers::drop_oom_protection();
     const rlimit no_cores{0, 0};
     (void)::setrlimit(RLIMIT_CORE, &no_cores);
     if (::geteuid() == 0) {

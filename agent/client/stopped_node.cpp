@@ -1,0 +1,140 @@
+// See stopped_node.hpp. engine/client/handover/machine_shutdown.hpp decides the order.
+#include "agent/client/stopped_node.hpp"
+
+#include <condition_variable>
+#include <mutex>
+
+#include "agent/client/adopted_tasks.hpp"
+#include "agent/client/network/networks.hpp"
+#include "engine/base/quoted.hpp"
+#include "engine/client/handover/machine_shutdown.hpp"
+#include "engine/client/records/quarantine.hpp"
+#include "engine/views/causes/words.hpp"
+#include "io/os/file_status.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/runtime/elastic_pool.hpp"
+
+namespace drover::agent {
+namespace {
+
+std::string task_label(const client::TaskKey& key) {
+    return "task " + drover::quoted(key.task) + " of allocation " + key.allocation.text();
+}
+
+// A driver may report an exit after the shutdown has given up on it.
+struct Shutdown {
+    explicit Shutdown(client::MachineShutdown decisions) : order{std::move(decisions)} {}
+
+    void ended(const client::TaskKey& key) {
+        const std::lock_guard lock{mutex};
+        order.ended(key);
+        changed.notify_one();
+    }
+
+    std::mutex mutex;
+    std::condition_variable changed;
+    client::MachineShutdown order;
+};
+
+// A task that fails here is given up at its deadline.
+void stop_task(drivers::Driver& driver, const client::StopTask& stop,
+               const std::shared_ptr<Shutdown>& shutdown) {
+    const drivers::TaskHandle handle{stop.handle.driver, stop.handle.opaque};
+    const auto found = driver.recover(
+        handle, [shutdown, key = stop.key](const drivers::TaskExit&) { shutdown->ended(key); });
+    if (!found) return;
+    if (found->state != drivers::Recovered::State::running) return shutdown->ended(stop.key);
+    (void)driver.stop(handle, stop.signal, stop.kill_timeout);
+}
+
+}  // namespace
+
+Result<std::unique_ptr<StoppedNode>> StoppedNode::open(const Config& config) {
+    std::unique_ptr<StoppedNode> node{new StoppedNode{config}};
+    const std::string path = config.client_dir() + "/state";
+    if (!os::status_of(path)) return node;
+    auto store = io::RocksStore::open(path);
+    if (!store)
+        return store.error().code == Errc::corrupt
+                   ? tl::unexpected{store.error()}
+                   : fail(Errc::conflict, "stop the agent first: " + store.error().message);
+    node->store_ = std::move(*store);
+    client::quarantine::Durable durable;
+    const auto read =
+        node->store_->for_each("", "", [&](std::string_view key, std::string_view value) {
+            const auto& [name, bytes] = durable.emplace_back(key, value);
+            // quarantine::read() reports a damaged record.
+            if (name == client::records::agent_key()) (void)node->agent_.ParseFromString(bytes);
+            return true;
+        });
+    const auto owner = std::make_shared<schema::Node>();
+    owner->set_id(node->agent_.node_id());
+    client::Config engine;
+    engine.node = owner;
+    auto stored = read.and_then([&] { return client::quarantine::read(durable, engine); });
+    if (!stored) return tl::unexpected{stored.error()};
+    node->stored_ = std::move(*stored);
+    return node;
+}
+
+StoppedNode::~StoppedNode() { plugins_.stop(true); }
+
+void StoppedNode::load_drivers() {
+    if (!drivers_.names().empty()) return;
+    drivers_ = drivers::DriverRegistry::with_builtin(config_.client.drivers);
+    add_adopted_driver(drivers_);
+    plugins_.load(config_, schema::Node{}, drivers_);
+}
+
+Result<void> StoppedNode::stop_tasks(std::ostream& progress) {
+    const auto shutdown = std::make_shared<Shutdown>(
+        client::MachineShutdown{stored_, config_.client.max_kill_timeout});
+    if (shutdown->order.tasks_left() == 0) return {};
+    progress << "Stopping Drover's running tasks (" << shutdown->order.tasks_left() << ") ..."
+             << std::endl;
+    load_drivers();
+    ElasticPool work;
+    std::unique_lock lock{shutdown->mutex};
+    while (true) {
+        for (const client::StopTask& stop : shutdown->order.advance(io::now())) {
+            progress << "Stopping " << task_label(stop.key) << std::endl;
+            if (auto* const driver = drivers_.owner_of({stop.handle.driver, stop.handle.opaque}))
+                work.deliver(ElasticPool::Lane::urgent, stop.handle.driver,
+                             [driver, stop, shutdown] { stop_task(*driver, stop, shutdown); });
+        }
+        const auto deadline = shutdown->order.deadline();
+        if (!deadline) break;
+        shutdown->changed.wait_for(lock, *deadline - io::now());
+    }
+    const std::vector<client::TaskKey> left = shutdown->order.given_up();
+    lock.unlock();
+    if (left.empty()) return {};
+    return fail(Errc::timed_out, "no exit was seen of " + views::listed(left, task_label) +
+                                     "; check that the container runtime runs");
+}
+
+Result<void> StoppedNode::remove_tasks() {
+    Result<void> outcome;
+    const auto keep_error = [&](Result<void> done) {
+        if (outcome) outcome = std::move(done);
+    };
+    for (const auto& [id, allocation] : stored_.allocations) {
+        load_drivers();
+        for (const auto& [name, task] : allocation.tasks) {
+            const drivers::TaskHandle handle{task.driver(), task.handle()};
+            drivers::Driver* const driver =
+                task.driver().empty() ? nullptr : drivers_.owner_of(handle);
+            if (driver != nullptr && task.stage() == schema::ClientTaskRecord::STARTED) {
+                keep_error(driver->destroy(handle));
+            } else if (driver != nullptr) {
+                (void)driver->destroy(handle);  // the agent has usually done that
+            }
+        }
+    }
+    const network::Networks networks{config_.client.network, config_.client_dir() + "/networks"};
+    for (const std::string& allocation : networks.left_behind({}))
+        keep_error(networks.end(allocation));
+    return outcome;
+}
+
+}  // namespace drover::agent
