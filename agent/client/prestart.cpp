@@ -202,11 +202,12 @@ std::string_view Prestart::isolation_of(const std::string& driver) const {
 
 // Every data source for templates and `secret` blocks is registered here.
 TemplateSources Prestart::sources_of(const client::TaskKey& key, const schema::Task& task,
-                                     const TaskOrigin& origin) {
+                                     const TaskOrigin& origin, bool is_adopted) {
     TemplateSources sources;
     const auto reader = std::make_shared<lookups::ClusterReader>(
-        cluster_, lookups::Workload{key.allocation.text(), origin.namespace_, origin.job,
-                                    origin.group, task.name(), origin.tasks_with_services});
+        cluster_,
+        lookups::Workload{key.allocation.text(), origin.namespace_, origin.job, origin.group,
+                          task.name(), origin.tasks_with_services, is_adopted});
     sources.functions.push_back(lookups::cluster_functions(reader));
     sources.secret_providers["nomad"] = [reader](const schema::Secret& block) {
         return lookups::cluster_secret(*reader, block);
@@ -217,7 +218,7 @@ TemplateSources Prestart::sources_of(const client::TaskKey& key, const schema::T
 
 TemplateTask Prestart::templates_of(const client::TaskKey& key, const schema::Task& task,
                                     std::map<std::string, std::string> environment,
-                                    TaskOrigin origin) {
+                                    TaskOrigin origin, bool is_adopted) {
     // Interpolation returns the text unchanged if the variable is unknown.
     const auto of_node = [current = node_,
                           region = region_](const std::string& name) -> std::optional<std::string> {
@@ -233,7 +234,7 @@ TemplateTask Prestart::templates_of(const client::TaskKey& key, const schema::Ta
                       of_node,
                       rules_.templates,
                       has_own_root(task.driver()),
-                      sources_of(key, task, origin)};
+                      sources_of(key, task, origin, is_adopted)};
     return {key,
             std::move(view),
             std::move(origin),
@@ -321,8 +322,12 @@ client::VariablesPtr Prestart::recovered(const client::RecoverTask& task) {
         std::make_shared<const SavedValuesFile::Variables>(kept_file_of(task.key).load_variables());
     if (task.task->templates().empty()) return variables;
     for (const auto& pair : task.task->env()) environment.emplace(pair.key(), pair.value());
-    TemplateTask watched =
-        templates_of(task.key, *task.task, std::move(environment), origins_.load(task));
+    // An adopted process is always the first attempt.
+    auto baselines = task.key.attempt == 1 ? kept_file_of(task.key).load_baselines()
+                                           : SavedValuesFile::Baselines{};
+    TemplateTask watched = templates_of(task.key, *task.task, std::move(environment),
+                                        origins_.load(task), !baselines.empty());
+    watched.baselines = std::move(baselines);
     if (!watched.origin.secrets_in_env.empty()) {
         if (const auto fetched = call_secret_plugins(watched); !fetched)
             log(LogLevel::warn, "client.secrets", task.key.task + ": " + fetched.error().message);

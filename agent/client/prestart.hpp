@@ -108,10 +108,10 @@ private:
     [[nodiscard]] Step find_volumes(const client::StartTask& start, PreparedTask& prepared) const;
     [[nodiscard]] Step give_identities(const Request& request);
     [[nodiscard]] TemplateSources sources_of(const client::TaskKey& key, const schema::Task& task,
-                                             const TaskOrigin& origin);
+                                             const TaskOrigin& origin, bool is_adopted);
     [[nodiscard]] TemplateTask templates_of(const client::TaskKey& key, const schema::Task& task,
                                             std::map<std::string, std::string> environment,
-                                            TaskOrigin origin);
+                                            TaskOrigin origin, bool is_adopted = false);
     [[nodiscard]] Result<void> call_secret_plugins(TemplateTask& task) const;
     [[nodiscard]] Step add_variables(const client::StartTask& start,
                                      std::map<std::string, std::string> added,

@@ -95,7 +95,7 @@ bool is_asked_for(const JsonValue& instance, const ServiceQuery& query) {
 // Drops failing instances from a service list, with two exceptions that prevent needless restarts.
 // The task's own group is kept, because the group would otherwise restart forever. If all instances
 // fail, all are kept, because a database restart would otherwise restart its clients too. Nomad
-// does not filter by health here.
+// does not filter by health here, so an adopted task sees all instances until it restarts.
 void hide_failing(std::vector<const JsonValue*>& instances, const ClusterReader& reader) {
     const auto is_failing = [](const JsonValue* one) {
         return *one->find("Status")->text() == "critical";
@@ -136,7 +136,7 @@ JsonValue nomad_service(ClusterReader& reader, LookupResolver& resolver, const A
     for (const JsonValue& one : *cached->array()) {
         if (is_asked_for(one, query)) instances.push_back(&one);
     }
-    if (!query.has_filter) hide_failing(instances, reader);
+    if (!query.has_filter && !reader.is_adopted()) hide_failing(instances, reader);
     if (all.size() == 3) instances = chosen_of(instances, all[0], text_in(all[1]));
     JsonValue::Array out;
     for (const JsonValue* const one : instances) {

@@ -22,7 +22,7 @@ constexpr Duration blocking_wait_max = std::chrono::minutes{5};
 
 // Each part is prefixed with its length, so that different parts cannot produce the same key.
 std::string key_of(std::initializer_list<std::string_view> parts) {
-    std::string key = "nomad";
+    std::string key = cluster_key_prefix;
     for (const std::string_view part : parts)
         key.append(" ").append(std::to_string(part.size())).append(":").append(part);
     return key;

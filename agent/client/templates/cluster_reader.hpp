@@ -21,6 +21,8 @@ using AskCluster = std::function<std::function<void()>(
     client::RequestPtr request, Duration timeout,
     std::function<void(client::ResponsePtr, std::string reason)> reply)>;
 
+inline constexpr const char* cluster_key_prefix = "nomad";  // of each Lookup that is made here
+
 // The settings that all tasks of a node share.
 struct ClusterAccess {
     AskCluster ask;
@@ -34,6 +36,7 @@ struct ClusterAccess {
 struct Workload {
     std::string allocation, namespace_, job, group, task;
     std::vector<std::string> tasks_with_services{};  // in the same group
+    bool is_adopted{};  // Nomad has started its process, and rendered its files
 };
 
 class ClusterReader : public std::enable_shared_from_this<ClusterReader> {
@@ -49,6 +52,8 @@ public:
 
     [[nodiscard]] const std::string& region() const { return access_->region; }
     [[nodiscard]] const std::string& own_namespace() const { return workload_.namespace_; }
+
+    [[nodiscard]] bool is_adopted() const { return workload_.is_adopted; }
 
     // The value lists all instances, sorted by id. Status and Weight are the last two members of
     // each instance.

@@ -30,6 +30,9 @@ public:
 
     [[nodiscard]] bool is_empty() const { return values_.empty(); }
     [[nodiscard]] bool is_complete() const { return is_complete_; }
+    // Whether a value may be newer than `time`. Only the cluster's own data tells its age. Its
+    // services count as unchanged, because no allocation is placed or stopped during a takeover.
+    [[nodiscard]] bool may_have_changed_since(WallTime time) const;
     [[nodiscard]] bool has_secrets() const { return has_secrets_; }
 
 private:

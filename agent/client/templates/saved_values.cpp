@@ -14,6 +14,7 @@ namespace {
 
 constexpr const char* last_values_name = ".drover-last-values";
 constexpr const char* variables_name = ".drover-variables";
+constexpr const char* baselines_name = ".drover-baselines";
 // The size is limited because the file uses space in the task's secrets directory.
 constexpr std::size_t kept_bytes_max = 256UL << 10U;
 
@@ -30,7 +31,9 @@ secrets::SecretBytes kept_key(const SavedValuesFile& file) {
 std::string kept_context(const SavedValuesFile& file, std::string_view name) {
     const std::string& path = file.directory.path();
     return path.substr(path.rfind('/') + 1) + "/" + file.task +
-           (name == variables_name ? "/variables" : "");
+           (name == variables_name   ? "/variables"
+            : name == baselines_name ? "/baselines"
+                                     : "");
 }
 
 void add_kept_pairs(drivers::Record& record, const char* key,
@@ -99,6 +102,14 @@ SavedValuesFile::Variables SavedValuesFile::load_variables() const {
 Result<void> SavedValuesFile::save_variables(const Variables& of_templates,
                                              const Variables& of_secrets) const {
     return save_kept(*this, variables_name, {of_secrets, of_templates});
+}
+
+SavedValuesFile::Baselines SavedValuesFile::load_baselines() const {
+    return load_kept(*this, baselines_name).env_texts;
+}
+
+Result<void> SavedValuesFile::save_baselines(const Baselines& baselines) const {
+    return save_kept(*this, baselines_name, {std::nullopt, baselines});
 }
 
 }  // namespace drover::agent

@@ -38,6 +38,12 @@ struct SavedValuesFile {
     [[nodiscard]] Variables load_variables() const;
     [[nodiscard]] Result<void> save_variables(const Variables& of_templates,
                                               const Variables& of_secrets) const;
+
+    // A task that was adopted from Nomad has these until it restarts. For the position of each
+    // template, they hold the hash of the text that Nomad's file stands for, or nothing yet.
+    using Baselines = std::map<std::string, std::string>;
+    [[nodiscard]] Baselines load_baselines() const;
+    [[nodiscard]] Result<void> save_baselines(const Baselines& baselines) const;
 };
 
 }  // namespace drover::agent

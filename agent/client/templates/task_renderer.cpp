@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/client/task_dir/crash_log.hpp"
+#include "agent/crypto/digests.hpp"
 #include "agent/log/log.hpp"
 #include "engine/schema/objects/template_calls.hpp"
 #include "engine/templates/env_file.hpp"
@@ -127,6 +128,8 @@ TaskRenderer::Rendering TaskRenderer::render(std::size_t index, WallTime at,
     Rendering rendering{render_template(block, task_.view, at, used)};
     rendering.is_complete = used.is_complete();
     rendering.has_lookups = !used.is_empty();
+    rendering.may_read_newer_data =
+        !task_.baselines.empty() && used.may_have_changed_since(parts_[index].last.at);
     if (!rendering.filled || !rendering.is_complete) return rendering;
     const bool stays = rendering.has_lookups || !rendering.filled->files.empty() ||
                        block.envvars() || block.once();
@@ -207,7 +210,7 @@ TaskRenderer::Done TaskRenderer::keep_file(Part& part) {
 TaskRenderer::Done TaskRenderer::render_first(std::size_t index,
                                               const lookups::Subscribe& subscribe) {
     Part& part = parts_[index];
-    auto [filled, is_complete, has_lookups] = render(index, io::wall_now(), subscribe);
+    auto [filled, is_complete, has_lookups, unused] = render(index, io::wall_now(), subscribe);
     if (!is_complete) return {.has_previous = task_.keeps && last_text(part)};
     if (!filled) {
         const Error& error = filled.error();
@@ -255,13 +258,32 @@ RenderOutcome TaskRenderer::rendered_task() const {
     return filled;
 }
 
+// Drover renders some data in another way than Nomad: its version, indexes, and a choice of service
+// instances. Nomad's file stays for as long as Drover renders the text that it first rendered.
+void TaskRenderer::keep_nomads_file(std::size_t index, const Rendering& rendering) {
+    Part& part = parts_[index];
+    const auto baseline = task_.baselines.find(std::to_string(index));
+    if (baseline == task_.baselines.end() || std::exchange(part.knows_baseline, true)) return;
+    const std::string hash = login::sha256_of(rendering.filled->text);
+    if (baseline->second.empty()) {
+        // Any later difference is a real change, also one that happens while the agent is stopped.
+        const bool keeps = !rendering.may_read_newer_data && rendering.filled->files.empty();
+        baseline->second = keeps ? hash : "none";
+        (void)kept_file().save_baselines(task_.baselines);
+    }
+    part.has_nomads_file = baseline->second == hash && rendering.filled->text != part.last.text;
+    if (part.has_nomads_file) part.last.text = rendering.filled->text;
+}
+
 TaskRenderer::Done TaskRenderer::recover(std::size_t index, const lookups::Subscribe& subscribe) {
     Part& part = parts_[index];
     part.last = read_rendered_file(*part.block, task_.view)
                     .value_or(RenderedTemplate{{}, {}, io::wall_now()});
-    auto [filled, is_complete, has_lookups] = render(index, part.last.at, subscribe);
+    Rendering rendering = render(index, part.last.at, subscribe);
+    auto& [filled, is_complete, has_lookups, unused] = rendering;
     if (!is_complete) return {};
     if (!filled) return {SetupFailure{filled.error().message, false}};
+    keep_nomads_file(index, rendering);
     part.last.files = std::move(filled->files);
     const bool has_changed = filled->text != part.last.text;
     // The stamps of the files from which the existing text was rendered are unknown.
@@ -285,7 +307,14 @@ TaskRenderer::Done TaskRenderer::render_again(std::size_t index,
     if (tells_time && is_another()) rendering = render(index, io::wall_now(), subscribe);
     if (!rendering.is_complete || has_ended_) return {};
     if (!rendering.filled) return {SetupFailure{rendering.filled.error().message, false}};
-    const bool has_changed = is_another();
+    keep_nomads_file(index, rendering);  // the recovery may have lacked its data
+    bool has_changed = is_another();
+    if (has_changed && std::exchange(part.has_nomads_file, false)) {
+        task_.baselines[std::to_string(index)] = "none";
+        (void)kept_file().save_baselines(task_.baselines);
+        const auto file = read_rendered_file(*part.block, task_.view);
+        has_changed = !file || file->text != rendering.filled->text;
+    }
     if (has_changed) {
         if (const auto put = write_rendered_file(*part.block, task_.view, *rendering.filled); !put)
             return {SetupFailure{put.error().message, put.error().code != Errc::invalid_argument}};

@@ -62,11 +62,14 @@ private:
         templates::TemplatePtr block;
         RenderedTemplate last{};  // the text that the task last received
         bool was_written{};
+        bool knows_baseline{};
+        bool has_nomads_file{};  // `last` is the text that this file stands for
     };
     struct Rendering {
         Result<RenderedTemplate> filled;  // meaningless unless it is complete
         bool is_complete{};
         bool has_lookups{};
+        bool may_read_newer_data{};  // than the last text
     };
 
     [[nodiscard]] SavedValuesFile kept_file() const;
@@ -85,6 +88,7 @@ private:
     [[nodiscard]] Done keep_file(Part& part);
     [[nodiscard]] Done render_first(std::size_t index, const lookups::Subscribe& subscribe);
     [[nodiscard]] Done write_first(Part& part, RenderedTemplate filled, bool has_lookups);
+    void keep_nomads_file(std::size_t index, const Rendering& rendering);
     [[nodiscard]] Done recover(std::size_t index, const lookups::Subscribe& subscribe);
     [[nodiscard]] Done render_again(std::size_t index, const lookups::Subscribe& subscribe);
 

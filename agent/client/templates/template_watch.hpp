@@ -21,9 +21,10 @@ struct TemplateTask {
     TemplateView view;
     TaskOrigin origin;
     std::vector<schema::Template> templates;
-    std::vector<schema::Secret> secrets;  // already interpolated
-    std::string node_secret;              // encrypts the files of saved_values.hpp
-    bool keeps{};                         // see StartTask::keeps_templates
+    std::vector<schema::Secret> secrets;             // already interpolated
+    std::string node_secret;                         // encrypts the files of saved_values.hpp
+    bool keeps{};                                    // see StartTask::keeps_templates
+    std::map<std::string, std::string> baselines{};  // see SavedValuesFile::Baselines
 };
 
 struct RenderedTask {

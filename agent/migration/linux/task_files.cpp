@@ -88,12 +88,15 @@ Result<void> adopt_task_files(const Config& config, const client::StartTask& sta
             !stored)
             return stored;
     }
-    // A task can make these two writes fail, and harms only itself by that.
+    // A task can make these writes fail, and harms only itself by that.
     if (task.has_artifacts && !block.artifacts().empty())
         (void)note_all_artifacts(directory, block.name());
     if (!block.templates().empty()) {
-        (void)SavedValuesFile{directory, block.name(), node_secret}.save_variables(
-            variables_of_services(block, task), {});
+        const SavedValuesFile saved{directory, block.name(), node_secret};
+        (void)saved.save_variables(variables_of_services(block, task), {});
+        SavedValuesFile::Baselines baselines;
+        for (int i = 0; i < block.templates_size(); ++i) baselines[std::to_string(i)] = "";
+        (void)saved.save_baselines(baselines);
         OriginNotes{config.client_dir()}.save(start.key, templates::origin_of(start));
     }
     return block.has_csi_plugin_config() ? link_plugin_folders(config, start) : Result<void>{};
