@@ -7,6 +7,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
 #include "io/disk/whole_file.hpp"
+#include "io/os/directory.hpp"
 
 namespace drover::agent {
 namespace {
@@ -68,19 +69,35 @@ public:
     }
 
 private:
-    // Returns the file in the form that later versions have in their snapshots.
+    // Returns the key's files in the form that later versions have in their snapshots. From Nomad
+    // 1.8.3 on, there is one for each provider, and its parts are objects.
     [[nodiscard]] Json::Array copies_in_keystore(const std::string& id) const {
-        const auto text = io::read_whole_file(keystore_ + id + ".nks.json", std::size_t{1} << 20);
-        const auto file = schema::parse_json(text.value_or(""));
-        if (!file) return {};
-        const auto bytes = [&](const char* name) {
-            return base64_decoded(text_in(*file, name)).value_or("");
+        const auto bytes = [](const Json& object, const char* name) {
+            return base64_decoded(text_in(object, name)).value_or("");
         };
-        return {
-            Json::Object{{"Provider", "aead"},
-                         {"KeyEncryptionKey", bytes("KEK")},
-                         {"WrappedDataEncryptionKey", Json::Object{{"Ciphertext", bytes("DEK")}}},
-                         {"WrappedRSAKey", Json::Object{{"Ciphertext", bytes("RSAKey")}}}}};
+        Json::Array copies;
+        for (const std::string& name :
+             os::names_in(keystore_).value_or(std::vector<std::string>{})) {
+            if (!name.starts_with(id + ".") || !name.ends_with(".nks.json")) continue;
+            const auto file = schema::parse_json(
+                io::read_whole_file(keystore_ + name, std::size_t{1} << 20).value_or(""));
+            if (!file) continue;
+            const auto part = [&](const char* wrapped, const char* older) {
+                const Json& blob = member(*file, wrapped);
+                return Json::Object{
+                    {"Ciphertext",
+                     blob.is_null() ? bytes(*file, older) : bytes(blob, "ciphertext")},
+                    {"Iv", bytes(blob, "iv")},
+                    {"KeyInfo",
+                     Json::Object{{"WrappedKey", bytes(member(blob, "key_info"), "wrapped_key")}}}};
+            };
+            copies.emplace_back(
+                Json::Object{{"Provider", text_in(*file, "Provider")},
+                             {"KeyEncryptionKey", bytes(*file, "KEK")},
+                             {"WrappedDataEncryptionKey", part("WrappedDEK", "DEK")},
+                             {"WrappedRSAKey", part("WrappedRSAKey", "RSAKey")}});
+        }
+        return copies;
     }
 
     [[nodiscard]] Result<std::string> unwrap(const Json& copy, const Json& part) const {

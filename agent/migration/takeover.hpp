@@ -11,7 +11,7 @@ namespace drover::agent {
 // beside this one.
 [[nodiscard]] Result<drivers::UniqueFd> take_over_from_nomad(const Config& config);
 
-// Ends the processes that Drover has started, and sets its state aside. Returns where that is now.
-[[nodiscard]] Result<std::string> undo_takeover(const Config& config);
+// Whether Nomad's client has changed its state since the takeover, and so owns the tasks again.
+[[nodiscard]] bool is_back_with_nomad(const Config& config);
 
 }  // namespace drover::agent

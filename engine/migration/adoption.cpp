@@ -3,13 +3,15 @@
 
 #include <algorithm>
 
+#include "engine/client/task/task_events.hpp"
+
 namespace drover::migration {
 namespace {
 
 using TaskRecord = schema::ClientTaskRecord;
 
-// A task that has ended keeps its handle, so that the agent removes what is left of it. One that
-// is pending may have been started just before Nomad stopped.
+// A task that has ended, or is in its restart delay, keeps its handle, so that the agent removes
+// what is left of it. Any other that is pending may have been started just before Nomad stopped.
 TaskRecord task_record(const schema::TaskState& task, const Adoption::Process& process) {
     TaskRecord record;
     if (!process.handle.driver.empty()) {
@@ -22,6 +24,7 @@ TaskRecord task_record(const schema::TaskState& task, const Adoption::Process& p
         if (!process.network.address().empty()) *record.mutable_network() = process.network;
     }
     if (task.state() == "dead") record.set_stage(TaskRecord::ENDED);
+    if (client::events::restart_time(task)) record.set_stage(TaskRecord::IDLE);
     return record;
 }
 

@@ -28,6 +28,8 @@ public:
     // `staging_path` is relative to the plugin's directory.
     void add_mount(const Uuid& allocation, const NomadCsiMount& mount,
                    const std::string& staging_path);
+    // The node then compares its allocations with those of the held cluster.
+    void await_release() { agent_.set_takeover(schema::ClientAgentRecord::ADOPTED); }
     [[nodiscard]] std::map<std::string, client::StoredBytes> finish();
 
 private:

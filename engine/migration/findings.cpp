@@ -6,11 +6,14 @@
 #include <algorithm>
 
 #include "engine/acl/policy/policy.hpp"
+#include "engine/base/duration.hpp"
+#include "engine/client/handover/takeover.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/migration/nomad_node.hpp"
+#include "engine/scheduler/feasible/constraint.hpp"
 #include "engine/schema/acl.pb.h"
-#include "engine/schema/deployment.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/disconnect.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/objects/template_calls.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -49,13 +52,38 @@ void review_running_task(const schema::Task& task, const std::string& subject, F
         "restart for that waits for the release and the update block");
     add(task.has_vault() && !has_implicit_identity(task), blocks,
         "has a Vault token of the legacy workflow; give it a workload identity first");
-    add(has_implicit_identity(task), differs,
-        "has an identity for Vault or Consul; if its job file lacks that block, the next run of "
-        "the file replaces the task");
+    const auto may_act_on_other_data = [](const schema::Template& block) {
+        return block.change_mode() != "noop" &&
+               (schema::calls_consul(block) ||
+                schema::may_call(block, {"secret", "secrets", "file"}));
+    };
+    add(std::ranges::any_of(task.templates(), may_act_on_other_data), differs,
+        "has a template that reads Consul, Vault or a file; if Drover renders another text, that "
+        "counts as a change, which signals the task during the hold, or restarts it afterwards");
 }
 
-void review_job(const schema::Job& job, const std::set<std::string>& clouds, Findings& all) {
+void review_version_constraints(const schema::Job& job, const std::string& version, Findings& all) {
+    const auto review = [&](const auto& owner) {
+        for (const schema::Constraint& one : owner.constraints()) {
+            const scheduler::Condition condition{one.l_target(), one.operand(), one.r_target()};
+            if (one.l_target() == "${attr.nomad.version}" &&
+                !condition.holds(version, one.r_target()))
+                all.insert({job.status() == "dead" ? differs : blocks,
+                            job_subject(state::key_of(job)),
+                            "no node will meet its constraint " + condition.text() +
+                                ", because Drover reports " + version + "; remove the constraint"});
+        }
+    };
+    review(job);
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        review(group);
+        std::ranges::for_each(group.tasks(), review);
+    }
+}
+
+void review_job(const schema::Job& job, const Target& target, Findings& all) {
     const std::string subject = job_subject(state::key_of(job));
+    review_version_constraints(job, target.nomad_version, all);
     const jobspec::Validation review =
         jobspec::review(job, {.priority_max = INT16_MAX, .total_count_max = INT32_MAX});
     for (const std::string& text : review.errors)
@@ -67,7 +95,7 @@ void review_job(const schema::Job& job, const std::set<std::string>& clouds, Fin
     const std::string bytes = job.SerializeAsString();
     re2::StringPiece rest{bytes};
     for (std::string cloud; RE2::FindAndConsume(&rest, attribute, &cloud);) {
-        if (!clouds.contains(cloud))
+        if (!target.clouds.contains(cloud))
             all.insert(
                 {blocks, subject,
                  "it uses platform." + cloud + " attributes; " + schema::platform_remedy(cloud)});
@@ -91,39 +119,100 @@ void review_allocations(const state::StateView& view, Findings& all) {
             std::ranges::count(group.volumes(), "csi", &schema::VolumeRequest::type) != 0)
             all.insert({blocks, subject,
                         "an allocation may be mounting a CSI volume; wait until it runs"});
+        if (const auto limit = schema::stop_on_client_after(group); limit && node)
+            all.insert({differs, subject,
+                        "Nomad's agent on " + node->name() + " stops its tasks after " +
+                            duration_text(*limit) +
+                            " without a server; stop that agent before the servers, and start "
+                            "Drover's client there only after the import"});
         if (!seen.insert(&group).second) continue;
         for (const schema::Task& task : group.tasks()) review_running_task(task, subject, all);
     }
+}
+
+std::string fence_advice(const schema::Node& node) {
+    return "start Drover on it, or switch it off and run `drover node fence " +
+           state::to_uuid(node.id()).text() + "`";
+}
+
+void review_nodes(const state::StateView& view, Findings& all) {
+    for (const state::NodePtr& node : view.nodes()) {
+        if (node->status() == "down" || node->status() == "disconnected")
+            all.insert({differs, "node " + node->name(),
+                        "it is " + node->status() + ", which can block the release; " +
+                            fence_advice(*node) + " after the import"});
+    }
+}
+
+void review_held_node(const state::StateView& view, const schema::Node& node, Findings& all) {
+    const auto add = [&](Finding::Kind kind, const std::string& text) {
+        all.insert({kind, "node " + node.name(), text});
+    };
+    const auto attribute = [&](const char* key) {
+        return std::string{schema::attribute_of(node, key)};
+    };
+    if (node.status() == "down" || node.status() == "disconnected") {
+        if (view.find<state::UnconfirmedNodes>(state::to_uuid(node.id())))
+            add(blocks, "it is " + node.status() +
+                            ", and may still run tasks or hold volumes, so later updates would "
+                            "wait for it; " +
+                            fence_advice(node));
+        else if (node.status() == "disconnected")
+            add(ordered,
+                "it is disconnected, and its allocations stay unknown; start Drover on it "
+                "when it is back");
+        return;
+    }
+    add(moves, "");
+    if (attribute(schema::release_attribute).empty() || node.status() != "ready" ||
+        !attribute(client::takeover_unchecked_attribute).empty())
+        add(blocks, "it has not been taken over, and its allocations would be replaced");
+    if (const std::string ids = attribute(client::takeover_missing_attribute); !ids.empty())
+        add(blocks,
+            "Nomad's state.db there lacks these allocations, which would start a second "
+            "time: " +
+                ids + "; go back to Nomad, or end their processes and use -force");
+    if (const std::string ids = attribute(client::takeover_unlisted_attribute); !ids.empty())
+        add(differs, "Nomad has placed these allocations after the snapshot, so they stop: " + ids);
 }
 
 }  // namespace
 
 std::string job_subject(const state::JobKey& job) { return "job " + job.namespace_ + "/" + job.id; }
 
-Findings findings_of(const ImportedCluster& cluster, const std::set<std::string>& clouds) {
+std::string allocation_label(const state::AllocationRow& row) {
+    return std::string{row.body.name()} + " (" + row.id.text() + ")";
+}
+
+Findings findings_of(const ImportedCluster& cluster, const Target& target) {
     const state::StateView& view = cluster.view;
     Findings all;
     for (const state::JobPtr& job : view.jobs()) {
-        if (!view.job({job->namespace_(), job->parent_id()})) review_job(*job, clouds, all);
+        if (!view.job({job->namespace_(), job->parent_id()})) review_job(*job, target, all);
     }
     review_allocations(view, all);
-    for (const auto& one : view.deployments()) {
-        if (one->status() == "running")
-            all.insert({differs, job_subject({one->namespace_(), one->job_id()}),
-                        "its deployment waits for the release, but its deadlines run on; let it "
-                        "finish first"});
-    }
-    for (const state::NodePtr& node : view.nodes()) {
-        if (node->has_drain_strategy())
-            all.insert({differs, "node " + node->name(),
-                        "its drain waits for the release, but its deadline runs on"});
-    }
+    review_nodes(view, all);
     for (const auto& policy : view.tables().of<state::AclPolicies>().all()) {
         if (const auto rules = acl::parse_stored_policy(policy->rules()); !rules)
             all.insert({blocks, "policy " + policy->name(), rules.error().message});
     }
     for (const auto& [what, count] : cluster.skipped)
-        all.insert({differs, "snapshot", "it has records that are skipped: " + what});
+        all.insert({differs, "snapshot", "this is not imported: " + what});
+    return all;
+}
+
+Findings findings_of_hold(const state::StateView& view) {
+    Findings all;
+    for (const state::NodePtr& node : view.nodes()) review_held_node(view, *node, all);
+    for (const state::AllocationPtr& row : view.allocations()) {
+        if (row->terminal() || (row->body.restart_wish() == 0 && row->body.job_restart() == 0))
+            continue;
+        const bool is_ordered = row->body.job_restart() != 0;
+        all.insert({is_ordered ? ordered : differs, job_subject(state::job_of(*row)),
+                    allocation_label(*row) + " restarts: " +
+                        (is_ordered ? "a rolling restart of its job has begun"
+                                    : "one of its templates has rendered another text")});
+    }
     return all;
 }
 

@@ -10,7 +10,8 @@
 namespace drover::migration {
 
 struct Finding {
-    enum class Kind : std::uint8_t { blocks, differs, moves };
+    // `ordered` is work that would happen without the move too.
+    enum class Kind : std::uint8_t { blocks, differs, ordered, moves };
     Kind kind{};
     std::string subject, text;
     friend auto operator<=>(const Finding&, const Finding&) = default;
@@ -18,10 +19,18 @@ struct Finding {
 using Findings = std::set<Finding>;
 
 [[nodiscard]] std::string job_subject(const state::JobKey& job);
+[[nodiscard]] std::string allocation_label(const state::AllocationRow& row);
 
-// `clouds` are those that the configurations of the nodes name. Each job gets a finding, except for
+struct Target {
+    std::set<std::string> clouds;  // those that the configurations of the nodes name
+    std::string nomad_version;     // what Drover's nodes report as that attribute
+};
+
+// Each job gets a finding, except for
 // children that move as their parent does.
-[[nodiscard]] Findings findings_of(const ImportedCluster& cluster,
-                                   const std::set<std::string>& clouds);
+[[nodiscard]] Findings findings_of(const ImportedCluster& cluster, const Target& target);
+
+// Judges the nodes and the waiting restarts of a held cluster.
+[[nodiscard]] Findings findings_of_hold(const state::StateView& view);
 
 }  // namespace drover::migration

@@ -9,6 +9,7 @@
 #include "engine/base/text.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/migration/bytes.hpp"
+#include "engine/migration/dropped_fields.hpp"
 #include "engine/migration/snappy.hpp"
 #include "engine/schema/canonical.hpp"
 #include "engine/schema/json.hpp"
@@ -47,23 +48,24 @@ void repair_texts(Json& json) {
     }
 }
 
-void adapt_message(Json& json, const google::protobuf::Descriptor* type);
+void adapt_message(Json& json, const google::protobuf::Descriptor* type, DroppedFields* dropped);
 
-void adapt_field(Json& json, const schema::FieldPlan& plan) {
+void adapt_field(Json& json, const schema::FieldPlan& plan, DroppedFields* dropped) {
     const FieldDescriptor& field = *plan.field;
     if (plan.map_key != nullptr && json.object() != nullptr) {
         for (auto& [key, value] : *json.object())
             adapt_message(value,
-                          (plan.map_value != nullptr ? *plan.map_value : field).message_type());
+                          (plan.map_value != nullptr ? *plan.map_value : field).message_type(),
+                          dropped);
     } else if (json.array() != nullptr) {
         std::erase(*json.array(), Json{});
-        for (Json& item : *json.array()) adapt_message(item, field.message_type());
+        for (Json& item : *json.array()) adapt_message(item, field.message_type(), dropped);
     } else if (field.type() == FieldDescriptor::TYPE_STRING) {
         if (json.integer() != nullptr) json = duration_text(Duration{*json.integer()});
         if (json.boolean() != nullptr && field.containing_type() == schema::Core::descriptor())
             json = *json.boolean() ? "performance" : "efficiency";
     } else if (json.text() == nullptr) {
-        adapt_message(json, field.message_type());
+        adapt_message(json, field.message_type(), dropped);
     } else if (plan.rfc3339) {
         json = from_go_time(*json.text());
     } else if (field.is_repeated()) {  // Go writes a list of small numbers as bytes
@@ -76,25 +78,29 @@ void adapt_field(Json& json, const schema::FieldPlan& plan) {
     }
 }
 
-void adapt_message(Json& json, const google::protobuf::Descriptor* type) {
+void adapt_message(Json& json, const google::protobuf::Descriptor* type, DroppedFields* dropped) {
     if (type == nullptr || type == schema::Value::descriptor() || json.object() == nullptr) return;
     const schema::MessagePlan& plan = schema::plan_of(*type);
     for (auto& [name, value] : *json.object()) {
-        if (const schema::FieldPlan* const field = plan.find(name)) adapt_field(value, *field);
+        if (const schema::FieldPlan* const field = plan.find(name)) {
+            adapt_field(value, *field, dropped);
+        } else if (dropped != nullptr) {
+            note_dropped(type->name(), name, value, *dropped);
+        }
     }
 }
 
 }  // namespace
 
-Result<void> read_record(Json record, google::protobuf::Message& message) {
-    adapt_message(record, message.GetDescriptor());
+Result<void> read_record(Json record, google::protobuf::Message& message, DroppedFields* dropped) {
+    adapt_message(record, message.GetDescriptor(), dropped);
     repair_texts(record);
     return schema::from_json_value(record, message, message_bytes_max);
 }
 
-Result<state::JobPtr> read_job(Json record) {
+Result<state::JobPtr> read_job(Json record, DroppedFields* dropped) {
     auto job = std::make_shared<schema::Job>();
-    if (auto read = read_record(std::move(record), *job); !read)
+    if (auto read = read_record(std::move(record), *job, dropped); !read)
         return tl::unexpected{read.error()};
     const auto is_empty = [](const schema::TaskGroup& group) { return group.tasks().empty(); };
     if (job->task_groups().empty() || std::ranges::any_of(job->task_groups(), is_empty))
@@ -110,14 +116,19 @@ Result<state::JobPtr> read_job(Json record) {
     for (schema::TaskGroup& group : *job->mutable_task_groups()) {
         if (job->type().starts_with("sys")) group.clear_reschedule_policy();
     }
+    // Before 1.11, a system job without an update block has zeros, and its file gets the defaults.
+    if (job->type() == "system" && job->update().stagger() == 0 &&
+        std::ranges::none_of(job->task_groups(), &schema::TaskGroup::has_update))
+        job->clear_update();
     jobspec::canonicalise(*job);
     return state::with_group_index(std::move(job));
 }
 
-Result<schema::Allocation> read_allocation(Json record, const state::JobPtr& job) {
+Result<schema::Allocation> read_allocation(Json record, const state::JobPtr& job,
+                                           DroppedFields* dropped) {
     schema::Allocation allocation;
     record.remove("Job");
-    if (auto read = read_record(std::move(record), allocation); !read)
+    if (auto read = read_record(std::move(record), allocation, dropped); !read)
         return tl::unexpected{read.error()};
     allocation.clear_job();
     if (allocation.id().empty() || allocation.node_id().empty() ||

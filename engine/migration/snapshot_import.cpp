@@ -2,6 +2,7 @@
 #include "engine/migration/snapshot_import.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "engine/migration/job_rows.hpp"
 #include "engine/migration/volumes.hpp"
@@ -18,6 +19,7 @@
 #include "engine/schema/objects/csi_rules.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/periodic_launch.pb.h"
+#include "engine/schema/quota.pb.h"
 #include "engine/schema/scaling.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/schema/server.pb.h"
@@ -98,6 +100,16 @@ std::shared_ptr<schema::CsiNode> take_csi_plugins(schema::Node& node) {
     return row;
 }
 
+// The ID of a snapshot is its term, its index and the Unix time in milliseconds. Returns 0 for
+// another form.
+std::int64_t time_of(const Json& meta) {
+    constexpr std::int64_t per_millisecond = 1'000'000;
+    const std::string id = text_in(meta, "ID");
+    std::int64_t milliseconds = 0;
+    std::from_chars(id.data() + (id.rfind('-') + 1), id.data() + id.size(), milliseconds);
+    return milliseconds > INT64_MAX / per_millisecond ? 0 : milliseconds * per_millisecond;
+}
+
 class Importer {
 public:
     Importer(std::uint64_t index, const KeyConversion* keys)
@@ -134,16 +146,18 @@ public:
             {29, &Importer::add_row<JobSubmissions>},
             {30, &Importer::add_key},
             {31, &Importer::add_row<HostVolumes>},
-            {64, &Importer::add_row<Namespaces>}};
+            {64, &Importer::add_row<Namespaces>},
+            {66, &Importer::add_row<Quotas>}};
         static const std::map<std::int64_t, const char*> unused{
             {5, "time table"},
             {8, "accessor of a legacy Vault token"},
             {14, "cluster ID"},
             {15, "accessor of a legacy Consul token"},
             {20, "event sink"}};
-        if (type == 16 || type == 23) return {};  // scaling policies and sizes are derived
+        // Scaling policies, the sizes of variables and the usage of quotas are derived.
+        if (type == 16 || type == 23 || type == 67) return {};
         if (unused.contains(type)) return skip(unused.at(type));
-        if (type >= first_enterprise_type && type <= INT8_MAX)
+        if (type >= first_enterprise_type && type <= INT8_MAX && !readers.contains(type))
             return skip("Nomad Enterprise's type " + std::to_string(type));
         if (!readers.contains(type))
             return fail(Errc::unsupported,
@@ -168,6 +182,7 @@ public:
         bind_volumes(write_);
         auto settings = state::effective_scheduler_configuration(state::borrowed_view(*tables_));
         settings.set_held(true);
+        settings.set_held_since(time_of(meta));
         write_.set_scheduler_configuration(
             std::make_shared<schema::SchedulerConfiguration>(std::move(settings)));
         raft::SnapshotMeta position{raft::Index{write_.index()},
@@ -179,6 +194,7 @@ public:
         tables_->freeze();
         if (const auto broken = state::broken_invariant(*tables_))
             return fail(Errc::corrupt, "its records contradict each other: " + *broken);
+        for (const auto& [name, count] : dropped_) skipped_["the field " + name] = count;
         return ImportedCluster{state::StateView{tables_}, position, std::move(skipped_)};
     }
 
@@ -195,7 +211,7 @@ private:
     template <class Kind>
     Result<std::shared_ptr<typename Kind::Row>> read(const Json& record) {
         auto row = std::make_shared<typename Kind::Row>();
-        if (auto done = read_record(record, *row); !done)
+        if (auto done = read_record(record, *row, &dropped_); !done)
             return fail(Errc::corrupt, std::string{Kind::name} + ": " + done.error().message);
         if (!Kind::is_sound(*row))
             return fail(Errc::corrupt, std::string{Kind::name} + ": the ID is missing");
@@ -215,7 +231,7 @@ private:
 
     template <class Kind>
     Result<void> add_job(Json& record) {
-        return read_job(std::move(record)).map([&](const state::JobPtr& job) {
+        return read_job(std::move(record), &dropped_).map([&](const state::JobPtr& job) {
             count(*job);
             region_ = job->region();
             write_.put<Kind>(job);
@@ -248,10 +264,10 @@ private:
             {{text_in(embedded, "Namespace"), text_in(embedded, "ID")},
              number("CreateIndex"),
              number("Version")});
-        const auto job = known != nullptr ? known->job : read_job(embedded);
+        const auto job = known != nullptr ? known->job : read_job(embedded, &dropped_);
         if (!job) return tl::unexpected{job.error()};
         if (known == nullptr) count(**job);
-        return read_allocation(std::move(record), *job)
+        return read_allocation(std::move(record), *job, &dropped_)
             .and_then([&](const schema::Allocation& row) -> Result<void> {
                 if (tables_->of<state::Allocations>().contains(state::to_uuid(row.id())))
                     return fail(Errc::corrupt, "it repeats an allocation");
@@ -269,7 +285,7 @@ private:
 
     Result<void> add_settings(Json& record) {
         auto row = std::make_shared<schema::SchedulerConfiguration>();
-        return read_record(std::move(record), *row).map([&] {
+        return read_record(std::move(record), *row, &dropped_).map([&] {
             if (row->scheduler_algorithm().empty()) row->set_scheduler_algorithm("binpack");
             write_.set_scheduler_configuration(row);
         });
@@ -332,6 +348,7 @@ private:
     std::vector<std::shared_ptr<schema::Variable>> variables_;  // they precede their keys
     std::set<std::string> plugins_without_attach_;
     std::map<std::string, std::int64_t> skipped_;
+    DroppedFields dropped_;
     std::string region_{"global"};
     std::size_t bytes_{};
 };

@@ -53,6 +53,8 @@ inline void describe_what_if(CLI::App& app, Arguments& arguments) {
     command.add_option("--survive", question.survive,
                        "lose each `datacenter`, `node` or `server` in turn");
     command.add_flag("--evaluate", question.evaluates_all, "evaluate every job that has not ended");
+    command.add_flag("--release", question.releases,
+                     "release a held cluster, and name what stops, runs again or waits");
     command.add_option("--namespace", question.namespace_, "of the jobs in --run and --scale");
     command
         .add_option("--drain-deadline", question.drain_deadline,

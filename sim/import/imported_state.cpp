@@ -87,7 +87,7 @@ WallTime latest_change(const state::StateView& view) {
     return WallTime{(std::clamp(seconds, year_2020_s, year_2200_s) + 1) * second};
 }
 
-ImportedStatePtr import_state(const Backup& backup, Scrubber scrubber) {
+ImportedStatePtr import_state(const Backup& backup, Scrubber scrubber, bool keeps_hold) {
     const state::Tables& from = backup.view.tables();
     auto tables = std::make_shared<state::Tables>();
     tables->applied_index = from.applied_index;
@@ -96,7 +96,7 @@ ImportedStatePtr import_state(const Backup& backup, Scrubber scrubber) {
     if (from.feature_level != 0) to.set_feature_level(from.feature_level);
     if (from.scheduler_configuration) {
         auto settings = allowed_copy(*from.scheduler_configuration);
-        settings->clear_held();  // a prediction is about the time after the release
+        if (!keeps_hold) settings->clear_held();
         to.set_scheduler_configuration(std::move(settings));
     }
     for (const auto& job : backup.view.jobs()) to.put<state::Jobs>(scrubber.job(job));

@@ -45,7 +45,9 @@ using ImportedStatePtr = std::shared_ptr<const ImportedState>;
 [[nodiscard]] Result<Backup> read_backup(const std::string& file);
 
 [[nodiscard]] WallTime latest_change(const state::StateView& view);
-[[nodiscard]] ImportedStatePtr import_state(const Backup& backup, Scrubber scrubber = {});
+// A prediction is about the time after the release of a held cluster, unless it `keeps_hold`.
+[[nodiscard]] ImportedStatePtr import_state(const Backup& backup, Scrubber scrubber = {},
+                                            bool keeps_hold = false);
 
 [[nodiscard]] std::string state_file_bytes(const ImportedState& state);
 [[nodiscard]] Result<ImportedStatePtr> read_state_file(const std::string& file);

@@ -10,6 +10,7 @@
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/writes/draft.hpp"
+#include "engine/state/rules/scheduler_configuration.hpp"
 #include "engine/views/causes/words.hpp"
 #include "sim/cluster/machines.hpp"
 #include "sim/scenario/reader/job_source.hpp"
@@ -137,7 +138,7 @@ void import_cluster(Backup backup, const Question& question, WhatIf& what_if, Wh
     }
     auto& voters = backup.meta.conf.voters;
     voters.erase(std::next(voters.begin()), voters.end());
-    ImportedState state = *import_state(backup, std::move(scrubber));
+    ImportedState state = *import_state(backup, std::move(scrubber), question.releases);
     state.time = now;
     state.configure_server = [live = what_if.live](server::Config& config) {
         live.configure(config);
@@ -310,6 +311,17 @@ void evaluate_all(const state::StateView& view, WhatIfCase& changes) {
     }
 }
 
+void release(const state::StateView& view, WhatIfCase& changes) {
+    if (!state::is_held(view)) reject("release", "", "the cluster is not held");
+    changes.texts.emplace_back("the cluster is released");
+    changes.releases = true;
+    auto request = std::make_shared<schema::Request>();
+    auto& settings = *request->mutable_set_scheduler_configuration()->mutable_configuration();
+    settings = *view.scheduler_configuration();
+    settings.set_held(false);
+    changes.requests.push_back(std::move(request));
+}
+
 unsigned usual_seeds(const ImportedState& state) {
     const std::size_t size =
         std::max(state.nodes.size(), state.view.tables().of<state::Allocations>().size() / 20);
@@ -337,6 +349,7 @@ WhatIf resolve(const Backup& backup, const Question& question, const LiveFacts& 
                                    std::string{own_release} + ".");
     import_cluster(backup, question, result, base);
     result.seeds = question.seeds != 0 ? question.seeds : usual_seeds(*result.state);
+    if (question.releases) release(result.state->view, base);
     if (question.evaluates_all) evaluate_all(result.state->view, base);
     CaseBuilder add{result, base};
     for (const auto& text : question.scalings) add.scale(text, question.namespace_);

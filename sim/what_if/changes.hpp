@@ -23,6 +23,7 @@ struct WhatIfCase {
     std::vector<state::NodePtr> new_nodes;
     std::vector<server::RequestPtr> requests;
     std::vector<std::string> rebalance_goals;  // it follows the other changes
+    bool releases{};
 };
 
 struct WhatIf {

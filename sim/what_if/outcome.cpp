@@ -181,6 +181,7 @@ bool WhatIfOutcome::is_worse_than(const WhatIfOutcome& other) const {
 void WhatIfOutcome::merge(WhatIfOutcome other) {
     if (badness(other) > badness(*this)) std::swap(*this, other);
     seeds += other.seeds;
+    release.merge(other.release);
     failed_seeds += other.failed_seeds;
     std::map<state::JobKey, JobOutcome> theirs;
     std::set<state::JobKey> ours;

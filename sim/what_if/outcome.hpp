@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/migration/findings.hpp"
 #include "engine/state/view.hpp"
 #include "sim/what_if/changes.hpp"
 #include "sim/what_if/instances.hpp"
@@ -50,6 +51,7 @@ struct WhatIfOutcome {
     // These are sentences. A failure or a doubt decides the verdict.
     std::vector<std::string> failures{}, doubts{}, assumptions{}, lost_data{};
     std::int64_t seeds{1}, failed_seeds{};
+    migration::Findings release{};  // what the release of a held cluster does
 
     [[nodiscard]] bool keeps_quorum() const { return servers_left > servers / 2; }
     [[nodiscard]] std::int64_t newly_missing() const;

@@ -19,6 +19,7 @@ struct Question {
     bool ignores_system_jobs{};  // in a drain
     unsigned seeds{};            // 0: by the size of the cluster
     bool evaluates_all{};
+    bool releases{};  // a held cluster
 };
 
 }  // namespace drover::sim

@@ -135,8 +135,12 @@ std::string what_if_text(const std::vector<WhatIfOutcome>& outcomes) {
         text = table_text(rows) + "\nThe worst case follows.\n\n";
     }
     const WhatIfOutcome& worst = outcomes.front();
-    return text + "What if " + escaped_for_terminal(worst.change) + "?\n\n" + jobs_table(worst) +
-           findings_text(worst) + "\nSeeds: " + to_string(worst.seeds) +
+    std::string effects;
+    for (const migration::Finding& one : worst.release)
+        effects += escaped_for_terminal(one.subject + ": " + one.text) + "\n";
+    return text + "What if " + escaped_for_terminal(worst.change) + "?\n\n" + effects +
+           (effects.empty() ? "" : "\n") + jobs_table(worst) + findings_text(worst) +
+           "\nSeeds: " + to_string(worst.seeds) +
            "\nQuorum: " + (worst.keeps_quorum() ? "kept" : "lost") + ", with " +
            to_string(worst.servers_left) + " of " + views::counted(worst.servers, "server") +
            "\nResult: " + escaped_for_terminal(verdict_of(worst)) + "\n";
@@ -145,7 +149,12 @@ std::string what_if_text(const std::vector<WhatIfOutcome>& outcomes) {
 std::string what_if_json(const std::vector<WhatIfOutcome>& outcomes) {
     JsonValue::Array cases;
     for (const WhatIfOutcome& one : outcomes) {
-        JsonValue::Array jobs, events;
+        JsonValue::Array jobs, events, release;
+        for (const migration::Finding& effect : one.release)
+            release.emplace_back(
+                JsonValue::Object{{"subject", effect.subject},
+                                  {"text", effect.text},
+                                  {"ordered", effect.kind == migration::Finding::Kind::ordered}});
         std::ranges::transform(one.jobs, std::back_inserter(jobs), job_json);
         for (const auto& [time, text] : one.events)
             events.emplace_back(JsonValue::Object{{"seconds", in_seconds(time)}, {"text", text}});
@@ -166,6 +175,7 @@ std::string what_if_json(const std::vector<WhatIfOutcome>& outcomes) {
                                              {"seconds", in_seconds(one.time)},
                                              {"jobs", std::move(jobs)},
                                              {"events", std::move(events)}});
+        if (!release.empty()) cases.back().set("release", std::move(release));
     }
     return schema::print_json(JsonValue::Object{{"survives", outcomes.front().survives()},
                                                 {"verdict", name_of(outcomes.front().verdict())},

@@ -3,6 +3,7 @@
 
 #include <span>
 
+#include "engine/migration/release_effects.hpp"
 #include "engine/scheduler/rebalance/rebalance.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/rules/group_index.hpp"
@@ -51,8 +52,8 @@ bool has_work_before(const World& world, const state::StateView& view, WallTime 
     const auto is_launch = [&](const state::JobPtr& job) {
         return job && !job->parent_id().empty() && job->create_index() > world.imported_index();
     };
-    const bool is_paused =
-        view.scheduler_configuration() && view.scheduler_configuration()->pause_eval_broker();
+    const auto& settings = view.scheduler_configuration();
+    const bool is_paused = settings && (settings->pause_eval_broker() || settings->held());
     for (const auto& one : view.tables().derived.waiting_by_job.all()) {
         const state::JobPtr job = view.job({one->namespace_(), one->job_id()});
         const bool retries_for_ever = job && one->wait_until() != 0 &&
@@ -66,6 +67,20 @@ bool has_work_before(const World& world, const state::StateView& view, WallTime 
     }
     for (const auto& move : view.tables().of<state::Moves>().all()) {
         if (move->status() == "moving") return true;
+    }
+    return false;
+}
+
+// A deployment that makes no progress may still fail, and revert its job.
+bool has_deadline_before(const state::StateView& view, WallTime end) {
+    for (const auto& deployment : view.deployments()) {
+        for (const schema::DeploymentState& group : deployment->task_groups()) {
+            const bool awaits_operator = !group.promoted() && group.desired_canaries() > 0 &&
+                                         group.healthy_allocs() >= group.desired_canaries();
+            if (deployment->status() == "running" && !awaits_operator &&
+                group.require_progress_by() != 0 && WallTime{group.require_progress_by()} < end)
+                return true;
+        }
     }
     return false;
 }
@@ -123,6 +138,8 @@ public:
         judge_case({what_if, changes_, world_.part<Instances>(), before,
                     server != nullptr ? server->view() : before, began_, world_.now(), overdue_},
                    outcome_);
+        if (changes_.releases && server != nullptr)
+            outcome_.release = migration::release_effects(what_if.state->view, server->view());
         if (!promoted_.empty())
             outcome_.assumptions.emplace_back("Healthy canaries are promoted at once.");
         return outcome_;
@@ -198,7 +215,8 @@ private:
     bool is_busy(const state::StateView& view, WallTime end) {
         if (overdue_at_ && world_.now() >= *overdue_at_) note_overdue_jobs(view);
         if (std::exchange(seen_index_, view.applied_index()) != view.applied_index())
-            was_busy_ = !knows_changes(view) || has_work_before(world_, view, end);
+            was_busy_ = !knows_changes(view) || has_work_before(world_, view, end) ||
+                        (changes_.releases && has_deadline_before(view, end));
         return was_busy_;
     }
 

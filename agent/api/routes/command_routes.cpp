@@ -119,10 +119,14 @@ void route_job_actions(const ExchangePtr& exchange, const std::string& job) {
         for (const auto& group : response.job().task_groups()) {
             for (const auto& task : group.tasks()) {
                 for (const auto& action : task.actions()) {
-                    actions.push_back(JsonValue::Object{{"Name", action.name()},
-                                                        {"TaskGroupName", group.name()},
-                                                        {"TaskName", task.name()},
-                                                        {"JobID", response.job().id()}});
+                    const JsonValue::Array arguments(action.args().begin(), action.args().end());
+                    actions.push_back(JsonValue::Object{
+                        {"Name", action.name()},
+                        {"Command", action.command()},
+                        {"Args", arguments.empty() ? JsonValue{} : JsonValue{arguments}},
+                        {"TaskGroupName", group.name()},
+                        {"TaskName", task.name()},
+                        {"JobID", response.job().id()}});
                 }
             }
         }

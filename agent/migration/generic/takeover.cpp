@@ -11,4 +11,6 @@ Result<drivers::UniqueFd> take_over_from_nomad(const Config& config) {
     return drivers::UniqueFd{};
 }
 
+bool is_back_with_nomad(const Config& /*config*/) { return false; }
+
 }  // namespace drover::agent

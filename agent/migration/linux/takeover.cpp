@@ -30,6 +30,8 @@ namespace {
 
 constexpr std::size_t nomad_state_bytes_max = std::size_t{2} << 30, id_file_bytes_max = 128;
 
+constexpr const char* state_sum_name = "/nomad-state.sha256";
+
 bool has_ended(const schema::Allocation& row) {
     return !row.task_states().empty() &&
            std::ranges::count(row.task_states(), "dead", &schema::TaskState::state) ==
@@ -59,6 +61,7 @@ public:
         if (done && node.meta.object() != nullptr)
             done = io::write_file_durably(config_.client_dir() + "/node_meta.json",
                                           schema::print_json(node.meta));
+        adoption_.await_release();
         io::KvBatch batch;
         for (const auto& [key, value] : adoption_.finish()) batch.put(key, *value);
         return done.map([&] { return std::move(batch); });
@@ -186,7 +189,7 @@ Result<void> adopt_once(const Config& config, const std::string& state) {
         !read)
         return read;
     const std::string sum = login::sha256_of(state),
-                      sum_file = config.client_dir() + "/nomad-state.sha256";
+                      sum_file = config.client_dir() + state_sum_name;
     if (is_empty)
         return io::write_file_durably(sum_file, sum).and_then([&] {
             return adopt_node(config, state, **store);
@@ -221,6 +224,14 @@ Result<drivers::UniqueFd> take_over_from_nomad(const Config& config) {
                   .and_then([&](const std::string& state) { return adopt_once(config, state); });
     if (!done) return fail(done.error().code, "take_over: " + file + ": " + done.error().message);
     return lock;
+}
+
+bool is_back_with_nomad(const Config& config) {
+    if (!config.takes_over) return false;
+    const auto sum = io::read_whole_file(config.client_dir() + state_sum_name, id_file_bytes_max);
+    const auto state =
+        io::read_whole_file(config.nomad_client_dir + "/state.db", nomad_state_bytes_max);
+    return sum && state && login::sha256_of(*state) != *sum;
 }
 
 }  // namespace drover::agent

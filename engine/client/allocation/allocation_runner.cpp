@@ -132,8 +132,13 @@ void AllocationRunner::on(const GroundPrepared& news, Turn& turn) {
     // They are not to be fetched again by an agent that dies before a task has started.
     const bool has_data = heir_of() && assignment_.group().ephemeral_disk().migrate();
     setup_.complete();
-    const bool has_news = news.network && !assignment_.has_network(*news.network);
-    if (has_news) assignment_.set_network(*news.network);
+    auto network = news.network ? std::optional{*news.network} : std::nullopt;
+    // Only Nomad has recorded the DNS settings of an adopted network.
+    if (const auto& known = assignment_.allocation()->network_status();
+        network && known.has_dns() && known.address() == network->address())
+        *network->mutable_dns() = known.dns();
+    const bool has_news = network && !assignment_.has_network(*network);
+    if (has_news) assignment_.set_network(*network);
     if (has_news) ++revision_;
     if (has_news) update_services();
     if (has_news || has_data) save(turn);

@@ -74,6 +74,7 @@ void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn)
         if (list.is_held() && ownership_.state_replaced() && !runner.tasks().all_dead()) {
             turn.report(Severity::warning, "the snapshot lacks allocation " + id.text() +
                                                ", which is stopped after the release");
+            takeover_.note_unlisted(id);
             keeps_unlisted = true;
             continue;
         }
@@ -94,8 +95,18 @@ void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn)
 }
 
 void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
+    const auto published = takeover_.attributes();
+    const bool is_restored = list.has_origin() && ownership_.learn(list.origin());
+    const bool frees_allocations = takeover_.begin_list(list);
+    reconcile_list(list, turn);
+    if (frees_allocations) watch_.forget_index();
+    // An import has replaced the node's row with the one that Nomad had.
+    if ((is_restored && list.is_held()) || takeover_.attributes() != published)
+        registration_.renew(turn.now);
+}
+
+void Client::Core::reconcile_list(const schema::AllocationList& list, Turn& turn) {
     ListedJobs jobs{list, jobs_};
-    if (list.has_origin()) ownership_.learn(list.origin());
     // A delta does not say what a restore has dropped, and that must stop before anything starts.
     if (list.changes_only() && ownership_.state_replaced()) return watch_.forget_index();
     const bool has_outdated_volumes =
@@ -139,6 +150,12 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
         if (is_terminal_client_status(allocation->client_status())) continue;
         if (collected_.contains(id)) {
             watch_.forget_index();  // the complete list shows whether it is wanted again
+            continue;
+        }
+        if (takeover_.withholds(id, *allocation)) {
+            turn.report(Severity::error, "Nomad's state.db lacks allocation " + id.text() +
+                                             ", which the servers list as running; see `drover "
+                                             "operator migrate status`");
             continue;
         }
         const CrashScope scope{*config_, id};

@@ -15,7 +15,7 @@ constexpr Duration grace = std::chrono::seconds{10};
 
 }  // namespace
 
-void AllocationWatch::advance(const StartGate& gate, Post& post, Turn& turn) {
+void AllocationWatch::advance(const StartGate& gate, bool awaits_release, Post& post, Turn& turn) {
     const auto* resting = std::get_if<Resting>(&phase_);
     if (resting == nullptr || turn.now < resting->next_at) return;
     schema::Request request;
@@ -25,6 +25,7 @@ void AllocationWatch::advance(const StartGate& gate, Post& post, Turn& turn) {
     query->mutable_node_work()->set_node_id(turn.config.node->id());
     query->mutable_node_work()->set_known_index(known_);
     query->mutable_node_work()->set_keeps_volumes(true);
+    query->mutable_node_work()->set_awaits_release(awaits_release);
     gate.add_waits(*query->mutable_node_work());
     const bool has_waits = !query->node_work().waits().empty();
     phase_ = Asking{post.send(std::move(request), turn.config.pull_wait + grace, turn), turn.now,

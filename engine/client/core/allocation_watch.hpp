@@ -34,7 +34,7 @@ public:
     void start_over(Instant now);
     [[nodiscard]] std::uint64_t index() const { return index_; }
 
-    void advance(const StartGate& gate, Post& post, Turn& turn);
+    void advance(const StartGate& gate, bool awaits_release, Post& post, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline() const;
 
     Outcome on(const ResponseReceived& news, Turn& turn);

@@ -5,6 +5,7 @@
 #include "engine/base/text.hpp"
 #include "engine/client/core/core.hpp"
 #include "engine/client/task/task_events.hpp"
+#include "engine/schema/objects/disk_problem.hpp"
 
 namespace drover::client {
 namespace {
@@ -92,7 +93,9 @@ void Client::Core::on(const AbandonClusterAsked& event, Turn& turn) {
 }
 
 NodeRegistration::Facts Client::Core::registration_facts() const {
-    NodeRegistration::Facts facts{std::nullopt, published_disk_problem_};
+    NodeRegistration::Facts facts{std::nullopt, takeover_.attributes()};
+    if (!published_disk_problem_.empty())
+        facts.attributes.emplace(schema::disk_problem_attribute, published_disk_problem_);
     const bool holds_allocations = std::ranges::any_of(runners_, [](const auto& entry) {
         return !entry.second.is_orphaned() && !entry.second.is_removed();
     });

@@ -52,6 +52,7 @@ Client::Core::Core(std::shared_ptr<const Config> config,
       registration_{now},
       ownership_{agent_record_in(durable)},
       finished_{agent_record_in(durable)},
+      takeover_{agent_record_in(durable)},
       levels_{stored.format > records::format_without_jobs},
       watch_{now},
       reports_{now},
@@ -85,18 +86,11 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     for (const auto& input : inputs) {
         if (const auto* changed = std::get_if<NodeChanged>(&input)) take_over(*changed);
     }
-    Turn turn{now,
-              wall,
-              *config_,
-              prng_,
-              journal_,
-              cleanups_,
-              effects,
-              starting_bytes_,
-              jobs_apart_,
-              registration_.catalog_epoch()};
+    Turn turn{now,       wall,    *config_,        prng_,       journal_,
+              cleanups_, effects, starting_bytes_, jobs_apart_, registration_.catalog_epoch()};
     if (!begun_) begin(turn);
     watch_for_suspension(turn);
+    watch_for_clock_step(turn);
     const bool had_lease = registration_.has_lease(turn);
     const auto take = [&](const auto& news) {
         const CrashScope scope{*config_, allocation_in(news)};
@@ -104,10 +98,11 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     };
     for (const auto& input : inputs) std::visit(take, input);
     if (ownership_.take_change()) store_agent(turn);
+    if (takeover_.take_change()) store_agent(turn);
     registration_.advance(registered() ? NodeRegistration::Facts{} : registration_facts(), post_,
                           turn);
     if (registration_.registered()) {
-        watch_.advance(gate_, post_, turn);
+        watch_.advance(gate_, takeover_.awaits_release(), post_, turn);
         levels_.advance(post_, turn);
     }
     data_moves_.advance(registration_.registered(), post_, turn);
@@ -157,6 +152,7 @@ void Client::Core::store_agent(Turn& turn) {
     agent.set_last_contact_ns(stored_contact_.value());
     ownership_.store(agent);
     finished_.store(agent);
+    takeover_.store(agent);
     csi_.mounts().store(agent);
     csi_.mounts().stored_by(journal_.put(
         records::agent_key(), std::make_shared<const std::string>(agent.SerializeAsString())));
@@ -460,6 +456,13 @@ void Client::Core::watch_for_suspension(Turn& turn) {
             runner.server_wait().begin_grace_until(grace_end);
     }
     heartbeat_awaited_until_ = grace_end;
+}
+
+// An identity without a TTL has no deadline at which its task would read the clock.
+void Client::Core::watch_for_clock_step(const Turn& turn) {
+    const WallTime boot = turn.wall + (Instant{} - turn.now);
+    if (boot_time_ - boot > clock_step_min) touch_all();
+    boot_time_ = boot;
 }
 
 // It costs a write for each heartbeat, so only a node that needs it stores it.

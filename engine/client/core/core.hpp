@@ -19,6 +19,7 @@
 #include "engine/client/handover/finished_work.hpp"
 #include "engine/client/handover/restore_confirmation.hpp"
 #include "engine/client/handover/start_gate.hpp"
+#include "engine/client/handover/takeover.hpp"
 #include "engine/client/node/feature_level_watch.hpp"
 #include "engine/client/node/node_identity.hpp"
 #include "engine/client/node/node_registration.hpp"
@@ -115,6 +116,7 @@ private:
     void node_unknown(Turn& turn);
     bool on_registration(const ResponseReceived& news, Turn& turn);
     void take_list(const schema::AllocationList& list, Turn& turn);
+    void reconcile_list(const schema::AllocationList& list, Turn& turn);
     void drop_unlisted(const schema::AllocationList& list, Turn& turn);
     // set_aside.cpp
     void drop(AllocationRunner& runner, const schema::AllocationList& list, Turn& turn);
@@ -141,6 +143,7 @@ private:
     void tell_of_data_moves(Turn& turn);
     [[nodiscard]] std::optional<Instant> reach_limit(const AllocationRunner& runner) const;
     void watch_for_suspension(Turn& turn);
+    void watch_for_clock_step(const Turn& turn);
     void store_last_contact(Turn& turn);
     void touch_due(Turn& turn);
     void touch_all();
@@ -157,6 +160,7 @@ private:
     Prng prng_;
     bool begun_{};
     WallTime stored_contact_;  // 0 while no live allocation has stop_on_client_after
+    WallTime boot_time_{};     // by the wall clock of the last step
     Instant next_suspension_check_;
     Instant heartbeat_awaited_until_ = Instant::min();  // after a suspension
 
@@ -165,6 +169,7 @@ private:
     NodeRegistration registration_;
     Ownership ownership_;
     FinishedWork finished_;
+    Takeover takeover_;
     FeatureLevelWatch levels_;
     AllocationWatch watch_;
     ReportBatch reports_;
@@ -189,14 +194,14 @@ private:
     std::set<Uuid> listed_;   // what the servers have for this node
     // Removed since the last list. The next list may predate their end, and must not start them.
     std::set<Uuid> collected_;
-    std::set<Uuid> revived_;  // wanted again, but their removal must end first
+    std::set<Uuid> revived_;                      // wanted again, but their removal must end first
     std::map<Uuid, StateWriteId> unstored_ends_;  // their reports wait for these writes
     std::set<Uuid> awaiting_disk_;
-    std::set<Uuid> awaiting_registration_;  // of their groups' services
+    std::set<Uuid> awaiting_registration_;   // of their groups' services
     std::set<Uuid> orphaned_, quarantined_;  // runners, as of when each was last settled
     std::vector<std::pair<std::string, StoredBytes>> repairs_;  // of the state, for the first step
-    std::string disk_shortage_;           // as last measured; empty: none
-    std::string published_disk_problem_;  // what registrations say
+    std::string disk_shortage_;                                 // as last measured; empty: none
+    std::string published_disk_problem_;                        // what registrations say
     std::set<Uuid> touched_;  // something happened to them in this step
 };
 

@@ -21,6 +21,7 @@ constexpr Duration renewal_retry_max = std::chrono::minutes{1};
 void IdentityLease::hold(const IdentityFetched& token, Turn& turn) {
     *this = {};
     is_held_ = true;
+    received_ = token.received;
     if (!token.lifetime) return;
     lifetime_ = std::clamp(*token.lifetime, lifetime_min, lifetime_max);
     const WallTime received = std::min(token.received, turn.wall);
@@ -49,7 +50,10 @@ bool IdentityLease::may_fetch(Instant now) {
 
 bool IdentityLease::needs_renewal(const Turn& turn) {
     check_at_.reset();
-    if (!may_fetch(turn.now) || !renew_at_) return false;
+    if (!may_fetch(turn.now)) return false;
+    // Other services refuse a token from the future.
+    if (is_held_ && received_ - turn.wall > clock_step_min) return true;
+    if (!renew_at_) return false;
     if (is_due(turn.wall) || turn.now >= renew_by_) return true;
     check_at_ =
         after(turn.now, std::min({*renew_at_ - turn.wall, renew_by_ - turn.now, wall_clock_poll}));

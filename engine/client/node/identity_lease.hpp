@@ -8,6 +8,9 @@
 
 namespace drover::client {
 
+// A token is issued again if the wall clock is set back to more than this before its receipt.
+inline constexpr Duration clock_step_min = std::chrono::minutes{1};
+
 class IdentityLease {
 public:
     // Schedules the renewal at a random point between 40 % and 50 % of the token's lifetime, so
@@ -30,6 +33,7 @@ public:
 private:
     Instant renew_by_{};  // this deadline holds even if the wall clock is set back
     bool is_held_{};
+    WallTime received_{};
     Duration lifetime_{};
     std::optional<WallTime> renew_at_, expires_at_;
     std::optional<Instant> retry_at_, check_at_;

@@ -8,7 +8,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/node.pb.h"
-#include "engine/schema/objects/disk_problem.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 
 namespace drover::client {
 namespace {
@@ -34,16 +34,6 @@ constexpr const char* unknown_cluster =
 
 bool failed_with(const schema::Response& response, Errc code) {
     return response.failure().code() == static_cast<std::uint32_t>(code);
-}
-
-// Attributes are sorted by key.
-void add_disk_problem(schema::Node& node, const std::string& problem) {
-    auto& pair = *node.add_attributes();
-    pair.set_key(std::string{schema::disk_problem_attribute});
-    pair.set_value(problem);
-    auto& all = *node.mutable_attributes();
-    for (int at = all.size() - 1; at > 0 && all[at - 1].key() > all[at].key(); --at)
-        all.SwapElements(at - 1, at);
 }
 
 }  // namespace
@@ -148,7 +138,7 @@ void NodeRegistration::advance(const Facts& facts, Post& post, Turn& turn) {
     *node = *turn.config.node;
     node->set_status("initializing");
     node->set_modify_index(known_index_);
-    if (!facts.disk_problem.empty()) add_disk_problem(*node, facts.disk_problem);
+    if (!facts.attributes.empty()) schema::set_attributes(*node, facts.attributes);
     has_owner_ = facts.owner.has_value();
     if (has_owner_) *request.mutable_register_node()->mutable_owner() = *facts.owner;
     // A node that the servers have known runs out of time like one that beats.
@@ -252,8 +242,8 @@ void NodeRegistration::rejected(std::string why, Turn& turn) {
 void NodeRegistration::heartbeat_failed(const std::string& reason, bool no_leader, Turn& turn) {
     ++failures_;
     turn.report(Severity::warning, "heartbeat failed: " + reason);
-    const Duration soon = retry_delay(turn.config.retry_first, turn.config.heartbeat_retry,
-                                      failures_, turn.prng);
+    const Duration soon =
+        retry_delay(turn.config.retry_first, turn.config.heartbeat_retry, failures_, turn.prng);
     Duration delay = soon;
     if (ever_beaten_ && !no_leader) {
         const Duration left = last_success_ + ttl_ - turn.now;

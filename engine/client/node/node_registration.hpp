@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -18,7 +19,7 @@ public:
     // What a registration says beside the host's description of the node.
     struct Facts {
         std::optional<schema::ServerIds> owner;  // none: the node has nothing to lose
-        std::string disk_problem;
+        std::map<std::string, std::string> attributes{};
         bool is_urgent{};  // tasks are stopped unless the servers answer in time
     };
 
@@ -86,14 +87,14 @@ private:
 
     std::uint32_t failures_{};  // in a row
     bool ever_beaten_{};
-    bool ready_ = true;       // as far as we know
-    bool hurried_{};          // this heartbeat came early, for the sake of readiness
+    bool ready_ = true;  // as far as we know
+    bool hurried_{};     // this heartbeat came early, for the sake of readiness
     bool reports_wanted_{};
     bool has_owner_{};  // in the latest registration
     std::string rejection_;
     Instant last_success_;
-    WallTime last_contact_;          // the same moment, for the disk
-    Instant sent_at_;                // of the request in flight
+    WallTime last_contact_;  // the same moment, for the disk
+    Instant sent_at_;        // of the request in flight
     schema::UpdateNodeStatusRequest confirmation_;
     std::uint64_t known_index_ = 1;  // of the log, from the latest answer
     Duration ttl_{};

@@ -41,11 +41,13 @@ void Ownership::learn(const schema::NodeWritten& written) {
     learn_servers(raft_ids);
 }
 
-void Ownership::learn(const schema::StateOrigin& origin) {
+bool Ownership::learn(const schema::StateOrigin& origin) {
     learn_servers({origin.servers().raft_ids().begin(), origin.servers().raft_ids().end()});
     const std::uint64_t index =
         origin.restore_index() > never_restored ? origin.restore_index() : 0;
-    if (std::exchange(restore_index_, index) != index) state_replaced_ = changed_ = true;
+    if (std::exchange(restore_index_, index) == index) return false;
+    state_replaced_ = changed_ = true;
+    return true;
 }
 
 void Ownership::learn_servers(const std::vector<std::uint64_t>& raft_ids) {

@@ -29,7 +29,8 @@ public:
 
     // Record the identity of servers that have accepted the node.
     void learn(const schema::NodeWritten& written);
-    void learn(const schema::StateOrigin& origin);
+    // Returns true if the servers have restored a snapshot since the last call.
+    bool learn(const schema::StateOrigin& origin);
 
     // While this is true, an allocation missing from the servers' list is an orphan that the new
     // state never had. Otherwise such an allocation was garbage-collected.

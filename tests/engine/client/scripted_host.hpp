@@ -59,6 +59,7 @@ public:
     bool tells_changes_only = true;      // as servers do since level 2
     std::uint32_t feature_level = 3;     // of the cluster
     std::uint64_t catalog_epoch = 1;
+    std::optional<bool> is_import_held;          // none: the servers have imported nothing
     std::optional<ProbeResult::Outcome> probes;  // how they end; none: never
 
     // Inputs wait here until delivered; a property test takes them in any order.
@@ -238,6 +239,7 @@ public:
     std::map<Uuid, schema::Allocation> reports;  // the latest acknowledged
     int report_batches = 0;
     int registrations = 0;
+    schema::Node registered_node;
     int heartbeats = 0;
     std::uint64_t index = 10;
     Duration ttl = seconds{20};
@@ -314,6 +316,8 @@ private:
         list->set_changes_only(tells_changes_only && known >= last_removal && known != 0 &&
                                known <= index);
         if (list->changes_only()) list->set_total(placed.size());
+        if (is_import_held) list->mutable_origin()->set_restore_index(5);
+        list->set_is_held(is_import_held == true);
         for (const auto& [id, allocation] : placed) {
             if (list->changes_only() && allocation.alloc_modify_index() <= known) continue;
             ++told_whole;
@@ -336,6 +340,7 @@ private:
         }
         if (request.has_register_node()) {
             ++registrations;
+            registered_node = request.register_node().node();
             knows_node = true;
             schema::Response response;
             response.mutable_node_written()->set_heartbeat_ttl_ns(ttl.count());

@@ -1,2 +1,2 @@
-drover_test(engine_migration_test io_nomad_snapshot)
+drover_test(engine_migration_test io_nomad_snapshot engine_server)
 target_compile_definitions(engine_migration_test PRIVATE DROVER_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

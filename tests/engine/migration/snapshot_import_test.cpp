@@ -5,8 +5,11 @@
 
 #include <sstream>
 
+#include "engine/jobspec/jobspec.hpp"
 #include "engine/migration/findings.hpp"
 #include "engine/schema/entry.pb.h"
+#include "engine/server/writes/draft.hpp"
+#include "engine/state/apply/apply.hpp"
 #include "engine/state/rules/invariants.hpp"
 #include "engine/state/rules/scheduler_configuration.hpp"
 #include "io/nomad_snapshot/nomad_snapshot.hpp"
@@ -30,7 +33,7 @@ TEST_P(NomadSnapshot, keeps_jobs_and_their_results) {
     std::string payloads;
     for (const state::JobPtr& job : view.jobs()) payloads += job->payload();
     EXPECT_EQ(payloads.size(), 400U);
-    for (const Finding& one : findings_of(cluster, {}))
+    for (const Finding& one : findings_of(cluster, {{}, "1.10.0"}))
         EXPECT_NE(one.kind, Finding::Kind::blocks) << one.subject << ": " << one.text;
 }
 
@@ -78,6 +81,59 @@ TEST_P(NomadSnapshot, is_sound_or_refused_without_any_one_record) {
         EXPECT_EQ(state::broken_invariant(cluster->view.tables()), std::nullopt) << begin;
     }
     EXPECT_GT(rebuilt, 5);
+}
+
+std::string dropped_fields_of(const std::string& records) {
+    const auto cluster = import_snapshot(Json::Object{{"Version", 1}, {"Index", 9999}, {"Term", 1}},
+                                         source_of(records));
+    std::string names;
+    for (const auto& [what, count] : cluster.value().skipped) {
+        if (what.starts_with("the field")) names += what + "\n";
+    }
+    return names;
+}
+
+TEST_P(NomadSnapshot, has_no_field_that_is_neither_imported_nor_named) {
+    const std::string all = records_in(file);
+    EXPECT_EQ(dropped_fields_of(all), "");
+    // These records are derived from others, are skipped by name, or hold keys.
+    const std::set<std::int64_t> not_copied{2, 5, 14, 16, 17, 23, 24, 30};
+    std::set<std::int64_t> tried;
+    std::size_t at = 0;
+    MessagePackReader reader{[&] { return std::string_view{all}.substr(at++, 1); }};
+    ASSERT_TRUE(reader.next());
+    while (at < all.size()) {
+        const std::int64_t type = *reader.next().value().integer();
+        const std::size_t begin = at;
+        const auto fields = static_cast<char>(reader.next().value().object()->size() + 1);
+        if (not_copied.contains(type) || !tried.insert(type).second) continue;
+        const std::string header{'\xde', '\0', fields};  // of a map with a 16-bit size
+        const std::string planted = all.substr(0, begin) + header + "\xa7Planted\x01" +
+                                    all.substr(begin + (all[begin] == header[0] ? 3 : 1));
+        EXPECT_TRUE(dropped_fields_of(planted).ends_with(".Planted\n")) << "type " << type;
+    }
+    EXPECT_GT(tried.size(), 15U);
+}
+
+TEST_P(NomadSnapshot, takes_each_unchanged_job_file_for_no_change) {
+    const state::StateView view = io::read_nomad_snapshot(file, nullptr, notes).value().view;
+    server::JobBounds bounds;
+    bounds.identities.vault["default"] = {{"vault.io"}, std::chrono::hours{1}};
+    int compared = 0;
+    for (const auto& source : view.tables().of<state::JobSubmissions>().all()) {
+        const state::JobPtr stored = view.job({source->namespace_(), source->job_id()});
+        if (stored->version() != source->version() || stored->version() != 0) continue;
+        schema::Job job = jobspec::parse_hcl({"job.nomad", source->source()}).value().job;
+        const auto is_unchanged = [&] {
+            return state::same_specification(
+                *stored, server::admit_job(view, {}, job, INT32_MAX, bounds).value().job);
+        };
+        EXPECT_TRUE(is_unchanged()) << stored->id();
+        job.mutable_task_groups(0)->mutable_tasks(0)->set_kill_signal("SIGUSR2");
+        EXPECT_FALSE(is_unchanged()) << stored->id();
+        ++compared;
+    }
+    EXPECT_GT(compared, 8);
 }
 
 INSTANTIATE_TEST_SUITE_P(Of, NomadSnapshot, testing::Values("1.7.7", "1.11.3"));

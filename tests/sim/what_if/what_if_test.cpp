@@ -46,6 +46,32 @@ TEST(WhatIf, an_outage_lasts_until_the_servers_notice_it) {
     }
 }
 
+migration::Findings release_after(const std::string& step) {
+    const std::string snapshot = snapshot_at(scenario_with(R"(
+cluster: {servers: {count: 1}, nodes: [{count: 2}]}
+load: [{job: {id: web, count: 2, at: 2s}}]
+timeline: [{at: 20s, do: hold-cluster}, {at: 22s, do: )" + step +
+                                                           "}]"),
+                                             30s);
+    return ask_shop({.evaluates_all = true, .releases = true}, snapshot).value().front().release;
+}
+
+TEST(WhatIf, a_release_names_each_stop_that_was_ordered_during_the_hold) {
+    EXPECT_TRUE(release_after("accept-jobs").empty());
+    for (const auto& [step, reason] : std::map<std::string, std::string>{
+             {"stop-job, job: web", "stops: its job is stopped"},
+             {"register-job, job: web", "stops: version 1 of its job is rolled out"}}) {
+        const migration::Findings effects = release_after(step);
+        EXPECT_EQ(std::ranges::count_if(effects,
+                                        [&](const migration::Finding& one) {
+                                            return one.kind == migration::Finding::Kind::ordered &&
+                                                   one.text.ends_with(reason);
+                                        }),
+                  2)
+            << step;
+    }
+}
+
 TEST(WhatIf, survive_puts_the_lost_quorum_first) {
     const auto outcomes = ask_shop({.survive = "datacenter"}).value();
     ASSERT_EQ(outcomes.size(), 2U);

@@ -6,13 +6,13 @@
 #include "agent/cli/commands/operator/nomad_restore.hpp"
 #include "agent/cli/simulator.hpp"
 #include "agent/config/addresses.hpp"
+#include "agent/config/release.hpp"
 #include "agent/migration/nomad_keys.hpp"
+#include "agent/migration/systemd_units.hpp"
 #include "engine/base/strings.hpp"
+#include "engine/migration/unit_settings.hpp"
 #include "engine/schema/host_volume.pb.h"
-#include "engine/schema/node.pb.h"
-#include "engine/schema/objects/node_attributes.hpp"
 #include "engine/server/snapshots/snapshot.hpp"
-#include "engine/views/causes/words.hpp"
 #include "io/disk/whole_file.hpp"
 #include "io/nomad_snapshot/nomad_snapshot.hpp"
 
@@ -77,19 +77,32 @@ void review_claims(ApiClient& api, const state::StateView& view, Findings& all) 
     }
 }
 
-Result<Findings> with_simulated_stops(const std::string& snapshot, Findings all) {
-    const auto report =
-        simulate(snapshot, {"what-if", "--evaluate", "--json", "--seeds=1", "--horizon=10m"});
+void review_units(const std::vector<std::string>& files, Findings& all) {
+    const auto own = unit_text("drover.service");
+    if (const auto installed = files.empty() ? unit_text("nomad.service") : std::nullopt)
+        all.merge(migration::compare_units("nomad.service", *installed, own));
+    for (const std::string& file : files) {
+        if (const auto text = io::read_whole_file(file, std::size_t{1} << 20)) {
+            all.merge(migration::compare_units(file, *text, own));
+        } else {
+            all.insert({FindingKind::blocks, "unit " + file, text.error().message});
+        }
+    }
+}
+
+// Every job is evaluated, because the takeover of each node has that effect.
+Result<Findings> with_simulated_release(const std::string& snapshot, Findings all) {
+    const auto report = simulate(
+        snapshot, {"what-if", "--release", "--evaluate", "--json", "--seeds=1", "--horizon=15m"});
     if (!report) return tl::unexpected{report.error()};
     for (const auto& one : migration::items_of(migration::member(*report, "cases"))) {
-        for (const auto& job : migration::items_of(migration::member(one, "jobs"))) {
-            if (const std::int64_t stopped = migration::number_in(job, "stopped"); stopped > 0)
-                all.insert({FindingKind::blocks,
-                            migration::job_subject({migration::text_in(job, "namespace"),
-                                                    migration::text_in(job, "id")}),
-                            "the simulation stops " + views::counted(stopped, "allocation") +
-                                "; let its deployment or drain finish, and check its constraints"});
-        }
+        for (const auto& effect : migration::items_of(migration::member(one, "release")))
+            all.insert({migration::truth_in(effect, "ordered") ? FindingKind::ordered
+                                                               : FindingKind::blocks,
+                        migration::text_in(effect, "subject"), migration::text_in(effect, "text")});
+        if (!migration::truth_in(one, "settled"))
+            all.insert({FindingKind::differs, "simulation",
+                        "the cluster is still busy after 15 minutes, and the rest is not judged"});
     }
     return all;
 }
@@ -99,15 +112,19 @@ Result<Findings> with_simulated_stops(const std::string& snapshot, Findings all)
 Result<Findings> review_before_move(const Invocation& invocation) {
     Findings all;
     Config server;
-    std::set<std::string> clouds;
-    for (const std::string& paths : invocation.arguments()) {
+    migration::Target target{{}, std::string{claimed_version}};
+    std::vector<std::string> units, configurations;
+    for (const std::string& path : invocation.arguments())
+        (path.ends_with(".service") ? units : configurations).push_back(path);
+    review_units(units, all);
+    for (const std::string& paths : configurations) {
         const auto config = review_config(paths, all);
         if (!config)
             all.insert({FindingKind::blocks, "configuration " + paths, config.error().message});
         if (config && config->server.enabled) server = *config;
-        if (config && config->client.enabled) clouds.insert(config->cloud);
+        if (config && config->client.enabled) target.clouds.insert(config->cloud);
     }
-    if (invocation.arguments().empty())
+    if (configurations.empty())
         all.insert({FindingKind::differs, "configuration",
                     "it was not checked; name its files as arguments"});
     const std::string* const name = invocation.flags.value("snapshot");
@@ -124,9 +141,9 @@ Result<Findings> review_before_move(const Invocation& invocation) {
         cluster = io::read_nomad_snapshot(*file, nullptr, std::cerr);
     }
     if (!cluster) return tl::unexpected{cluster.error()};
-    all.merge(migration::findings_of(*cluster, clouds));
+    all.merge(migration::findings_of(*cluster, target));
     if (name == nullptr) review_claims(*invocation.api, cluster->view, all);
-    return with_simulated_stops(cluster->file(), std::move(all));
+    return with_simulated_release(cluster->file(), std::move(all));
 }
 
 Result<Findings> review_before_release(ApiClient& api) {
@@ -134,18 +151,7 @@ Result<Findings> review_before_release(ApiClient& api) {
     const auto loaded =
         file.and_then([](const std::string& bytes) { return server::load_snapshot(bytes, {}); });
     if (!loaded) return tl::unexpected{loaded.error()};
-    Findings all;
-    for (const state::StateView view = loaded->state.view();
-         const state::NodePtr& node : view.nodes()) {
-        const std::string subject = "node " + node->name();
-        if (node->status() == "down") continue;
-        all.insert({FindingKind::moves, subject, ""});
-        if (schema::attribute_of(*node, schema::release_attribute).empty() ||
-            node->status() != "ready")
-            all.insert({FindingKind::blocks, subject,
-                        "it has not been taken over, and its allocations would be replaced"});
-    }
-    return with_simulated_stops(*file, std::move(all));
+    return with_simulated_release(*file, migration::findings_of_hold(loaded->state.view()));
 }
 
 }  // namespace drover::agent::cli

@@ -8,8 +8,8 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/output.hpp"
-#include "agent/config/beside_nomad.hpp"
-#include "agent/migration/takeover.hpp"
+#include "agent/migration/systemd_units.hpp"
+#include "agent/migration/undo.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -24,10 +24,21 @@ bool is_blocked(const migration::Findings& all) {
     return !all.empty() && all.begin()->kind == Finding::Kind::blocks;
 }
 
+// The verdict names what the simulation cannot know.
+std::string simulated_result(const migration::Findings& all) {
+    const bool has_orders = std::ranges::count(all, Finding::Kind::ordered, &Finding::kind) != 0;
+    return std::string{has_orders ? "In the simulator, the move itself stops no allocation; what "
+                                    "is listed as ordered would happen under Nomad too."
+                                  : "In the simulator, it stops no allocation."} +
+           " Tasks are assumed to behave as they do now, and the data in Consul and Vault is not "
+           "judged.";
+}
+
 int print_findings(const Invocation& invocation, const migration::Findings& all,
                    const std::string& result) {
     JsonValue::Object json{{"Blocks", JsonValue::Array{}},
                            {"Differs", JsonValue::Array{}},
+                           {"Ordered", JsonValue::Array{}},
                            {"Moves", JsonValue::Array{}},
                            {"Result", result}};
     std::string text;
@@ -51,9 +62,8 @@ int migrate_check(const Invocation& invocation) {
     const auto all = review_before_move(invocation);
     if (!all) return report_error("Error checking the cluster: " + all.error().message);
     return print_findings(invocation, *all,
-                          is_blocked(*all)
-                              ? "The cluster cannot move yet."
-                              : "The cluster can move. In the simulator, it stops no allocation.");
+                          is_blocked(*all) ? "The cluster cannot move yet."
+                                           : "The cluster can move. " + simulated_result(*all));
 }
 
 int review_held_cluster(const Invocation& invocation, bool releases) {
@@ -72,9 +82,9 @@ int review_held_cluster(const Invocation& invocation, bool releases) {
             invocation, *all,
             "The cluster stays held. `operator migrate release -force` releases it anyway.");
     if (!releases)
-        return print_findings(invocation, *all,
-                              "The cluster is held, and can be released. In the simulator, that "
-                              "stops no allocation.");
+        return print_findings(
+            invocation, *all,
+            "The cluster is held, and can be released. " + simulated_result(*all));
     settings.set("Held", false);
     const auto written = invocation.api->put(
         scheduler_path, settings,
@@ -82,20 +92,20 @@ int review_held_cluster(const Invocation& invocation, bool releases) {
     if (!written) return failed(written.error());
     if (!migration::truth_in(written->json, "Updated"))
         return report_error("Error: the scheduler's configuration has just changed; try again");
-    return print_findings(invocation, {}, "The cluster is released.");
+    migration::Findings effects = *all;
+    std::erase_if(effects, [](const Finding& one) { return one.kind == Finding::Kind::moves; });
+    return print_findings(invocation, effects, "The cluster is released.");
 }
 
 int migrate_undo(const Invocation& invocation) {
-    auto config = merged_config(invocation.flags.values("config"));
-    if (!config) return report_error(config.error().message);
-    if (const std::string* const folder = invocation.flags.value("data-dir"))
-        config->data_dir = *folder;
-    if (config->data_dir.empty())
-        return report_error("Name the agent's data_dir with -config or -data-dir");
-    place_beside_nomad(*config);
-    const auto folder = undo_takeover(*config);
+    const auto config = config_of_stopped_agent(invocation);
+    const auto folder = config.and_then(
+        [&](const Config& one) { return undo_takeover(one, invocation.flags.on("force")); });
     if (!folder) return report_error("Error: " + folder.error().message);
     std::cout << "Nomad can start again. Drover's state is now in " << *folder << ".\n";
+    const auto is_switched = boot_with_nomad(*config);
+    if (!is_switched) return report_error("Error: " + is_switched.error().message);
+    if (*is_switched) std::cout << "The service nomad is enabled, and drover is disabled.\n";
     return 0;
 }
 
@@ -110,7 +120,8 @@ std::vector<Command> operator_migrate_commands() {
          .help = "The command reads a running Nomad with a management token, and writes nothing. "
                  "It lists what blocks, what differs and what moves as it is, and simulates the "
                  "imported cluster. Each argument is the file or folder of one agent's "
-                 "configuration; join several with commas.",
+                 "configuration; join several with commas. This machine's nomad.service, or an "
+                 "argument that ends in .service, is compared with Drover's unit.",
          .exits = exits,
          .flags = {{"snapshot", true, "read this file instead of the running cluster"}, json_flag},
          .arguments = {0, SIZE_MAX},
@@ -118,6 +129,9 @@ std::vector<Command> operator_migrate_commands() {
         {.names = {"operator migrate status"},
          .usage = "[options]",
          .summary = "Show whether a cluster that has moved can be released",
+         .help = "The command simulates the release. It names each allocation that will stop, "
+                 "restart, run again or wait, and lists under Ordered what would happen without "
+                 "the move too.",
          .exits = exits,
          .flags = {json_flag},
          .run = [](const Invocation& one) { return review_held_cluster(one, false); }},
@@ -125,7 +139,8 @@ std::vector<Command> operator_migrate_commands() {
          .usage = "[options]",
          .summary = "Let a cluster that has moved from Nomad schedule",
          .help = "The command refuses while a node has not been taken over, or if a simulation of "
-                 "the release stops an allocation. There is no way back to Nomad afterwards.",
+                 "the release stops or repeats work that nothing has ordered. There is no way back "
+                 "to Nomad afterwards.",
          .exits = exits,
          .flags = {{"force", false, "release the cluster without these checks"}, json_flag},
          .run = [](const Invocation& one) { return review_held_cluster(one, true); }},
@@ -133,9 +148,11 @@ std::vector<Command> operator_migrate_commands() {
          .usage = "[options]",
          .summary = "Give this machine back to Nomad",
          .help = "Run it before the release, with the agent stopped. It sets Drover's state aside, "
-                 "and ends the processes that Drover has started. Adopted tasks keep running.",
+                 "and ends the processes that Drover has started. Adopted tasks keep running. "
+                 "Under systemd, it disables the service drover and enables nomad.",
          .flags = {{"config", true, "configuration of the agent; repeatable"},
-                   {"data-dir", true, "data directory of the agent"}},
+                   {"data-dir", true, "data directory of the agent"},
+                   {"force", false, "go back even after the release"}},
          .run = migrate_undo,
          .uses_api = false}};
 }
