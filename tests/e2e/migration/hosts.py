@@ -1,4 +1,5 @@
 """Machines with their own network, mounts and Docker. No route leads out of their subnet."""
+import itertools
 import json
 import os
 import shutil
@@ -18,11 +19,20 @@ __all__ = ["BIN", "HERE", "IMAGE", "OPERATOR", "ROOT", "Host", "background", "be
 OPERATOR, IMAGE, ROOT = "10.0.0.254", "localhost/busybox:1", "00000000-0000-4000-8000-000000000001"
 
 
+def reap_orphans() -> None:
+    """Goes on in a child, while the first process does what init does. Nomad would wait for a zombie for ever."""
+    if test := os.fork():
+        while (ended := os.wait())[0] != test:
+            pass
+        os._exit(os.waitstatus_to_exitcode(ended[1]))
+
+
 def begin(*programs: str) -> None:
     """Skips the test unless the programs are in the PATH. All machines share the working folder /srv."""
     if missing := [name for name in programs if not shutil.which(name)]:
         skip(f"the PATH lacks {', '.join(missing)}")
     isolate()
+    reap_orphans()
     shell("""mount -t tmpfs none /srv
         for folder in /etc /opt /var/lib; do
           mkdir -p /run/upper$folder /run/work$folder
@@ -75,11 +85,10 @@ def start_vault() -> None:
 
 
 class Host:
-    count = 10  # AWS reserves the first addresses of a subnet
+    numbers = itertools.count(11)  # AWS reserves the first addresses of a subnet
 
     def __init__(self, name: str, scheme: str = "http") -> None:
-        Host.count += 1
-        self.name, self.address = name, f"10.0.0.{Host.count}"
+        self.name, self.address = name, f"10.0.0.{next(Host.numbers)}"
         self.url = f"{scheme}://{self.address}:4646"
         self.services: dict[str, subprocess.Popen[bytes]] = {}
         holder = subprocess.Popen("unshare --net --mount sleep infinity".split()).pid

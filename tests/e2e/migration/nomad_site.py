@@ -33,8 +33,12 @@ plugin "docker" {
 """
 
 
-def prepare_node(host: Host) -> None:
+def prepare_chroot() -> None:
     shell("mkdir -p -m 777 chroot shared; cp /bin/busybox chroot; for name in sh httpd sleep cat id; do ln -sf busybox chroot/$name; done")
+
+
+def prepare_node(host: Host) -> None:
+    prepare_chroot()
     host.start_docker()
     host.run("""tar -C /run/image -c . | docker import -c 'CMD ["/bin/sleep", "1d"]' - localhost/pause:1""")
 
