@@ -90,6 +90,12 @@ test-package: package ## install those packages in bare roots of Debian 12 and 1
 	$(call install,debootstrap)
 	$(SUDO) tests/package/bare_roots build
 
+.PHONY: test-machine
+test-machine: package ## follow the manual in guests with systemd, with real reboots; the move needs nomad in the PATH
+	$(call install,debootstrap e2fsprogs qemu-system-x86 qemu-utils)
+	$(MAKE) engine RELEASE=$(PREVIOUS)
+	$(SUDO) env PATH="$$PATH" tests/machine/run build/drover_*_amd64.deb $(MACHINE)
+
 .PHONY: test-arm64
 test-arm64: build ## build for arm64, and compare its simulator and its server with this machine's under QEMU
 	$(MAKE) package ARCH=arm64
