@@ -37,15 +37,37 @@ struct Shutdown {
 };
 
 // A task that fails here is given up at its deadline.
-void stop_task(drivers::Driver& driver, const client::StopTask& stop,
-               const std::shared_ptr<Shutdown>& shutdown) {
-    const drivers::TaskHandle handle{stop.handle.driver, stop.handle.opaque};
-    const auto found = driver.recover(
-        handle, [shutdown, key = stop.key](const drivers::TaskExit&) { shutdown->ended(key); });
-    if (!found) return;
-    if (found->state != drivers::Recovered::State::running) return shutdown->ended(stop.key);
-    (void)driver.stop(handle, stop.signal, stop.kill_timeout);
-}
+class WatchedTask {
+public:
+    WatchedTask(drivers::Driver& driver, client::StopTask stop, std::shared_ptr<Shutdown> shutdown)
+        : driver_{driver}, stop_{std::move(stop)}, shutdown_{std::move(shutdown)} {}
+
+    void watch() {
+        std::call_once(is_watched_, [this] {
+            const auto on_exit = [shutdown = shutdown_, key = stop_.key](const drivers::TaskExit&) {
+                shutdown->ended(key);
+            };
+            const auto found = driver_.recover(handle(), on_exit);
+            is_running_ = found && found->state == drivers::Recovered::State::running;
+            if (found && !is_running_) shutdown_->ended(stop_.key);
+        });
+    }
+    void stop() {
+        watch();
+        if (is_running_) (void)driver_.stop(handle(), stop_.signal, stop_.kill_timeout);
+    }
+
+private:
+    [[nodiscard]] drivers::TaskHandle handle() const {
+        return {stop_.handle.driver, stop_.handle.opaque};
+    }
+
+    drivers::Driver& driver_;
+    client::StopTask stop_;
+    std::shared_ptr<Shutdown> shutdown_;
+    std::once_flag is_watched_;
+    bool is_running_{};
+};
 
 }  // namespace
 
@@ -89,18 +111,27 @@ void StoppedNode::load_drivers() {
 Result<void> StoppedNode::stop_tasks(std::ostream& progress) {
     const auto shutdown = std::make_shared<Shutdown>(
         client::MachineShutdown{stored_, config_.client.max_kill_timeout});
-    if (shutdown->order.tasks_left() == 0) return {};
-    progress << "Stopping Drover's running tasks (" << shutdown->order.tasks_left() << ") ..."
-             << std::endl;
+    const std::vector<client::StopTask> all = shutdown->order.tasks_left();
+    if (all.empty()) return {};
+    progress << "Stopping Drover's running tasks (" << all.size() << ") ..." << std::endl;
     load_drivers();
     ElasticPool work;
+    // All are watched at once, because Podman's service exits when it is idle, and systemd starts
+    // no service during a shutdown.
+    std::map<client::TaskKey, std::shared_ptr<WatchedTask>> tasks;
+    for (const client::StopTask& stop : all) {
+        auto* const driver = drivers_.owner_of({stop.handle.driver, stop.handle.opaque});
+        if (driver == nullptr) continue;
+        const auto task = tasks[stop.key] = std::make_shared<WatchedTask>(*driver, stop, shutdown);
+        work.deliver(ElasticPool::Lane::urgent, stop.handle.driver, [task] { task->watch(); });
+    }
     std::unique_lock lock{shutdown->mutex};
     while (true) {
         for (const client::StopTask& stop : shutdown->order.advance(io::now())) {
             progress << "Stopping " << task_label(stop.key) << std::endl;
-            if (auto* const driver = drivers_.owner_of({stop.handle.driver, stop.handle.opaque}))
+            if (const auto found = tasks.find(stop.key); found != tasks.end())
                 work.deliver(ElasticPool::Lane::urgent, stop.handle.driver,
-                             [driver, stop, shutdown] { stop_task(*driver, stop, shutdown); });
+                             [task = found->second] { task->stop(); });
         }
         const auto deadline = shutdown->order.deadline();
         if (!deadline) break;

@@ -12,6 +12,7 @@ foreach(unit IN ITEMS drover.service drover-tasks.service)
   configure_file(${package_source}/${unit}.in ${package_build}/${unit} @ONLY)
   file(INSTALL ${package_build}/${unit} DESTINATION "${root}/lib/systemd/system")
 endforeach()
+file(INSTALL ${package_source}/podman-scope.conf DESTINATION "${root}/lib/systemd/system/libpod-.scope.d" RENAME drover.conf)
 if(NOT EXISTS "$ENV{DESTDIR}${configuration}/drover.hcl")  # which its owner may have changed
   file(INSTALL ${package_source}/drover.hcl DESTINATION "${configuration}")
 endif()

@@ -29,7 +29,8 @@ bool is_covered(std::string_view name) {
         "AclAuthMethod.Hash", "AclBindingRule.Hash", "AclPolicy.Hash", "AclRole.Hash",
         "AclToken.Hash", "Namespace.Hash", "NodePool.Hash", "QuotaSpec.Hash", "QuotaLimit.Hash",
         "Allocation.Resources", "Allocation.SharedResources", "Allocation.TaskResources",
-        "CsiVolume.PastClaims", "CsiVolume.ReadClaims", "CsiVolume.WriteClaims",
+        "Node.Resources", "Node.Reserved", "CsiVolume.PastClaims", "CsiVolume.ReadClaims",
+        "CsiVolume.WriteClaims",
         // Each node has these, and gets or reports them anew.
         "Allocation.SignedIdentities", "Node.IdentitySigningKeyID", "Topology.OverrideTotalCompute",
         "Topology.OverrideWitholdCompute"};

@@ -68,10 +68,11 @@ void review_version_constraints(const schema::Job& job, const std::string& versi
             const scheduler::Condition condition{one.l_target(), one.operand(), one.r_target()};
             if (one.l_target() == "${attr.nomad.version}" &&
                 !condition.holds(version, one.r_target()))
-                all.insert({job.status() == "dead" ? differs : blocks,
+                all.insert({job.stop() || job.status() == "dead" ? differs : blocks,
                             job_subject(state::key_of(job)),
                             "no node will meet its constraint " + condition.text() +
-                                ", because Drover reports " + version + "; remove the constraint"});
+                                ", because Drover reports " + version +
+                                "; remove the constraint, or stop the job"});
         }
     };
     review(job);
@@ -173,7 +174,7 @@ void review_held_node(const state::StateView& view, const schema::Node& node, Fi
             "time: " +
                 ids + "; go back to Nomad, or end their processes and use -force");
     if (const std::string ids = attribute(client::takeover_unlisted_attribute); !ids.empty())
-        add(differs, "Nomad has placed these allocations after the snapshot, so they stop: " + ids);
+        add(differs, "the snapshot lacks these allocations, so they stop: " + ids);
 }
 
 }  // namespace
@@ -201,8 +202,10 @@ Findings findings_of(const ImportedCluster& cluster, const Target& target) {
     return all;
 }
 
-Findings findings_of_hold(const state::StateView& view) {
+Findings findings_of_hold(const state::StateView& view, const std::string& nomad_version) {
     Findings all;
+    for (const state::JobPtr& job : view.jobs())
+        review_version_constraints(*job, nomad_version, all);
     for (const state::NodePtr& node : view.nodes()) review_held_node(view, *node, all);
     for (const state::AllocationPtr& row : view.allocations()) {
         if (row->terminal() || (row->body.restart_wish() == 0 && row->body.job_restart() == 0))

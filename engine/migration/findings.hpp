@@ -30,7 +30,8 @@ struct Target {
 // children that move as their parent does.
 [[nodiscard]] Findings findings_of(const ImportedCluster& cluster, const Target& target);
 
-// Judges the nodes and the waiting restarts of a held cluster.
-[[nodiscard]] Findings findings_of_hold(const state::StateView& view);
+// Judges the nodes, the version constraints and the waiting restarts of a held cluster.
+[[nodiscard]] Findings findings_of_hold(const state::StateView& view,
+                                        const std::string& nomad_version);
 
 }  // namespace drover::migration

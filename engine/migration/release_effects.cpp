@@ -4,10 +4,12 @@
 #include <map>
 
 #include "engine/client/task/task_events.hpp"
+#include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/reconcile/changes.hpp"
 #include "engine/scheduler/reconcile/classify.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/placement_order.hpp"
 #include "engine/views/diagnosis.hpp"
 #include "engine/views/waits/quota_shortage.hpp"
@@ -80,6 +82,11 @@ private:
 
     [[nodiscard]] Reason reason_in_job(const state::AllocationRow& row) const {
         if (!job_ || job_->stop()) return "its job is stopped";
+        const schema::TaskGroup* const group = state::indexed_group(job_, row.body.task_group());
+        if (group == nullptr) return "its group is removed";
+        if (!job_->type().starts_with("sys") &&
+            std::cmp_greater_equal(scheduler::index_of(row.body.name()), group->count()))
+            return "its group is scaled down";
         const auto deployment = held_.latest_deployment(key_);
         const bool is_of_job = deployment && deployment->job_version() == job_->version() &&
                                deployment->job_create_index() == job_->create_index();

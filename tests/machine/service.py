@@ -14,7 +14,7 @@ def service(guest: Guest) -> Iterator[str]:
     yield "the page installs and starts the service"
     guest.run("podman import image.tar localhost/busybox:1; systemctl enable --now podman.socket")
     follow(guest, PAGE, "Build and install the package", "^make ")
-    tasks = SlowTasks(guest, "/var/lib/drover", "drover", "raw_exec-service", "raw_exec-system", "docker-service", "podman-service")
+    tasks = SlowTasks(guest, "/var/lib/drover", "drover", "raw_exec-service", "raw_exec-system", "docker-service", "podman-system")
 
     yield "tasks get 65,536 files, and only the agent is safe from the OOM killer"
     assert "started with 65536 files" in tasks.log("raw_exec-service"), tasks.log("raw_exec-service")
@@ -30,7 +30,7 @@ def service(guest: Guest) -> Iterator[str]:
     yield "a reboot stops the tasks in order, with their signal and time, before the disk and the network go"
     guest.reboot()
     times = {job: tasks.assert_saved(job, 1) for job in tasks.jobs}
-    assert all(times["raw_exec-system"][0] >= ended for job, (_, ended) in times.items() if "service" in job), times
+    assert min(times[job][0] for job in times if "system" in job) >= max(times[job][1] for job in times if "service" in job), times
     tasks.await_starts(2)
 
     yield "a restart of Docker gives a container its signal and time"

@@ -54,6 +54,13 @@ std::vector<StopTask> MachineShutdown::advance(Instant now) {
     return stops;
 }
 
+std::vector<StopTask> MachineShutdown::tasks_left() const {
+    std::vector<StopTask> all;
+    all.reserve(tasks_.size());
+    for (const auto& [key, task] : tasks_) all.push_back(task.stop);
+    return all;
+}
+
 std::optional<Instant> MachineShutdown::deadline() const {
     std::optional<Instant> next;
     for (const auto& [key, task] : tasks_) next = earlier(next, task.give_up_at);

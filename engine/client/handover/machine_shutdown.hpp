@@ -29,7 +29,7 @@ public:
     // When advance() must be called at the latest. After that call, none means that all is over.
     [[nodiscard]] std::optional<Instant> deadline() const;
 
-    [[nodiscard]] std::size_t tasks_left() const { return tasks_.size(); }
+    [[nodiscard]] std::vector<StopTask> tasks_left() const;
     // These tasks may still run.
     [[nodiscard]] const std::vector<TaskKey>& given_up() const { return given_up_; }
 

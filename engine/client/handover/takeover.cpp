@@ -18,6 +18,11 @@ std::string ids_text(const std::set<Uuid>& ids) {
 }  // namespace
 
 bool Takeover::begin_list(const schema::AllocationList& list) {
+    const bool frees_allocations = !list.is_held() && !missing_.empty();
+    if (!list.is_held() || !list.changes_only()) {
+        missing_.clear();
+        unlisted_.clear();
+    }
     if (stage_ != Record::ADOPTED && stage_ != Record::HELD) return false;
     // A machine that is also a server meets the empty cluster before the import.
     const bool is_imported = list.origin().restore_index() > 1;
@@ -25,11 +30,6 @@ bool Takeover::begin_list(const schema::AllocationList& list) {
                                   : is_imported  ? Record::RELEASED
                                                  : Record::ADOPTED;
     if (std::exchange(stage_, next) != next) has_changed_ = true;
-    const bool frees_allocations = !list.is_held() && !missing_.empty();
-    if (!list.is_held() || !list.changes_only()) {
-        missing_.clear();
-        unlisted_.clear();
-    }
     return frees_allocations;
 }
 
@@ -39,9 +39,7 @@ bool Takeover::withholds(const Uuid& id, const schema::Allocation& allocation) {
     return true;
 }
 
-void Takeover::note_unlisted(const Uuid& id) {
-    if (awaits_release()) unlisted_.insert(id);
-}
+void Takeover::note_unlisted(const Uuid& id) { unlisted_.insert(id); }
 
 std::map<std::string, std::string> Takeover::attributes() const {
     std::map<std::string, std::string> all;

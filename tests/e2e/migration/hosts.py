@@ -53,7 +53,7 @@ def case(*programs: str) -> Callable[[Callable[[], None]], None]:
             if not missing:
                 test()
         except Exception:
-            shell("tail -n 8 /srv/*-drover.log /srv/*-env.log 2>/dev/null || true")
+            shell("tail -n 8 /srv/*-drover.log /srv/*-env.log /srv/*-nomad.log 2>/dev/null || true")
             raise
     return run
 

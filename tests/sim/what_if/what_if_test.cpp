@@ -60,6 +60,7 @@ TEST(WhatIf, a_release_names_each_stop_that_was_ordered_during_the_hold) {
     EXPECT_TRUE(release_after("accept-jobs").empty());
     for (const auto& [step, reason] : std::map<std::string, std::string>{
              {"stop-job, job: web", "stops: its job is stopped"},
+             {"scale-job, job: web, count: 0", "stops: its group is scaled down"},
              {"register-job, job: web", "stops: version 1 of its job is rolled out"}}) {
         const migration::Findings effects = release_after(step);
         EXPECT_EQ(std::ranges::count_if(effects,

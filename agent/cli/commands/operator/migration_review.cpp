@@ -151,7 +151,8 @@ Result<Findings> review_before_release(ApiClient& api) {
     const auto loaded =
         file.and_then([](const std::string& bytes) { return server::load_snapshot(bytes, {}); });
     if (!loaded) return tl::unexpected{loaded.error()};
-    return with_simulated_release(*file, migration::findings_of_hold(loaded->state.view()));
+    return with_simulated_release(
+        *file, migration::findings_of_hold(loaded->state.view(), std::string{claimed_version}));
 }
 
 }  // namespace drover::agent::cli
