@@ -98,7 +98,7 @@ class Story:
         check = 'check {\ntype = "http"\npath = "/"\nexpose = true\ninterval = "9s"\ntimeout = "1s"\n}'
         mesh = f'network {{ mode = "bridge" }}\nservice {{\nname = "mesh"\nport = "80"\n{check}\nconnect {{\nsidecar_service {{}}\n}}\n}}'
         self.job("mesh", mesh, place="nowhere")
-        if self.release >= [1, 7]:
+        if self.release >= [1, 10]:  # with default identities, an older Nomad needs Consul for every template
             self.job("vault", task='vault {}\nservice { name = "vault" }\nidentity {\nname = "other"\naud = ["other"]\nttl = "1h"\n}\n'
                      + template("local/key", '{{ key "colour" }}'), place="nowhere")
 
