@@ -29,4 +29,4 @@ def follow(guest: Guest, page: str, heading: str, left_out: str = "^$", compares
 
 
 def migration_step(name: str) -> str:
-    return re.findall(f"```sh {name}\n(.*?)\n```", (SOURCE / "docs/guides/moving-from-nomad.md").read_text(), re.S)[0] + "\n"
+    return (SOURCE / "docs/guides/moving-from-nomad.md").read_text().split(f"```sh {name}\n")[1].split("```")[0]

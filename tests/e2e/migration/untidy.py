@@ -6,10 +6,10 @@ from pathlib import Path
 from typing import Callable
 
 from hosts import wait_for
-from small_site import SmallSite
+from plain_site import PlainSite
 from workload import template
 
-Step = Callable[[SmallSite], object]
+Step = Callable[[PlainSite], object]
 
 # The tasks themselves report what happens to them.
 REPORTER = """say() { echo "$NOMAD_JOB_NAME $V $1 $NOMAD_ALLOC_ID"; }
@@ -83,7 +83,7 @@ class Story:
         self.runs[name] = version
         return lambda site: site.cli(f"job run -detach -var v={version} {name}.nomad")
 
-    def roll_out(self, steps: list[Step], name: str, ready: Callable[[SmallSite], bool]) -> None:
+    def roll_out(self, steps: list[Step], name: str, ready: Step) -> None:
         steps += [lambda site: wait_for(lambda: site.deployment(name)["Status"], "successful"), self.run(name, 1),
                   lambda site: wait_for(lambda: site.deployment(name)["JobVersion"] == 1 and ready(site), True)]
 

@@ -13,7 +13,7 @@ IDENTITIES = (CONSUL % 'service_identity { aud = ["consul.io"] }\ntask_identity 
               + 'vault {\nenabled = true\ndefault_identity { aud = ["vault.io"] }\n}\n')
 
 
-class SmallSite:
+class PlainSite:
     def __init__(self, prefix: str, servers: int, has_node_on_server: bool, has_identities: bool) -> None:
         self.prefix, self.program = prefix, "nomad"
         self.servers = [Host(f"{prefix}server{i + 1}") for i in range(servers)]
