@@ -6,6 +6,8 @@
 
 #include "agent/client/adopted_tasks.hpp"
 #include "agent/client/network/networks.hpp"
+#include "agent/client/network/task_network.hpp"
+#include "agent/client/task_spec.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/client/handover/machine_shutdown.hpp"
 #include "engine/client/records/quarantine.hpp"
@@ -108,7 +110,40 @@ void StoppedNode::load_drivers() {
     plugins_.load(config_, schema::Node{}, drivers_);
 }
 
+// The agent may have stopped between the start of a task and the write of its handle.
+void StoppedNode::find_unrecorded_starts() {
+    using Record = schema::ClientTaskRecord;
+    std::optional<drivers::DriverRegistry> finders;  // they let go of the tasks afterwards
+    const network::Networks networks{config_.client.network, config_.client_dir() + "/networks"};
+    for (auto& [id, allocation] : stored_.allocations) {
+        const auto row = std::make_shared<const schema::Allocation>(allocation.record.allocation());
+        const auto group = allocation.job->group(row->task_group()).value_or(schema::TaskGroup{});
+        for (const schema::Task& task : group.tasks()) {
+            Record& record = allocation.tasks[task.name()];
+            if (record.stage() != Record::ANNOUNCED) continue;
+            if (!finders) finders = drivers::DriverRegistry::with_builtin(config_.client.drivers);
+            drivers::Driver* const driver = finders->find(task.driver());
+            if (driver == nullptr) continue;
+            const client::StartTask start{{id, task.name(), record.attempt()},
+                                          row,
+                                          allocation.job,
+                                          std::make_shared<const schema::Task>(task),
+                                          {}};
+            drivers::TaskSpec spec = make_spec(start, {{task, {}}}, config_);
+            spec.network = task_network(start, networks);
+            spec.node_id = Uuid::from_raw(agent_.node_id()).value_or(Uuid{}).text();
+            const auto found =
+                driver->attach(spec, [](const drivers::TaskExit&) {}).value_or(std::nullopt);
+            if (!found) continue;
+            record.set_stage(Record::STARTED);
+            record.set_driver(found->handle.driver);
+            record.set_handle(found->handle.opaque);
+        }
+    }
+}
+
 Result<void> StoppedNode::stop_tasks(std::ostream& progress) {
+    find_unrecorded_starts();
     const auto shutdown = std::make_shared<Shutdown>(
         client::MachineShutdown{stored_, config_.client.max_kill_timeout});
     const std::vector<client::StopTask> all = shutdown->order.tasks_left();

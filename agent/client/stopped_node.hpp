@@ -35,6 +35,7 @@ public:
 private:
     explicit StoppedNode(Config config) : config_{std::move(config)} {}
     void load_drivers();
+    void find_unrecorded_starts();
 
     Config config_;
     std::unique_ptr<io::RocksStore> store_;
