@@ -323,6 +323,7 @@ constexpr BoundRow rows[]{
      {.reason = "it holds a whole state, and comes in pieces of bounded size"}},
     {"SchedulerConfiguration", "scheduler_algorithm", a_word},
     {"SchedulerConfiguration", "node_limit_for_feasibility_checks", compared},
+    {"SchedulerConfiguration", "held_since", overwritten},
     {"AutopilotConfiguration",
      "last_contact_threshold_ns server_stabilization_time_ns max_trailing_logs min_quorum",
      compared},

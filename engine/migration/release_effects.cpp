@@ -9,6 +9,7 @@
 #include "engine/scheduler/reconcile/classify.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/apply/apply.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/placement_order.hpp"
 #include "engine/views/diagnosis.hpp"

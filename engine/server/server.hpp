@@ -46,7 +46,7 @@ struct JobBounds {
     std::int32_t default_priority = 50;
     std::int32_t priority_max = 100;
     std::size_t source_bytes_max = std::size_t{1} << 20;  // a longer source is not kept
-    identity::Defaults identities{};                      // see writes/stored_form.hpp
+    identity::Defaults identities{};                      // see stored_jobs/stored_form.hpp
 };
 
 struct Config {

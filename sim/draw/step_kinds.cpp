@@ -84,7 +84,8 @@ constexpr StepKind step_table[]{
     {12, "rolling", "change-templates, job: <@job>"},
     {1, "current", "<create|create|delete>-<pool|namespace>, name: spare"},
     {1, "current", "save-snapshot"},
-    {4, "current",
+    // A restored hold would never end.
+    {4, "current,!restores",
      "<|register-job, job: <@job> + |drain, target: <@holder>, deadline: 30s, for: 90s + >"
      "hold-cluster, for: <@time><60% + <@upset>>"},
     {3, "current", "allow-overlap<40% & disallow-overlap>"},

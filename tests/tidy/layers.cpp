@@ -32,7 +32,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "process container > alloc_dir > executor alloc_exec fingerprint > "
          "isolation cgroup logs > os plugin"},
         {"engine/",
-         "host migration > server regions templates consul_vault identity > "
+         "host migration > server regions templates consul_vault > identity > "
          "control acl client jobspec membership storage views > "
          "scheduler state/query > state acl/policy > cron jobspec/hcl raft > schema > base"},
         {"engine/scheduler/", ". > system rebalance > placement > reconcile > feasible"},
@@ -42,7 +42,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"engine/jobspec/", "connect consul_vault > . > hcl"},
         {"engine/jobspec/hcl/", "functions > ."},
         {"engine/schema/", "diff objects > json > wire > ."},
-        {"engine/server/", "core > members > writes > tracking > snapshots > ."},
+        {"engine/server/", "core > members > writes > tracking stored_jobs > snapshots > ."},
         {"engine/state/", "query > apply > snapshot quotas > disruptions > rules > ."},
         {"engine/state/query/", "reads > ."},
         {"engine/views/", ". > causes > waits"},

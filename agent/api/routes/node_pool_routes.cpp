@@ -1,8 +1,6 @@
 // /v1/node/pools and /v1/node/pool/:name: pools, what is in them and who uses them.
 #include "agent/api/json/acl.hpp"
 #include "agent/api/routes/routes.hpp"
-#include "engine/base/duration.hpp"
-#include "engine/control/keys/key_policy.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent {
@@ -13,9 +11,7 @@ namespace {
 
 JsonValue pool_json(schema::NodePool pool) {
     JsonValue json = schema::to_json_value(pool);
-    json.set("NodeIdentityTTL", pool.node_identity_ttl().empty()
-                                    ? duration_text(control::node_identity_ttl_in(pool))
-                                    : pool.node_identity_ttl());
+    json.set("NodeIdentityTTL", pool.node_identity_ttl());
     // The hash is the same in all regions, but the indexes are not.
     pool.clear_create_index();
     pool.clear_modify_index();

@@ -51,8 +51,7 @@ bool is_derived(const Json& row, const std::string& name, const Json& value) {
     if (name == "IdentitySigningKeyID") return text(row, {"IdentitySigningKeyID"}).empty();
     if (row.find("Quota") == nullptr && row.find("SchedulerConfiguration") == nullptr) return false;
     return name == "Hash" || (name.ends_with("Configuration") && value.is_null()) ||
-           (name == "NodeIdentityTTL" &&
-            std::string_view{"24h0m0s"}.starts_with(text(row, {"NodeIdentityTTL"})));
+           (name == "NodeIdentityTTL" && text(row, {"NodeIdentityTTL"}).empty());
 }
 
 std::string first_difference(const Json& then, const Json& now) {

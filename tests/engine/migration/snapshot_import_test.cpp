@@ -105,8 +105,9 @@ TEST_P(NomadSnapshot, has_no_field_that_is_neither_imported_nor_named) {
     while (at < all.size()) {
         const std::int64_t type = *reader.next().value().integer();
         const std::size_t begin = at;
-        const auto fields = static_cast<char>(reader.next().value().object()->size() + 1);
+        const Json record = reader.next().value();
         if (not_copied.contains(type) || !tried.insert(type).second) continue;
+        const auto fields = static_cast<char>(members_of(record).size() + 1);
         const std::string header{'\xde', '\0', fields};  // of a map with a 16-bit size
         const std::string planted = all.substr(0, begin) + header + "\xa7Planted\x01" +
                                     all.substr(begin + (all[begin] == header[0] ? 3 : 1));

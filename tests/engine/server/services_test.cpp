@@ -32,6 +32,9 @@ TEST(ExternalServers, a_job_is_kept_to_the_nodes_that_have_them_or_else_warned) 
     schema::Request node = register_node(1);
     node.mutable_register_node()->mutable_node()->add_attributes()->set_key("consul.version");
     ASSERT_EQ(failure_of(cluster.call(leader, node)), std::nullopt);
+    (void)warnings();
+    EXPECT_TRUE(constraints().empty()) << "an unchanged job needs none while all nodes have Consul";
+    ASSERT_EQ(failure_of(cluster.call(leader, register_node(2))), std::nullopt);
     const std::string later = warnings();
     EXPECT_EQ(later.find("Consul"), std::string::npos);
     EXPECT_NE(later.find("no node reaches the Vault cluster \"east\""), std::string::npos);

@@ -40,8 +40,8 @@ TEST(Draw, EveryVerbIsDrawnOrHasAReason) {
         "pause-evaluations", "resume-evaluations", "reject-jobs", "accept-jobs", "poison-job",
         // These lose acknowledged writes on purpose. swarm-of-disasters.yaml has them.
         "replace-servers", "abandon-cluster",
-        // A restored hold would never end. swarm-of-holds.yaml has these.
-        "hold-cluster", "release-cluster",
+        // A drawn hold ends by its `for`. swarm-of-moves.yaml has this one.
+        "release-cluster",
         // It needs the feature level of a future release.
         "rehearse"};
     const Scenario swarm = everything();

@@ -1,7 +1,7 @@
 // `node stop-tasks`: ends the tasks on this machine while its agent is stopped.
 #include <iostream>
 
-#include "agent/cli/commands/operator/nomad_restore.hpp"
+#include "agent/cli/commands/agent_files.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/client/stopped_node.hpp"
 #include "agent/daemon/purge.hpp"

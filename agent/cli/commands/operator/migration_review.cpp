@@ -3,7 +3,7 @@
 
 #include <iostream>
 
-#include "agent/cli/commands/operator/nomad_restore.hpp"
+#include "agent/cli/commands/agent_files.hpp"
 #include "agent/cli/simulator.hpp"
 #include "agent/config/addresses.hpp"
 #include "agent/config/release.hpp"

@@ -3,8 +3,8 @@
 #include <array>
 #include <iostream>
 
+#include "agent/cli/commands/agent_files.hpp"
 #include "agent/cli/commands/operator/migration_review.hpp"
-#include "agent/cli/commands/operator/nomad_restore.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/output.hpp"

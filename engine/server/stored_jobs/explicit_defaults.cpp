@@ -1,5 +1,5 @@
 // See explicit_defaults.hpp.
-#include "engine/server/writes/explicit_defaults.hpp"
+#include "engine/server/stored_jobs/explicit_defaults.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // See stored_form.hpp.
-#include "engine/server/writes/stored_form.hpp"
+#include "engine/server/stored_jobs/stored_form.hpp"
 
 #include <algorithm>
 #include <map>
@@ -9,7 +9,7 @@
 #include "engine/schema/canonical.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/objects/services.hpp"
-#include "engine/server/writes/explicit_defaults.hpp"
+#include "engine/server/stored_jobs/explicit_defaults.hpp"
 #include "engine/state/rules/group_index.hpp"
 
 namespace drover::server {
