@@ -156,6 +156,12 @@ std::string settings_fault(const CommittedWrite& write) {
         dynamic_cast<const decltype(expected)*>(write.before.find("settings", ""));
     if (old != nullptr && old->allow_overlap() && !expected.has_allow_overlap())
         expected.set_allow_overlap(true);
+    // Only the release ends a hold. The check `held` judges the hidden time of its start.
+    const bool is_held = expected.has_held() ? expected.held() : old != nullptr && old->held();
+    const auto* const stored =
+        dynamic_cast<const decltype(expected)*>(write.after.find("settings", ""));
+    if (is_held) expected.set_held(true);
+    if (stored != nullptr) expected.set_held_since(stored->held_since());
     return must_store(write, "settings", expected);
 }
 

@@ -43,7 +43,8 @@ void identity_received(Task& task, const std::string& name, WallTime received,
     const Duration ttl{block->ttl()}, age = std::max(moment.wall - received, Duration{});
     const Duration wait = ttl / 5 * 2 - age;
     const Renewal next{{later(moment.now, wait), later(moment.now, std::max(ttl / 2 - age, {}))},
-                       moment.wall + wait};
+                       moment.wall + wait,
+                       received};
     if (!std::exchange(task.process.identities[name], next).is_requested) return;
 
     Change change{.restarts = block->change_mode() == "restart"};
@@ -68,8 +69,12 @@ void judge_action(const Allocation& allocation, Task& task, const std::string& a
 void judge_renewal(Task& task, const std::string& name, Moment& moment) {
     Renewal& renewal = task.process.identities[name];
     if (std::exchange(renewal.is_requested, true)) return;
+    // guides/identities.md: "If the node's clock is set back to more than a minute before it got an
+    // identity, the agent has that signed again."
+    const bool is_from_future = renewal.received - moment.wall > std::chrono::minutes{1};
     moment.require(Rule::due,
-                   moment.now >= renewal.window.earliest || moment.wall >= renewal.allowed_from,
+                   is_from_future || moment.now >= renewal.window.earliest ||
+                       moment.wall >= renewal.allowed_from,
                    "identity ", name, " is renewed before 40 % of its ttl");
 }
 

@@ -28,6 +28,7 @@ enum class Pause : std::uint8_t { by_schedule, paused, forced_to_run };
 struct Renewal {
     Window window;
     WallTime allowed_from{};
+    WallTime received{};
     bool is_requested{};
 };
 
