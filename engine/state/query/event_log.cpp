@@ -20,6 +20,9 @@ std::string_view event_type_of(const schema::Entry& entry) {
     if (change.promote_all() || !change.promoted_groups().empty()) return "DeploymentPromotion";
     if (!change.healthy_allocation_ids().empty() || !change.unhealthy_allocation_ids().empty())
         return "DeploymentAllocHealth";
+    // The release of a held cluster postpones the deadlines of deployments and drains.
+    const auto& settings = entry.change_scheduler_configuration().configuration();
+    if (settings.has_held() && !settings.held()) return "DeploymentStatusUpdate";
     const std::string_view declared = schema::declaration_of(entry).event();
     return declared == "-" ? std::string_view{} : declared;
 }
