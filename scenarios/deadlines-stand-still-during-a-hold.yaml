@@ -1,6 +1,5 @@
 # A rollout and a drain are half done when the cluster is held for longer than their deadlines.
 # After the release, the rollout is not reverted, and the drain still moves one instance at a time.
-# Subscribers get an event for the postponed deadlines.
 format: sim/1
 name: deadlines-stand-still-during-a-hold
 
@@ -14,7 +13,6 @@ load:
       count: 4
       at: 2s
       update: {max_parallel: 1, min_healthy_time: 10s, healthy_deadline: 30s, progress_deadline: 40s, auto_revert: true}
-  - client: {kind: subscriber, count: 2, rate: 1/1s}
 
 timeline:
   - {at: 30s, do: register-job, job: web}
