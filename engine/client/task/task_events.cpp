@@ -115,7 +115,7 @@ schema::TaskEvent restore_failed(const std::string& reason) {
 schema::TaskEvent terminated(const ExitStatus& status) {
     const std::string why =
         status.error.empty() && status.out_of_memory ? "OOM Killed" : status.error;
-    // Programs take the code 0 for a success, and nobody knows how such a task has ended.
+    // The exit code is unknown here, and API clients would read 0 as a success.
     const bool is_unknown = !status.error.empty() && status.exit_code == 0;
     const int code = is_unknown ? -1 : status.exit_code;
     std::string text = "Exit Code: " + std::to_string(code);

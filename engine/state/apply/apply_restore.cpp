@@ -73,8 +73,8 @@ public:
         return copy;
     }
 
-    // Since level 2 a restored allocation counts as changed: a client that was told of a later
-    // state of it is told of this one.
+    // From level 2, a restored allocation counts as changed, so that a node that has received a
+    // later state receives this one.
     [[nodiscard]] AllocationPtr copy(const AllocationRow& row, const JobPtr& job) const {
         const auto body = copy(row.body.unpack());
         body->set_job_create_index(job->create_index());

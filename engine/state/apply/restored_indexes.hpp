@@ -2,7 +2,7 @@
 //
 // There may be fewer indexes left than the snapshot has, so not all can stay distinct. Within each
 // job, the order of its versions and of its latest deployment is kept, and every other row keeps
-// its place among those. Allocations between two versions are told apart by placement_order.hpp.
+// its place among those. placement_order.hpp orders the allocations between two versions.
 #pragma once
 
 #include <cstdint>
