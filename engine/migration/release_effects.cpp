@@ -10,8 +10,8 @@
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/disruptions/replacements.hpp"
 #include "engine/state/rules/group_index.hpp"
-#include "engine/state/rules/placement_order.hpp"
 #include "engine/views/diagnosis.hpp"
 #include "engine/views/waits/quota_shortage.hpp"
 #include "engine/views/waits/wait_kinds.hpp"
@@ -49,7 +49,7 @@ public:
             if (std::ranges::any_of(live.task_states(), is_in_restart_delay))
                 add(ordered, allocation_label(*row) + " restarts: a task is in its restart delay");
             auto& last = last_of_slot_[slot_of(*row)];
-            if (!last || placement_order(*last) <= placement_order(*row)) last = row;
+            if (!last || state::held_name_later(*row, *last)) last = row;
         }
         if (job_ && job_->type().ends_with("batch")) {
             for (const state::AllocationPtr& row : after_.allocations_of(key_)) {

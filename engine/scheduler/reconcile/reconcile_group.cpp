@@ -10,7 +10,6 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/holding.hpp"
-#include "engine/state/rules/placement_order.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -512,8 +511,7 @@ std::map<std::uint64_t, state::AllocationPtr> GroupRun::forgotten() const {
         // A canary had the name of another on purpose, and is asked for anew by itself.
         if (is_canary(*row)) continue;
         auto& newest = last[index_of(row->body.name())];
-        if (!newest || state::placement_order(*newest) <= state::placement_order(*row))
-            newest = row;
+        if (!newest || state::held_name_later(*row, *newest)) newest = row;
     }
     std::erase_if(last, [](const auto& entry) { return !is_missed(*entry.second); });
     return last;

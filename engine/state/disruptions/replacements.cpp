@@ -8,6 +8,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/group_index.hpp"
+#include "engine/state/rules/placement_order.hpp"
 
 namespace drover::state {
 namespace {
@@ -60,6 +61,16 @@ bool is_missed(const AllocationRow& row) {
     const bool was_wanted = !row.server_terminal() || row.body.desired_transition().migrate() ||
                             was_lost(row) || row.desired_status == DesiredStatus::evict;
     return was_wanted && row.terminal() && row.body.next_allocation().empty();
+}
+
+bool held_name_later(const AllocationRow& row, const AllocationRow& other) {
+    const auto was_displaced = [](const AllocationRow& old, const AllocationRow& by) {
+        return old.server_terminal() && !is_missed(old) && old.body.next_allocation().empty() &&
+               old.body.job_create_index() == by.body.job_create_index() &&
+               old.body.job_version() < by.body.job_version();
+    };
+    return placement_order(other) <= placement_order(row) ? !was_displaced(row, other)
+                                                          : was_displaced(other, row);
 }
 
 WallTime fail_time_of(const AllocationRow& row) {

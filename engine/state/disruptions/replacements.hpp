@@ -22,6 +22,10 @@ inline constexpr std::string_view rollback_mark = " - rolling back to job versio
 // refilled.
 [[nodiscard]] bool is_missed(const AllocationRow& row);
 
+// Whether `row` had the name after `other`. The order of placement decides, but a promoted canary
+// follows the old version's allocation that it displaced, even if that was placed after it.
+[[nodiscard]] bool held_name_later(const AllocationRow& row, const AllocationRow& other);
+
 // Returns when its last task ended, or the time of its last change if no task ever did.
 [[nodiscard]] WallTime fail_time_of(const AllocationRow& row);
 
