@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "engine/scheduler/feasible/group_shape.hpp"
 #include "engine/schema/evaluation.pb.h"
+#include "engine/schema/node.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/state/rules/children.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -177,6 +179,19 @@ private:
         return {row.body.name(), is_on_all_nodes_ ? row.node_id : Uuid{}};
     }
 
+    // Nothing stops a failed allocation of a system job when a new version leaves its node.
+    [[nodiscard]] bool is_left_behind(const state::AllocationRow& row) {
+        if (!is_on_all_nodes_ || row.job->version() == job_->version()) return false;
+        const schema::TaskGroup& group = *state::indexed_group(job_, row.body.task_group());
+        const auto [at, is_new] = shapes_.try_emplace(group.name());
+        if (is_new) at->second = scheduler::shape_of(job_, group, {});
+        const scheduler::GroupShape& shape = at->second;
+        const state::NodePtr node = view_.node(row.node_id);
+        return shape.count == 0 || (node && (!scheduler::in_reach(*job_, *node) ||
+                                             !scheduler::class_objection(shape, *node).empty() ||
+                                             !scheduler::node_objection(shape, *node).empty()));
+    }
+
     // A failure is history once a newer allocation has its slot, or its group is complete without
     // it.
     void examine_failures() {
@@ -194,7 +209,7 @@ private:
                 placed(group) - replaced_unknown_[group.name()] -
                 (row->job->version() == job_->version() ? group.outdated() : 0);
             if (newest.at(slot_of(*row)) > state::placement_order(*row) ||
-                (!is_on_all_nodes_ && present >= group.desired()))
+                (!is_on_all_nodes_ && present >= group.desired()) || is_left_behind(*row))
                 continue;
             group.set_failed(group.failed() + 1);
             result_.causes.add(allocation_cause(view_, *row).value_or(Cause{}), {row->node_id});
@@ -413,7 +428,8 @@ private:
     const bool is_on_all_nodes_ = job_->type().starts_with("sys");
     const bool is_finite_ = job_->type().ends_with("batch");
     Diagnosis result_;
-    std::vector<const state::AllocationRow*> failures_;  // without a replacement
+    std::vector<const state::AllocationRow*> failures_;         // without a replacement
+    std::map<std::string_view, scheduler::GroupShape> shapes_;  // by group
     // By group, a lost allocation that delays its replacement.
     std::map<std::string_view, const state::AllocationRow*> unfenced_;
     std::map<std::string_view, std::int64_t> replaced_unknown_;  // by group
