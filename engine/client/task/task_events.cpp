@@ -321,7 +321,7 @@ PendingRestart pending_restart(const schema::TaskState& state) {
 bool awaits_shutdown_delay(const schema::TaskState& state) {
     for (int i = state.events_size(); i-- > 0;) {
         const std::string& type = state.events(i).type();
-        if (type == "Started" || type == "Killing" || type == "Pausing") return false;
+        if (type == "Started" || type == "Killing") return false;
         if (type == shutdown_delay_type) return true;
     }
     return false;

@@ -496,7 +496,9 @@ void TaskRunner::send_stop(const Assignment& assignment, Turn& turn) {
     const auto* before = std::get_if<Stopping>(&phase_);
     Duration patience = std::max(turn.config.stop_retry, Duration{std::chrono::milliseconds{100}});
     if (before != nullptr) patience = std::min(2 * before->patience, 64 * patience);
-    const bool is_announced = paused_ && !kill_ && events::announces_pause(state());
+    // A pause does not end a shutdown delay, so a restarted agent needs an event that says so.
+    const bool is_announced =
+        paused_ && !kill_ && !is<DelayingStop>() && events::announces_pause(state());
     if (before == nullptr && !is_announced) note(events::killing(timeout), turn);
     phase_ = Stopping{after(after(turn.now, timeout), patience), patience};
     turn.ask(StopTask{key(), *handle_, task->kill_signal(), timeout});
