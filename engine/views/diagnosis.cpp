@@ -212,8 +212,20 @@ private:
                 (!is_on_all_nodes_ && present >= group.desired()) || is_left_behind(*row))
                 continue;
             group.set_failed(group.failed() + 1);
-            result_.causes.add(allocation_cause(view_, *row).value_or(Cause{}), {row->node_id});
+            Cause cause = allocation_cause(view_, *row).value_or(Cause{});
+            // Only the fence helps then, and its wait counts this instance too.
+            if (awaits_fence(group.name())) cause.clear_wait();
+            result_.causes.add(std::move(cause), {row->node_id});
         }
+    }
+
+    // A group places nothing until the node of a lost allocation has had the time to stop it.
+    [[nodiscard]] bool awaits_fence(std::string_view group) const {
+        const auto lost = unfenced_.find(group);
+        if (lost == unfenced_.end() || is_on_all_nodes_) return false;
+        const state::EvaluationPtr follow_up =
+            view_.evaluation(state::to_uuid(lost->second->body.followup_eval_id()));
+        return follow_up && follow_up->status() == "pending" && follow_up->wait_until() != 0;
     }
 
     void examine_deployment() {
