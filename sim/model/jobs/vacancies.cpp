@@ -31,8 +31,12 @@ public:
         }
         Duties duties;
         auto free = group_.count() - std::ssize(holders);
+        // Stopped work may count as done, but then the servers stop the failure that is surplus.
+        const auto stopped = std::ranges::count_if(holders, [](const auto& entry) {
+            return entry.second->is("complete") && !entry.second->is_wanted();
+        });
         for (const auto& [name, holder] : holders) {
-            if (const auto due = replacement_due(*holder); due && free >= 0)
+            if (const auto due = replacement_due(*holder); due && free + stopped >= 0)
                 duties.push_back(
                     {"replace " + holder->text(), *due, fit_of(name, holder, nullptr)});
         }
@@ -111,7 +115,7 @@ private:
     [[nodiscard]] bool holds_name(const Instance& one) const {
         if (one.is_live()) return true;
         if (job_.type() != "batch") return one.is("failed") && one.is_wanted();
-        if (!one.is_wanted() && !one->next_allocation().empty()) return false;
+        if ((!one.is_wanted() || one.is("failed")) && !one->next_allocation().empty()) return false;
         if (one.is("complete") && one->desired_status() != "evict" && is_same_work(one))
             return true;
         if (!records_.is_current(one) && !has_outlived_its_version(one)) return false;
