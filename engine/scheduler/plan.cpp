@@ -218,8 +218,9 @@ void Run::place(Reconciliation& result) {
             *pair.mutable_value() = metrics;
         }
         if (!placer.failed().empty()) block(placer);
-        // While there is still no room, a new deployment would only fail like the last one.
-        if (result.follows_lack_of_room && !placer.failed().empty() && !placer.has_deployed() &&
+        // While there is still no room, a new deployment would only fail like the last one. A
+        // replacement that keeps its version needs one too: it has put off its group's update.
+        if (result.follows_lack_of_room && !placer.failed().empty() && !placer.has_placed() &&
             result.in_place.empty()) {
             result.create = false;
             result.current.reset();

@@ -254,8 +254,11 @@ bool Placer::place(const Placement& placement) {
     // A replacement may use the room of what it replaces.
     const auto* const replaced = stops_previous ? placement.previous.get() : nullptr;
     const QuotaGate::Request request{
-        ranking->shape(), placement.name, {},
-        state::role_of(*source.job, placement.canary, placement.surge_for != nullptr), replaced};
+        ranking->shape(),
+        placement.name,
+        {},
+        state::role_of(*source.job, placement.canary, placement.surge_for != nullptr),
+        replaced};
     if (!quota_.admits(request, nullptr)) return false;
     if (replaced != nullptr) fleet_.stop(*replaced);
     spread_.begin(placement);
@@ -274,7 +277,7 @@ bool Placer::place(const Placement& placement) {
     }
     spread_.end(placement, fleet_.node(choice->node));
     quota_.take(request, choice->units);
-    has_deployed_ = has_deployed_ || !source.deployment_id.empty();
+    has_placed_ = true;
     if (placement.destructive) {
         const auto& previous = placement.previous;
         const bool lost = is_cut_off(*previous, tainted_nodes(inputs_.view, {previous}));

@@ -39,8 +39,8 @@ public:
     void place_all();
     [[nodiscard]] const PlanBudget& budget() const { return budget_; }
     [[nodiscard]] const QuotaGate& quota() const { return quota_; }
-    // Whether a new allocation belongs to the deployment.
-    [[nodiscard]] bool has_deployed() const { return has_deployed_; }
+    // Whether any placement has found room.
+    [[nodiscard]] bool has_placed() const { return has_placed_; }
 
     // What is left over, by group.
     [[nodiscard]] const std::map<std::string, schema::AllocMetric>& failed() const {
@@ -129,7 +129,7 @@ private:
     // Of each ranking. Only a blocked evaluation needs them merged.
     std::vector<std::shared_ptr<const std::map<std::string, bool>>> classes_;
     bool escaped_ = false;
-    bool has_deployed_ = false;
+    bool has_placed_ = false;
 };
 
 }  // namespace drover::scheduler
