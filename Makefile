@@ -200,7 +200,7 @@ explore: build ## try every action and fault in each wait, then pairs: CASES for
 
 .PHONY: real
 real: build ## run every scenario that real agents can carry out, in network namespaces
-	$(SUDO) python3 -B tests/sim/real/scenarios_test $(BUILD)/bin --all
+	$(SUDO) python3 -B tests/sim/tools/real/scenarios_test $(BUILD)/bin --all
 
 .PHONY: compare
 compare: build deps-engines ## perform the same operations on the program NOMAD=path and on Drover, and list what differs

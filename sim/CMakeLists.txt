@@ -1,21 +1,21 @@
 find_package(yaml-cpp REQUIRED)
 
-add_subdirectory(import)
-add_subdirectory(releases)
+add_subdirectory(scenario/import)
+add_subdirectory(world/releases)
 add_subdirectory(scenario)
 drover_room(drover_sim drover_scenario drover_releases engine_server engine_client engine_scheduler engine_storage
             engine_membership engine_regions engine_templates engine_consul_vault engine_migration yaml-cpp PkgConfig::RE2 Threads::Threads)
-add_subdirectory(real)
-add_subdirectory(replay)
+add_subdirectory(tools/real)
+add_subdirectory(tools/replay)
 add_subdirectory(cli)
 
 file(GLOB_RECURSE engine_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/engine/*.cpp)
 set(generated ${CMAKE_BINARY_DIR}/generated)
 add_custom_command(OUTPUT ${generated}/probe_table.cc
-  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/coverage/list_probes.py ${PROJECT_SOURCE_DIR} ${generated}/probe_table.cc
-  DEPENDS coverage/list_probes.py ${engine_sources} VERBATIM)
+  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tools/coverage/list_probes.py ${PROJECT_SOURCE_DIR} ${generated}/probe_table.cc
+  DEPENDS tools/coverage/list_probes.py ${engine_sources} VERBATIM)
 find_program(TSC_PROGRAM tsc HINTS /usr/bin REQUIRED)
-set(page ${CMAKE_CURRENT_SOURCE_DIR}/timeline/page)
+set(page ${CMAKE_CURRENT_SOURCE_DIR}/tools/timeline/page)
 file(GLOB page_sources CONFIGURE_DEPENDS ${page}/*)
 add_custom_command(OUTPUT ${generated}/timeline_page.cc ${generated}/timeline.js
   COMMAND ${TSC_PROGRAM} --project ${page} --outFile ${generated}/timeline.js

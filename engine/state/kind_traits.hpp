@@ -23,7 +23,7 @@ inline constexpr SearchedAs no_search{};
 enum class Import : std::uint8_t {
     omitted,
     copied,     // with the `(imported_fields)` of their message
-    rewritten,  // by their own code in sim/import
+    rewritten,  // by their own code in sim/scenario/import
 };
 
 // There are no defaults, so a kind that is not classified does not compile.

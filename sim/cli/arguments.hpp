@@ -7,7 +7,7 @@
 #include <thread>
 #include <vector>
 
-#include "sim/what_if/question.hpp"
+#include "sim/tools/what_if/question.hpp"
 
 namespace drover::sim {
 

@@ -4,9 +4,9 @@
 #include "engine/schema/json_value.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/coverage/boundary_coverage.hpp"
-#include "sim/coverage/check_coverage.hpp"
-#include "sim/coverage/probes.hpp"
+#include "sim/tools/coverage/boundary_coverage.hpp"
+#include "sim/tools/coverage/check_coverage.hpp"
+#include "sim/tools/coverage/probes.hpp"
 
 namespace drover::sim {
 namespace {

@@ -5,8 +5,8 @@
 #include "engine/schema/json_value.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/crash_points/crash_points.hpp"
-#include "sim/shrink/expand.hpp"
+#include "sim/tools/crash_points/crash_points.hpp"
+#include "sim/tools/shrink/expand.hpp"
 
 namespace drover::sim {
 namespace {

@@ -5,7 +5,7 @@
 #include "sim/cli/commands.hpp"
 #include "sim/cli/proof_command.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/downtime/report.hpp"
+#include "sim/tools/downtime/report.hpp"
 
 namespace drover::sim {
 namespace {

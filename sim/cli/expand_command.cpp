@@ -1,7 +1,7 @@
 // Implements `sim expand`.
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/shrink/expand.hpp"
+#include "sim/tools/shrink/expand.hpp"
 
 namespace drover::sim {
 

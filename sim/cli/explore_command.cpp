@@ -8,11 +8,11 @@
 #include "engine/schema/json_value.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/explore/explore.hpp"
-#include "sim/kernel/current_run.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
 #include "sim/scenario/vocabulary.hpp"
-#include "sim/shrink/expand.hpp"
+#include "sim/tools/explore/explore.hpp"
+#include "sim/tools/shrink/expand.hpp"
+#include "sim/world/kernel/current_run.hpp"
 
 namespace drover::sim {
 namespace {

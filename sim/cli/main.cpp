@@ -19,12 +19,12 @@
 #include "sim/cli/proof_command.hpp"
 #include "sim/cli/run_json.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/kernel/current_run.hpp"
-#include "sim/releases/releases.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/world/kernel/current_run.hpp"
+#include "sim/world/releases/releases.hpp"
 
 #ifdef DROVER_MIMALLOC
 #include <mimalloc.h>

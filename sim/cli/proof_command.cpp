@@ -8,11 +8,11 @@
 
 #include "engine/base/release.hpp"
 #include "engine/state/features.hpp"
-#include "sim/releases/releases.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "sim/scenario/scalars.hpp"
-#include "sim/upgrade_proof/report.hpp"
-#include "sim/upgrade_proof/schemas.hpp"
+#include "sim/tools/upgrade_proof/report.hpp"
+#include "sim/tools/upgrade_proof/schemas.hpp"
+#include "sim/world/releases/releases.hpp"
 
 namespace drover::sim {
 namespace {

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "sim/cli/arguments.hpp"
-#include "sim/downtime/comparison.hpp"
-#include "sim/upgrade_proof/report.hpp"
+#include "sim/tools/downtime/comparison.hpp"
+#include "sim/tools/upgrade_proof/report.hpp"
 
 namespace drover::sim {
 

@@ -10,9 +10,9 @@
 #include "io/disk/whole_file.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/narration/table.hpp"
-#include "sim/replay/replay.hpp"
+#include "sim/run/narration/table.hpp"
 #include "sim/scenario/scalars.hpp"
+#include "sim/tools/replay/replay.hpp"
 
 namespace drover::sim {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "engine/base/text.hpp"
 #include "io/nomad_snapshot/nomad_snapshot.hpp"
-#include "sim/releases/releases.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/world/releases/releases.hpp"
 
 namespace drover::sim {
 namespace {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "sim/cli/arguments.hpp"
-#include "sim/import/imported_state.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "sim/run/sweep.hpp"
+#include "sim/scenario/import/imported_state.hpp"
 
 namespace drover::sim {
 

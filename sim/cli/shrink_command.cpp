@@ -8,8 +8,8 @@
 #include "sim/cli/shared.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/vocabulary.hpp"
-#include "sim/shrink/expand.hpp"
-#include "sim/shrink/shrink.hpp"
+#include "sim/tools/shrink/expand.hpp"
+#include "sim/tools/shrink/shrink.hpp"
 
 namespace drover::sim {
 namespace {

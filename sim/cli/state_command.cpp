@@ -5,9 +5,9 @@
 #include "engine/schema/json_value.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/cluster/world.hpp"
-#include "sim/narration/descriptions.hpp"
+#include "sim/run/narration/descriptions.hpp"
 #include "sim/scenario/scalars.hpp"
+#include "sim/world/world.hpp"
 
 namespace drover::sim {
 namespace {

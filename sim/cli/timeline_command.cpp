@@ -3,7 +3,7 @@
 
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/timeline/timeline.hpp"
+#include "sim/tools/timeline/timeline.hpp"
 
 namespace drover::sim {
 

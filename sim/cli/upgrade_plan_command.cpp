@@ -5,7 +5,7 @@
 #include "sim/cli/child_process.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/upgrade_plan/plan.hpp"
+#include "sim/tools/upgrade_plan/plan.hpp"
 
 namespace drover::sim {
 namespace {

@@ -5,8 +5,8 @@
 #include "io/time_zones/time_zones.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/what_if/report.hpp"
-#include "sim/what_if/what_if.hpp"
+#include "sim/tools/what_if/report.hpp"
+#include "sim/tools/what_if/what_if.hpp"
 
 namespace drover::sim {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "sim/cluster/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace drover::sim {
 

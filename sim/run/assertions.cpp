@@ -4,8 +4,8 @@
 #include <string>
 
 #include "engine/state/view.hpp"
-#include "sim/cluster/world.hpp"
 #include "sim/run/job_report.hpp"
+#include "sim/world/world.hpp"
 
 namespace drover::sim {
 namespace {

@@ -4,12 +4,12 @@
 #include <bit>
 #include <set>
 
-#include "sim/faults/faults.hpp"
-#include "sim/faults/lasting_partition.hpp"
-#include "sim/faults/swarm.hpp"
-#include "sim/import/imported_state.hpp"
 #include "sim/run/assembly.hpp"
-#include "sim/workloads/workload.hpp"
+#include "sim/scenario/import/imported_state.hpp"
+#include "sim/script/faults/faults.hpp"
+#include "sim/script/faults/lasting_partition.hpp"
+#include "sim/script/faults/swarm.hpp"
+#include "sim/script/workloads/workload.hpp"
 
 namespace drover::sim {
 namespace {

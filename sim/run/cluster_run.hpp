@@ -2,10 +2,10 @@
 // each region.
 #pragma once
 
-#include "sim/cluster/world.hpp"
 #include "sim/run/assertions.hpp"
 #include "sim/run/fact_cache.hpp"
 #include "sim/run/run.hpp"
+#include "sim/world/world.hpp"
 
 namespace drover::sim {
 

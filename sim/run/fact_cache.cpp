@@ -1,7 +1,7 @@
 // See fact_cache.hpp.
 #include "sim/run/fact_cache.hpp"
 
-#include "sim/cluster/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace drover::sim {
 

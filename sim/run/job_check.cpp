@@ -6,7 +6,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/request.pb.h"
 #include "sim/scenario/regions.hpp"
-#include "sim/workloads/job_builder.hpp"
+#include "sim/script/workloads/job_builder.hpp"
 
 namespace drover::sim {
 

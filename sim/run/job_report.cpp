@@ -8,7 +8,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/state/view.hpp"
-#include "sim/cluster/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace drover::sim {
 namespace {

@@ -6,15 +6,15 @@
 #include "engine/cron/schedule.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/children.hpp"
-#include "sim/checkers/checkers.hpp"
-#include "sim/checkers/decisions/due_checker.hpp"
-#include "sim/checkers/decisions/model_reader.hpp"
-#include "sim/checkers/late_reports.hpp"
-#include "sim/checkers/placement/stored_job.hpp"
-#include "sim/cluster/world.hpp"
+#include "sim/checks/checkers.hpp"
+#include "sim/checks/decisions/due_checker.hpp"
+#include "sim/checks/decisions/model_reader.hpp"
+#include "sim/checks/late_reports.hpp"
+#include "sim/checks/placement/stored_job.hpp"
 #include "sim/model/placement/placer.hpp"
 #include "sim/run/job_report.hpp"
 #include "sim/scenario/task_environment.hpp"
+#include "sim/world/world.hpp"
 
 namespace drover::sim {
 namespace {

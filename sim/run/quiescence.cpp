@@ -3,9 +3,9 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/state/view.hpp"
-#include "sim/checkers/placement/stored_job.hpp"
-#include "sim/cluster/world.hpp"
+#include "sim/checks/placement/stored_job.hpp"
 #include "sim/scenario/task_environment.hpp"
+#include "sim/world/world.hpp"
 
 #include <algorithm>
 

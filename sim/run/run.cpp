@@ -4,14 +4,14 @@
 #include <chrono>
 #include <list>
 
-#include "sim/cluster/world.hpp"
-#include "sim/faults/faults.hpp"
-#include "sim/regions/federated_worlds.hpp"
 #include "sim/run/cluster_run.hpp"
 #include "sim/run/convergence.hpp"
 #include "sim/run/quiescence.hpp"
+#include "sim/run/regions/federated_worlds.hpp"
 #include "sim/run/scenario_file.hpp"
-#include "sim/workloads/workload.hpp"
+#include "sim/script/faults/faults.hpp"
+#include "sim/script/workloads/workload.hpp"
+#include "sim/world/world.hpp"
 
 namespace drover::sim {
 namespace {

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/kernel/coverage.hpp"
-#include "sim/kernel/marks.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/world/kernel/coverage.hpp"
+#include "sim/world/kernel/marks.hpp"
 
 namespace drover::sim {
 

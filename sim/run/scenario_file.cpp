@@ -3,9 +3,9 @@
 #include <fstream>
 #include <sstream>
 
-#include "sim/draw/draw.hpp"
 #include "sim/run/job_check.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/script/draw/draw.hpp"
 
 namespace drover::sim {
 

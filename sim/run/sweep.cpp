@@ -6,7 +6,7 @@
 #include <mutex>
 #include <thread>
 
-#include "sim/kernel/current_run.hpp"
+#include "sim/world/kernel/current_run.hpp"
 
 namespace drover::sim {
 namespace {

@@ -8,7 +8,7 @@ import urllib.request
 from pathlib import Path
 from typing import Any
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "sim/real"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "sim/tools/real"))
 from cluster import BIN, isolate, shell, wait_for
 
 __all__ = ["Machine", "WindowsMachine", "isolate", "machine_of", "wait_for"]

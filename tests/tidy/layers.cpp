@@ -50,15 +50,17 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "http transport store address_template recording nomad_snapshot > tls > net disk curl "
          "grpc > runtime "
          "time_zones system_ca archive_names > os"},
-        {"sim/",
-         "cli > what_if upgrade_plan replay real explore > upgrade_proof shrink timeline "
-         "crash_points coverage > downtime > run > regions > faults checkers "
-         "narration > workloads draw > cluster > kernel > scenario releases > import model"},
+        {"sim/", "cli > tools > run > checks > script > world > scenario model"},
+        {"sim/tools/",
+         "what_if upgrade_plan replay real explore > upgrade_proof shrink timeline crash_points "
+         "coverage > downtime"},
+        {"sim/run/", ". > regions > narration"},
+        {"sim/script/", "faults > workloads draw"},
         {"sim/model/", "jobs > placement tasks access > ."},
-        {"sim/checkers/", ". > data > decisions rollouts tasks > placement raft"},
-        {"sim/workloads/", "tenants waits > ."},
-        {"sim/cluster/", "nodes servers > external network > ."},
-        {"sim/scenario/", "reader > ."},
+        {"sim/checks/", ". > data > decisions rollouts tasks > placement raft"},
+        {"sim/script/workloads/", "tenants waits > ."},
+        {"sim/world/", "nodes servers > external network > . > kernel > releases"},
+        {"sim/scenario/", "reader > . > import"},
     };
     return layers;
 }
@@ -134,7 +136,7 @@ std::vector<std::string> layer_violations(const Includes& sources) {
         for (const std::string& header : headers) {
             const bool asks_scheduler =
                 header.starts_with("engine/scheduler/") &&
-                (path.starts_with("sim/checkers/") || path.starts_with("sim/run/"));
+                (path.starts_with("sim/checks/") || path.starts_with("sim/run/"));
             if (asks_scheduler || (path.starts_with("sim/model/") && !is_open_to_the_model(header)))
                 violations.push_back(path + " includes " + header +
                                      ", but the engine must not be its own judge");

@@ -40,7 +40,7 @@ TEST(Layers, the_model_includes_only_messages_of_the_engine) {
     for (const std::string folder :
          {"scheduler", "control", "client", "acl", "state", "schema/objects"})
         EXPECT_EQ(with_include("sim/model/jobs/a.cpp", "engine/" + folder + "/b.hpp").size(), 1U);
-    EXPECT_EQ(with_include("sim/checkers/a.cpp", "engine/scheduler/plan.hpp").size(), 1U);
+    EXPECT_EQ(with_include("sim/checks/a.cpp", "engine/scheduler/plan.hpp").size(), 1U);
 }
 
 TEST(Layers, a_loose_source_file_is_reported) {

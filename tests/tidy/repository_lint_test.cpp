@@ -256,8 +256,8 @@ TEST(Lint, the_arrows_of_the_house_hold) {
                                     header.starts_with("io/grpc/") || header.starts_with("io/os/");
             if (from->first == "drivers" && is_runtime) continue;
             const bool leaves_simulation = file.path.starts_with("sim/cli/") ||
-                                           file.path.starts_with("sim/real/") ||
-                                           file.path.starts_with("sim/replay/");
+                                           file.path.starts_with("sim/tools/real/") ||
+                                           file.path.starts_with("sim/tools/replay/");
             if (leaves_simulation && folder == "io") continue;
             EXPECT_TRUE(from->second.contains(folder)) << place(file, i) << ": " << header;
         }

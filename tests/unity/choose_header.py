@@ -45,7 +45,7 @@ def header_for(root: Path, source: Path) -> str:
     suffix = "_test" if "gtest/gtest.h" in includes else ""
     has_state = "engine/state/view.hpp" in includes
     if REQUEST in includes:
-        if not suffix and "sim/cluster/world.hpp" in includes:
+        if not suffix and "sim/world/world.hpp" in includes:
             return "world"
         return ("server" if has_state else "request") + suffix
     if has_state or includes & LARGE_PROTOS:

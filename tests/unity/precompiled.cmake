@@ -54,7 +54,7 @@ drover_header(objects ${objects})
 drover_header(state ${objects} ${state})
 drover_header(request ${request})
 drover_header(server ${request} ${state})
-drover_header(world ${request} <sim/cluster/world.hpp>)
+drover_header(world ${request} <sim/world/world.hpp>)
 if(DROVER_TESTS)
   # With g++, functions in a precompiled header keep the optimisation level that the header was built with.
   set(testing <gtest/gtest.h> <rapidcheck/gtest.h> LINK GTest::gtest rapidcheck OPTIONS ${DROVER_QUICK_OPTIONS})

@@ -10,7 +10,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "sim/real"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "sim/tools/real"))
 from cluster import isolate, wait_for
 
 __all__ = ["Agent", "Cluster", "isolate", "job", "wait_for"]

@@ -8,10 +8,10 @@
 #include "sim/cli/commands.hpp"
 #include "sim/cli/run_json.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/real/real_run.hpp"
-#include "sim/real/site.hpp"
-#include "sim/real/support.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/tools/real/real_run.hpp"
+#include "sim/tools/real/site.hpp"
+#include "sim/tools/real/support.hpp"
 
 namespace drover::sim {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/import/imported_state.hpp"
+#include "sim/scenario/import/imported_state.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace drover::sim {

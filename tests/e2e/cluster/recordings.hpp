@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "sim/replay/replay.hpp"
+#include "sim/tools/replay/replay.hpp"
 #include "tests/e2e/harness/cluster.hpp"
 
 namespace drover::agent::cluster {

@@ -17,7 +17,7 @@
 #include <thread>
 
 #include "engine/base/prng.hpp"
-#include "sim/workloads/history.hpp"
+#include "sim/script/workloads/history.hpp"
 #include "tests/e2e/cluster/recordings.hpp"
 #include "tests/e2e/harness/changing_jobs.hpp"
 #include "tests/e2e/harness/cluster.hpp"

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, Callable
 
 HERE = Path(__file__).resolve().parent
-sys.path.append(str(HERE.parents[1] / "sim/real"))
+sys.path.append(str(HERE.parents[1] / "sim/tools/real"))
 from cluster import BIN, isolate, shell, skip, wait_for
 
 __all__ = ["BIN", "HERE", "IMAGE", "OPERATOR", "ROOT", "Host", "background", "begin", "case", "fetch", "shell", "start_consul", "start_vault", "vault", "wait_for"]

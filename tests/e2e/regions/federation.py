@@ -16,7 +16,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "sim/real"))
+sys.path.append(str(Path(__file__).resolve().parents[2] / "sim/tools/real"))
 from cluster import BIN, isolate, shell, skip, wait_for
 
 __all__ = ["BIN", "ROOT", "Agent", "Federation", "Response", "skip", "wait_for", "write_job"]

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "engine/host/host.h"
-#include "sim/releases/releases.hpp"
-#include "sim/releases/schema_comparison.hpp"
+#include "sim/world/releases/releases.hpp"
+#include "sim/world/releases/schema_comparison.hpp"
 
 namespace drover::host {
 namespace {

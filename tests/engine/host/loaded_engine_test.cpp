@@ -1,6 +1,6 @@
 // Engines from shared libraries live in one cluster with the one that is linked in: today's, loaded
 // once more, and every release that `make engine RELEASE=...` has put into the build tree.
-#include "sim/releases/loaded_engine.hpp"
+#include "sim/world/releases/loaded_engine.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
 // Copies drawn worlds, so that every kind of workload and fault is in some copy.
 #include <gtest/gtest.h>
 
-#include "sim/cluster/world.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/scenario_file.hpp"
+#include "sim/world/world.hpp"
 
 namespace drover::sim {
 namespace {

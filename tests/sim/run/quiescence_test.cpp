@@ -4,10 +4,10 @@
 
 #include <gtest/gtest.h>
 
-#include "sim/cluster/world.hpp"
 #include "sim/run/assembly.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
-#include "sim/workloads/workload.hpp"
+#include "sim/script/workloads/workload.hpp"
+#include "sim/world/world.hpp"
 
 namespace drover::sim {
 namespace {

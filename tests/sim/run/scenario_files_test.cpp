@@ -17,9 +17,9 @@
 #include "engine/schema/request.pb.h"
 #include "engine/server/boundary.hpp"
 #include "engine/views/waits/wait_kinds.hpp"
-#include "sim/coverage/boundary_coverage.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/tools/coverage/boundary_coverage.hpp"
 #include "tests/long_form.hpp"
 
 namespace drover::sim {

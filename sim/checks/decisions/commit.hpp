@@ -1,0 +1,88 @@
+// One committed log entry with the states around it, and the rules that judge it. Each of the files
+// commit_*.cpp has the rules for one kind of object.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "engine/schema/entry.pb.h"
+#include "engine/state/view.hpp"
+#include "engine/state/watch.hpp"
+#include "sim/world/world.hpp"
+
+namespace drover::sim {
+
+struct Commit {
+    World& world;
+    const schema::Entry& entry;
+    const state::StateView& before;
+    const state::StateView& after;
+    // The leader has decided on one of these states. The last one is `before`.
+    std::span<const state::StateView> bases;
+    std::uint32_t leader{};
+    Instant proposed_at{};  // by the leader's monotonic clock
+    bool follows_forced_collection{};
+    std::string_view refusal;       // empty if the entry has taken effect
+    const state::Changes& changes;  // from which a server wakes its blocking queries
+
+    // No user and no node has asked for the entry.
+    [[nodiscard]] bool is_automatic() const {
+        return entry.actor().kind() == schema::Actor::SERVER;
+    }
+    [[nodiscard]] WallTime time() const { return WallTime{entry.wall_ns()}; }
+    // Returns how far the clocks can have been off.
+    [[nodiscard]] Duration clock_error() const {
+        Duration error{};
+        for (const Hardware& one : world.hardware)
+            error += one.clock.stepped_back() +
+                     std::chrono::abs(one.clock.wall(world.now()) - world.wall());
+        return error;
+    }
+    // The time has come. A date that lies over a minute ahead may be from a wrong clock, and a
+    // leader then counts elapsed time instead. It cannot be further ahead than the clocks were off.
+    [[nodiscard]] bool has_reached(std::int64_t date) const {
+        const Duration left = WallTime{date} - time();
+        return date != 0 &&
+               (left <= Duration{} || (left > std::chrono::minutes{1} && left <= clock_error()));
+    }
+
+    void require(CheckName check, bool holds, std::string_view subject,
+                 std::string_view violation) const {
+        world.judge(check);
+        if (!holds)
+            world.fail(check, std::string{subject} + " " + std::string{violation} + ", at index " +
+                                  std::to_string(after.applied_index()));
+    }
+    // Calls `visit` with the row before and after the entry. One of them may be null.
+    template <class Kind, class Visit>
+    void for_each_change(Visit visit) const {
+        using Pointer = typename Kind::Pointer;
+        state::TableOf<Kind>::visit_changes(
+            before.tables().of<Kind>(), after.tables().of<Kind>(),
+            [&](const auto&, const auto* old_row, const auto* new_row) {
+                const Pointer was = old_row != nullptr ? Pointer{*old_row} : nullptr;
+                const Pointer now = new_row != nullptr ? Pointer{*new_row} : nullptr;
+                if (was != now) visit(was, now);
+            });
+    }
+};
+
+void check_allocation_changes(const Commit& commit);
+void check_deployment_changes(const Commit& commit);
+void check_job_changes(const Commit& commit);
+void check_node_changes(const Commit& commit);
+void check_allocation_writes(const Commit& commit);
+void check_evaluation_changes(const Commit& commit);
+void check_fields(const Commit& commit, const google::protobuf::Message* was,
+                  const google::protobuf::Message& now);
+void check_storage_changes(const Commit& commit);
+void check_records(const Commit& commit);
+void check_watches(const Commit& commit);
+void check_collection(const Commit& commit);
+void check_moves(const Commit& commit);
+void check_quota_records(const Commit& commit);
+
+}  // namespace drover::sim

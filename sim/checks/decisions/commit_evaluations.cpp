@@ -1,0 +1,78 @@
+// Judges what `eval status` and the summaries show of evaluations. See commit.hpp.
+#include <algorithm>
+
+#include "engine/schema/evaluation.pb.h"
+#include "engine/schema/job.pb.h"
+#include "sim/checks/decisions/commit.hpp"
+#include "sim/model/access/messages.hpp"
+
+namespace drover::sim {
+namespace {
+
+using model::access::has_word;
+
+void check_new_evaluation(const Commit& commit, const schema::Evaluation& now,
+                          const auto& require) {
+    const std::string& trigger = now.triggered_by();
+    require(!now.namespace_().empty() && !now.job_id().empty() && !trigger.empty() &&
+                now.priority() > 0 && has_word("service batch system sysbatch", now.type()),
+            "lacks its job, trigger, priority or type");
+    require(trigger != "deployment-watcher" || !now.deployment_id().empty(),
+            "does not name its deployment");
+    require(
+        !has_word("queued-allocs max-plan-attempts failed-follow-up alloc-reschedule", trigger) ||
+            !now.previous_eval().empty(),
+        "does not name its predecessor");
+    if (commit.entry.has_change_node_status())
+        require(now.node_id() == commit.entry.change_node_status().node_id(),
+                "does not name its node");
+    const auto has_job = [&](const state::StateView& view) {
+        return view.job({now.namespace_(), now.job_id()}) != nullptr;
+    };
+    require(now.job_modify_index() != 0 || !std::ranges::all_of(commit.bases, has_job) ||
+                !has_word("job-register job-scaling deployment-watcher queued-allocs", trigger),
+            "does not name the index of its job");
+}
+
+void check_queued(const Commit& commit, const schema::Evaluation& now, const auto& require) {
+    const auto summary = commit.after.job_summary({now.namespace_(), now.job_id()});
+    if (!summary || now.status() != "complete") return;
+    for (const auto& other :
+         commit.after.waiting_evaluations_of({now.namespace_(), now.job_id()})) {
+        require(other->status() != "blocked" || !now.failed_tg_allocs().empty() ||
+                    other->modify_index() == commit.after.applied_index(),
+                "has placed everything, but leaves a blocked evaluation");
+    }
+    for (const schema::IntPair& queued : now.queued_allocations()) {
+        for (const schema::TaskGroupSummary& group : summary->summary()) {
+            require(group.group() != queued.key() || group.queued() == queued.value(),
+                    "has other queued allocations than the job's summary");
+        }
+    }
+}
+
+}  // namespace
+
+void check_evaluation_changes(const Commit& commit) {
+    commit.for_each_change<state::Evaluations>([&](const auto& was, const auto& now) {
+        if (!now) return;
+        const std::string subject =
+            "the " + now->triggered_by() + " evaluation of job " + now->job_id();
+        const auto require = [&](bool holds, const char* violation) {
+            commit.require("records", holds, subject, violation);
+        };
+        require(has_word("pending complete", now->status()) ||
+                    (has_word("blocked failed canceled", now->status()) &&
+                     !now->status_description().empty()),
+                "has no status or no description");
+        if (!was) return check_new_evaluation(commit, *now, require);
+        require(now->create_time() == was->create_time() &&
+                    now->modify_time() == commit.entry.wall_ns(),
+                "has wrong times");
+        require(now->job_id() == was->job_id() && now->triggered_by() == was->triggered_by(),
+                "changes its job or its trigger");
+        check_queued(commit, *now, require);
+    });
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,116 @@
+// Judges what an entry does to root keys and volumes. See commit.hpp.
+#include "engine/state/rows.hpp"
+#include "sim/checks/decisions/commit.hpp"
+#include "sim/model/access/messages.hpp"
+#include "sim/world/external/csi_messages.hpp"
+
+namespace drover::sim {
+namespace {
+
+void check_keyring(const Commit& commit, const schema::RootKeyChange& change) {
+    const auto require_state = [&](const std::string& id, const std::string& wanted) {
+        const auto key = commit.after.find<state::RootKeys>(state::to_uuid(id));
+        commit.require("records", (key ? key->state() : "removed") == wanted, "a root key",
+                       "is not " + wanted);
+    };
+    if (change.has_add())
+        require_state(change.add().id(),
+                      change.add().publish_time() != 0 ? "prepublished" : "active");
+    if (change.has_activate()) require_state(change.activate(), "active");
+    if (change.has_retire()) require_state(change.retire(), "inactive");
+    if (change.has_remove()) require_state(change.remove(), "removed");
+    if (!change.has_activate() && (!change.has_add() || change.add().publish_time() != 0)) return;
+    for (const auto& key : commit.before.tables().of<state::RootKeys>().all()) {
+        if (key->id() == change.activate()) continue;
+        if (key->state() == "active" || key->state() == "inactive")
+            require_state(key->id(), change.full() ? "rekeying" : "inactive");
+    }
+}
+
+void check_host_volume(const Commit& commit, const schema::HostVolume* was,
+                       const schema::HostVolume& now) {
+    const auto require = [&](bool holds, const char* violation) {
+        commit.require("volumes", holds, "volume " + now.name(), violation);
+    };
+    if (now.state() != "ready")
+        return require(!now.state_description().empty(), "does not say why it is not ready");
+    require(!now.host_path().empty(), "is ready without a path");
+    if (now.is_registered()) return;
+    require(now.capacity_bytes() >= now.requested_capacity_min_bytes(),
+            "is smaller than requested");
+    require(was == nullptr || now.capacity_bytes() >= was->capacity_bytes(), "has shrunk");
+}
+
+// A key stays while it may have signed the identity that a task holds.
+void check_key_removal(const Commit& commit, const schema::RootKeyChange& change) {
+    const auto key = commit.before.find<state::RootKeys>(state::to_uuid(change.remove()));
+    if (!key || change.force() || key->state() == "prepublished") return;
+    const auto is_given = [](const auto& identity) { return identity.env() || identity.file(); };
+    const auto holds_one = [&](const schema::Task& task) {
+        return is_given(task.identity()) || std::ranges::any_of(task.identities(), is_given);
+    };
+    bool is_in_use = false;
+    for (const state::AllocationPtr& row : commit.before.allocations()) {
+        const auto& group =
+            model::access::find_group(*row->job, std::string{row->body.task_group()});
+        is_in_use |= !row->client_terminal() && row->body.create_index() <= key->modify_index() &&
+                     std::ranges::any_of(group.tasks(), holds_one);
+    }
+    const bool is_kept_for_it = commit.refusal.find("signed an identity") != std::string_view::npos;
+    commit.require("records", is_in_use ? !commit.refusal.empty() : !is_kept_for_it, "a root key",
+                   "is kept or removed against the identities that it has signed");
+}
+
+void check_csi_result(const Commit& commit, const schema::CsiOperation& operation) {
+    using Request = schema::CsiRequest;
+    const Request::Kind kind = operation.request().kind();
+    const schema::CsiVolume& asked = operation.request().volume();
+    schema::CsiResult result = operation.result();
+    // A listing over several nodes puts a position before the token, and may warn of a node.
+    result.mutable_next_token()->erase(0, result.next_token().find('/') + 1);
+    result.clear_warning();
+    const auto require = [&](bool holds, const char* violation) {
+        commit.require("volumes", holds, Request::Kind_Name(kind) + " of volume " + asked.id(),
+                       violation);
+    };
+    require(asked.secrets().empty(), "keeps its secrets after its end");
+    const auto volume = commit.after.find<state::CsiVolumes>(state::CsiVolumes::key(asked));
+    if (!result.error().empty()) return;
+    if (kind == Request::DELETE || kind == Request::DEREGISTER)
+        require(!volume, "leaves it stored");
+    if (kind == Request::CREATE || kind == Request::EXPAND || kind == Request::REGISTER)
+        require(volume && volume->name() == asked.name() && !volume->uid().empty(),
+                "is not stored");
+    if (volume && (kind == Request::CREATE || kind == Request::EXPAND))
+        require(volume->capacity() >= asked.requested_capacity_min(), "lacks its capacity");
+    if (kind == Request::CREATE_SNAPSHOT || kind == Request::LIST_SNAPSHOTS ||
+        kind == Request::LIST_VOLUMES)
+        require(is_simulated_listing(result) ||
+                    (result.ByteSizeLong() == 0 && !operation.result().warning().empty()),
+                "differs from the plugin's response");
+}
+
+}  // namespace
+
+void check_storage_changes(const Commit& commit) {
+    constexpr std::size_t waiting_requests_max = 256;
+    if (commit.entry.has_change_root_key() && commit.refusal.empty())
+        check_keyring(commit, commit.entry.change_root_key());
+    if (commit.entry.change_root_key().has_remove())
+        check_key_removal(commit, commit.entry.change_root_key());
+    commit.for_each_change<state::CsiOperations>([&](const auto&, const auto& now) {
+        if (now && now->has_result()) check_csi_result(commit, *now);
+    });
+    commit.for_each_change<state::HostVolumes>([&](const auto& was, const auto& now) {
+        if (now) check_host_volume(commit, was.get(), *now);
+    });
+    if (commit.entry.has_change_csi() &&
+        commit.refusal.find("requests are waiting") != std::string_view::npos) {
+        commit.require(
+            "volumes",
+            commit.before.tables().of<state::CsiOperations>().size() >= waiting_requests_max,
+            "a CSI request", "is refused below the limit");
+    }
+}
+
+}  // namespace drover::sim

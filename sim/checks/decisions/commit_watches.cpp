@@ -1,0 +1,117 @@
+// A change of an object ends each blocking query that shows the object. See commit.hpp.
+#include "engine/state/query/query.hpp"
+#include "engine/state/rows.hpp"
+#include "sim/checks/decisions/commit.hpp"
+#include "sim/model/access/messages.hpp"
+
+namespace drover::sim {
+namespace {
+
+// A kind of query, and the ID that it names. A list names none.
+using Watch = std::pair<const char*, std::string_view>;
+using Watches = std::vector<Watch>;
+
+Watches watches_of(const schema::Job& job) {
+    return {{"list_jobs", {}}, {"job_statuses", {}}, {"job", job.id()}};
+}
+Watches watches_of(const schema::JobSummary& summary) {
+    return {{"list_jobs", {}}, {"job_summary", summary.job_id()}};
+}
+Watches watches_of(const schema::Evaluation& one) {
+    return {{"list_evaluations", {}}, {"evaluation", one.id()}, {"job_evaluations", one.job_id()}};
+}
+Watches watches_of(const schema::Deployment& one) {
+    return {{"list_deployments", {}}, {"deployment", one.id()}, {"job_deployments", one.job_id()}};
+}
+Watches watches_of(const schema::Node& node) { return {{"list_nodes", {}}, {"node", node.id()}}; }
+Watches watches_of(const schema::Variable& variable) {
+    return {{"list_variables", {}}, {"variable", variable.path()}};
+}
+Watches watches_of(const schema::ServiceRegistration& one) {
+    return {{"list_services", {}},
+            {"service", one.service_name()},
+            {"job_services", one.job_id()},
+            {"allocation_services", one.alloc_id()}};
+}
+Watches watches_of(const schema::HostVolume& one) {
+    return {{"list_host_volumes", {}}, {"host_volume", one.id()}, {"node_work", one.node_id()}};
+}
+Watches watches_of(const schema::CsiVolume& volume) {
+    return {{"list_csi_volumes", {}}, {"csi_volume", volume.id()}};
+}
+Watches watches_of(const schema::CsiAttachment& one) {
+    return {{"csi_volume", one.volume_id()},
+            {"node_work", one.node_id()},
+            {"node_work", one.controller_id()}};
+}
+Watches watches_of(const schema::CsiOperation& one) {
+    return {{"csi_operation", one.id()}, {"node_work", one.controller_id()}};
+}
+
+// The ID is the whole body of a query, or the first field of that body.
+schema::Query query_of(const Watch& watch) {
+    schema::Query query;
+    google::protobuf::Message* body = &query;
+    const auto* field = schema::Query::descriptor()->FindFieldByName(watch.first);
+    if (field->message_type() != nullptr) {
+        body = schema::Query::GetReflection()->MutableMessage(body, field);
+        if (watch.second.empty()) return query;
+        field = body->GetDescriptor()->field(0);
+    }
+    body->GetReflection()->SetString(body, field, std::string{watch.second});
+    return query;
+}
+
+// A node gets work only once it is registered, and CSI work only once it has listed a plugin.
+bool takes_work(const state::StateView& view, std::string_view table, const Uuid& node) {
+    return view.node(node) && (!table.starts_with("csi") || view.find<state::CsiNodes>(node));
+}
+
+void check_woken(const Commit& commit, std::string_view table, std::string_view space,
+                 const Watches& watches) {
+    for (const Watch& watch : watches) {
+        const schema::Query query = query_of(watch);
+        if (query.has_node_work() && !takes_work(commit.after, table, state::to_uuid(watch.second)))
+            continue;
+        state::Watchers readers;
+        readers.add(1, state::watch_keys(commit.before, space, query));
+        commit.require(
+            "readers",
+            state::watch_index(commit.after, space, query) == commit.after.applied_index() &&
+                !readers.woken(commit.changes).empty(),
+            watch.first, "goes on blocking despite a change");
+    }
+}
+
+}  // namespace
+
+void check_watches(const Commit& commit) {
+    constexpr std::uint64_t sampling_interval = 7;  // to judge each entry would slow the swarm down
+    const std::uint64_t index = commit.after.applied_index();
+    if (index % sampling_interval != 0) return;
+    state::for_each_plain_kind([&]<class Kind>(Kind) {
+        if constexpr (requires(typename Kind::Pointer row) { watches_of(*row); }) {
+            if (Kind::name == state::JobVersions::name) return;
+            commit.for_each_change<Kind>([&](const auto&, const auto& now) {
+                if (now && now->modify_index() == index)
+                    check_woken(commit, Kind::name, model::access::space_of(*now),
+                                watches_of(*now));
+            });
+        }
+    });
+    commit.for_each_change<state::Allocations>([&](const auto&, const state::AllocationPtr& now) {
+        if (!now || now->body.modify_index() != index) return;
+        const std::string id = now->id.raw(), node = now->node_id.raw();
+        Watches watches{{"list_allocations", {}},
+                        {"allocation", id},
+                        {"job_allocations", now->job->id()},
+                        {"node_allocations", node},
+                        {"evaluation_allocations", now->body.eval_id()}};
+        if (!now->body.deployment_id().empty())
+            watches.emplace_back("deployment_allocations", now->body.deployment_id());
+        if (now->body.alloc_modify_index() == index) watches.emplace_back("node_work", node);
+        check_woken(commit, "allocations", now->job->namespace_(), watches);
+    });
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,43 @@
+// Passes each plan of today's scheduler to the model, with the state from which it was made.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "engine/schema/entry.pb.h"
+#include "sim/world/observer.hpp"
+
+namespace drover::sim {
+
+class PlanChecker final : public Observer {
+public:
+    void server_stepped(World& world, const ServerProcess& server,
+                        const std::vector<server::Effect>& effects) override;
+    void step_begins(World& world, const ServerProcess& server,
+                     std::span<const server::Input> inputs) override;
+
+    // Returns how many allocations were planned together with this one of an `all_at_once` job, or
+    // 0 if that is not known.
+    [[nodiscard]] std::size_t planned_with(const std::string& allocation) const;
+
+private:
+    void review(World& world, const server::ComputePlan& order,
+                const schema::SchedulerOutput& output);
+    void check_turn(World& world, const ServerProcess& server, const server::ComputePlan& order);
+
+    std::map<std::pair<std::uint32_t, server::WorkId>, server::ComputePlan> orders_;  // by server
+    std::map<std::string, std::size_t> plan_sizes_;
+    std::uint64_t applied_before_step_{};
+    std::set<std::string> begun_;                  // the IDs of evaluations
+    std::map<std::uint64_t, Instant> applied_at_;  // when a single server reached each index
+};
+
+// Returns the plan's new and changed allocations, with its batches expanded.
+[[nodiscard]] std::vector<schema::Allocation> placements_in(const schema::Plan& plan);
+
+}  // namespace drover::sim

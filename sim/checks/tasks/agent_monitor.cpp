@@ -1,0 +1,216 @@
+// See agent_monitor.hpp.
+#include "sim/checks/tasks/agent_monitor.hpp"
+
+#include "engine/base/duration.hpp"
+#include "sim/checks/tasks/allocation_step.hpp"
+#include "sim/model/tasks/duties.hpp"
+#include "sim/model/tasks/events.hpp"
+#include "sim/model/tasks/stops.hpp"
+#include "sim/world/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+// Each step looks at every followed allocation, so this bounds its cost on a dense node.
+constexpr std::size_t followed_allocations_max = 32;
+
+constexpr std::array<CheckName, task_model::rule_count> check_of_rule{
+    "stop-cause", "task-stop", "task-restart", "task-start", "task-due", "health", "data"};
+
+// The trace gets the task events, which tell the agent's side.
+void fail_allocation(World& world, CheckName check, const NodeProcess& node, const Uuid& id,
+                     const std::string& text) {
+    std::string name;
+    for (const client::AllocationSummary& allocation : node.allocations()) {
+        if (allocation.id != id) continue;
+        name = " (" + allocation.name + ")";
+        for (const client::TaskSummary& task : allocation.tasks) {
+            for (const schema::TaskEvent& event : task.state->events()) {
+                const Duration age =
+                    world.wall(world.endpoint_of_node(node.number())) - WallTime{event.time()};
+                world.trace.remark(
+                    world.now(), "task.event", node.number() + 1,
+                    task.name + ", " + duration_text(age) + " ago: " + event.display_message());
+            }
+        }
+    }
+    world.fail(check, "allocation " + id.text() + name + " on " + node.name() + ": " + text);
+}
+
+}  // namespace
+
+void AgentMonitor::step_begins(World& world, const NodeProcess& node,
+                               std::span<const client::Input> inputs) {
+    const Endpoint machine = world.endpoint_of_node(node.number());
+    began_at_ = world.now();
+    now_ = world.now(machine);
+    wall_ = world.wall(machine);
+    if (session_.incarnation != node.agent_incarnation()) restart(world, node);
+    if (std::exchange(resumed_at_, std::min(node.resumes_at(), began_at_)) < node.resumes_at()) {
+        session_.agent.stalled_until = now_;
+        stall_ended_at_ = began_at_;
+    }
+    follow_clock();
+    judge_duties(world, node);
+
+    inputs_.assign(inputs.begin(), inputs.end());
+    list_ = nullptr;
+    new_rows_.clear();
+    task_model::Agent& agent = session_.agent;
+    for (const client::Input& input : inputs_) {
+        if (const auto* const response = std::get_if<client::ResponseReceived>(&input))
+            take_response(node, *response);
+        if (const auto* const call = std::get_if<client::VolumePluginEnded>(&input)) {
+            int& failures = agent.volume_failures[call->volume.raw()];
+            failures = call->error.empty() ? 0 : failures + 1;
+        }
+        if (std::holds_alternative<client::StateWriteFailed>(input)) agent.is_disk_failing = true;
+        if (std::holds_alternative<client::StateWritten>(input)) agent.is_disk_failing = false;
+    }
+    agent.silence_min = now_ - session_.answered_at;
+    agent.silence_max = now_ - memory_.contact_at;
+}
+
+// A write holds all that the agent has learned until then. An agent that had nothing left to write
+// must remember everything.
+void AgentMonitor::restart(World& world, const NodeProcess& node) {
+    if (session_.awaited_sync)
+        memory_ = node.disk.synced_writes() >= *session_.awaited_sync ? writing_ : written_;
+    session_ = {node.agent_incarnation(), {now_, now_}, {}, now_};
+    judge_quarantines(world, node);
+    written_ = memory_;
+    for (auto& [id, followed] : memory_.allocations) {
+        agent_restarted(followed.allocation, now_);
+        followed.duty = {};
+    }
+}
+
+void AgentMonitor::judge_quarantines(World& world, const NodeProcess& node) {
+    for (const auto& [id, followed] : memory_.allocations) {
+        const auto progress = node.progress(id);
+        const bool has_cause =
+            node.disk.has_damaged(id) || std::ranges::count(node.crashes(), id) > 1;
+        world.judge("stop-cause");
+        if (progress && progress->is_quarantined == has_cause) continue;
+        fail_allocation(world, "stop-cause", node, id,
+                        (!progress   ? "the restarted agent has forgotten it"
+                         : has_cause ? "it is not quarantined"
+                                     : "it is quarantined without a cause"));
+    }
+}
+
+void AgentMonitor::follow_clock() {
+    const Duration offset = Duration{wall_.value()} - now_.time_since_epoch();
+    const Duration before = std::exchange(memory_.wall_offset, offset);
+    if (before == Duration{} || offset == before) return;
+    session_.agent.clock_jumped_at = now_;
+    memory_.contact_at = saturating_sub(memory_.contact_at, std::max(offset - before, Duration{}));
+}
+
+// An agent that has just woken up does not trust the answer to an earlier heartbeat.
+void AgentMonitor::take_response(const NodeProcess& node, const client::ResponseReceived& input) {
+    session_.contact.received(input, now_);
+    if (const auto heartbeat = session_.contact.heartbeat_in(input)) {
+        if (session_.agent.clock_jumped_at != now_) memory_.contact_at = heartbeat->sent_at;
+        session_.answered_at = now_;
+        session_.agent.heartbeat_ttl = std::max(session_.agent.heartbeat_ttl, heartbeat->ttl);
+    }
+    const schema::AllocationList* const list = session_.contact.list_in(input);
+    if (list == nullptr) return;
+    list_ = list;
+    for (const schema::Allocation& row : list->allocations()) {
+        if (!node.progress(state::to_uuid(row.id()))) new_rows_.push_back(&row);
+    }
+}
+
+void AgentMonitor::judge_duties(World& world, const NodeProcess& node) const {
+    for (const auto& [id, followed] : memory_.allocations) {
+        const task_model::Duty& duty = followed.duty;
+        if (duty.due >= now_ - task_model::reaction_time) continue;
+        world.judge("task-due");
+        if (world.excuses("stalled-agent", stall_ended_at_)) continue;
+        fail_allocation(world, "task-due", node, id,
+                        duty.action +
+                            (duty.task.empty() ? "" : " of task " + std::string{duty.task}) +
+                            " was due " + duration_text(now_ - duty.due) + " ago");
+    }
+}
+
+void AgentMonitor::stepped(World& world, const NodeProcess& node,
+                           std::span<const client::Effect> effects) {
+    for (const client::Effect& effect : effects) {
+        if (const auto* const request = std::get_if<client::SendRequest>(&effect))
+            session_.contact.sent(*request, now_);
+        if (const auto* const write = std::get_if<client::WriteState>(&effect))
+            judge_write(world, node, *write);
+    }
+    for (const schema::Allocation* const row : new_rows_) {
+        const Uuid id = state::to_uuid(row->id());
+        if (memory_.allocations.size() >= followed_allocations_max || !node.progress(id)) continue;
+        const auto job = listed_job(*list_, *row);
+        if (!job) continue;
+        Followed& followed = memory_.allocations[id] = {task_model::placed(*row, job, now_)};
+        followed.allocation.migration.is_local =
+            node.progress(state::to_uuid(row->previous_allocation())).has_value();
+    }
+
+    const AgentStep step{inputs_, effects, list_, node.fingerprinted()};
+    session_.pacing.judge(world, node, step, now_);
+    session_.files.judge(world, node, step, now_, session_.contact.connected_since());
+    task_model::Moment moment{now_, wall_, session_.agent};
+    for (auto next = memory_.allocations.begin(); next != memory_.allocations.end();) {
+        auto& [id, followed] = *next;
+        const auto progress = node.progress(id);
+        const bool goes_on =
+            progress && !progress->is_quarantined &&
+            judge_allocation_step(step, id, *progress, followed.allocation, moment) &&
+            !followed.allocation.is_end_reported;
+        if (const auto violation = std::exchange(moment.violation, {})) {
+            fail_allocation(world, check_of_rule.at(static_cast<std::size_t>(violation->rule)),
+                            node, id, violation->text);
+        }
+        followed.duty = next_duty(followed.allocation, session_.contact.connected_since(), moment);
+        next = goes_on ? std::next(next) : memory_.allocations.erase(next);
+    }
+    for (std::size_t rule = 0; rule < check_of_rule.size(); ++rule)
+        world.judge(check_of_rule.at(rule), moment.cases.at(rule));
+
+    follow_write(node, effects);
+    if (world.now() - began_at_ > task_model::reaction_time / 4) {
+        session_.agent.stalled_until = world.now(world.endpoint_of_node(node.number()));
+        stall_ended_at_ = world.now();
+    }
+}
+
+void AgentMonitor::judge_write(World& world, const NodeProcess& node,
+                               const client::WriteState& write) {
+    constexpr int repetitions_max = 20;
+    const auto is_same = [](const auto& one, const auto& other) {
+        return one.first == other.first &&
+               (one.second && other.second ? *one.second == *other.second
+                                           : one.second == other.second);
+    };
+    const bool repeats = !session_.agent.is_disk_failing &&
+                         std::ranges::equal(write.changes, session_.last_write.changes, is_same);
+    session_.last_write = write;
+    session_.repeated_writes = repeats ? session_.repeated_writes + 1 : 0;
+    world.judge("idle");
+    if (session_.repeated_writes > repetitions_max)
+        world.fail("idle", node.name() + " writes the same records again and again");
+}
+
+void AgentMonitor::follow_write(const NodeProcess& node, std::span<const client::Effect> effects) {
+    for (const client::Input& input : inputs_) {
+        if (!std::holds_alternative<client::StateWritten>(input)) continue;
+        written_ = std::exchange(writing_, {});
+        session_.awaited_sync.reset();
+    }
+    const auto is_write = [](const client::Effect& effect) {
+        return std::holds_alternative<client::WriteState>(effect);
+    };
+    if (std::ranges::none_of(effects, is_write)) return;
+    writing_ = memory_;
+    session_.awaited_sync = node.disk.synced_writes() + 1;
+}
+
+}  // namespace drover::sim

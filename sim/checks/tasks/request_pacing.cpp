@@ -1,0 +1,87 @@
+// See request_pacing.hpp.
+#include "sim/checks/tasks/request_pacing.hpp"
+
+#include "engine/schema/request.pb.h"
+#include "sim/world/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+// A restore, a changed address or a step of the clock calls for a few requests at once.
+constexpr int burst_max = 12;
+constexpr Duration retry_gap = 500ms, poll_gap = 2s, heartbeat_retry_max = 20s;
+
+bool is_heartbeat(const schema::Request& request) {
+    return request.has_update_node_status() || request.has_register_node();
+}
+
+}  // namespace
+
+void RequestPacing::judge(World& world, const NodeProcess& node, const AgentStep& step,
+                          Instant now) {
+    for (const client::Input& input : step.inputs) {
+        if (const auto* const answer = std::get_if<client::ResponseReceived>(&input))
+            ended(answer->ticket, answer->response.get(), now);
+        if (const auto* const failure = std::get_if<client::RequestFailed>(&input))
+            ended(failure->ticket, nullptr, now);
+    }
+    for (const client::Effect& effect : step.effects) {
+        const auto* const request = std::get_if<client::SendRequest>(&effect);
+        if (request == nullptr) continue;
+        world.judge("pacing");
+        if (const char* const fault = sent(*request, now))
+            world.fail("pacing", node.name() + " " + fault + ": " +
+                                     request->request->ShortDebugString().substr(0, 100));
+    }
+    if (now > std::max(heartbeat_due_, registration_due_))
+        world.fail("pacing", node.name() + " is late with its heartbeat");
+}
+
+void RequestPacing::ended(client::Ticket ticket, const schema::Response* response, Instant now) {
+    if (response != nullptr && static_cast<Errc>(response->failure().code()) == Errc::not_found)
+        registration_due_ = now + heartbeat_retry_max;
+    for (auto& [name, stream] : streams_) {
+        if (stream.ticket != ticket) continue;
+        const bool has_failed = response == nullptr || response->has_failure();
+        const Duration ttl{has_failed ? 0 : response->node_written().heartbeat_ttl_ns()};
+        if (is_heartbeat(*stream.request))
+            heartbeat_due_ = now + (has_failed ? heartbeat_retry_max : std::max<Duration>(ttl, 1s));
+        if (has_failed != stream.is_failing) stream.booked_until = now;
+        stream.is_failing = has_failed;
+        if (has_failed) {
+            stream.next_gap = retry_gap;
+        } else if (stream.request->has_query()) {
+            const bool is_same =
+                std::exchange(stream.index, response->index()) == response->index();
+            stream.next_gap = is_same ? poll_gap : 0s;
+        } else {
+            stream.next_gap = stream.request->has_update_node_status() ? ttl / 4 : 0s;
+        }
+    }
+}
+
+const char* RequestPacing::sent(const client::SendRequest& effect, Instant now) {
+    const schema::Request& request = *effect.request;
+    if (is_heartbeat(request)) heartbeat_due_ = task_model::never;
+    if (request.has_update_allocations() && request.update_allocations().allocations().empty())
+        return "sends an empty report";
+    // Several migrations may look up one node, and each of them also reads its own predecessor.
+    if (request.query().has_node()) return nullptr;
+    const Subject subject{is_heartbeat(request) ? 0 : request.body_case(),
+                          request.query().kind_case(), request.query().allocation()};
+    Stream& stream = streams_[subject];
+    const schema::Query& query = request.query();
+    if (query.has_node_work() && !stream.is_failing &&
+        query.node_work().known_index() != query.min_index())
+        return "asks for all of its allocations instead of the changes";
+    stream.request = effect.request;
+    stream.ticket = effect.ticket;
+    const Duration gap = std::exchange(stream.next_gap, {});
+    stream.booked_until = gap == 0s ? now : std::max(stream.booked_until, now) + gap;
+    if (stream.booked_until - now <= burst_max * gap) return nullptr;
+    return stream.is_failing ? "retries without a back-off" : "polls the servers";
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,41 @@
+// The check "pacing": one agent process sends its heartbeats in time, backs off after failures, and
+// does not poll.
+#pragma once
+
+#include <map>
+#include <string>
+#include <tuple>
+
+#include "sim/checks/tasks/allocation_step.hpp"
+
+namespace drover::sim {
+
+class NodeProcess;
+class World;
+
+class RequestPacing {
+public:
+    void judge(World& world, const NodeProcess& node, const AgentStep& step, Instant now);
+
+private:
+    using Subject = std::tuple<int, int, std::string>;  // kind of request and query, and the object
+    struct Stream {
+        client::RequestPtr request;  // the latest one
+        client::Ticket ticket{};
+        std::uint64_t index{};  // of the latest response
+        // Each request without progress books the time that should have passed before it.
+        Duration next_gap{};
+        Instant booked_until{};
+        bool is_failing{};
+    };
+
+    void ended(client::Ticket ticket, const schema::Response* response, Instant now);
+    // Returns what is wrong with the request, or null.
+    [[nodiscard]] const char* sent(const client::SendRequest& effect, Instant now);
+
+    std::map<Subject, Stream> streams_;
+    Instant heartbeat_due_ = task_model::never;
+    Instant registration_due_{};  // if the servers may have forgotten the node
+};
+
+}  // namespace drover::sim

@@ -1,0 +1,32 @@
+// Clients that create, expand and delete the CSI volumes that the scenario's jobs request. While
+// they work, all kinds of plugins have faults.
+#pragma once
+
+#include <vector>
+
+#include "engine/schema/csi.pb.h"
+#include "sim/scenario/scenario.hpp"
+#include "sim/world/observer.hpp"
+
+namespace drover::sim {
+
+class CsiOperators final : public Observer {
+public:
+    CsiOperators(const Scenario& scenario, const Prng& root);
+    void start(World& world) override;
+
+private:
+    void act(World& world, Duration interval);
+    void change_a_volume(World& world);
+    void inquire(World& world, schema::CsiRequest request);
+    void detach_where_asked(World& world);
+    void send(World& world, const schema::CsiRequest& request);
+
+    Prng prng_;
+    std::vector<Duration> intervals_;  // one for each client
+    std::vector<schema::CsiVolume> wanted_;
+    std::vector<std::string> plugins_;
+    std::uint64_t requests_{}, turns_{};
+};
+
+}  // namespace drover::sim

@@ -1,0 +1,51 @@
+// Which nodes an operator wants empty: asked of whoever runs until a server says that it is noted.
+#pragma once
+
+#include <cstdint>
+#include <map>
+
+#include "engine/base/prng.hpp"
+#include "engine/base/time.hpp"
+#include "sim/world/network/requests.hpp"
+#include "sim/world/observer.hpp"
+
+namespace drover::sim {
+
+class World;
+
+struct DrainWish {
+    bool drains{};
+    Duration deadline{};  // as in the API: 0 is none, below 0 at once
+    bool ignore_system{};
+};
+
+class Drains final : public Part {
+public:
+    explicit Drains(const Prng& root) : prng_{root.stream("drains")} {}
+
+    // The newest wish counts.
+    void wish(World& world, std::uint32_t node, const DrainWish& wish);
+
+    // Nothing that was wished for is still to be noted.
+    [[nodiscard]] bool settled() const { return asked_.empty(); }
+
+private:
+    struct Asked {
+        DrainWish wish;
+        std::uint64_t number{};
+    };
+    void ask(World& world, std::uint32_t node, std::uint64_t number);
+    void answered(World& world, std::uint32_t node, std::uint64_t number, const Answer& answer);
+
+    Prng prng_;
+    std::uint64_t wishes_ = 0;
+    std::map<std::uint32_t, Asked> asked_;  // not acknowledged
+    // An earlier request for a node may be applied after the latest one, which is then repeated.
+    struct Applied {
+        DrainWish latest;
+        std::uint64_t latest_index{}, earlier_index{};
+    };
+    std::map<std::uint32_t, Applied> applied_;
+};
+
+}  // namespace drover::sim

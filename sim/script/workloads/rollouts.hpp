@@ -1,0 +1,57 @@
+// What operators do about jobs and their deployments while a rollout is under way: each wish is
+// asked of whoever runs until a server has decided it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "engine/base/prng.hpp"
+#include "sim/scenario/names.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/world/network/requests.hpp"
+#include "sim/world/observer.hpp"
+
+namespace drover::sim {
+
+class World;
+
+// Returns the mark that counts a request of this verb.
+[[nodiscard]] MarkName mark_of(Verb verb);
+
+class Rollouts final : public Part {
+public:
+    explicit Rollouts(const Prng& root) : prng_{root.stream("rollouts")} {}
+
+    // A verb of deployments and versions, for the job that the step names. False where there is
+    // nothing that it could be about: no deployment, no such job.
+    bool wish(World& world, const Step& step);
+
+    // Whether a node is to take new work.
+    void wish_eligibility(World& world, std::uint32_t node, bool eligible);
+
+    // Every wish has been decided. What became of it is a mark: "deployment.promoted", or the
+    // same with ".refused".
+    [[nodiscard]] bool settled() const { return open_.empty(); }
+
+private:
+    struct Wish {
+        server::RequestPtr request;  // but for its id: asked again, it is another request
+        MarkName mark;
+        std::string namespace_;  // of the job that it is about
+        std::string scaled_job;  // whose count is another once it is acknowledged
+        std::uint32_t count{};
+        bool repeated{};
+        std::optional<Duration> release_after{};  // of a hold, from its acknowledgement
+    };
+    void begin(World& world, Wish wish);
+    void ask(World& world, std::uint64_t number);
+    void answered(World& world, std::uint64_t number, const Answer& answer);
+
+    Prng prng_;
+    std::uint64_t wishes_ = 0;
+    std::map<std::string, std::uint64_t> scaled_at_;  // by job: the index of its latest count
+    std::map<std::uint64_t, Wish> open_;
+};
+
+}  // namespace drover::sim

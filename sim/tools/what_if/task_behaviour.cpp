@@ -1,0 +1,236 @@
+// See task_behaviour.hpp.
+#include "sim/tools/what_if/task_behaviour.hpp"
+
+#include "engine/scheduler/reconcile/changes.hpp"
+#include "engine/schema/job.pb.h"
+#include "engine/state/rules/catalog.hpp"
+#include "engine/state/rules/group_index.hpp"
+#include "engine/state/rules/serving.hpp"
+#include "engine/views/waits/holder_waits.hpp"
+#include "sim/scenario/task_environment.hpp"
+
+namespace drover::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+state::JobKey family_of(const schema::Job& job) {
+    return {job.namespace_(), job.parent_id().empty() ? job.id() : job.parent_id()};
+}
+
+// A node's clock may be wrong, so the result is bounded.
+Duration time_between(std::int64_t from, std::int64_t to) {
+    return from <= 0 || to < from ? Duration{} : std::min<Duration>(Duration{to - from}, 168h);
+}
+
+// A task that runs has recovered once it has lived much longer than before its last failure.
+bool is_crashing(const schema::TaskState& task, WallTime now) {
+    if (task.state() == "dead") return task.failed();
+    std::int64_t started_at = 0, failed_at = 0;
+    Duration life{};
+    bool is_requested = false;
+    for (const schema::TaskEvent& event : task.events()) {
+        if (event.type() == "Started") started_at = event.time();
+        if (event.type() == "Restart Signaled" || event.type() == "Pausing") is_requested = true;
+        if (event.type() != "Restarting" || std::exchange(is_requested, false)) continue;
+        failed_at = event.time();
+        life = time_between(started_at, failed_at);
+    }
+    if (failed_at == 0) return false;
+    return task.state() == "pending" ||
+           time_between(started_at, now.value()) < std::min<Duration>(2 * life + 2s, 1min);
+}
+
+// The state does not show whether a start will succeed, so one that takes this long is doubted.
+constexpr Duration usual_start_max = 1min;
+
+bool fails_checks(const state::StateView& view, const state::AllocationRow& row, WallTime now) {
+    if (row.client_status != state::ClientStatus::running || state::serves(view.tables(), row))
+        return false;
+    if (row.body.has_check_results()) {
+        const schema::CheckResults checks = row.body.check_results();
+        const bool is_overdue = checks.has_passed() || row.body.deployment_status().has_healthy() ||
+                                time_between(checks.since(), now.value()) > usual_start_max;
+        if (!checks.pass() && is_overdue) return true;
+    }
+    return std::ranges::any_of(state::instances_of(view.tables(), row.id), [](const auto& one) {
+        return one->health() == schema::ServiceRegistration::FAILING;
+    });
+}
+
+// The simulation has the holder of a name, but no plugin, Consul or Vault to wait for.
+bool is_slow_to_start(const state::StateView& view, const state::AllocationRow& row, WallTime now) {
+    return row.client_status == state::ClientStatus::pending && !state::is_paused(row) &&
+           time_between(row.body.create_time(), now.value()) > usual_start_max &&
+           !views::holder_wait(view, row);
+}
+
+Trouble trouble_in(const state::StateView& view, const state::AllocationRow& row, WallTime now) {
+    const auto tasks = row.body.task_states();
+    if (std::ranges::any_of(tasks, [&](const auto& one) { return is_crashing(one, now); }))
+        return Trouble::crashes;
+    if (fails_checks(view, row, now)) return Trouble::fails_checks;
+    if (is_slow_to_start(view, row, now)) return Trouble::unclear;
+    const bool has_results = !state::instances_of(view.tables(), row.id).empty();
+    const auto health = row.body.deployment_status();
+    const auto waits_for_data = [](const schema::TaskState& task) {
+        return task.state() == "pending" && !task.events().empty() &&
+               task.events().rbegin()->display_message().starts_with("Missing: ");
+    };
+    const bool is_unhealthy = health.has_healthy() && !health.healthy() && !has_results;
+    return is_unhealthy || std::ranges::any_of(tasks, waits_for_data) ? Trouble::unclear
+                                                                      : Trouble::none;
+}
+
+// A replacement that has only just started says less than the failure before it.
+const state::AllocationRow& witness_for(const state::StateView& view,
+                                        const state::AllocationRow& row, WallTime now) {
+    const auto previous = view.allocation(state::to_uuid(row.body.previous_allocation()));
+    const bool is_new = time_between(row.body.create_time(), now.value()) < 5s &&
+                        !row.body.deployment_status().healthy();
+    return is_new && previous && previous->client_status == state::ClientStatus::failed &&
+                   previous->body.job_version() == row.body.job_version()
+               ? *previous
+               : row;
+}
+
+void keep_longest(std::optional<Duration>& longest, Duration time) {
+    longest = std::max(longest.value_or(time), time);
+}
+
+}  // namespace
+
+TaskBehaviour::TaskBehaviour(const state::StateView& view, WallTime now) {
+    for (const auto& row : view.allocations()) {
+        const std::string name{row->body.task_group()};
+        Group& group = groups_[{family_of(*row->job), name}];
+        add_times(*row, group);
+        const bool has_failed = row->client_status == state::ClientStatus::failed;
+        if (row->job->type().ends_with("batch") || !row->body.next_allocation().empty() ||
+            row->server_terminal() || (row->client_terminal() && !has_failed))
+            continue;
+        auto version = std::ranges::find_if(group.versions, [&](const Version& one) {
+            return one.job == row->job || !scheduler::needs_replacement(one.job, row->job, name);
+        });
+        if (version == group.versions.end()) version = group.versions.insert(version, {row->job});
+        const Trouble trouble = trouble_in(view, witness_for(view, *row, now), now);
+        ++version->instances[trouble];
+        if (trouble != Trouble::none && !state::serves(view.tables(), *row)) stuck_.insert(row->id);
+    }
+    for (auto& [key, group] : groups_) {
+        for (auto& [name, times] : group.tasks) std::ranges::sort(times.runs);
+    }
+}
+
+void TaskBehaviour::add_times(const state::AllocationRow& row, Group& group) {
+    std::int64_t last_start = 0;
+    for (const schema::TaskState& task : row.body.task_states()) {
+        TaskTimes& times = group.tasks[task.task()];
+        std::int64_t set_up_at = 0, signalled_at = 0;
+        for (const schema::TaskEvent& event : task.events()) {
+            const std::string& type = event.type();
+            if (type == "Task Setup") set_up_at = event.time();
+            if (type == "Killing" || type == "Pausing") signalled_at = event.time();
+            // A wait for a retry or for a template's data does not recur at the next start.
+            if (type == "Restarting" || type == "Template") set_up_at = 0;
+            if (type == "Started")
+                keep_longest(times.start, time_between(std::exchange(set_up_at, 0), event.time()));
+            if (type == "Terminated" && signalled_at != 0)
+                keep_longest(times.stop,
+                             time_between(std::exchange(signalled_at, 0), event.time()));
+        }
+        const bool was_killed =
+            std::ranges::count(task.events(), "Killed", &schema::TaskEvent::type) > 0;
+        if (task.state() == "dead" && !task.failed() && !was_killed && task.started_at() != 0)
+            times.runs.push_back(time_between(task.started_at(), task.finished_at()));
+        last_start = std::max(last_start, task.started_at());
+    }
+    // An update in place is judged again, long after the start.
+    const auto health = row.body.deployment_status();
+    if (!health.healthy() || row.job->job_modify_index() > row.body.create_index()) return;
+    const schema::TaskGroup& spec = *state::indexed_group(row.job, row.body.task_group());
+    const Duration proof{row.body.deployment_id().empty() ? spec.migrate().min_healthy_time()
+                                                          : spec.update().min_healthy_time()};
+    group.ready = std::max(group.ready, time_between(last_start, health.timestamp()) - proof);
+}
+
+const TaskBehaviour::Group& TaskBehaviour::find(const schema::Job& job,
+                                                const std::string& name) const {
+    static const Group unknown;
+    const auto found = groups_.find({family_of(job), name});
+    return found == groups_.end() ? unknown : found->second;
+}
+
+Trouble TaskBehaviour::trouble_of(const state::JobPtr& job, const std::string& name) const {
+    bool has_trouble = false;
+    for (const Version& one : find(*job, name).versions) {
+        const Trouble trouble =
+            one.instances.size() == 1 ? one.instances.begin()->first : Trouble::unclear;
+        if (!scheduler::needs_replacement(one.job, job, name)) return trouble;
+        has_trouble |= trouble != Trouble::none;
+    }
+    return has_trouble ? Trouble::unclear : Trouble::none;
+}
+
+Trouble TaskBehaviour::trouble_of(const state::JobPtr& job) const {
+    for (const schema::TaskGroup& group : job->task_groups()) {
+        if (const Trouble trouble = trouble_of(job, group.name()); trouble != Trouble::none)
+            return trouble;
+    }
+    return Trouble::none;
+}
+
+bool TaskBehaviour::has_started(const schema::Job& job) const {
+    return std::ranges::all_of(job.task_groups(), [&](const schema::TaskGroup& group) {
+        return std::ranges::any_of(find(job, group.name()).tasks,
+                                   [](const auto& one) { return one.second.start.has_value(); });
+    });
+}
+
+bool TaskBehaviour::has_completed(const schema::Job& job) const {
+    return std::ranges::all_of(job.task_groups(), [&](const schema::TaskGroup& group) {
+        const auto& known = find(job, group.name()).tasks;
+        return std::ranges::all_of(group.tasks(), [&](const schema::Task& task) {
+            return task.has_lifecycle() ||
+                   (known.contains(task.name()) && !known.at(task.name()).runs.empty());
+        });
+    });
+}
+
+void TaskBehaviour::apply(const state::JobPtr& original, schema::Job& copy) const {
+    for (schema::TaskGroup& spec : *copy.mutable_task_groups()) {
+        const Group& group = find(copy, spec.name());
+        const Trouble trouble = trouble_of(original, spec.name());
+        for (schema::Task& task : *spec.mutable_tasks()) {
+            const auto found = group.tasks.find(task.name());
+            static const TaskTimes unknown;
+            const TaskTimes& times = found == group.tasks.end() ? unknown : found->second;
+            set_variable(task, "SIM_START_NS", times.start.value_or(Duration{}).count());
+            // A task that was never seen to stop may need its whole kill_timeout.
+            set_variable(task, "SIM_STOP_NS", times.stop.value_or(168h).count());
+            set_variable(task, "SIM_READY_AFTER_NS", group.ready.count());
+            const bool ends =
+                task.has_lifecycle() ? !task.lifecycle().sidecar() : copy.type().ends_with("batch");
+            if (ends && !times.runs.empty())
+                set_variable(task, "SIM_RUN_FOR_NS", times.runs[times.runs.size() / 2].count());
+            if (trouble == Trouble::fails_checks) set_variable(task, "SIM_HANGS_AFTER_NS", 0);
+            if (trouble != Trouble::crashes || task.has_lifecycle()) continue;
+            set_variable(task, "SIM_RUN_FOR_NS", 1);
+            set_variable(task, "SIM_EXIT_CODE", 1);
+        }
+    }
+}
+
+bool always_crashes(const schema::TaskGroup& copy) {
+    return std::ranges::any_of(copy.tasks(), [](const schema::Task& task) {
+        return !variable_of(task, "SIM_EXIT_CODE").empty();
+    });
+}
+
+bool always_fails_checks(const schema::TaskGroup& copy) {
+    return std::ranges::any_of(copy.tasks(), [](const schema::Task& task) {
+        return !variable_of(task, "SIM_HANGS_AFTER_NS").empty();
+    });
+}
+
+}  // namespace drover::sim

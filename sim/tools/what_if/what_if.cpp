@@ -1,0 +1,332 @@
+// See what_if.hpp.
+#include "sim/tools/what_if/what_if.hpp"
+
+#include <span>
+
+#include "engine/migration/release_effects.hpp"
+#include "engine/scheduler/rebalance/rebalance.hpp"
+#include "engine/schema/request.pb.h"
+#include "engine/state/rules/group_index.hpp"
+#include "engine/views/causes/words.hpp"
+#include "sim/run/assembly.hpp"
+#include "sim/scenario/reader/imported_cluster.hpp"
+#include "sim/script/workloads/job_builder.hpp"
+#include "sim/tools/what_if/verdict.hpp"
+#include "sim/world/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr Duration calm_time = std::chrono::seconds{5};
+constexpr Duration election_time = std::chrono::seconds{3};
+constexpr Duration warm_up_max = std::chrono::seconds{30};
+constexpr Duration change_timeout = std::chrono::seconds{30};
+// Without a quorum, only `stop_on_client_after` still changes anything.
+constexpr Duration time_without_quorum = std::chrono::minutes{1};
+// Of many cases, only the worst get more than one seed.
+constexpr std::size_t all_seeds_cases_max = 20, repeated_cases = 5;
+
+bool is_starting_or_stopping(const World& world, const state::StateView& view,
+                             const state::AllocationRow& row) {
+    if (row.client_terminal() || row.client_status == state::ClientStatus::unknown) return false;
+    if (row.body.modify_index() <= world.imported_index()) return false;
+    if (!view.node(row.node_id) || world.node_with_id(row.node_id).lost()) return false;
+    if (row.server_terminal()) return true;
+    const schema::TaskGroup& group = *state::indexed_group(row.job, row.body.task_group());
+    if (std::ranges::any_of(group.tasks(), &schema::Task::has_schedule) || always_crashes(group))
+        return false;
+    const auto is_pending = [&](const schema::TaskState& task) {
+        const auto spec = std::ranges::find(group.tasks(), task.task(), &schema::Task::name);
+        return task.state() == "pending" && task.paused().empty() && spec != group.tasks().end() &&
+               !spec->has_lifecycle();
+    };
+    return row.client_status == state::ClientStatus::pending ||
+           (row.body.task_states_contain("pending") &&
+            std::ranges::any_of(row.body.task_states(), is_pending)) ||
+           (!row.body.deployment_id().empty() && !row.body.deployment_status().has_healthy() &&
+            group.update().health_check() != "manual");
+}
+
+// Periodic launches never end, so they do not count.
+bool has_work_before(const World& world, const state::StateView& view, WallTime end) {
+    const auto is_launch = [&](const state::JobPtr& job) {
+        return job && !job->parent_id().empty() && job->create_index() > world.imported_index();
+    };
+    const auto& settings = view.scheduler_configuration();
+    const bool is_paused = settings && (settings->pause_eval_broker() || settings->held());
+    for (const auto& one : view.tables().derived.waiting_by_job.all()) {
+        const state::JobPtr job = view.job({one->namespace_(), one->job_id()});
+        const bool retries_for_ever = job && one->wait_until() != 0 &&
+                                      std::ranges::any_of(job->task_groups(), always_crashes);
+        if (!is_paused && one->status() == "pending" && WallTime{one->wait_until()} < end &&
+            !is_launch(job) && !retries_for_ever)
+            return true;
+    }
+    for (const auto& row : view.allocations()) {
+        if (!is_launch(row->job) && is_starting_or_stopping(world, view, *row)) return true;
+    }
+    for (const auto& move : view.tables().of<state::Moves>().all()) {
+        if (move->status() == "moving") return true;
+    }
+    return false;
+}
+
+// A deployment that makes no progress may still fail, and revert its job.
+bool has_deadline_before(const state::StateView& view, WallTime end) {
+    for (const auto& deployment : view.deployments()) {
+        for (const schema::DeploymentState& group : deployment->task_groups()) {
+            const bool awaits_operator = !group.promoted() && group.desired_canaries() > 0 &&
+                                         group.healthy_allocs() >= group.desired_canaries();
+            if (deployment->status() == "running" && !awaits_operator &&
+                group.require_progress_by() != 0 && WallTime{group.require_progress_by()} < end)
+                return true;
+        }
+    }
+    return false;
+}
+
+class CaseRun {
+public:
+    CaseRun(World& world, const WhatIfCase& changes, std::function<void(Duration)> progress)
+        : world_{world}, changes_{changes}, progress_{std::move(progress)}, began_{world.now()} {}
+
+    // Returns false if the cluster is still busy after that time.
+    bool settle(Duration limit) {
+        const WallTime end = world_.wall() + limit;
+        for (Instant busy_at = world_.now(); world_.wall() < end && !world_.failure();) {
+            pass_a_second();
+            const ServerProcess* const leader = world_.leader();
+            if (leader == nullptr || is_busy(leader->view(), end)) busy_at = world_.now();
+            if (world_.now() - busy_at < calm_time) continue;
+            if (!promote_canaries()) return true;
+            busy_at = world_.now();
+        }
+        return false;
+    }
+
+    Result<WhatIfOutcome> run(const WhatIf& what_if) {
+        const state::StateView before = world_.leader()->view();
+        world_.part<Instances>().reset(world_, before, what_if.stuck);
+        outcome_.change = views::listed(changes_.texts);
+        const Quorum quorum = quorum_after(what_if, changes_);
+        outcome_.servers = quorum.servers;
+        outcome_.servers_left = quorum.left;
+        // A drain without a deadline is overdue at the horizon.
+        const Duration drain_time =
+            what_if.drain_deadline == Duration{} ? what_if.horizon : what_if.drain_deadline;
+        if (drain_time > Duration{}) overdue_at_ = began_ + drain_time - std::chrono::seconds{2};
+        for (const auto& text : changes_.texts) note(text);
+        std::vector<server::RequestPtr> requests = changes_.requests;
+        for (const std::uint32_t node : changes_.drained_nodes)
+            requests.push_back(
+                drain_request({}, world_.nodes[node].id(),
+                              {true, what_if.drain_deadline, what_if.ignores_system_jobs}));
+        for (const auto& request : requests) {
+            if (auto sent = send(request); !sent) return tl::unexpected{sent.error()};
+        }
+        change_machines(quorum);
+        outcome_.has_settled =
+            settle(outcome_.keeps_quorum() ? what_if.horizon : time_without_quorum);
+        if (outcome_.has_settled && outcome_.keeps_quorum() && !changes_.rebalance_goals.empty()) {
+            if (auto started = rebalance(); !started) return tl::unexpected{started.error()};
+            outcome_.has_settled = settle(what_if.horizon);
+        }
+        if (world_.failure()) return fail(Errc::internal, world_.failure()->message);
+        outcome_.time = world_.now() - began_;
+        world_.part<Instances>().note_stop_orders(world_);
+        const ServerProcess* const server = world_.most_advanced();
+        judge_case({what_if, changes_, world_.part<Instances>(), before,
+                    server != nullptr ? server->view() : before, began_, world_.now(), overdue_},
+                   outcome_);
+        if (changes_.releases && server != nullptr)
+            outcome_.release = migration::release_effects(what_if.state->view, server->view());
+        if (!promoted_.empty())
+            outcome_.assumptions.emplace_back("Healthy canaries are promoted at once.");
+        return outcome_;
+    }
+
+private:
+    // An event gets the start of the second in which it happened, so it precedes its effects.
+    void note(std::string text) {
+        outcome_.events.emplace_back(second_began_ - began_, std::move(text));
+    }
+
+    Result<void> send(const server::RequestPtr& change) {
+        auto request = std::make_shared<schema::Request>(*change);
+        request->set_request_id(Uuid::mint(world_.wall(), request_ids_).raw());
+        std::optional<Answer> answer;
+        world_.requests.ask(world_, std::nullopt, world_.most_advanced()->number(), request,
+                            change_timeout, [&](World&, const Answer& given) { answer = given; });
+        while (!answer) world_.advance();
+        if (!answer->response) return fail(Errc::internal, "the simulated servers do not answer");
+        if (!answer->response->has_failure()) return {};
+        return fail(Errc::invalid_argument, "the servers would refuse the change: " +
+                                                answer->response->failure().message());
+    }
+
+    Result<void> rebalance() {
+        schema::RebalanceQuery query;
+        for (const std::string& goal : changes_.rebalance_goals) query.add_goals(goal);
+        return scheduler::plan_rebalance(world_.leader()->view(), query)
+            .and_then([&](const schema::Rebalance& plan) {
+                note("the rebalance has " + views::counted(plan.moves_size(), "move"));
+                auto request = std::make_shared<schema::Request>();
+                *request->mutable_start_rebalance() = plan;
+                return plan.moves().empty() ? Result<void>{} : send(request);
+            });
+    }
+
+    void change_machines(const Quorum& quorum) {
+        for (const auto& node : changes_.new_nodes) world_.add_node(node).start(world_);
+        for (const std::uint32_t node : changes_.lost_nodes) {
+            world_.part<Instances>().forget_tasks_on(world_, world_.nodes[node]);
+            world_.nodes[node].lose(world_);
+        }
+        if (!outcome_.keeps_quorum()) return world_.freeze(0);
+        awaits_election_ = quorum.loses_leader;
+        if (!awaits_election_) return;
+        world_.servers[0].crash(world_, Persist::all);
+        world_.after(election_time, [](World& later) { later.servers[0].start(later); });
+    }
+
+    // Returns whether the servers have accepted a promotion.
+    bool promote_canaries() {
+        const std::size_t count = promoted_.size();
+        for (const state::JobKey& job : changes_.changed_jobs) {
+            const auto deployment = world_.leader()->view().latest_deployment(job);
+            const auto awaits = [](const auto& one) {
+                return one.desired_canaries() > 0 && !one.promoted();
+            };
+            if (!deployment || promoted_.contains(job) ||
+                std::ranges::none_of(deployment->task_groups(), awaits))
+                continue;
+            auto request = std::make_shared<schema::Request>();
+            request->set_namespace_(job.namespace_);
+            request->mutable_update_deployment()->set_deployment_id(deployment->id());
+            request->mutable_update_deployment()->set_action(
+                schema::UpdateDeploymentRequest::PROMOTE);
+            if (!send(request)) continue;
+            promoted_.insert(job);
+            note("the canaries of " + job_label(job) + " are promoted");
+        }
+        return promoted_.size() > count;
+    }
+
+    bool is_busy(const state::StateView& view, WallTime end) {
+        if (overdue_at_ && world_.now() >= *overdue_at_) note_overdue_jobs(view);
+        if (std::exchange(seen_index_, view.applied_index()) != view.applied_index())
+            was_busy_ = !knows_changes(view) || has_work_before(world_, view, end) ||
+                        (changes_.releases && has_deadline_before(view, end));
+        return was_busy_;
+    }
+
+    void note_overdue_jobs(const state::StateView& view) {
+        overdue_at_.reset();
+        for (const std::uint32_t node : changes_.drained_nodes) {
+            for (const auto& row : view.allocations_on(world_.nodes[node].id())) {
+                if (!row->terminal() && row->job->type() != "system")
+                    overdue_.insert(state::job_of(*row));
+            }
+        }
+    }
+
+    void pass_a_second() {
+        second_began_ = world_.now();
+        const Instant end = world_.now() + std::chrono::seconds{1};
+        world_.at(end, [](World&) {});
+        while (world_.has_future() && world_.next_event_at() <= end) world_.advance();
+        if (world_.leader() != nullptr && std::exchange(awaits_election_, false))
+            note("the servers have a new leader");
+        progress_(world_.now() - began_);
+    }
+
+    bool knows_changes(const state::StateView& view) {
+        const auto is_ready = [&](const Uuid& id) {
+            const state::NodePtr node = view.node(id);
+            return node && node->status() == "ready";
+        };
+        const auto noticed = std::ranges::count_if(
+            changes_.lost_nodes, [&](auto node) { return !is_ready(world_.nodes[node].id()); });
+        if (noticed != std::exchange(noticed_, noticed))
+            note("the servers have noticed the loss of " + views::counted(noticed, "node"));
+        const auto is_draining = [&](std::uint32_t number) {
+            const state::NodePtr node = view.node(world_.nodes[number].id());
+            return node && node->has_drain_strategy();
+        };
+        return noticed == std::ssize(changes_.lost_nodes) &&
+               std::ranges::none_of(changes_.drained_nodes, is_draining) &&
+               std::ranges::all_of(changes_.new_nodes, [&](const auto& node) {
+                   return is_ready(state::to_uuid(node->id()));
+               });
+    }
+
+    World& world_;
+    const WhatIfCase& changes_;
+    std::function<void(Duration)> progress_;
+    Instant began_, second_began_{began_};
+    Prng request_ids_{world_.stream("what-if")};
+    WhatIfOutcome outcome_;
+    std::ptrdiff_t noticed_{};
+    std::uint64_t seen_index_{};
+    bool awaits_election_{}, was_busy_{};
+    std::optional<Instant> overdue_at_;
+    std::set<state::JobKey> overdue_, promoted_;
+};
+
+struct CaseResult {
+    const WhatIfCase* changes;
+    WhatIfOutcome outcome;
+};
+
+// Runs the cases with one seed. Every seed but the first is merged into their outcomes.
+Result<void> run_seed(const WhatIf& what_if, unsigned seed, std::span<CaseResult> results,
+                      const WhatIfProgress& progress) {
+    Scenario scenario;
+    start_from(scenario, what_if.state);
+    Checks& checks = scenario.checks;
+    checks.raft = checks.digest = checks.capacity = checks.constraints = false;
+    Background background{0};
+    World world = make_world(scenario, seed, Trace{nullptr}, background,
+                             [](Parts& parts) { parts.add(Instances{}); });
+    std::size_t done = 0;
+    const auto report = [&](Duration simulated) {
+        if (progress) progress({seed, done, results.size(), simulated});
+    };
+    world.boot();
+    CaseRun{world, {}, report}.settle(warm_up_max);
+    if (world.failure()) return fail(Errc::internal, world.failure()->message);
+    if (world.leader() == nullptr) return fail(Errc::internal, "no simulated server leads");
+    for (CaseResult& result : results) {
+        std::optional<World> copy;
+        World& own = &result == &results.back() ? world : copy.emplace(world);
+        auto outcome = CaseRun{own, *result.changes, report}.run(what_if);
+        if (!outcome) return tl::unexpected{outcome.error()};
+        if (seed == 1) {
+            result.outcome = std::move(*outcome);
+        } else {
+            result.outcome.merge(std::move(*outcome));
+        }
+        ++done;
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<std::vector<WhatIfOutcome>> run_what_if(const WhatIf& what_if,
+                                               const WhatIfProgress& progress) {
+    std::vector<CaseResult> results;
+    for (const WhatIfCase& changes : what_if.cases) results.push_back({&changes, {}});
+    for (unsigned seed = 1; seed <= what_if.seeds; ++seed) {
+        const bool takes_all = seed == 1 || results.size() <= all_seeds_cases_max;
+        const auto chosen = std::span{results}.first(takes_all ? results.size() : repeated_cases);
+        if (auto done = run_seed(what_if, seed, chosen, progress); !done)
+            return tl::unexpected{done.error()};
+        std::ranges::stable_sort(results, &WhatIfOutcome::is_worse_than, &CaseResult::outcome);
+    }
+    std::vector<WhatIfOutcome> outcomes;
+    for (CaseResult& one : results) outcomes.push_back(std::move(one.outcome));
+    return outcomes;
+}
+
+}  // namespace drover::sim

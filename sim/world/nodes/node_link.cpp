@@ -1,0 +1,124 @@
+// See node_link.hpp.
+#include "sim/world/nodes/node_link.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "engine/schema/request.pb.h"
+#include "engine/schema/server.pb.h"
+#include "sim/world/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr Duration dial_timeout = std::chrono::seconds{1};
+
+// A server's first address stands for a host name, and leads to the server wherever it has moved.
+std::optional<std::uint32_t> server_at(const World& world, const std::string& address) {
+    for (const ServerProcess& server : world.servers) {
+        if (server.address() == address || first_address(server.number()) == address)
+            return server.number();
+    }
+    return std::nullopt;
+}
+
+}  // namespace
+
+server::RequestPtr signing_request() {
+    constexpr Duration signing_timeout = std::chrono::seconds{10};
+    auto request = std::make_shared<schema::Request>();
+    request->mutable_query()->mutable_upgrade_status();
+    request->set_timeout_ns(signing_timeout.count());
+    return request;
+}
+
+void NodeLink::start(const World& world, std::uint32_t first_server) {
+    std::vector<std::string> addresses;
+    for (const ServerProcess& server : world.servers)
+        addresses.push_back(first_address(server.number()));
+    std::ranges::rotate(addresses, addresses.begin() + first_server);
+    failover_.emplace(client::ServerChoice{std::move(addresses)});
+    Failover::Effects connections;
+    failover_->begin(connections);
+}
+
+void NodeLink::stop(World& world) {
+    failover_.reset();
+    questions_.clear();
+    world.requests.asker_crashed(world, world.endpoint_of_node(node_));
+}
+
+client::Failover::RequestId NodeLink::ask(World& world, server::RequestPtr request,
+                                          OnAnswer on_answer) {
+    const Failover::RequestId id = next_id_++;
+    questions_.emplace(id, Question{std::move(on_answer)});
+    const Duration timeout{request->timeout_ns()};
+    Failover::Effects effects;
+    failover_->ask(id, std::move(request), timeout, effects);
+    carry_out(world, effects);
+    return id;
+}
+
+void NodeLink::abandon(World& world, Failover::RequestId id) {
+    Failover::Effects effects;
+    if (failover_) failover_->abandon(id, effects);
+    carry_out(world, effects);
+    questions_.erase(id);
+}
+
+// Connections are not simulated. The replies come last, because they step the node's engine.
+void NodeLink::carry_out(World& world, const Failover::Effects& effects) {
+    for (const Failover::Effect& effect : effects) {
+        if (const auto* const attempt = std::get_if<Failover::Send>(&effect)) send(world, *attempt);
+        if (const auto* const cancel = std::get_if<Failover::Cancel>(&effect)) {
+            if (const auto open = questions_.at(cancel->id).attempt)
+                world.requests.cancel(world, *open);
+        }
+    }
+    for (const Failover::Effect& effect : effects) {
+        const auto* const reply = std::get_if<Failover::Reply>(&effect);
+        if (reply == nullptr) continue;
+        if (auto question = questions_.extract(reply->id))
+            question.mapped().on_answer(world, Answer{reply->response, reply->never_sent});
+    }
+}
+
+void NodeLink::send(World& world, const Failover::Send& attempt) {
+    Question& question = questions_.at(attempt.id);
+    if (!attempt.request->has_query()) world.judge("failover");
+    if (question.attempt) world.marks.add("node.failed_over");
+    if (std::exchange(question.may_have_arrived, true) && !attempt.request->has_query()) {
+        world.fail("failover", "node " + std::to_string(node_ + 1) + " sends a write to " +
+                                   attempt.server + " that another server may have received");
+    }
+    const OnAnswer done = [node = node_, attempt](World& later, const Answer& answer) {
+        later.nodes[node].when_awake(later, [attempt, answer](World& last, NodeProcess& same) {
+            same.link.complete(last, attempt, answer);
+        });
+    };
+    if (const auto server = server_at(world, attempt.server)) {
+        question.attempt = world.requests.ask(world, world.endpoint_of_node(node_), *server,
+                                              attempt.request, attempt.timeout, done);
+        return;
+    }
+    question.attempt.reset();
+    world.after(dial_timeout, [done](World& later) { done(later, Answer{nullptr, true}); });
+}
+
+void NodeLink::complete(World& world, const Failover::Send& attempt, const Answer& answer) {
+    const auto question = questions_.find(attempt.id);
+    if (question == questions_.end() || !failover_) return;
+    if (answer.never_sent) question->second.may_have_arrived = false;
+    Failover::Effects effects;
+    if (answer.response) {
+        failover_->answered(attempt.id, attempt.server, with_volume_secrets(answer.response),
+                            effects);
+    } else {
+        failover_->failed(attempt.id, attempt.server, "no answer", answer.never_sent, effects);
+    }
+    carry_out(world, effects);
+}
+
+}  // namespace drover::sim
