@@ -5,7 +5,7 @@
 #include "drivers/external/plugin_process.hpp"
 #include "drivers/external/plugin_schema.hpp"
 #include "engine/base/ensure.hpp"
-#include "engine/jobspec/hcl/hcl.hpp"
+#include "engine/hcl/hcl.hpp"
 #include "io/grpc/grpc_frames.hpp"
 
 // The first frame is a schema, and each further one is a configuration in JSON.

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "engine/acl/policy/permissions.hpp"
 #include "engine/base/ensure.hpp"
+#include "engine/policy/permissions.hpp"
 
 using namespace drover::acl;
 

@@ -11,7 +11,7 @@
 #include "agent/log/log.hpp"
 #include "drivers/shared/os/topology.hpp"
 #include "drivers/shared/plugin/driver_kind.hpp"
-#include "engine/jobspec/hcl/encoding.hpp"
+#include "engine/hcl/encoding.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/whole_file.hpp"
 #include "io/os/path.hpp"

@@ -7,7 +7,7 @@
 
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
-#include "engine/jobspec/hcl/diagnostic.hpp"
+#include "engine/hcl/diagnostic.hpp"
 
 namespace drover::agent {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
-#include "engine/jobspec/hcl/hcl.hpp"
+#include "engine/hcl/hcl.hpp"
 
 namespace drover::agent {
 

@@ -5,7 +5,7 @@
 #include <functional>
 #include <set>
 
-#include "engine/jobspec/hcl/hcl.hpp"
+#include "engine/hcl/hcl.hpp"
 
 namespace drover::agent {
 namespace {

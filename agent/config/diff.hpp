@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "agent/config/config.hpp"
-#include "engine/jobspec/hcl/value.hpp"
+#include "engine/hcl/value.hpp"
 
 namespace drover::agent {
 

@@ -6,7 +6,7 @@
 #include "drivers/shared/os/host_environment.hpp"
 #include "drivers/shared/os/user.hpp"
 #include "drivers/shared/plugin/driver_kind.hpp"
-#include "engine/jobspec/hcl/hcl.hpp"
+#include "engine/hcl/hcl.hpp"
 
 namespace drover::agent {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "agent/go_template/conversions.hpp"
 #include "agent/go_template/parts.hpp"
-#include "engine/jobspec/hcl/characters.hpp"
+#include "engine/hcl/characters.hpp"
 
 namespace drover::agent::go_template {
 namespace {

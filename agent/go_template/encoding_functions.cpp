@@ -11,8 +11,8 @@
 #include "agent/go_template/groups.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/jobspec/hcl/functions/digest.hpp"
-#include "engine/jobspec/hcl/functions/text.hpp"
+#include "engine/hcl/functions/digest.hpp"
+#include "engine/hcl/functions/text.hpp"
 
 namespace drover::agent::go_template {
 namespace {

@@ -7,7 +7,7 @@
 #include "agent/go_template/groups.hpp"
 #include "agent/go_template/values.hpp"
 #include "engine/base/saturating.hpp"
-#include "engine/jobspec/hcl/decimal.hpp"
+#include "engine/hcl/decimal.hpp"
 
 namespace drover::agent::go_template {
 namespace {

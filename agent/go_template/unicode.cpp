@@ -11,7 +11,7 @@
 #include "agent/go_template/values.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
-#include "engine/jobspec/hcl/characters.hpp"
+#include "engine/hcl/characters.hpp"
 
 namespace drover::agent::go_template {
 namespace {

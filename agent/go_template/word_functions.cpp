@@ -5,7 +5,7 @@
 #include "agent/go_template/conversions.hpp"
 #include "agent/go_template/groups.hpp"
 #include "agent/go_template/unicode.hpp"
-#include "engine/jobspec/hcl/characters.hpp"
+#include "engine/hcl/characters.hpp"
 
 namespace drover::agent::go_template {
 namespace {

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "engine/jobspec/hcl/lexer.hpp"
+#include "engine/hcl/lexer.hpp"
 
 namespace drover::agent {
 namespace {

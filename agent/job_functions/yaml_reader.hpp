@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "engine/jobspec/hcl/value.hpp"
+#include "engine/hcl/value.hpp"
 #include "tl/expected.hpp"
 
 namespace drover::agent {

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "engine/acl/policy/vocabulary.hpp"
+#include "engine/policy/vocabulary.hpp"
 
 namespace drover::manual {
 namespace {

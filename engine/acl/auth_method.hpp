@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "engine/acl/policy/limits.hpp"
 #include "engine/base/result.hpp"
+#include "engine/policy/limits.hpp"
 #include "engine/schema/acl.pb.h"
 
 namespace drover::acl {

@@ -6,9 +6,9 @@
 #include <functional>
 #include <optional>
 
-#include "engine/acl/policy/limits.hpp"
 #include "engine/acl/selector.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/policy/limits.hpp"
 #include "engine/schema/json/json_text.hpp"
 #include "engine/state/types.hpp"
 

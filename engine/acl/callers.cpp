@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/acl/policy/limits.hpp"
+#include "engine/policy/limits.hpp"
 #include "engine/schema/request.pb.h"
 
 namespace drover::acl {

@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 
-#include "engine/acl/policy/caller.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
+#include "engine/policy/caller.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::schema {

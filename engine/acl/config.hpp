@@ -3,7 +3,7 @@
 
 #include <chrono>
 
-#include "engine/acl/policy/limits.hpp"
+#include "engine/policy/limits.hpp"
 
 namespace drover::acl {
 

@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <array>
 
-#include "engine/acl/policy/limits.hpp"
-#include "engine/acl/policy/vocabulary.hpp"
 #include "engine/acl/rules.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/policy/limits.hpp"
+#include "engine/policy/vocabulary.hpp"
 #include "engine/state/query/shown_acl.hpp"
 
 namespace drover::acl {

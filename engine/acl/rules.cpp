@@ -5,8 +5,8 @@
 #include <array>
 #include <optional>
 
-#include "engine/acl/policy/vocabulary.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/policy/vocabulary.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/query/acl_filter.hpp"
 

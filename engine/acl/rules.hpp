@@ -8,8 +8,8 @@
 #include <string_view>
 
 #include "engine/acl/config.hpp"
-#include "engine/acl/policy/caller.hpp"
-#include "engine/acl/policy/vocabulary.hpp"
+#include "engine/policy/caller.hpp"
+#include "engine/policy/vocabulary.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/view.hpp"
 

@@ -1,2 +1,1 @@
-add_subdirectory(hcl)
 drover_room(engine_jobspec engine_schema engine_cron engine_hcl PkgConfig::RE2)

@@ -11,8 +11,8 @@
 
 #include "engine/base/result.hpp"
 #include "engine/base/time_zone.hpp"
-#include "engine/jobspec/hcl/diagnostic.hpp"
-#include "engine/jobspec/hcl/hcl.hpp"
+#include "engine/hcl/diagnostic.hpp"
+#include "engine/hcl/hcl.hpp"
 #include "engine/schema/job.pb.h"
 
 namespace drover::jobspec {

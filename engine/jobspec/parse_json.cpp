@@ -1,5 +1,5 @@
 // Job JSON goes through the schema's own codec; only the wrapper around the job is ours.
-#include "engine/jobspec/hcl/encoding.hpp"
+#include "engine/hcl/encoding.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/json_unknown.hpp"

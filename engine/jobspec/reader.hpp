@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/hcl/hcl.hpp"
 #include "engine/jobspec/field_map.hpp"
-#include "engine/jobspec/hcl/hcl.hpp"
 #include "engine/schema/job.pb.h"
 
 namespace drover::jobspec {

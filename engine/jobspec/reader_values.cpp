@@ -7,7 +7,7 @@
 #include <set>
 
 #include "engine/base/duration.hpp"
-#include "engine/jobspec/hcl/functions/text.hpp"
+#include "engine/hcl/functions/text.hpp"
 #include "engine/jobspec/reader.hpp"
 #include "engine/schema/value.pb.h"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "engine/jobspec/hcl/hcl.hpp"
-#include "engine/jobspec/hcl/type.hpp"
+#include "engine/hcl/hcl.hpp"
+#include "engine/hcl/type.hpp"
 #include "engine/jobspec/jobspec.hpp"
 
 namespace drover::jobspec {

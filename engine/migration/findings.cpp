@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
-#include "engine/acl/policy/policy.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/client/handover/takeover.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/migration/nomad_node.hpp"
+#include "engine/policy/policy.hpp"
 #include "engine/scheduler/feasible/constraint.hpp"
 #include "engine/schema/acl.pb.h"
 #include "engine/schema/node.pb.h"

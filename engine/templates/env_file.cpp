@@ -6,7 +6,7 @@
 
 #include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
-#include "engine/jobspec/hcl/encoding.hpp"
+#include "engine/hcl/encoding.hpp"
 #include "engine/schema/json_value.hpp"
 
 namespace drover::templates {

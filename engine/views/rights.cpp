@@ -1,5 +1,5 @@
 // Lists what the caller may do, by asking the same Permissions that authorise its requests.
-#include "engine/acl/policy/vocabulary.hpp"
+#include "engine/policy/vocabulary.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/state/rules/names.hpp"
 #include "engine/views/kinds.hpp"

@@ -34,13 +34,14 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"engine/",
          "host migration > server regions templates consul_vault > identity > "
          "control acl client jobspec membership storage views > "
-         "scheduler state/query > state acl/policy > cron jobspec/hcl raft > schema > base"},
+         "scheduler state/query > state policy > cron hcl raft > schema > base"},
         {"engine/scheduler/", ". > system rebalance > placement > reconcile > feasible"},
+        {"engine/acl/", ". > policy"},
         {"engine/client/",
          "core > handover > volumes > allocation > services > task > node > records > ."},
         {"engine/control/", "leader > watchers > evaluations keys backups > ."},
         {"engine/jobspec/", "connect consul_vault > . > hcl"},
-        {"engine/jobspec/hcl/", "functions > ."},
+        {"engine/hcl/", "functions > ."},
         {"engine/schema/", "diff objects > json > wire > ."},
         {"engine/server/", "core > members > writes > tracking stored_jobs > snapshots > ."},
         {"engine/state/", "query > apply > snapshot quotas > disruptions > rules > ."},

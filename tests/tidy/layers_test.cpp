@@ -19,7 +19,7 @@ TEST(Layers, an_include_may_point_downward_or_stay_in_its_folder) {
     EXPECT_EQ(with_include("agent/api/routes/a.cpp", "agent/api/json/b.hpp"), Lines{});
     EXPECT_EQ(with_include("agent/client/checks/a.cpp", "agent/log/b.hpp"), Lines{});
     EXPECT_EQ(with_include("io/tls/a.cpp", "io/tls/b.hpp"), Lines{});
-    EXPECT_EQ(with_include("engine/state/query/a.cpp", "engine/acl/policy/b.hpp"), Lines{});
+    EXPECT_EQ(with_include("engine/state/query/a.cpp", "engine/policy/b.hpp"), Lines{});
 }
 
 TEST(Layers, an_upward_include_is_reported) {

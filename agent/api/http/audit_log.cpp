@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "agent/log/rotating_file.hpp"
-#include "engine/acl/policy/glob.hpp"
+#include "engine/policy/glob.hpp"
 #include "engine/schema/json/json_text.hpp"
 #include "io/runtime/buffer_bytes.hpp"
 #include "io/runtime/clock.hpp"

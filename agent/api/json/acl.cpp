@@ -6,7 +6,7 @@
 #include "engine/base/base64.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/jobspec/hcl/functions/digest.hpp"
+#include "engine/hcl/functions/digest.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/body.hpp"
 #include "engine/schema/json/json_text.hpp"

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "agent/api/json/acl.hpp"
-#include "engine/acl/policy/policy.hpp"
-#include "engine/acl/policy/vocabulary.hpp"
+#include "engine/policy/policy.hpp"
+#include "engine/policy/vocabulary.hpp"
 
 namespace drover::agent {
 

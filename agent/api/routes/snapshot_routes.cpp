@@ -6,8 +6,8 @@
 #include "agent/api/routes/routes.hpp"
 #include "agent/rpc/snapshot_calls.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/jobspec/hcl/functions/digest.hpp"
-#include "engine/jobspec/hcl/functions/text.hpp"
+#include "engine/hcl/functions/digest.hpp"
+#include "engine/hcl/functions/text.hpp"
 
 namespace drover::agent {
 namespace {

@@ -22,7 +22,7 @@
 #include "drivers/shared/os/open_files.hpp"
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
-#include "engine/jobspec/hcl/value.hpp"
+#include "engine/hcl/value.hpp"
 #include "io/os/path.hpp"
 #include "io/os/process.hpp"
 #include "io/os/signals.hpp"

@@ -7,7 +7,7 @@
 
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text/text.hpp"
-#include "engine/jobspec/hcl/encoding.hpp"
+#include "engine/hcl/encoding.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/whole_file.hpp"
 #include "io/runtime/clock.hpp"

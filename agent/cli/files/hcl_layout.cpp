@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "engine/jobspec/hcl/hcl.hpp"
-#include "engine/jobspec/hcl/lexer.hpp"
+#include "engine/hcl/hcl.hpp"
+#include "engine/hcl/lexer.hpp"
 
 namespace drover::agent::cli {
 namespace {

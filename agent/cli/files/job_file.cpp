@@ -10,7 +10,7 @@
 #include "agent/cli/files/json_file.hpp"
 #include "agent/job_functions/file_set.hpp"
 #include "agent/job_functions/host_inputs.hpp"
-#include "engine/jobspec/hcl/encoding.hpp"
+#include "engine/hcl/encoding.hpp"
 #include "io/os/process.hpp"
 
 namespace drover::agent::cli {

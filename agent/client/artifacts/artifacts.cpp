@@ -7,7 +7,7 @@
 
 #include "agent/client/task_dir/put_tree.hpp"
 #include "agent/cloud/aws.hpp"
-#include "engine/jobspec/hcl/functions/digest.hpp"
+#include "engine/hcl/functions/digest.hpp"
 #include "io/os/file_status.hpp"
 
 namespace drover::agent {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "agent/log/log.hpp"
-#include "engine/jobspec/hcl/encoding.hpp"
+#include "engine/hcl/encoding.hpp"
 #include "engine/schema/request.pb.h"
 #include "io/disk/whole_file.hpp"
 

@@ -4,7 +4,7 @@
 #include "agent/client/task_dir/safe_path.hpp"
 #include "agent/crypto/cipher.hpp"
 #include "drivers/shared/os/record.hpp"
-#include "engine/jobspec/hcl/functions/digest.hpp"
+#include "engine/hcl/functions/digest.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
 #include "io/os/process.hpp"

@@ -6,7 +6,7 @@
 #include "agent/config/security.hpp"
 #include "agent/crypto/cipher.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/jobspec/hcl/encoding.hpp"
+#include "engine/hcl/encoding.hpp"
 #include "engine/schema/json/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 #include "io/disk/durable_file.hpp"

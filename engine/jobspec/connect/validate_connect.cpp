@@ -3,8 +3,8 @@
 #include <set>
 
 #include "engine/base/quoted.hpp"
+#include "engine/hcl/functions/network.hpp"
 #include "engine/jobspec/connect/expansion.hpp"
-#include "engine/jobspec/hcl/functions/network.hpp"
 #include "engine/jobspec/validator.hpp"
 #include "engine/schema/objects/mesh.hpp"
 

@@ -12,10 +12,10 @@
 #include <variant>
 #include <vector>
 
-#include "engine/acl/policy/caller.hpp"
 #include "engine/base/invariant.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
+#include "engine/policy/caller.hpp"
 #include "engine/server/boundary.hpp"
 
 namespace drover::server {

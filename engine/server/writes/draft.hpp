@@ -9,10 +9,10 @@
 #include <string>
 
 #include "engine/acl/callers.hpp"
-#include "engine/acl/policy/limits.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time_zone.hpp"
 #include "engine/control/mint.hpp"
+#include "engine/policy/limits.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/server.hpp"
 #include "engine/state/state.hpp"

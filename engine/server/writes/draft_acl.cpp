@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "engine/acl/policy/policy.hpp"
-#include "engine/acl/policy/workload.hpp"
+#include "engine/policy/policy.hpp"
+#include "engine/policy/workload.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/server/writes/writes.hpp"
 #include "engine/state/query/shown_acl.hpp"

@@ -3,8 +3,8 @@
 // token.
 #pragma once
 
-#include "engine/acl/policy/caller.hpp"
-#include "engine/acl/policy/vocabulary.hpp"
+#include "engine/policy/caller.hpp"
+#include "engine/policy/vocabulary.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/kinds.hpp"
 #include "engine/state/types.hpp"

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "engine/jobspec/hcl/encoding.hpp"
+#include "engine/hcl/encoding.hpp"
 
 namespace drover::sim {
 namespace {

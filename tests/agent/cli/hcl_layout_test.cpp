@@ -5,7 +5,7 @@
 
 #include <random>
 
-#include "engine/jobspec/hcl/hcl.hpp"
+#include "engine/hcl/hcl.hpp"
 
 namespace drover::agent::cli {
 namespace {

@@ -10,8 +10,8 @@
 
 #include "agent/job_functions/host_inputs.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/jobspec/hcl/functions/text.hpp"
-#include "engine/jobspec/hcl/hcl.hpp"
+#include "engine/hcl/functions/text.hpp"
+#include "engine/hcl/hcl.hpp"
 
 namespace drover::agent {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "engine/jobspec/hcl/hcl.hpp"
+#include "engine/hcl/hcl.hpp"
 
 namespace drover::agent {
 namespace {

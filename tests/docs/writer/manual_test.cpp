@@ -8,7 +8,7 @@
 #include "docs/writer/formats.hpp"
 #include "docs/writer/rights.hpp"
 #include "docs/writer/waits.hpp"
-#include "engine/acl/policy/vocabulary.hpp"
+#include "engine/policy/vocabulary.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::manual {

@@ -1,5 +1,5 @@
 // Tests the limits on ACL names and token lifetimes, at and beyond each bound.
-#include "engine/acl/policy/limits.hpp"
+#include "engine/policy/limits.hpp"
 
 #include <gtest/gtest.h>
 

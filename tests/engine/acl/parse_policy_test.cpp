@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "engine/acl/policy/policy.hpp"
-#include "engine/acl/policy/vocabulary.hpp"
+#include "engine/policy/policy.hpp"
+#include "engine/policy/vocabulary.hpp"
 
 namespace drover::acl {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/acl/policy/permissions.hpp"
+#include "engine/policy/permissions.hpp"
 
 namespace drover::acl {
 namespace {

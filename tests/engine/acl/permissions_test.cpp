@@ -1,6 +1,6 @@
 // Tests what merged policies allow, with one case for each rule of nomad-semantics 6.2 and for each
 // published security advisory about policy matching.
-#include "engine/acl/policy/permissions.hpp"
+#include "engine/policy/permissions.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // A slow reference model of ACL policies. It tries rules one by one, as nomad-semantics 6.2
-// describes, and was written independently of engine/acl/policy so that the two can be compared.
+// describes, and was written independently of engine/policy so that the two can be compared.
 #pragma once
 
 #include <map>

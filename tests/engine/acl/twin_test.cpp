@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "engine/acl/policy/permissions.hpp"
-#include "engine/acl/policy/vocabulary.hpp"
+#include "engine/policy/permissions.hpp"
+#include "engine/policy/vocabulary.hpp"
 #include "tests/engine/acl/spoken.hpp"
 
 namespace drover::acl::testing {

@@ -1,7 +1,7 @@
 // Tests that errors tell users what to write when they use shell, HCL1 or other foreign syntax.
 #include <gtest/gtest.h>
 
-#include "engine/jobspec/hcl/encoding.hpp"
+#include "engine/hcl/encoding.hpp"
 #include "engine/jobspec/jobspec.hpp"
 
 namespace drover::jobspec {

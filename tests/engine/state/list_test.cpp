@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "engine/acl/policy/caller.hpp"
+#include "engine/policy/caller.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/request.pb.h"
 #include "engine/state/query/query.hpp"

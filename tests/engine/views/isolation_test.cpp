@@ -1,5 +1,5 @@
 // Tests that nothing in one namespace changes what a token for another namespace sees.
-#include "engine/acl/policy/policy.hpp"
+#include "engine/policy/policy.hpp"
 #include "tests/engine/state/random_entries.hpp"
 #include "tests/engine/views/fixture.hpp"
 #include "tests/long_form.hpp"

@@ -8,7 +8,7 @@
 #include "agent/cli/files/json_file.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/text.hpp"
-#include "engine/acl/policy/limits.hpp"
+#include "engine/policy/limits.hpp"
 
 namespace drover::agent::cli {
 namespace {

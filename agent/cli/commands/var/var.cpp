@@ -10,7 +10,7 @@
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
-#include "engine/jobspec/hcl/encoding.hpp"
+#include "engine/hcl/encoding.hpp"
 #include "io/os/file.hpp"
 #include "io/os/terminal.hpp"
 

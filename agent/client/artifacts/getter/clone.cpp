@@ -10,7 +10,7 @@
 #include "drivers/shared/os/spawn.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/base/text.hpp"
-#include "engine/jobspec/hcl/functions/text.hpp"
+#include "engine/hcl/functions/text.hpp"
 #include "io/os/file_status.hpp"
 #include "io/os/process.hpp"
 
