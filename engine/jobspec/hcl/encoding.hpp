@@ -1,0 +1,4 @@
+// Programs outside this repository may still include this path.
+#pragma once
+
+#include "engine/hcl/encoding.hpp"
