@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <thread>
 
-#include "drivers/shared/os/spawn.hpp"
+#include "io/os/processes/spawn.hpp"
 #include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {

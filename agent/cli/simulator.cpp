@@ -6,11 +6,11 @@
 
 #include "agent/cli/other_program.hpp"
 #include "agent/cli/text/text.hpp"
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/spawn.hpp"
 #include "engine/schema/json.hpp"
 #include "io/os/file.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/process.hpp"
+#include "io/os/processes/spawn.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::cli {

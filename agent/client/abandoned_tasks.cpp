@@ -5,9 +5,9 @@
 #include "agent/log/log.hpp"
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "drivers/shared/executor/executor_client.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/client/records/records.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent {
 namespace {

@@ -2,9 +2,9 @@
 #include "agent/client/disk_reserve.hpp"
 
 #include "agent/log/log.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent {
 namespace {

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "drivers/shared/os/tree_walk.hpp"
 #include "engine/base/time.hpp"
 #include "engine/client/boundary.hpp"
+#include "io/os/files/tree_walk.hpp"
 #include "io/runtime/strand.hpp"
 
 namespace drover::agent {

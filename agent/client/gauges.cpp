@@ -5,12 +5,12 @@
 
 #include "agent/client/client_host.hpp"
 #include "agent/metrics/task_labels.hpp"
-#include "drivers/shared/os/kernel_file.hpp"
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/process.hpp"
 #include "engine/client/records/records.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/state/types.hpp"
+#include "io/os/files/kernel_file.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/process.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::metrics {

@@ -10,10 +10,10 @@
 #include "agent/client/task_dir/put_tree.hpp"
 #include "agent/streams/archive_unpack.hpp"
 #include "agent/streams/file_stream.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/strings.hpp"
 #include "engine/schema/stream.pb.h"
 #include "io/os/directory.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/transport/frame_inbox.hpp"
 

@@ -6,9 +6,9 @@
 #include <mutex>
 #include <string>
 
-#include "drivers/shared/os/posix.hpp"
 #include "engine/client/boundary.hpp"
 #include "io/http/http_server.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent {
 

@@ -4,9 +4,9 @@
 #include <array>
 
 #include "drivers/shared/os/host_environment.hpp"
-#include "drivers/shared/os/user.hpp"
 #include "drivers/shared/plugin/driver_kind.hpp"
 #include "engine/hcl/hcl.hpp"
+#include "io/os/processes/user.hpp"
 
 namespace drover::agent {
 namespace {

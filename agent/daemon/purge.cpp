@@ -4,9 +4,9 @@
 #include <filesystem>
 
 #include "agent/daemon/data_dir.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "agent/dns/message.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/result.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/runtime/strand.hpp"
 
 namespace drover::agent::dns {

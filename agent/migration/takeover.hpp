@@ -2,7 +2,7 @@
 #pragma once
 
 #include "agent/config/config.hpp"
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent {
 

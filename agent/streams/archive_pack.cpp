@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/tree_walk.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/files/tree_walk.hpp"
 
 namespace drover::agent::moving {
 namespace {

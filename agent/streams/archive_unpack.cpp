@@ -10,9 +10,9 @@
 #include <optional>
 #include <string_view>
 
-#include "drivers/shared/os/posix.hpp"
 #include "io/archive_names/archive_names.hpp"
 #include "io/os/directory.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/path.hpp"
 #include "io/os/process.hpp"
 

@@ -11,10 +11,10 @@
 #include "drivers/adopted/executor.pb.h"
 #include "drivers/shared/alloc_exec/client.hpp"
 #include "drivers/shared/container/container_driver.hpp"
-#include "drivers/shared/os/signals.hpp"
 #include "drivers/shared/process/exit_watcher.hpp"
 #include "drivers/shared/process/process_driver.hpp"
 #include "io/grpc/grpc_call.hpp"
+#include "io/os/processes/signals.hpp"
 
 namespace drover::drivers {
 namespace {

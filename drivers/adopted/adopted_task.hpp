@@ -1,8 +1,8 @@
 // The handle of a task that Nomad has started.
 #pragma once
 
-#include "drivers/shared/os/process.hpp"
 #include "drivers/shared/plugin/driver.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 

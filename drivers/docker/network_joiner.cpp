@@ -7,8 +7,8 @@
 #include <thread>
 
 #include "drivers/shared/container/container_labels.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/percent_encoding.hpp"
+#include "io/os/files/posix.hpp"
 
 // Embeds the compiled join_network.c.
 __asm__(

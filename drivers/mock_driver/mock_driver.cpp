@@ -5,10 +5,10 @@
 #include <sstream>
 
 #include "drivers/shared/logs/log_rotator.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "drivers/shared/os/record.hpp"
-#include "drivers/shared/os/signals.hpp"
 #include "engine/base/duration.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/signals.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -13,8 +13,8 @@
 
 #include "drivers/raw_exec/raw_exec.hpp"
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/process.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 

@@ -51,6 +51,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "http transport store address_template recording nomad_snapshot > tls > net disk curl "
          "grpc > runtime "
          "time_zones system_ca archive_names > os"},
+        {"io/os/", "processes > files > ."},
         {"sim/", "cli > tools > run > checks > script > world > scenario model"},
         {"sim/tools/",
          "what_if upgrade_plan replay real explore > upgrade_proof shrink timeline crash_points "

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/result.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent {
 

@@ -2,8 +2,8 @@
 
 #include "agent/api/http/file_answer.hpp"
 #include "agent/streams/required_capabilities.hpp"
-#include "drivers/shared/os/signals.hpp"
 #include "engine/base/quoted.hpp"
+#include "io/os/processes/signals.hpp"
 
 namespace drover::agent {
 namespace {

@@ -19,12 +19,12 @@
 #include "agent/daemon/service_manager.hpp"
 #include "agent/log/log.hpp"
 #include "agent/migration/undo.hpp"
-#include "drivers/shared/os/open_files.hpp"
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/hcl/value.hpp"
 #include "io/os/path.hpp"
 #include "io/os/process.hpp"
+#include "io/os/processes/open_files.hpp"
 #include "io/os/signals.hpp"
 
 namespace drover::agent::cli {

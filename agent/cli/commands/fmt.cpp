@@ -12,9 +12,9 @@
 #include "agent/cli/files/hcl_layout.hpp"
 #include "agent/cli/files/job_file.hpp"
 #include "agent/cli/text/output.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/process.hpp"
 #include "io/runtime/clock.hpp"
 

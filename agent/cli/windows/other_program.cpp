@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "drivers/shared/os/signals.hpp"
-#include "drivers/shared/os/windows/child.hpp"
 #include "io/os/directory.hpp"
+#include "io/os/processes/signals.hpp"
+#include "io/os/processes/windows/child.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::cli {

@@ -10,11 +10,11 @@
 #include <filesystem>
 #include <iostream>
 
-#include "drivers/shared/os/posix.hpp"
 #include "engine/schema/json_value.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/path.hpp"
 #include "io/os/process.hpp"
 #include "io/runtime/clock.hpp"

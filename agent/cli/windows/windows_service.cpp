@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "agent/cli/windows/service_files.hpp"
-#include "drivers/shared/os/windows/command_line.hpp"
+#include "io/os/processes/windows/command_line.hpp"
 
 namespace drover::agent::cli {
 namespace {

@@ -13,7 +13,7 @@
 
 #include "agent/client/artifacts/getter/fetch_request.hpp"
 #include "agent/config/task_files.hpp"
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/runtime/strand.hpp"
 
 namespace drover::agent {

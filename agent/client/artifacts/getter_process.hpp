@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "agent/client/artifacts/getter/fetch_request.hpp"
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/runtime/strand.hpp"
 
 namespace drover::agent {

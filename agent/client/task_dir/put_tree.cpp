@@ -5,9 +5,9 @@
 #include <charconv>
 #include <vector>
 
-#include "drivers/shared/os/user.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/processes/user.hpp"
 
 namespace drover::agent {
 namespace {

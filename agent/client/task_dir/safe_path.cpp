@@ -6,9 +6,9 @@
 #include <cerrno>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/path.hpp"
 #include "io/os/process.hpp"
 

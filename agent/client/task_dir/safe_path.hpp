@@ -9,9 +9,9 @@
 #include <string_view>
 
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent {
 

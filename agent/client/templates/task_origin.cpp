@@ -4,10 +4,10 @@
 #include <fstream>
 #include <utility>
 
-#include "drivers/shared/os/posix.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/json/json_members.hpp"
 #include "engine/schema/json_value.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent {
 namespace {

@@ -4,9 +4,9 @@
 #include <charconv>
 
 #include "agent/go_template/task_functions.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "io/address_template/template.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/path.hpp"
 
 namespace drover::agent {

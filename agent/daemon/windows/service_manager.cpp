@@ -6,8 +6,8 @@
 #include <atomic>
 #include <thread>
 
-#include "drivers/shared/os/windows/process_handle.hpp"
 #include "io/os/path.hpp"
+#include "io/os/processes/windows/process_handle.hpp"
 #include "io/os/signals.hpp"
 
 namespace drover::agent {

@@ -10,8 +10,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/process.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::agent {
 namespace {

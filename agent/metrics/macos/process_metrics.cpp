@@ -1,7 +1,7 @@
 // See agent/metrics/process_metrics.hpp.
 #include "agent/metrics/process_metrics.hpp"
 
-#include "drivers/shared/os/process.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::agent::metrics {
 

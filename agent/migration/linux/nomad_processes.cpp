@@ -3,9 +3,9 @@
 
 #include <filesystem>
 
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/strings.hpp"
 #include "io/os/directory.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

@@ -14,7 +14,7 @@
 #include <thread>
 
 #include "drivers/shared/alloc_exec/command.hpp"
-#include "drivers/shared/os/spawn.hpp"
+#include "io/os/processes/spawn.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "drivers/shared/alloc_exec/helper.hpp"
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "drivers/shared/os/process.hpp"
 #include "drivers/shared/plugin/exec_session.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 

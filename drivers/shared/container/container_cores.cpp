@@ -6,7 +6,7 @@
 #include "drivers/shared/cgroup/cgroup.hpp"
 #include "drivers/shared/cgroup/cpuset.hpp"
 #include "drivers/shared/container/container_labels.hpp"
-#include "drivers/shared/os/kernel_file.hpp"
+#include "io/os/files/kernel_file.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -15,7 +15,7 @@
 #include "drivers/shared/container/pinned_paths.hpp"
 #include "drivers/shared/container/runtime_exec.hpp"
 #include "drivers/shared/container/task_folders.hpp"
-#include "drivers/shared/os/signals.hpp"
+#include "io/os/processes/signals.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "drivers/shared/os/process.hpp"
 #include "drivers/shared/plugin/config.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 

@@ -5,8 +5,8 @@
 #include <csignal>
 #include <future>
 
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/signals.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/signals.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <chrono>
 
-#include "drivers/shared/os/posix.hpp"
 #include "drivers/shared/os/run_program.hpp"
 #include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

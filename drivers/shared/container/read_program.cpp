@@ -2,7 +2,7 @@
 #include "drivers/shared/container/container_builder.hpp"
 #include "drivers/shared/container/container_labels.hpp"
 #include "drivers/shared/container/container_watch.hpp"
-#include "drivers/shared/os/signals.hpp"
+#include "io/os/processes/signals.hpp"
 
 namespace drover::drivers {
 

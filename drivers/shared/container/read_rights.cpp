@@ -4,7 +4,7 @@
 #include <cctype>
 
 #include "drivers/shared/container/container_builder.hpp"
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "drivers/shared/container/credential_helper.hpp"
 #include "drivers/shared/container/json.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/base64.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 namespace {

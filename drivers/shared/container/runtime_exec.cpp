@@ -3,8 +3,8 @@
 #include <csignal>
 
 #include "drivers/shared/container/frames.hpp"
-#include "drivers/shared/os/process.hpp"
 #include "engine/base/text.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -2,8 +2,8 @@
 // agent was killed during a start, or if the runtime was down when they should have been removed.
 #include "drivers/shared/container/container_driver.hpp"
 #include "drivers/shared/container/container_labels.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/percent_encoding.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/tree_walk.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/files/tree_walk.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -17,8 +17,8 @@
 #include <string>
 #include <vector>
 
-#include "drivers/shared/os/process.hpp"
 #include "drivers/shared/plugin/driver.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

@@ -4,8 +4,8 @@
 
 #include "drivers/shared/fingerprint/fingerprint_cpu.hpp"
 #include "drivers/shared/fingerprint/machine.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/process.hpp"
 
 namespace drover::drivers {

@@ -2,8 +2,8 @@
 #include <thread>
 
 #include "drivers/shared/fingerprint/machine.hpp"
-#include "drivers/shared/os/process.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/user.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/user.hpp"
 
 namespace drover::drivers {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "drivers/shared/isolation/isolation.hpp"
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

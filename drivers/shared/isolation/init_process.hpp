@@ -6,8 +6,8 @@
 #include <sys/types.h>
 
 #include "drivers/shared/isolation/isolation.hpp"
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/user.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/user.hpp"
 
 namespace drover::drivers {
 

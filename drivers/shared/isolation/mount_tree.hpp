@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

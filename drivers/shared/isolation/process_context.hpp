@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/process.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 

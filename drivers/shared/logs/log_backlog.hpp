@@ -6,8 +6,8 @@
 #include <deque>
 #include <string>
 
-#include "drivers/shared/os/posix.hpp"
 #include "io/os/directory.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

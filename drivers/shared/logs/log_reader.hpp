@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "drivers/shared/logs/log_backlog.hpp"
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
 #include "drivers/shared/plugin/driver.hpp"
 #include "io/os/directory.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "drivers/shared/os/process.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 

@@ -4,8 +4,8 @@
 #include <charconv>
 #include <filesystem>
 
-#include "drivers/shared/os/kernel_file.hpp"
 #include "engine/base/ranges.hpp"
+#include "io/os/files/kernel_file.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "drivers/shared/os/id_ranges.hpp"
-#include "drivers/shared/os/user.hpp"
 #include "io/os/process.hpp"
+#include "io/os/processes/user.hpp"
 
 namespace drover::drivers {
 namespace {

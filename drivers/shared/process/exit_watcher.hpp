@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-#include "drivers/shared/os/process.hpp"
+#include "io/os/processes/process.hpp"
 #include "io/runtime/strand.hpp"
 
 namespace drover::drivers {

@@ -4,11 +4,11 @@
 #include "drivers/shared/executor/executor_client.hpp"
 #include "drivers/shared/executor/local_command.hpp"
 #include "drivers/shared/fingerprint/fingerprint.hpp"
-#include "drivers/shared/os/open_files.hpp"
-#include "drivers/shared/os/signals.hpp"
 #include "drivers/shared/process/exec_in_run.hpp"
 #include "drivers/shared/process/user_environment.hpp"
 #include "io/os/path.hpp"
+#include "io/os/processes/open_files.hpp"
+#include "io/os/processes/signals.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -4,7 +4,7 @@
 #include <functional>
 #include <memory>
 
-#include "drivers/shared/os/process.hpp"
+#include "io/os/processes/process.hpp"
 #include "io/runtime/strand.hpp"
 
 namespace drover::drivers {

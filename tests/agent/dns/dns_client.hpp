@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
 #include "io/net/socket_address.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent {
 

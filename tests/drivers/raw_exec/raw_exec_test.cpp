@@ -8,8 +8,8 @@
 
 #include "drivers/shared/fingerprint/fingerprint.hpp"
 #include "drivers/shared/logs/log_rotator.hpp"
-#include "drivers/shared/os/open_files.hpp"
-#include "drivers/shared/os/process.hpp"
+#include "io/os/processes/open_files.hpp"
+#include "io/os/processes/process.hpp"
 #include "tests/drivers/support.hpp"
 
 namespace drover::drivers {

@@ -12,8 +12,8 @@
 #include <set>
 #include <thread>
 
-#include "drivers/shared/os/posix.hpp"
 #include "engine/schema/json/json_text.hpp"
+#include "io/os/files/posix.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 #include "tests/io/certificates.hpp"
 

@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <fstream>
 
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/process.hpp"
 #include "engine/client/records/records.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/process.hpp"
 #include "io/store/store.hpp"
 #include "tests/e2e/harness/two_agents.hpp"
 

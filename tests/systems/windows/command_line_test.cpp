@@ -1,5 +1,5 @@
 // Command lines, environments and names as Windows reads them.
-#include "drivers/shared/os/windows/command_line.hpp"
+#include "io/os/processes/windows/command_line.hpp"
 
 #include <gtest/gtest.h>
 

@@ -9,8 +9,8 @@
 #include <iostream>
 #include <sstream>
 
-#include "drivers/shared/os/spawn.hpp"
 #include "io/os/process.hpp"
+#include "io/os/processes/spawn.hpp"
 
 namespace {
 

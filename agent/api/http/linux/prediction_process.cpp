@@ -10,9 +10,9 @@
 #include <filesystem>
 #include <fstream>
 
-#include "drivers/shared/os/spawn.hpp"
 #include "engine/base/text.hpp"
 #include "io/os/process.hpp"
+#include "io/os/processes/spawn.hpp"
 
 namespace drover::agent {
 namespace {

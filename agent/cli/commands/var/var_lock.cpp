@@ -12,8 +12,8 @@
 #include "agent/cli/other_program.hpp"
 #include "agent/cli/text/text.hpp"
 #include "agent/crypto/cipher.hpp"
-#include "drivers/shared/os/signals.hpp"
 #include "engine/base/duration.hpp"
+#include "io/os/processes/signals.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::cli {

@@ -6,13 +6,13 @@
 
 #include "agent/client/artifacts/getter/steps.hpp"
 #include "agent/client/artifacts/getter/url_text.hpp"
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/spawn.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/base/text.hpp"
 #include "engine/hcl/functions/text.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/process.hpp"
+#include "io/os/processes/spawn.hpp"
 
 namespace drover::agent::fetch {
 namespace {

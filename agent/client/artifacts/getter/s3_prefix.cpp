@@ -3,13 +3,13 @@
 #include <filesystem>
 
 #include "agent/client/artifacts/getter/steps.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/base/strings.hpp"
 #include "io/curl/xml_texts.hpp"
 #include "io/os/file.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent::fetch {
 namespace {

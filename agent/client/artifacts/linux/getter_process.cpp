@@ -1,6 +1,6 @@
 // See getter_process.hpp.
 #include "agent/client/artifacts/getter_process.hpp"
-#include "drivers/shared/os/spawn.hpp"
+#include "io/os/processes/spawn.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>

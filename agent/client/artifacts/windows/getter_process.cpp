@@ -3,9 +3,9 @@
 
 #include <cstdlib>
 
-#include "drivers/shared/os/signals.hpp"
-#include "drivers/shared/os/windows/child.hpp"
 #include "io/os/process.hpp"
+#include "io/os/processes/signals.hpp"
+#include "io/os/processes/windows/child.hpp"
 
 namespace drover::agent {
 namespace {

@@ -5,8 +5,8 @@
 #include <cstring>
 
 #include "agent/client/checks/probe.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "io/net/socket_address.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/socket.hpp"
 
 namespace drover::agent {

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "agent/client/network/cni_chain.hpp"
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::network {
 namespace {

@@ -3,9 +3,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "drivers/shared/os/posix.hpp"
 #include "drivers/shared/os/run_program.hpp"
 #include "engine/base/strings.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::network {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <sstream>
 
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::network {
 namespace {

@@ -14,8 +14,8 @@
 #include <filesystem>
 #include <thread>
 
-#include "drivers/shared/os/kernel_file.hpp"
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/kernel_file.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::network {
 namespace {

@@ -11,10 +11,10 @@
 #include "agent/client/network/cni_lists.hpp"
 #include "agent/client/network/firewall.hpp"
 #include "agent/client/network/netns.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/base/strings.hpp"
 #include "engine/consul_vault/json.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::network {
 namespace {

@@ -9,9 +9,9 @@
 #include <filesystem>
 #include <fstream>
 
-#include "drivers/shared/os/posix.hpp"
 #include "engine/client/csi_paths.hpp"
 #include "engine/schema/task.pb.h"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent::volumes {
 namespace {

@@ -7,9 +7,9 @@
 
 #include <charconv>
 
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/host_volume.pb.h"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent::volumes {
 namespace {

@@ -10,9 +10,9 @@
 
 #include "agent/client/volumes/directory_plugin.hpp"
 #include "agent/client/volumes/program_plugin.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
 #include "io/disk/disk_space.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent::volumes {
 namespace {

@@ -9,11 +9,11 @@
 #include "agent/client/volumes/ext4_plugin.hpp"
 #include "agent/client/volumes/program_plugin.hpp"
 #include "agent/log/log.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/state/types.hpp"
 #include "io/disk/disk_space.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent::volumes {
 namespace {

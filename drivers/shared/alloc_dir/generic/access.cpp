@@ -1,7 +1,7 @@
 // Outside Linux, every task runs as the agent's user, and secrets lie on the disk.
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
-#include "drivers/shared/os/user.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/processes/user.hpp"
 
 namespace drover::drivers {
 

@@ -10,10 +10,10 @@
 
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "drivers/shared/os/directory_access.hpp"
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/user.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/user.hpp"
 
 namespace drover::drivers {
 namespace {

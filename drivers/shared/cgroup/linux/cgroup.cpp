@@ -12,7 +12,7 @@
 #include <sstream>
 
 #include "drivers/shared/cgroup/cpuset.hpp"
-#include "drivers/shared/os/kernel_file.hpp"
+#include "io/os/files/kernel_file.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -7,9 +7,9 @@
 #include <filesystem>
 #include <set>
 
-#include "drivers/shared/os/kernel_file.hpp"
 #include "drivers/shared/os/topology.hpp"
 #include "engine/base/ranges.hpp"
+#include "io/os/files/kernel_file.hpp"
 
 namespace drover::drivers {
 namespace {

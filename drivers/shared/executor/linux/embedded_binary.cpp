@@ -6,7 +6,7 @@
 
 #include <string_view>
 
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 // These symbols delimit the embedded executor. They are null in a binary that has none.
 extern "C" [[gnu::weak]] const char drover_carried_program[];      // NOLINT

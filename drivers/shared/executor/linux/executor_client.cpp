@@ -13,7 +13,7 @@
 #include <filesystem>
 
 #include "drivers/shared/cgroup/cgroup.hpp"
-#include "drivers/shared/os/spawn.hpp"
+#include "io/os/processes/spawn.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "drivers/shared/isolation/merged_folders.hpp"
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -13,7 +13,7 @@
 #include <cstdio>
 
 #include "drivers/shared/executor/shutdown_socket.hpp"
-#include "drivers/shared/os/signals.hpp"
+#include "io/os/processes/signals.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "drivers/shared/os/process.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 

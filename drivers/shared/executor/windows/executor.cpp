@@ -9,8 +9,8 @@
 #include "drivers/shared/executor/windows/control.hpp"
 #include "drivers/shared/executor/windows/task_command.hpp"
 #include "drivers/shared/logs/log_rotator.hpp"
-#include "drivers/shared/os/signals.hpp"
-#include "drivers/shared/os/windows/child.hpp"
+#include "io/os/processes/signals.hpp"
+#include "io/os/processes/windows/child.hpp"
 
 namespace drover::drivers {
 namespace {

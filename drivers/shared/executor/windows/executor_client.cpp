@@ -6,8 +6,8 @@
 
 #include "drivers/shared/executor/windows/control.hpp"
 #include "drivers/shared/os/record.hpp"
-#include "drivers/shared/os/signals.hpp"
-#include "drivers/shared/os/windows/child.hpp"
+#include "io/os/processes/signals.hpp"
+#include "io/os/processes/windows/child.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -1,13 +1,13 @@
 // See task_command.hpp.
 #include "drivers/shared/executor/windows/task_command.hpp"
 
-#include "drivers/shared/os/windows/child.hpp"
+#include "io/os/processes/windows/child.hpp"
 
 #include <dpapi.h>
 
 #include "drivers/shared/executor/local_command.hpp"
-#include "drivers/shared/os/windows/command_line.hpp"
 #include "io/os/path.hpp"
+#include "io/os/processes/windows/command_line.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "drivers/shared/executor/run_directory.hpp"
 #include "drivers/shared/executor/task_order.hpp"
-#include "drivers/shared/os/spawn.hpp"
+#include "io/os/processes/spawn.hpp"
 
 namespace drover::drivers {
 

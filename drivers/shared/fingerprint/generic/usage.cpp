@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "drivers/shared/fingerprint/machine.hpp"
-#include "drivers/shared/os/process.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 namespace {

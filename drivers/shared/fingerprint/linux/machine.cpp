@@ -8,8 +8,8 @@
 
 #include <algorithm>
 
-#include "drivers/shared/os/kernel_file.hpp"
-#include "drivers/shared/os/signals.hpp"
+#include "io/os/files/kernel_file.hpp"
+#include "io/os/processes/signals.hpp"
 
 namespace drover::drivers {
 

@@ -8,7 +8,7 @@
 #include <cerrno>
 
 #include "drivers/shared/fingerprint/fingerprint.hpp"
-#include "drivers/shared/os/kernel_file.hpp"
+#include "io/os/files/kernel_file.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -10,8 +10,8 @@
 
 #include "drivers/shared/fingerprint/fingerprint.hpp"
 #include "drivers/shared/fingerprint/machine.hpp"
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/process.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/process.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -10,8 +10,8 @@
 #include <cstdlib>
 
 #include "drivers/shared/logs/log_rotator.hpp"
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/spawn.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/spawn.hpp"
 
 namespace drover::drivers {
 namespace {

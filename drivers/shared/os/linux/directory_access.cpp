@@ -15,8 +15,8 @@
 #include <set>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/tree_walk.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/files/tree_walk.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -13,8 +13,8 @@
 #include <csignal>
 #include <utility>
 
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/spawn.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/spawn.hpp"
 #include "io/runtime/cancel_scope.hpp"
 
 namespace drover::drivers {

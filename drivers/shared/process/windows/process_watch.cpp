@@ -1,7 +1,7 @@
 // See drivers/shared/process/process_watch.hpp. The system's thread pool waits.
 #include "drivers/shared/process/process_watch.hpp"
 
-#include "drivers/shared/os/windows/process_handle.hpp"
+#include "io/os/processes/windows/process_handle.hpp"
 
 namespace drover::drivers {
 namespace {

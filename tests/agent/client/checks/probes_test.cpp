@@ -8,9 +8,9 @@
 #include <thread>
 
 #include "agent/client/checks/prober.hpp"
-#include "drivers/shared/os/posix.hpp"
 #include "io/http/http_server.hpp"
 #include "io/net/socket_address.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/tls/certificate_authority.hpp"
 #include "tests/agent/support.hpp"

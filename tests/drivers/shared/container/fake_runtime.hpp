@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "drivers/shared/container/json.hpp"
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

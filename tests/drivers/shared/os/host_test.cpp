@@ -14,8 +14,8 @@
 #include "drivers/shared/fingerprint/usage.hpp"
 #include "drivers/shared/logs/log_rotator.hpp"
 #include "drivers/shared/os/host_environment.hpp"
-#include "drivers/shared/os/process.hpp"
-#include "drivers/shared/os/signals.hpp"
+#include "io/os/processes/process.hpp"
+#include "io/os/processes/signals.hpp"
 #include "tests/drivers/support.hpp"
 
 namespace drover::drivers {

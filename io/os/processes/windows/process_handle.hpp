@@ -1,7 +1,7 @@
 // Opens a process by its identity.
 #pragma once
 
-#include "drivers/shared/os/process.hpp"
+#include "io/os/processes/process.hpp"
 #include "io/os/windows/win32.hpp"
 
 namespace drover::drivers {

@@ -1,5 +1,5 @@
-// See drivers/shared/os/open_files.hpp. Windows has no such limit.
-#include "drivers/shared/os/open_files.hpp"
+// See io/os/processes/open_files.hpp. Windows has no such limit.
+#include "io/os/processes/open_files.hpp"
 
 namespace drover::drivers {
 

@@ -7,7 +7,7 @@
 
 #include <cerrno>
 
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/unix/system_calls.hpp"
 
 namespace drover::drivers {

@@ -1,4 +1,4 @@
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 #include <cerrno>
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "drivers/shared/os/kernel_file.hpp"
+#include "io/os/files/kernel_file.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>

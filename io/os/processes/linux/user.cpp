@@ -1,4 +1,4 @@
-#include "drivers/shared/os/user.hpp"
+#include "io/os/processes/user.hpp"
 
 #include <grp.h>
 #include <pwd.h>

@@ -1,8 +1,8 @@
 // Removes a directory tree. std::filesystem would follow junctions, because mingw knows no links.
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
 #include "io/os/directory.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/windows/win32.hpp"
 
 namespace drover::drivers {

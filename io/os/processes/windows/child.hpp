@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
-#include "drivers/shared/os/spawn.hpp"
+#include "io/os/files/posix.hpp"
+#include "io/os/processes/spawn.hpp"
 #include "io/os/windows/win32.hpp"
 
 namespace drover::drivers {

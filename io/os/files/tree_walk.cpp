@@ -1,5 +1,5 @@
 // See tree_walk.hpp.
-#include "drivers/shared/os/tree_walk.hpp"
+#include "io/os/files/tree_walk.hpp"
 
 #include <algorithm>
 #include <cerrno>

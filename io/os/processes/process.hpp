@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

@@ -1,7 +1,7 @@
 // Gives the result of os::open_within() an owner.
 #include "io/os/linux/open_within.hpp"
 
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

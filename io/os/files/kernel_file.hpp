@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 

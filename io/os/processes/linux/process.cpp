@@ -1,4 +1,4 @@
-#include "drivers/shared/os/process.hpp"
+#include "io/os/processes/process.hpp"
 
 #include <dirent.h>
 #include <fcntl.h>

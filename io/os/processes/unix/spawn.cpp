@@ -1,5 +1,5 @@
 // See spawn.hpp.
-#include "drivers/shared/os/spawn.hpp"
+#include "io/os/processes/spawn.hpp"
 
 #include <fcntl.h>
 #include <spawn.h>
@@ -9,7 +9,7 @@
 #include <cerrno>
 #include <csignal>
 
-#include "drivers/shared/os/posix.hpp"
+#include "io/os/files/posix.hpp"
 #include "io/os/process.hpp"
 #include "io/os/unix/system_calls.hpp"
 

@@ -1,11 +1,11 @@
 // See child.hpp.
-#include "drivers/shared/os/windows/child.hpp"
+#include "io/os/processes/windows/child.hpp"
 
 #include <sstream>
 
-#include "drivers/shared/os/windows/command_line.hpp"
 #include "io/os/file_status.hpp"
 #include "io/os/path.hpp"
+#include "io/os/processes/windows/command_line.hpp"
 
 namespace drover::drivers {
 namespace {

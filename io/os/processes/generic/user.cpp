@@ -1,5 +1,5 @@
-// See drivers/shared/os/user.hpp.
-#include "drivers/shared/os/user.hpp"
+// See io/os/processes/user.hpp.
+#include "io/os/processes/user.hpp"
 
 namespace drover::drivers {
 

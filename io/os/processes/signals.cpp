@@ -1,4 +1,4 @@
-#include "drivers/shared/os/signals.hpp"
+#include "io/os/processes/signals.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
-// See drivers/shared/os/process.hpp. A tick is a microsecond. A process's start is a date here, so
+// See io/os/processes/process.hpp. A tick is a microsecond. A process's start is a date here, so
 // no boot needs a name.
-#include "drivers/shared/os/process.hpp"
+#include "io/os/processes/process.hpp"
 
 #include <libproc.h>
 #include <mach/mach_time.h>

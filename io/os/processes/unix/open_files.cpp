@@ -1,4 +1,4 @@
-#include "drivers/shared/os/open_files.hpp"
+#include "io/os/processes/open_files.hpp"
 
 #include <sys/resource.h>
 

@@ -1,11 +1,11 @@
-// See drivers/shared/os/process.hpp. A process's start is a date here, so no boot needs a name.
-#include "drivers/shared/os/windows/process_handle.hpp"
+// See io/os/processes/process.hpp. A process's start is a date here, so no boot needs a name.
+#include "io/os/processes/windows/process_handle.hpp"
 
 #include <psapi.h>
 #include <tlhelp32.h>
 #include <winternl.h>
 
-#include "drivers/shared/os/signals.hpp"
+#include "io/os/processes/signals.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -1,5 +1,5 @@
 // See command_line.hpp.
-#include "drivers/shared/os/windows/command_line.hpp"
+#include "io/os/processes/windows/command_line.hpp"
 
 #include <algorithm>
 #include <map>

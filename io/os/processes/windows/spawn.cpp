@@ -1,11 +1,11 @@
-// See drivers/shared/os/spawn.hpp.
-#include "drivers/shared/os/spawn.hpp"
+// See io/os/processes/spawn.hpp.
+#include "io/os/processes/spawn.hpp"
 
 #include <cstdlib>
 #include <map>
 #include <mutex>
 
-#include "drivers/shared/os/windows/child.hpp"
+#include "io/os/processes/windows/child.hpp"
 
 namespace drover::drivers {
 namespace {
