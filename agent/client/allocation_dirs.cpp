@@ -4,10 +4,10 @@
 #include <filesystem>
 #include <utility>
 
+#include "agent/client/disk/unclaimed_folders.hpp"
 #include "agent/client/network/task_network.hpp"
 #include "agent/client/prestart.hpp"
 #include "agent/client/task_dir/crash_log.hpp"
-#include "agent/client/unclaimed_folders.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "agent/client/client_engine.hpp"
-#include "agent/client/meter.hpp"
-#include "agent/client/migration.hpp"
+#include "agent/client/disk/meter.hpp"
+#include "agent/client/disk/migration.hpp"
 #include "agent/client/network/networks.hpp"
 #include "agent/config/config.hpp"
 #include "io/runtime/elastic_pool.hpp"

@@ -2,18 +2,18 @@
 
 #include <utility>
 
-#include "agent/client/abandoned_tasks.hpp"
-#include "agent/client/adopted_tasks.hpp"
 #include "agent/client/checks/prober.hpp"
 #include "agent/client/consul_vault/consul_vault.hpp"
-#include "agent/client/disk_reserve.hpp"
+#include "agent/client/disk/disk_reserve.hpp"
+#include "agent/client/disk/unclaimed_folders.hpp"
 #include "agent/client/fingerprint/parallel_probes.hpp"
 #include "agent/client/identity/introduction.hpp"
 #include "agent/client/prestart.hpp"
+#include "agent/client/recovery/abandoned_tasks.hpp"
+#include "agent/client/recovery/adopted_tasks.hpp"
 #include "agent/client/secret_plugins.hpp"
 #include "agent/client/task_dir/crash_log.hpp"
 #include "agent/client/task_manager.hpp"
-#include "agent/client/unclaimed_folders.hpp"
 #include "agent/client/volumes/volume_plugins.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/cgroup/cgroup.hpp"

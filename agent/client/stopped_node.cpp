@@ -4,9 +4,9 @@
 #include <condition_variable>
 #include <mutex>
 
-#include "agent/client/adopted_tasks.hpp"
 #include "agent/client/network/networks.hpp"
 #include "agent/client/network/task_network.hpp"
+#include "agent/client/recovery/adopted_tasks.hpp"
 #include "agent/client/task_spec.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/client/handover/machine_shutdown.hpp"

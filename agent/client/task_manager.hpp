@@ -12,7 +12,7 @@
 #include "agent/client/local_node.hpp"
 #include "agent/client/network/networks.hpp"
 #include "agent/client/plugins/plugins.hpp"
-#include "agent/client/running_tasks.hpp"
+#include "agent/client/recovery/running_tasks.hpp"
 #include "agent/client/task_sockets.hpp"
 #include "io/runtime/elastic_pool.hpp"
 

@@ -1,7 +1,7 @@
 // Encrypts and decrypts small keys with Vault's transit engine or with AWS KMS. All calls block.
 #pragma once
 
-#include "agent/config/key_protection.hpp"
+#include "agent/config/blocks/key_protection.hpp"
 #include "engine/base/result.hpp"
 
 namespace drover::agent::cloud {

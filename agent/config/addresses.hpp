@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "agent/config/blocks/join_source.hpp"
 #include "agent/config/config.hpp"
-#include "agent/config/join_source.hpp"
 #include "engine/base/result.hpp"
 #include "io/net/interfaces.hpp"
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "agent/config/config_block.hpp"
+#include "agent/config/blocks/config_block.hpp"
 #include "agent/config/consul_vault.hpp"
 #include "agent/config/diff.hpp"
 #include "agent/config/keys.hpp"

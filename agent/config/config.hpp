@@ -12,11 +12,11 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/config/networks.hpp"
+#include "agent/config/blocks/networks.hpp"
+#include "agent/config/blocks/snapshot_schedule.hpp"
+#include "agent/config/blocks/task_files.hpp"
+#include "agent/config/blocks/ui.hpp"
 #include "agent/config/security.hpp"
-#include "agent/config/snapshot_schedule.hpp"
-#include "agent/config/task_files.hpp"
-#include "agent/config/ui.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/result.hpp"

@@ -7,7 +7,7 @@
 #include <sstream>
 #include <utility>
 
-#include "agent/config/config_block.hpp"
+#include "agent/config/blocks/config_block.hpp"
 #include "engine/base/quoted.hpp"
 #include "io/address_template/template.hpp"
 #include "io/disk/durable_file.hpp"

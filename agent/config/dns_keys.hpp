@@ -1,8 +1,8 @@
 // Parses the DNS settings of an agent's configuration.
 #pragma once
 
+#include "agent/config/blocks/config_block.hpp"
 #include "agent/config/config.hpp"
-#include "agent/config/config_block.hpp"
 
 namespace drover::agent {
 

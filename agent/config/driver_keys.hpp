@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "agent/config/blocks/config_block.hpp"
 #include "agent/config/config.hpp"
-#include "agent/config/config_block.hpp"
 
 namespace drover::agent {
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/config/blocks/config_block.hpp"
 #include "agent/config/config.hpp"
-#include "agent/config/config_block.hpp"
 
 namespace drover::agent {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/config/key_protection.hpp"
+#include "agent/config/blocks/key_protection.hpp"
 #include "engine/acl/config.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"

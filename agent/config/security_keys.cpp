@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <initializer_list>
 
-#include "agent/config/config_block.hpp"
+#include "agent/config/blocks/config_block.hpp"
 #include "agent/config/security.hpp"
 
 namespace drover::agent {

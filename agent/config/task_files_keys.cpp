@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "agent/config/byte_size.hpp"
+#include "agent/config/blocks/byte_size.hpp"
 #include "io/os/path.hpp"
 
 namespace drover::agent {

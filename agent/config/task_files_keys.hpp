@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "agent/config/blocks/config_block.hpp"
 #include "agent/config/config.hpp"
-#include "agent/config/config_block.hpp"
 
 namespace drover::agent {
 

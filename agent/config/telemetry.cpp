@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "agent/config/config_block.hpp"
+#include "agent/config/blocks/config_block.hpp"
 #include "io/net/address.hpp"
 
 namespace drover::agent {

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "agent/client/disk_reserve.hpp"
+#include "agent/client/disk/disk_reserve.hpp"
 #include "agent/log/log.hpp"
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "io/disk/durable_file.hpp"

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "drivers/shared/container/runtime_api.hpp"
+#include "drivers/shared/container/runtime/runtime_api.hpp"
 #include "drivers/shared/plugin/driver.hpp"
 
 namespace drover::drivers {

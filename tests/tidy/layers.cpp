@@ -21,16 +21,19 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"agent/cli/", "commands > jobs > allocations files > . > text"},
         {"agent/cli/commands/", "job node operator > acl alloc var volume > ."},
         {"agent/client/",
-         ". > consul_vault plugins > templates identity artifacts fingerprint volumes > task_dir "
+         ". > consul_vault plugins disk recovery > templates identity artifacts fingerprint volumes > task_dir "
          "network "
          "checks"},
         {"agent/client/artifacts/", ". > getter"},
+        {"agent/config/", ". > blocks"},
+        {"agent/go_template/", "functions > ."},
         {"agent/server/", ". > login membership backups > keyring"},
         {"drivers/",
          ". > docker podman exec raw_exec java qemu mock_driver nvidia external adopted > shared"},
         {"drivers/shared/",
          "process container > alloc_dir > executor alloc_exec fingerprint > "
          "isolation cgroup logs > os plugin"},
+        {"drivers/shared/container/", ". > images > runtime files"},
         {"engine/",
          "host migration > server regions templates consul_vault > identity > "
          "control acl client jobspec membership storage views > "

@@ -1,7 +1,7 @@
 // The settings of the web UI, in the shape of Nomad's /v1/agent/self.
 #pragma once
 
-#include "agent/config/ui.hpp"
+#include "agent/config/blocks/ui.hpp"
 #include "engine/schema/json_value.hpp"
 
 namespace drover::agent {

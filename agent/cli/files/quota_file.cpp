@@ -5,7 +5,7 @@
 #include <charconv>
 #include <map>
 
-#include "agent/config/byte_size.hpp"
+#include "agent/config/blocks/byte_size.hpp"
 #include "engine/base/quoted.hpp"
 
 namespace drover::agent::cli {

@@ -1,7 +1,7 @@
 // Reads the limits of a quota from the blocks of its file in HCL, or from arguments.
 #pragma once
 
-#include "agent/config/config_block.hpp"
+#include "agent/config/blocks/config_block.hpp"
 #include "engine/base/result.hpp"
 #include "engine/schema/quota.pb.h"
 

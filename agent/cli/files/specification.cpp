@@ -8,7 +8,7 @@
 #include "agent/api/json/quotas.hpp"
 #include "agent/cli/files/json_file.hpp"
 #include "agent/cli/files/quota_file.hpp"
-#include "agent/config/config_block.hpp"
+#include "agent/config/blocks/config_block.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
 

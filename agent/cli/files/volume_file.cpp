@@ -2,8 +2,8 @@
 #include "agent/cli/files/volume_file.hpp"
 
 #include "agent/cli/files/job_file.hpp"
-#include "agent/config/byte_size.hpp"
-#include "agent/config/config_block.hpp"
+#include "agent/config/blocks/byte_size.hpp"
+#include "agent/config/blocks/config_block.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/base/uuid.hpp"
 

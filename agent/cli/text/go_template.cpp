@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "agent/go_template/task_functions.hpp"
+#include "agent/go_template/functions/task_functions.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"

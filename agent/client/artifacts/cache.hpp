@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "agent/client/artifacts/getter/fetch_request.hpp"
-#include "agent/config/task_files.hpp"
+#include "agent/config/blocks/task_files.hpp"
 #include "io/os/files/posix.hpp"
 #include "io/runtime/strand.hpp"
 

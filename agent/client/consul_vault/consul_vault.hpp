@@ -11,8 +11,8 @@
 #include <string>
 
 #include "agent/client/task_dir/hook.hpp"
+#include "agent/config/blocks/task_files.hpp"
 #include "agent/config/config.hpp"
-#include "agent/config/task_files.hpp"
 #include "agent/rpc/ask_server.hpp"
 #include "agent/streams/file_stream.hpp"
 #include "engine/client/boundary.hpp"

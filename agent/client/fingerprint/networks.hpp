@@ -6,7 +6,7 @@
 #include <string>
 
 #include "agent/client/network/available.hpp"
-#include "agent/config/networks.hpp"
+#include "agent/config/blocks/networks.hpp"
 #include "drivers/shared/fingerprint/fingerprint.hpp"
 #include "engine/base/result.hpp"
 

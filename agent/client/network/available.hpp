@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/config/networks.hpp"
+#include "agent/config/blocks/networks.hpp"
 #include "engine/base/time.hpp"
 
 namespace drover::network {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/config/networks.hpp"
+#include "agent/config/blocks/networks.hpp"
 #include "engine/base/result.hpp"
 
 namespace drover::network {

@@ -12,7 +12,7 @@
 
 #include "agent/client/network/cni_plugin.hpp"
 #include "agent/client/network/name_files.hpp"
-#include "agent/config/networks.hpp"
+#include "agent/config/blocks/networks.hpp"
 #include "engine/base/result.hpp"
 
 namespace drover::network {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/config/task_files.hpp"
+#include "agent/config/blocks/task_files.hpp"
 #include "drivers/shared/plugin/driver.hpp"
 #include "engine/base/result.hpp"
 #include "engine/schema/allocation.pb.h"

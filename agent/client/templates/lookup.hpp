@@ -10,7 +10,7 @@
 #include <stop_token>
 #include <string>
 
-#include "agent/config/task_files.hpp"
+#include "agent/config/blocks/task_files.hpp"
 #include "agent/go_template/go_template.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"

@@ -3,7 +3,7 @@
 
 #include <charconv>
 
-#include "agent/go_template/task_functions.hpp"
+#include "agent/go_template/functions/task_functions.hpp"
 #include "io/address_template/template.hpp"
 #include "io/os/file_status.hpp"
 #include "io/os/files/posix.hpp"

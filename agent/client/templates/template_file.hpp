@@ -11,7 +11,7 @@
 #include "agent/client/task_dir/safe_path.hpp"
 #include "agent/client/templates/render_lookups.hpp"
 #include "agent/client/templates/template_sources.hpp"
-#include "agent/config/task_files.hpp"
+#include "agent/config/blocks/task_files.hpp"
 #include "engine/base/result.hpp"
 #include "engine/client/task/interpolation.hpp"
 #include "engine/schema/task.pb.h"

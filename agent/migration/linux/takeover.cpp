@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <future>
 
+#include "agent/client/disk/unclaimed_folders.hpp"
 #include "agent/client/network/task_network.hpp"
-#include "agent/client/unclaimed_folders.hpp"
 #include "agent/client/volumes/csi_host.hpp"
 #include "agent/crypto/digests.hpp"
 #include "agent/log/log.hpp"

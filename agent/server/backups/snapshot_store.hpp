@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/config/snapshot_schedule.hpp"
+#include "agent/config/blocks/snapshot_schedule.hpp"
 #include "engine/base/result.hpp"
 
 namespace drover::agent {

@@ -5,7 +5,7 @@
 #include <mutex>
 #include <string>
 
-#include "agent/config/key_protection.hpp"
+#include "agent/config/blocks/key_protection.hpp"
 #include "agent/server/keyring/blocking_requests.hpp"
 
 namespace drover::agent::secrets {

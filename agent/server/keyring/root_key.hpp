@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "agent/config/key_protection.hpp"
+#include "agent/config/blocks/key_protection.hpp"
 #include "agent/crypto/cipher.hpp"
 #include "agent/crypto/jwt.hpp"
 #include "engine/schema/variable.pb.h"

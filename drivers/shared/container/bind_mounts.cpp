@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <sstream>
 
-#include "drivers/shared/container/host_path.hpp"
+#include "drivers/shared/container/files/host_path.hpp"
 
 namespace drover::drivers {
 

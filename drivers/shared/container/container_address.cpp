@@ -1,7 +1,7 @@
 // See container_address.hpp.
 #include "drivers/shared/container/container_address.hpp"
 
-#include "drivers/shared/container/json.hpp"
+#include "drivers/shared/container/runtime/json.hpp"
 
 namespace drover::drivers {
 

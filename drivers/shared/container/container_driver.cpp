@@ -12,9 +12,9 @@
 #include "drivers/shared/container/container_address.hpp"
 #include "drivers/shared/container/container_builder.hpp"
 #include "drivers/shared/container/container_labels.hpp"
-#include "drivers/shared/container/pinned_paths.hpp"
-#include "drivers/shared/container/runtime_exec.hpp"
-#include "drivers/shared/container/task_folders.hpp"
+#include "drivers/shared/container/files/pinned_paths.hpp"
+#include "drivers/shared/container/files/task_folders.hpp"
+#include "drivers/shared/container/runtime/runtime_exec.hpp"
 #include "io/os/processes/signals.hpp"
 
 namespace drover::drivers {

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "drivers/shared/container/container_watch.hpp"
-#include "drivers/shared/container/image_store.hpp"
-#include "drivers/shared/container/name_files.hpp"
+#include "drivers/shared/container/files/name_files.hpp"
+#include "drivers/shared/container/images/image_store.hpp"
 #include "drivers/shared/plugin/driver.hpp"
 #include "io/runtime/strand.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "drivers/shared/container/json.hpp"
+#include "drivers/shared/container/runtime/json.hpp"
 #include "drivers/shared/plugin/driver.hpp"
 
 namespace drover::drivers {

@@ -6,7 +6,7 @@
 #include <ctime>
 #include <sstream>
 
-#include "drivers/shared/container/json.hpp"
+#include "drivers/shared/container/runtime/json.hpp"
 
 namespace drover::drivers {
 namespace {

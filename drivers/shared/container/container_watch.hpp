@@ -11,7 +11,7 @@
 #include "drivers/shared/container/container_process.hpp"
 #include "drivers/shared/container/log_copier.hpp"
 #include "drivers/shared/container/memory_watch.hpp"
-#include "drivers/shared/container/runtime_api.hpp"
+#include "drivers/shared/container/runtime/runtime_api.hpp"
 #include "drivers/shared/plugin/driver.hpp"
 
 namespace drover::drivers {

@@ -4,8 +4,8 @@
 
 #include <sstream>
 
-#include "drivers/shared/container/frames.hpp"
-#include "drivers/shared/container/runtime_api.hpp"
+#include "drivers/shared/container/runtime/frames.hpp"
+#include "drivers/shared/container/runtime/runtime_api.hpp"
 
 namespace drover::drivers {
 namespace {

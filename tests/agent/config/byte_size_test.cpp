@@ -1,4 +1,4 @@
-#include "agent/config/byte_size.hpp"
+#include "agent/config/blocks/byte_size.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 // cost still render.
 #include <gtest/gtest.h>
 
-#include "agent/go_template/task_functions.hpp"
+#include "agent/go_template/functions/task_functions.hpp"
 #include "engine/base/text.hpp"
 
 namespace drover::agent::go_template {

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "agent/go_template/task_functions.hpp"
+#include "agent/go_template/functions/task_functions.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "engine/base/text.hpp"
 #include "io/address_template/template.hpp"

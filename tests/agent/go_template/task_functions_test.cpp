@@ -1,5 +1,5 @@
 // Tests the functions that task templates can call.
-#include "agent/go_template/task_functions.hpp"
+#include "agent/go_template/functions/task_functions.hpp"
 
 #include <gtest/gtest.h>
 #include <openssl/x509v3.h>

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <future>
 
-#include "agent/client/disk_watch.hpp"
+#include "agent/client/disk/disk_watch.hpp"
 #include "agent/streams/file_streams.hpp"
 #include "agent/streams/log_search.hpp"
 #include "drivers/shared/logs/log_rotator.hpp"

@@ -14,7 +14,7 @@
 #include "agent/cli/text/go_template.hpp"
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
-#include "agent/config/config_block.hpp"
+#include "agent/config/blocks/config_block.hpp"
 #include "engine/base/quoted.hpp"
 #include "io/os/terminal.hpp"
 

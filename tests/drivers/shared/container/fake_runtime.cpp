@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "drivers/shared/container/runtime_api.hpp"
+#include "drivers/shared/container/runtime/runtime_api.hpp"
 #include "engine/base/percent_encoding.hpp"
 
 namespace drover::drivers {

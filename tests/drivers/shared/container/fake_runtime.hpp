@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "drivers/shared/container/json.hpp"
+#include "drivers/shared/container/runtime/json.hpp"
 #include "io/os/files/posix.hpp"
 
 namespace drover::drivers {

@@ -1,5 +1,5 @@
 // Tests which allocation paths a container may mount, even if tasks have planted symlinks.
-#include "drivers/shared/container/pinned_paths.hpp"
+#include "drivers/shared/container/files/pinned_paths.hpp"
 
 #include <sys/wait.h>
 

@@ -6,7 +6,7 @@
 #include <future>
 #include <mutex>
 
-#include "agent/client/migration.hpp"
+#include "agent/client/disk/migration.hpp"
 #include "agent/rpc/identity_calls.hpp"
 #include "agent/streams/migration_token.hpp"
 #include "agent/streams/node_request.hpp"

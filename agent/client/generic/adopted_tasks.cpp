@@ -1,8 +1,0 @@
-// See adopted_tasks.hpp.
-#include "agent/client/adopted_tasks.hpp"
-
-namespace drover::agent {
-
-void add_adopted_driver(drivers::DriverRegistry& /*registry*/) {}
-
-}  // namespace drover::agent
