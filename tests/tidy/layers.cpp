@@ -9,7 +9,7 @@ namespace drover::tidy {
 namespace {
 
 // `A > B` means that A may include B. Folders of one layer may not include each other. "." stands
-// for the files directly in the parent. docs/architecture.md shows the outer layers.
+// for the files directly in the parent. docs/internals/architecture.md shows the outer layers.
 const std::map<std::string, std::string>& layers_by_parent() {
     static const std::map<std::string, std::string> layers{
         {"agent/",

@@ -1,5 +1,5 @@
 // What the files that apply CSI changes share, and the hooks that other changes call. Claims are
-// granted and ended only here, so the log decides who may write. docs/architecture.md has the
+// granted and ended only here, so the log decides who may write. docs/internals/architecture.md has the
 // reasons.
 #pragma once
 

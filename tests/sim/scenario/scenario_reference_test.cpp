@@ -1,4 +1,4 @@
-// Tests that docs/reference/scenario-reference.md and the scenario reader agree on all keys, types
+// Tests that docs/simulator/scenario-reference.md and the scenario reader agree on all keys, types
 // and defaults. The test gets the reader's keys from its error for an unknown key, which lists the
 // valid keys. In the page, a heading such as "### `load.job`" gives the path of a section in the
 // file.
@@ -59,7 +59,7 @@ struct Row {
 
 std::vector<Row> read_page() {
     std::vector<Row> rows;
-    std::ifstream in{DROVER_SOURCE_DIR "/docs/reference/scenario-reference.md"};
+    std::ifstream in{DROVER_SOURCE_DIR "/docs/simulator/scenario-reference.md"};
     std::string place, kind;
     bool inside = false;
     for (std::string line; std::getline(in, line);) {

@@ -1,6 +1,6 @@
 """Counts the seconds that a job is short, and finds the guarantee that explains each of them.
 
-The rules are those of `sim downtime`, which docs/operations/upgrade-proof.md describes.
+The rules are those of `sim downtime`, which docs/simulator/upgrade-proof.md describes.
 """
 from collections import Counter
 from dataclasses import dataclass, field
