@@ -1,7 +1,9 @@
 # What `cmake --install` puts where, and the Debian and RPM packages made of it.
 install(CODE "set(CMAKE_INSTALL_DO_STRIP ON)")  # what is for the debugger names this folder
 install(TARGETS drover sim DESTINATION bin)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION share/drover FILES_MATCHING PATTERN *.yaml)
+# Every release has installed its scenarios in one folder, and users' scripts name those paths.
+file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/*.yaml)
+install(FILES ${scenarios} DESTINATION share/drover/scenarios)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/ DESTINATION share/doc/drover FILES_MATCHING PATTERN *.md
         PATTERN writer EXCLUDE)
 install(SCRIPT pages.cmake)

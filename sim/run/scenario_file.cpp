@@ -1,6 +1,7 @@
 #include "sim/run/scenario_file.hpp"
 
 #include <fstream>
+#include <set>
 #include <sstream>
 
 #include "sim/run/job_check.hpp"
@@ -9,8 +10,22 @@
 
 namespace drover::sim {
 
+std::filesystem::path find_scenario_file(const std::filesystem::path& file) {
+    namespace fs = std::filesystem;
+    std::error_code error;
+    if (file.parent_path().filename() != "scenarios" || fs::exists(file, error)) return file;
+    std::set<fs::path> found;
+    for (fs::directory_iterator subject{file.parent_path(), error};
+         !error && subject != fs::directory_iterator{}; subject.increment(error)) {
+        std::error_code unreadable;
+        const fs::path moved = subject->path() / file.filename();
+        if (fs::is_regular_file(moved, unreadable)) found.insert(moved);
+    }
+    return found.size() == 1 ? *found.begin() : file;
+}
+
 Result<ScenarioFile> read_scenario_file(const std::string& file) {
-    std::ifstream in{file, std::ios::binary};
+    std::ifstream in{find_scenario_file(file), std::ios::binary};
     std::ostringstream text;
     if (in) text << in.rdbuf();
     if (!in)

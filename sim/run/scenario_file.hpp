@@ -1,6 +1,7 @@
 // Reads a scenario file and performs every validation that is possible without running it.
 #pragma once
 
+#include <filesystem>
 #include <string>
 
 #include "engine/base/result.hpp"
@@ -14,6 +15,10 @@ struct ScenarioFile {
 };
 
 // An error message names the file and, where it applies, the line and column.
+// Releases up to 0.5.0 kept all scenarios in one folder, and scripts name them so. If
+// scenarios/NAME.yaml is missing and exactly one sub-folder has that name, this returns its file.
+[[nodiscard]] std::filesystem::path find_scenario_file(const std::filesystem::path& file);
+
 [[nodiscard]] Result<ScenarioFile> read_scenario_file(const std::string& file);
 
 // Returns the scenario that a file with `draw: everything` stands for with this seed.

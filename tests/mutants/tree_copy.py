@@ -17,7 +17,7 @@ def git(*arguments: str) -> str:
 def write_copy(copy: Path, texts: dict[str, str], left_out: tuple[str, ...] = ()) -> None:
     """Copies the tracked files outside the folders `left_out`. `texts` replaces or adds files."""
     names = {name for name in git("ls-files", "-z").split("\0") if not name.startswith(left_out)} | set(texts)
-    for source in [*copy.glob("engine/**/*.?pp"), *copy.glob("sim/**/*.?pp"), *copy.glob("scenarios/swarm*.yaml")]:
+    for source in [*copy.glob("engine/**/*.?pp"), *copy.glob("sim/**/*.?pp"), *copy.glob("scenarios/**/swarm*.yaml")]:
         if str(source.relative_to(copy)) not in names:  # it has moved since the last hunt
             source.unlink()
     for name in names:

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "sim/run/run.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
 
 namespace drover::sim {
@@ -30,7 +31,7 @@ phases:
 )";
 
 std::string file(const std::string& name) {
-    std::ifstream in{DROVER_SOURCE_DIR "/scenarios/" + name};
+    std::ifstream in{find_scenario_file(DROVER_SOURCE_DIR "/scenarios/" + name)};
     std::ostringstream text;
     text << in.rdbuf();
     return text.str();

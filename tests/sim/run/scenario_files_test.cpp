@@ -17,6 +17,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/server/boundary.hpp"
 #include "engine/views/waits/wait_kinds.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
 #include "sim/tools/coverage/boundary_coverage.hpp"
@@ -29,14 +30,15 @@ constexpr unsigned seeds_max = 10;
 
 std::set<std::string> scenario_names() {
     std::set<std::string> names;
-    for (const auto& entry : std::filesystem::directory_iterator{DROVER_SOURCE_DIR "/scenarios"}) {
+    for (const auto& entry :
+         std::filesystem::recursive_directory_iterator{DROVER_SOURCE_DIR "/scenarios"}) {
         if (entry.path().extension() == ".yaml") names.insert(entry.path().stem());
     }
     return names;
 }
 
 auto read_named(const std::string& name) {
-    const std::string path = DROVER_SOURCE_DIR "/scenarios/" + name + ".yaml";
+    const std::string path = find_scenario_file(DROVER_SOURCE_DIR "/scenarios/" + name + ".yaml");
     std::ostringstream text;
     text << std::ifstream{path}.rdbuf();
     return read_scenario(text.str(), path);

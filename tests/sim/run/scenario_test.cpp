@@ -6,6 +6,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "sim/run/scenario_file.hpp"
 #include "sim/run/sweep.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
 #include "tests/long_form.hpp"
@@ -16,7 +17,7 @@ namespace {
 namespace fs = std::filesystem;
 
 Scenario load(const fs::path& file) {
-    std::ifstream in{file};
+    std::ifstream in{find_scenario_file(file)};
     std::ostringstream text;
     text << in.rdbuf();
     auto scenario = read_scenario(text.str(), file.string());
