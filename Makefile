@@ -190,13 +190,13 @@ soak: build deps-engines ## ten minutes of faults against real processes, kills 
 	DROVER_AWKWARD_SHARE=1 $(BUILD)/bin/agent_awkward_test
 	$(SUDO) tests/drivers/shared/container/kill_soak $(BUILD)/bin/drover
 	$(BUILD)/bin/sim run scenarios/swarm.yaml --seeds 1..5000
-	$(BUILD)/bin/sim run scenarios/swarm-of-everything.yaml scenarios/swarm-of-disks.yaml scenarios/swarm-of-clocks.yaml --seeds 1..5000
-	for file in scenarios/crash-points-of-*.yaml; do $(BUILD)/bin/sim crash-points $$file || exit; done
+	$(BUILD)/bin/sim run scenarios/swarm-of-everything.yaml scenarios/swarms/swarm-of-disks.yaml scenarios/swarms/swarm-of-clocks.yaml --seeds 1..5000
+	for file in scenarios/crash-points/crash-points-of-*.yaml; do $(BUILD)/bin/sim crash-points $$file || exit; done
 	DROVER_CRASH_IMAGES=2500 $(BUILD)/bin/crash_images_test
 
 .PHONY: explore
 explore: build ## try every action and fault in each wait, then pairs: CASES for each (5000), or all with CASES=0
-	for file in scenarios/waits-of-*.yaml; do $(BUILD)/bin/sim explore $$file $(if $(CASES),--max $(CASES)) || exit; done
+	for file in scenarios/waits/waits-of-*.yaml; do $(BUILD)/bin/sim explore $$file $(if $(CASES),--max $(CASES)) || exit; done
 
 .PHONY: real
 real: build ## run every scenario that real agents can carry out, in network namespaces

@@ -101,7 +101,7 @@ TEST(Coverage, EveryKindOfWaitIsEndedByItsRemedy) {
     }
     for (const views::WaitRule& rule : views::wait_rules()) {
         EXPECT_GT(seen.count(std::string{remedy_mark}.append(rule.name)), 0U)
-            << rule.name << ": no scenarios/waits-of-*.yaml ends it; add a step end-wait";
+            << rule.name << ": no scenarios/waits/waits-of-*.yaml ends it; add a step end-wait";
     }
 }
 
