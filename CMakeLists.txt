@@ -25,7 +25,7 @@ endif()
 # Other systems build only their own sub-folders of these.
 set(DROVER_LINUX_ONLY "drivers/(adopted|docker|exec|external|java|nvidia|podman|qemu|shared/(alloc_exec|container|isolation))|agent/package|sim/tools/real")
 # Earlier releases are grouped without these options.
-set(DROVER_UNITY_OPTIONS --by-folder --rename --max-lines 5000 --cache ${CMAKE_BINARY_DIR}/groupings)
+set(DROVER_UNITY_OPTIONS --by-folder --max-lines 5000 --cache ${CMAKE_BINARY_DIR}/groupings)
 include(tests/unity/unity.cmake)
 
 # The compiler is several percent faster with mimalloc and large pages.

@@ -18,7 +18,7 @@ using schema::JsonValue;
 
 constexpr std::size_t output_bytes_max = 64UL << 20U, message_bytes_max = 2048;
 constexpr std::size_t variables_max = 100'000;
-constexpr int depth_max = 500;
+constexpr int call_depth_max = 500;
 
 const JsonValue& null_value() {
     static const JsonValue nothing;
@@ -42,7 +42,7 @@ public:
         : template_{&whole}, functions_{&functions}, options_{&options}, variables_{{"$", data}} {}
 
     Flow nodes(const std::vector<Node>& nodes, const Shared& dot) {
-        if (++depth_ > depth_max)
+        if (++depth_ > call_depth_max)
             refuse("templates are nested too deeply: the limit is 500 levels");
         const std::size_t known = variables_.size();
         Flow flow = Flow::on;

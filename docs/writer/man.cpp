@@ -94,7 +94,7 @@ std::string head(const Program& program, const std::string& name, const std::str
            "\" \"User Commands\"\n.SH NAME\n" + literal(name) + " \\- " + prose(summary) + "\n";
 }
 
-std::string command_text(const Program& program, const Command& command) {
+std::string man_section_of(const Program& program, const Command& command) {
     std::string out = ".PP\n" + line(command.summary + ".");
     if (!command.others.empty()) {
         std::string names;
@@ -120,7 +120,7 @@ std::string commands_text(const Program& program, const Noun& noun) {
         if (command.topic != topic) out += ".SH " + literal(upper(command.topic)) + "\n";
         topic = command.topic;
         out +=
-            ".SS \"" + literal(typed(program, command)) + "\"\n" + command_text(program, command);
+            ".SS \"" + literal(typed(program, command)) + "\"\n" + man_section_of(program, command);
     }
     return out;
 }
@@ -133,7 +133,7 @@ std::string page_of(const Program& program, const Noun& noun) {
     const bool is_command = noun.commands.front().name == noun.name;
     if (is_command) {
         out += line("`" + program.name + " " + noun.name + "` " + noun.commands.front().usage) +
-               ".SH DESCRIPTION\n" + command_text(program, noun.commands.front());
+               ".SH DESCRIPTION\n" + man_section_of(program, noun.commands.front());
         Noun subcommands = noun;
         subcommands.commands.erase(subcommands.commands.begin());
         if (!subcommands.commands.empty()) out += commands_text(program, subcommands);

@@ -18,10 +18,10 @@ constexpr std::int64_t groups_of_sums = 20;
 constexpr std::int64_t groups_kept = 21;
 constexpr std::int64_t exponent_max = 1'000'000;
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
+bool is_decimal_digit(char c) { return c >= '0' && c <= '9'; }
 
 std::size_t count_digits(std::string_view text) {
-    return static_cast<std::size_t>(std::find_if_not(text.begin(), text.end(), is_digit) -
+    return static_cast<std::size_t>(std::find_if_not(text.begin(), text.end(), is_decimal_digit) -
                                     text.begin());
 }
 

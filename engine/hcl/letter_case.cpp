@@ -69,7 +69,7 @@ constexpr std::array letters{std::to_array<Letters>({
 
 constexpr char32_t dotted_capital_i = 0x130;
 
-bool holds(const Letters& row, std::int64_t c) {
+bool has_letter(const Letters& row, std::int64_t c) {
     return c >= row.first && c <= row.last && (c - row.first) % row.step == 0;
 }
 
@@ -78,7 +78,7 @@ bool holds(const Letters& row, std::int64_t c) {
 char32_t upper_case(char32_t c) {
     if (c < 0x80) return c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c;
     const auto row = std::find_if(letters.begin(), letters.end(),
-                                  [&](const Letters& one) { return holds(one, c); });
+                                  [&](const Letters& one) { return has_letter(one, c); });
     return row == letters.end() ? c : static_cast<char32_t>(std::int64_t{c} + row->distance);
 }
 
@@ -87,7 +87,7 @@ char32_t lower_case(char32_t c) {
     if (c < 0x80) return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c;
     if (c == dotted_capital_i) return 'i';
     const auto row = std::find_if(letters.rbegin(), letters.rend(), [&](const Letters& one) {
-        return holds(one, std::int64_t{c} - one.distance);
+        return has_letter(one, std::int64_t{c} - one.distance);
     });
     return row == letters.rend() ? c : static_cast<char32_t>(std::int64_t{c} - row->distance);
 }

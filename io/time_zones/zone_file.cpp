@@ -8,12 +8,12 @@
 namespace drover::io {
 namespace {
 
-constexpr std::size_t header_size = 44;
+constexpr std::size_t zone_header_size = 44;
 constexpr std::int64_t end_s = 4'102'444'800;  // 2100-01-01 00:00 UTC
 constexpr int last_year = 2099;
 constexpr std::size_t type_size = 6;
 
-std::int64_t big_endian(std::string_view bytes, std::size_t at, std::size_t size) {
+std::int64_t signed_big_endian(std::string_view bytes, std::size_t at, std::size_t size) {
     std::uint64_t value = 0;
     for (std::size_t i = 0; i < size; ++i) value = value << 8U | std::uint8_t(bytes[at + i]);
     const auto unused = static_cast<unsigned>(64 - 8 * size);
@@ -32,15 +32,15 @@ struct Block {
 };
 
 std::optional<Block> read_header(std::string_view bytes, std::size_t time_size) {
-    if (bytes.size() < header_size || !bytes.starts_with("TZif")) return std::nullopt;
+    if (bytes.size() < zone_header_size || !bytes.starts_with("TZif")) return std::nullopt;
     std::array<std::size_t, 6> counts{};
     for (std::size_t i = 0; i < counts.size(); ++i) {
-        const std::int64_t count = big_endian(bytes, 20 + 4 * i, 4);
+        const std::int64_t count = signed_big_endian(bytes, 20 + 4 * i, 4);
         if (count < 0 || count > 1'000'000) return std::nullopt;
         counts[i] = static_cast<std::size_t>(count);
     }
     const Block block{counts[0], counts[1], counts[2], counts[3], counts[4], counts[5], time_size};
-    if (block.types == 0 || bytes.size() - header_size < block.size()) return std::nullopt;
+    if (block.types == 0 || bytes.size() - zone_header_size < block.size()) return std::nullopt;
     return block;
 }
 
@@ -59,13 +59,13 @@ std::optional<TimeZone> read_changes(const Block& block, std::string_view bytes,
                                      std::int64_t& last_s) {
     const std::size_t types_at = block.times * (block.time_size + 1);
     const auto offset_of = [&](std::size_t type) {
-        return static_cast<std::int32_t>(big_endian(bytes, types_at + type * type_size, 4));
+        return static_cast<std::int32_t>(signed_big_endian(bytes, types_at + type * type_size, 4));
     };
     TimeZone zone{{0, offset_of(0)}};
     for (std::size_t i = 0; i < block.times; ++i) {
         const std::size_t type = std::uint8_t(bytes[block.times * block.time_size + i]);
         if (type >= block.types) return std::nullopt;
-        last_s = big_endian(bytes, i * block.time_size, block.time_size);
+        last_s = signed_big_endian(bytes, i * block.time_size, block.time_size);
         add(zone, {last_s, offset_of(type)});
     }
     return zone;
@@ -84,11 +84,11 @@ std::optional<TimeZone> parse_zone_file(std::string_view bytes) {
     // From version 2, a second block repeats the data with 64-bit times.
     const bool has_second = bytes[4] >= '2';
     if (has_second) {
-        bytes.remove_prefix(header_size + block->size());
+        bytes.remove_prefix(zone_header_size + block->size());
         block = read_header(bytes, 8);
         if (!block) return std::nullopt;
     }
-    bytes.remove_prefix(header_size);
+    bytes.remove_prefix(zone_header_size);
     std::int64_t last_s = 0;
     auto zone = read_changes(*block, bytes, last_s);
     if (!zone || !has_second) return zone;

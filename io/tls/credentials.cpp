@@ -16,22 +16,22 @@
 namespace drover::io {
 namespace {
 
-constexpr std::size_t file_size_max = std::size_t{4} << 20;
+constexpr std::size_t pem_file_size_max = std::size_t{4} << 20;
 constexpr std::uint32_t tls13_suites = 0x030013;  // common prefix of TLS 1.3 cipher suite IDs
 constexpr unsigned long revocation_checks = X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL;
 using Context = std::shared_ptr<SSL_CTX>;
 
-tl::unexpected<Error> file_error(const std::string& file, const std::string& why) {
+tl::unexpected<Error> pem_file_error(const std::string& file, const std::string& why) {
     return fail(Errc::invalid_argument, file + ": " + why);
 }
 
 Result<std::string> read_pem(const std::string& file) {
-    auto text = read_whole_file(file, file_size_max);
+    auto text = read_whole_file(file, pem_file_size_max);
     if (text && (text->starts_with("\xff\xfe") || text->starts_with("\xfe\xff")))
-        return file_error(file, "is saved as UTF-16; save it as UTF-8");
+        return pem_file_error(file, "is saved as UTF-16; save it as UTF-8");
     if (text) return text;
     if (text.error().code == Errc::not_found)
-        return file_error(file, "there is no such file; correct its path");
+        return pem_file_error(file, "there is no such file; correct its path");
     return tl::unexpected{text.error()};
 }
 
@@ -99,8 +99,9 @@ Result<void> add_revocations(X509_STORE* store, const std::string& file, std::st
         const std::unique_ptr<X509_CRL, openssl::Free<::X509_CRL_free>> list{
             ::PEM_read_bio_X509_CRL(reader.get(), nullptr, nullptr, password.data())};
         if (!list || ::X509_STORE_add_crl(store, list.get()) != 1) {
-            return file_error(file, "holds a revocation list that cannot be read (" +
-                                        openssl::take_reason() + "); copy it from the CA again");
+            return pem_file_error(file, "holds a revocation list that cannot be read (" +
+                                            openssl::take_reason() +
+                                            "); copy it from the CA again");
         }
         ::X509_STORE_set_flags(store, revocation_checks);
     }
@@ -113,7 +114,8 @@ Result<void> trust_file(const Context& context, const std::string& file,
     if (!text) return tl::unexpected{text.error()};
     const auto authorities = openssl::certificates_in(*text);
     if (authorities.empty())
-        return file_error(file, "holds no certificate; a CA certificate in PEM format is expected");
+        return pem_file_error(file,
+                              "holds no certificate; a CA certificate in PEM format is expected");
     X509_STORE* const store = ::SSL_CTX_get_cert_store(context.get());
     for (const auto& one : authorities) {
         ::X509_STORE_add_cert(store, one.get());
@@ -136,8 +138,8 @@ Result<void> trust(const Context& context, const CredentialFiles& files,
             if (auto done = trust_file(context, entry.path().string(), trusted); !done) return done;
         }
         if (error)
-            return file_error(files.ca_path,
-                              error.message() + "; specify a directory of PEM files");
+            return pem_file_error(files.ca_path,
+                                  error.message() + "; specify a directory of PEM files");
     }
     if (files.ca_file.empty() && files.ca_path.empty()) {
         if (const char* const file = system_ca_file())
@@ -159,7 +161,7 @@ Result<void> load_own_certificate(const Context& context, const CredentialFiles&
                                   std::vector<Certificate>& own) {
     if (files.certificate.empty() && files.key.empty()) return {};
     if (files.certificate.empty() || files.key.empty()) {
-        return file_error(
+        return pem_file_error(
             files.certificate + files.key,
             "a certificate and its key must be set together; specify the other file too");
     }
@@ -167,14 +169,15 @@ Result<void> load_own_certificate(const Context& context, const CredentialFiles&
     if (!text) return tl::unexpected{text.error()};
     const auto chain = openssl::certificates_in(*text);
     if (chain.empty())
-        return file_error(files.certificate, "holds no certificate; PEM is expected");
+        return pem_file_error(files.certificate, "holds no certificate; PEM is expected");
     const auto key_text = read_pem(files.key);
     if (!key_text) return tl::unexpected{key_text.error()};
     const auto key = openssl::key_in(*key_text);
     if (!key)
-        return file_error(files.key, "holds no private key, or only a password-protected one");
+        return pem_file_error(files.key, "holds no private key, or only a password-protected one");
     if (::SSL_CTX_use_certificate(context.get(), chain.front().get()) != 1)
-        return file_error(files.certificate, openssl::take_reason() + "; make another certificate");
+        return pem_file_error(files.certificate,
+                              openssl::take_reason() + "; make another certificate");
     if (::X509_check_private_key(chain.front().get(), key.get()) != 1 ||
         ::SSL_CTX_use_PrivateKey(context.get(), key.get()) != 1) {
         const bool comes_later = std::ranges::any_of(chain, [&](const openssl::X509Ptr& one) {
@@ -182,12 +185,12 @@ Result<void> load_own_certificate(const Context& context, const CredentialFiles&
         });
         (void)openssl::take_reason();
         if (comes_later) {
-            return file_error(files.certificate,
-                              "does not begin with the certificate for " + files.key +
-                                  "; put that one first, and the intermediate CAs after it");
+            return pem_file_error(files.certificate,
+                                  "does not begin with the certificate for " + files.key +
+                                      "; put that one first, and the intermediate CAs after it");
         }
-        return file_error(files.key, "is not the key of " + files.certificate +
-                                         "; specify a matching certificate and key");
+        return pem_file_error(files.key, "is not the key of " + files.certificate +
+                                             "; specify a matching certificate and key");
     }
     for (std::size_t i = 1; i < chain.size(); ++i)
         ::SSL_CTX_add1_chain_cert(context.get(), chain[i].get());

@@ -53,7 +53,7 @@ std::optional<Found> match(std::string_view form, std::string_view text) {
     return text.empty() ? std::optional{found} : std::nullopt;
 }
 
-tl::unexpected<Error> refuse(std::string_view text, const std::string& remedy) {
+tl::unexpected<Error> invalid_target(std::string_view text, const std::string& remedy) {
     return fail(Errc::invalid_argument,
                 "target \"" + std::string{text.substr(0, 80)} + "\": " + remedy);
 }
@@ -93,11 +93,11 @@ Result<Selector> parse_selector(std::string_view text) {
         const auto number = parse_count(found->number);
         const bool counts_from_zero = kind == Selector::Kind::holder;  // like allocation names
         if (!number || *number > number_max || (*number == 0 && !counts_from_zero))
-            return refuse(text, "the number counts from 1");
+            return invalid_target(text, "the number counts from 1");
         selector.number = static_cast<std::uint32_t>(*number);
         return selector;
     }
-    return refuse(text, "write one of " + list_forms());
+    return invalid_target(text, "write one of " + list_forms());
 }
 
 }  // namespace drover::sim

@@ -60,7 +60,7 @@ std::string why_missing(const std::string& program) {
            "; `make engine RELEASE=" + release + "` builds it";
 }
 
-std::string name_of(const testing::TestParamInfo<fs::path>& page) {
+std::string page_test_name(const testing::TestParamInfo<fs::path>& page) {
     std::string name = page.param.stem();
     std::ranges::replace(name, '-', '_');
     return name;
@@ -162,7 +162,7 @@ TEST(InstalledPages, hold_no_hidden_blocks) {
         EXPECT_EQ(text.find(hidden), std::string::npos) << hidden;
 }
 
-INSTANTIATE_TEST_SUITE_P(Manual, Page, testing::ValuesIn(pages()), name_of);
+INSTANTIATE_TEST_SUITE_P(Manual, Page, testing::ValuesIn(pages()), page_test_name);
 
 }  // namespace
 }  // namespace drover::docs

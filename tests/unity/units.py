@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import functools
 import re
-from collections.abc import Iterator
 from pathlib import Path
 
 COMMENT_OR_LITERAL = re.compile(
@@ -21,12 +20,6 @@ TYPE = re.compile(r"^(?:struct|class|union|enum class|enum) (\w+)\b(?!::)", re.M
 # These change the meaning of all text that follows.
 REACHES_ON = re.compile(r"^(?:#define|#pragma|using namespace (?!std::\w*literals))[^\n]*", re.MULTILINE)
 MENTION = re.compile(r"(?<![\w.])(?<!->)(?<!std::)[A-Za-z_]\w*")
-MEMBER_OR_QUALIFIED = re.compile(r"(?:\.|->|::)(?:template )?(\w+)")
-# The suite and the name of a test or a benchmark, which the program prints.
-REGISTERED = re.compile(r"^[A-Z_]+\(\s*(\w+)(?:,\s*(\w+))?", re.MULTILINE)
-BASE_CLASS = re.compile(r"\b(?:class|struct) [^;{()]*?:([^;{()]*)\{")
-# Libraries call these by name, or use them in their macros.
-FIXED_NAMES = {"operator", "PrintTo", "showValue", "Message", "Test", "Type", "Compare", "Capture", "Failure", "Success"}
 
 
 def code_of(text: str) -> str:
@@ -62,18 +55,6 @@ class File:
     def names(self) -> set[str]:
         return self.values | set(TYPE.findall(self.code)) | set(ALIAS.findall(self.code))
 
-    @functools.cached_property
-    def words(self) -> set[str]:
-        return set(re.findall(r"\w+", self.code))
-
-    @functools.cached_property
-    def types(self) -> set[str]:
-        return set(re.findall(r"^(?:struct|class) (\w+)[^;\n]*$", self.code, re.MULTILINE))
-
-    @functools.cached_property
-    def bases(self) -> set[str]:
-        return set(re.findall(r"\w+", " ".join(BASE_CLASS.findall(self.code))))
-
     def rivals(self, other: File) -> set[str]:
         """Names that both files give a meaning. A type of one namespace is the same type in both."""
         return self.values & other.values if self.namespaces & other.namespaces else self.names & other.names
@@ -95,7 +76,7 @@ def headers_of(root: Path, file: File) -> set[File]:
 
 
 class Source(File):
-    def __init__(self, root: Path, path: Path, rename: bool) -> None:
+    def __init__(self, root: Path, path: Path) -> None:
         super().__init__(path)
         code = self.code
         hidden = code_of("\n".join(UNNAMED_NAMESPACE.findall(self.text)))
@@ -106,27 +87,10 @@ class Source(File):
         self.path = path
         self.lines = self.text.count("\n")
         self.headers = headers_of(root, self)
-        self.renamable = self.only_its_own(private) if rename else set()
-        self.meanings = {name: str(path) for name in names - self.renamable}
+        self.meanings = {name: str(path) for name in names}
         self.meanings.update((alias[1], alias[0]) for alias in ALIAS.finditer(code))
         self.directives = set(REACHES_ON.findall(code))
-        self.mentions = set(MENTION.findall(code)) - self.renamable
-
-    def only_its_own(self, private: set[str]) -> set[str]:
-        """The private names that mean nothing from a header anywhere in this source. A macro can rename these."""
-        if re.search(r"^#(?!include)", self.text, re.MULTILINE):
-            return set()  # its includes cannot move ahead of its own directives
-        if "using enum" in self.code:
-            return set()  # the names of enumerators are not known here
-        registered = {word for pair in REGISTERED.findall(self.code) for word in pair}
-        own = private - FIXED_NAMES - registered - set(MEMBER_OR_QUALIFIED.findall(self.code))
-        # Inside a class, the members of that class and of its bases need no qualifier.
-        classes = registered | self.bases | set(re.findall(r"^(?:\S.*?)?(\w+)::~?\w+\(", self.code, re.MULTILINE))
-        while fresh := {base for one in self.headers if one.types & classes for base in one.bases} - classes:
-            classes |= fresh
-        for one in self.headers:
-            own -= one.words if one.types & classes else one.names
-        return own
+        self.mentions = set(MENTION.findall(code))
 
     def clashes_with_headers_of(self, other: Source) -> bool:
         private = {name for name, meaning in self.meanings.items() if meaning == str(self.path) or "=" in meaning}
@@ -154,17 +118,3 @@ def join(unit: list[Source], source: Source) -> bool:
             unit.insert(place, source)
             return True
     return False
-
-
-def fields_of(unit: list[Source]) -> Iterator[str]:
-    """The sources in order. A source's headers come before its macros, so that the macros reach no header."""
-    for number, source in enumerate(unit):
-        others = [one for one in unit if one is not source]
-        taken = set[str]().union(*(one.mentions | one.renamable for one in others),
-                            *(header.names for one in others for header in one.headers))
-        renamed = sorted(source.renamable & taken)
-        if renamed:
-            yield from re.findall(r'^#include ["<][^">]+[">]', source.text, re.MULTILINE)
-        yield from (f"#define {name} {name}_in_{number}" for name in renamed)
-        yield str(source.path)
-        yield from (f"#undef {name}" for name in renamed)

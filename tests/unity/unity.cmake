@@ -27,21 +27,17 @@ function(drover_plain_sources target result)
   set(${result} ${plain} PARENT_SCOPE)
 endfunction()
 
-# Replaces sources of a target by one file that includes them. Each field is a source or a preprocessor directive.
-function(drover_add_unit target fields)
+# Replaces sources of a target by one file that includes them.
+function(drover_add_unit target paths)
   get_target_property(folder ${target} SOURCE_DIR)
   get_target_property(built ${target} BINARY_DIR)
   set(text "")
   set(members)
-  foreach(field IN LISTS fields)
-    if(field MATCHES "^#")
-      string(APPEND text "${field}\n")
-    else()
-      string(REPLACE "${folder}/" "" relative ${field})  # the target names it in one of both ways
-      list(APPEND members ${field} ${relative})
-      cmake_path(RELATIVE_PATH field BASE_DIRECTORY ${CMAKE_SOURCE_DIR})
-      string(APPEND text "#include \"${field}\"\n")
-    endif()
+  foreach(path IN LISTS paths)
+    string(REPLACE "${folder}/" "" relative ${path})  # the target names it in one of both ways
+    list(APPEND members ${path} ${relative})
+    cmake_path(RELATIVE_PATH path BASE_DIRECTORY ${CMAKE_SOURCE_DIR})
+    string(APPEND text "#include \"${path}\"\n")
   endforeach()
   list(GET members 0 first)
   cmake_path(RELATIVE_PATH first BASE_DIRECTORY ${folder})

@@ -13,7 +13,7 @@ namespace {
 using schema::JsonValue;
 using Wanted = FileRequest::Wanted;
 
-unsigned status_of(Errc code) {
+unsigned status_of_file_error(Errc code) {
     switch (code) {
         case Errc::invalid_argument:
             return 400;
@@ -109,7 +109,7 @@ private:
             error.code == Errc::not_found && error.message.starts_with("cannot find ");
         if (lacks_file && exchange_->request().path.starts_with("/v1/client/fs/stream/"))
             return 400;
-        return status_of(error.code);
+        return status_of_file_error(error.code);
     }
 
     void answer_result() const {

@@ -14,14 +14,14 @@
 namespace drover::agent::external {
 namespace {
 
-constexpr Duration signing_timeout = std::chrono::seconds{15};
+constexpr Duration login_signing_timeout = std::chrono::seconds{15};
 // The directory of each RecordKind, in the order of the enumeration.
 constexpr std::array record_folders{"attributes", "retired", "tasks", "leases", "services"};
 
 schema::Request signing_envelope_of(const schema::Node& node, const std::string& region) {
     schema::Request envelope;
     envelope.set_region(region);
-    envelope.set_timeout_ns(signing_timeout.count());
+    envelope.set_timeout_ns(login_signing_timeout.count());
     envelope.mutable_authentication()->set_node_id(node.id());
     envelope.mutable_authentication()->set_node_secret(node.secret_id());
     envelope.mutable_host_call()->set_name(secrets::workload_identity_call);
@@ -196,7 +196,7 @@ void EngineHost::send(consul_vault::Send effect) {
 void EngineHost::sign(const consul_vault::SignIdentity& effect) {
     auto request = std::make_shared<schema::Request>(signing_envelope_);
     request->mutable_host_call()->set_payload(schema::print_json(effect.workload));
-    ask_(request, signing_timeout,
+    ask_(request, login_signing_timeout,
          [id = effect.id, post = poster()](const client::ResponsePtr& response,
                                            const std::string& why) {
              post(consul_vault::IdentitySigned{id, schema::host_answer_in(response.get(), why)});

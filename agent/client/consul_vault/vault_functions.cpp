@@ -104,7 +104,7 @@ SecretRequest request_of_arguments(const go_template::Arguments& arguments) {
     return request;
 }
 
-lookups::Fetched fetched_of(const consul_vault::Secret& secret, ShapeSecret shape) {
+lookups::Fetched fetched_secret(const consul_vault::Secret& secret, ShapeSecret shape) {
     lookups::Fetched fetched{.index = 1, .again_after = secret.again_after};
     if (!secret.answer.is_null()) fetched.value = shape(secret.answer);
     return fetched;
@@ -120,7 +120,7 @@ lookups::Lookup lookup_of_secret(const VaultAccess& access, const SecretRequest&
             access.host->fetch_secret({0, access.task, request, after == 0},
                                       [=](const Result<consul_vault::Secret>& secret) {
                                           if (!secret) return done(tl::unexpected{secret.error()});
-                                          done(fetched_of(*secret, shape));
+                                          done(fetched_secret(*secret, shape));
                                       });
         });
     };

@@ -12,14 +12,14 @@ namespace {
 
 using schema::NodeNetworkResource;
 
-bool is_host(const auto& network) { return network.mode() == "host"; }
+bool has_host_mode(const auto& network) { return network.mode() == "host"; }
 
 // Returns the bridge and CNI networks, which are appended again after the host's networks.
 template <class List>
 List without_host(const List& list) {
     List others;
     for (const auto& network : list) {
-        if (!is_host(network)) *others.Add() = network;
+        if (!has_host_mode(network)) *others.Add() = network;
     }
     return others;
 }
@@ -50,7 +50,7 @@ void add_main(schema::NodeResources& resources, const drivers::NetworkInterface&
 
 NodeNetworkResource& network_of(schema::NodeResources& resources, const std::string& device) {
     for (auto& network : *resources.mutable_node_networks()) {
-        if (is_host(network) && network.device() == device) return network;
+        if (has_host_mode(network) && network.device() == device) return network;
     }
     auto& made = *resources.add_node_networks();
     made.set_mode("host");

@@ -26,7 +26,7 @@ constexpr std::size_t id_bytes = 16;
 constexpr std::size_t crashes_kept = 1024;
 constexpr std::size_t busy_header_bytes = 64;
 constexpr std::size_t busy_slots = 64;
-constexpr std::size_t file_bytes_max = std::size_t{1} << 20;
+constexpr std::size_t crash_log_bytes_max = std::size_t{1} << 20;
 
 // These are globals because a signal handler cannot take arguments.
 std::atomic<int> crashes_file{-1};
@@ -100,9 +100,9 @@ int take_slot() {
 
 std::vector<Uuid> open_crash_log(const fs::path& folder, const OomCount& now) {
     const fs::path file = folder / "crashes";
-    const std::string stored = io::read_file(file, 0, file_bytes_max).value_or("");
+    const std::string stored = io::read_file(file, 0, crash_log_bytes_max).value_or("");
     std::vector<Uuid> crashes = ids_in(stored);
-    const std::string busy = io::read_file(folder / "busy", 0, file_bytes_max).value_or("");
+    const std::string busy = io::read_file(folder / "busy", 0, crash_log_bytes_max).value_or("");
     for (const Uuid& id : killed_for_memory(busy, now)) crashes.push_back(id);
     if (crashes.size() > crashes_kept) crashes.erase(crashes.begin(), crashes.end() - crashes_kept);
     std::string bytes;

@@ -15,7 +15,7 @@ namespace {
 using drivers::fail_errno;
 using drivers::UniqueFd;
 
-constexpr int folder_flags = O_RDONLY | os::only_directory | os::no_follow;
+constexpr int open_folder_flags = O_RDONLY | os::only_directory | os::no_follow;
 
 class TreeWriter {
 public:
@@ -55,8 +55,8 @@ private:
                         const std::string& as) {
         const bool made = os::make_directory_at(to.get(), as, drivers::private_directory);
         if (!made && errno != EEXIST) return fail_errno("create", as, errno);
-        const UniqueFd source{os::open_at(from.get(), name, folder_flags)};
-        const UniqueFd target{os::open_at(to.get(), as, folder_flags)};
+        const UniqueFd source{os::open_at(from.get(), name, open_folder_flags)};
+        const UniqueFd target{os::open_at(to.get(), as, open_folder_flags)};
         if (!source.valid() || !target.valid()) return fail_errno("open", as, errno);
         if (made) {
             os::set_owner(target.get(), owner_.user, owner_.group);
@@ -112,7 +112,7 @@ std::optional<Owner> owner_named(const std::string& name) {
 
 Result<void> put_tree(const std::string& from, const SafePath& to, bool moves,
                       std::optional<Owner> owner) {
-    const UniqueFd source{os::open_file(from, folder_flags)};
+    const UniqueFd source{os::open_file(from, open_folder_flags)};
     if (!source.valid()) return fail_errno("open", from, errno);
     const auto target = open_safe_directory(to);
     if (!target) return tl::unexpected{target.error()};
@@ -128,7 +128,7 @@ Result<void> put_tree(const std::string& from, const SafePath& to, bool moves,
 
 Result<void> put_only_file(const std::string& from, const SafePath& to, bool moves,
                            std::optional<Owner> owner) {
-    const UniqueFd source{os::open_file(from, folder_flags)};
+    const UniqueFd source{os::open_file(from, open_folder_flags)};
     if (!source.valid()) return fail_errno("open", from, errno);
     const auto names = TreeWriter::names_in(source);
     const std::size_t slash = to.path.rfind('/');

@@ -12,7 +12,7 @@ namespace {
 // Identifies the version of a job that an allocation was placed for.
 using JobName = std::tuple<std::string, std::string, std::uint64_t, std::uint64_t>;
 
-JobName name_of(const schema::Job& job) {
+JobName version_name_of(const schema::Job& job) {
     return {job.namespace_(), job.id(), job.create_index(), job.version()};
 }
 JobName name_of_job(const schema::Allocation& allocation) {
@@ -24,7 +24,7 @@ JobName name_of_job(const schema::Allocation& allocation) {
 class ListedJobs {
 public:
     ListedJobs(const schema::AllocationList& list, const JobStore& shelf) : shelf_{shelf} {
-        for (const auto& job : list.jobs()) listed_[name_of(job)] = &job;
+        for (const auto& job : list.jobs()) listed_[version_name_of(job)] = &job;
     }
 
     // Returns null if the servers did not send the allocation's job.

@@ -6,7 +6,7 @@
 namespace drover::client {
 namespace {
 
-constexpr Duration request_timeout = std::chrono::seconds{30};
+constexpr Duration level_query_timeout = std::chrono::seconds{30};
 constexpr Duration interval = std::chrono::minutes{5};
 
 }  // namespace
@@ -16,7 +16,7 @@ void FeatureLevelWatch::advance(Post& post, Turn& turn) {
     schema::Request request;
     request.mutable_query()->mutable_upgrade_status();
     again_at_ = after(turn.now, interval);
-    asked_ = post.send(std::move(request), request_timeout, turn);
+    asked_ = post.send(std::move(request), level_query_timeout, turn);
 }
 
 bool FeatureLevelWatch::on(const ResponseReceived& event, Turn& turn) {

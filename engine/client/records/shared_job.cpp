@@ -26,7 +26,7 @@ void append_hex(std::string& text, std::uint64_t number) {
         text += "0123456789abcdef"[(number >> shift) & 15U];
 }
 
-std::string name_of(const std::string& bytes) {
+std::string content_hash_of(const std::string& bytes) {
     const schema::Hash128 hash = schema::hash128(bytes);
     std::string name;
     append_hex(name, hash.high);
@@ -61,7 +61,7 @@ SharedJob::SharedJob(const schema::Job& job, std::string name)
     for (Part& part : groups_) part.at += head_size_;
     bytes += groups;
     std::ranges::stable_sort(groups_, {}, &Part::group);
-    if (name_.empty()) name_ = name_of(bytes);
+    if (name_.empty()) name_ = content_hash_of(bytes);
     bytes_ = std::make_shared<const std::string>(std::move(bytes));
 }
 

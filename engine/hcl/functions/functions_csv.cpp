@@ -117,10 +117,10 @@ Value csvdecode(Arguments& arguments) {
     return Value::list(std::move(records));
 }
 
-constexpr std::array table{Function{"csvdecode", 1, 1, csvdecode}};
+constexpr std::array csv_table{Function{"csvdecode", 1, 1, csvdecode}};
 
 }  // namespace
 
-std::span<const Function> csv_functions() { return table; }
+std::span<const Function> csv_functions() { return csv_table; }
 
 }  // namespace drover::hcl

@@ -51,13 +51,13 @@ Value rsadecrypt(Arguments& arguments) {
     return Value::string(std::move(*text));
 }
 
-constexpr std::array table{
+constexpr std::array secret_table{
     Function{"bcrypt", 1, 2, bcrypt, false, price_of_bcrypt},
     Function{"rsadecrypt", 2, 2, rsadecrypt, false, price_of_decryption},
 };
 
 }  // namespace
 
-std::span<const Function> secret_functions() { return table; }
+std::span<const Function> secret_functions() { return secret_table; }
 
 }  // namespace drover::hcl

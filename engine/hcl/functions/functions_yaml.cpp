@@ -110,13 +110,13 @@ Value yamldecode(Arguments& arguments) {
     return std::move(*value);
 }
 
-constexpr std::array table{
+constexpr std::array yaml_table{
     Function{"yamldecode", 1, 1, yamldecode},
     Function{"yamlencode", 1, 1, yamlencode, true},
 };
 
 }  // namespace
 
-std::span<const Function> yaml_functions() { return table; }
+std::span<const Function> yaml_functions() { return yaml_table; }
 
 }  // namespace drover::hcl

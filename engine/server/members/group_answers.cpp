@@ -6,7 +6,7 @@
 namespace drover::server {
 namespace {
 
-const char* name_of(raft::Role role) {
+const char* role_text(raft::Role role) {
     switch (role) {
         case raft::Role::follower:
             return "follower";
@@ -58,7 +58,7 @@ schema::RaftState raft_state(const Group& group, const schema::ServerInfo& self)
     schema::RaftState state;
     state.set_raft_id(raft.id().value());
     const bool learner = raft.conf().learners.contains(raft.id());
-    state.set_role(group.outside ? "removed" : learner ? "learner" : name_of(raft.role()));
+    state.set_role(group.outside ? "removed" : learner ? "learner" : role_text(raft.role()));
     state.set_term(raft.term().value());
     state.set_commit_index(raft.commit_index().value());
     state.set_applied_index(group.view.applied_index());

@@ -21,7 +21,7 @@ bool has_id(const Server& server, const std::string& text) {
     return id && id == Uuid::from_text(text);
 }
 
-std::string name_of(const schema::RaftPeer& peer) {
+std::string peer_label(const schema::RaftPeer& peer) {
     return peer.name().empty() ? "server " + std::to_string(peer.raft_id()) : peer.name();
 }
 
@@ -30,7 +30,7 @@ std::string name_of(const schema::RaftPeer& peer) {
 Result<void> check_protocol(const schema::RaftPeer& peer, const schema::RemovePeerRequest& named) {
     const bool by_id = !named.id().empty();
     if (by_id && peer.raft_protocol() == 2) {
-        return fail(Errc::invalid_argument, name_of(peer) +
+        return fail(Errc::invalid_argument, peer_label(peer) +
                                                 " speaks Raft protocol 2, which knows servers by "
                                                 "address only: name it by its address, \"" +
                                                 peer.address() + "\"");
@@ -38,7 +38,7 @@ Result<void> check_protocol(const schema::RaftPeer& peer, const schema::RemovePe
     if (!by_id && peer.raft_protocol() >= 3) {
         const auto id = Uuid::from_raw(peer.id());
         return fail(Errc::invalid_argument,
-                    name_of(peer) + " speaks Raft protocol " +
+                    peer_label(peer) + " speaks Raft protocol " +
                         std::to_string(peer.raft_protocol()) +
                         ", which names servers by id: name it by its id, \"" +
                         (id ? id->text() : "") + "\"");
@@ -91,7 +91,7 @@ Result<raft::RaftId> resolve_peer(const Group& group, const schema::RemovePeerRe
     const raft::RaftId id{peer.raft_id()};
     if (group.is_only_voter(id)) {
         return fail(Errc::invalid_argument,
-                    name_of(peer) +
+                    peer_label(peer) +
                         " is the last voter: the cluster cannot work without one; add another "
                         "server first");
     }

@@ -11,18 +11,18 @@ namespace drover::sim {
 namespace {
 
 constexpr Duration timeout = std::chrono::seconds{10};
-constexpr Duration retry = std::chrono::milliseconds{500};
+constexpr Duration backup_retry_delay = std::chrono::milliseconds{500};
 
 void send_to_leader(World& world, const schema::Request& request,
                     void (*then)(World&, const server::ResponsePtr&)) {
     const auto again = [request, then](World& later) { send_to_leader(later, request, then); };
     const ServerProcess* const leader = world.leader();
-    if (leader == nullptr) return world.after(retry, again);
+    if (leader == nullptr) return world.after(backup_retry_delay, again);
     world.requests.ask(world, std::nullopt, leader->number(),
                        std::make_shared<const schema::Request>(request), timeout,
                        [again, then](World& later, const Answer& answer) {
                            if (!answer.response || answer.response->has_failure())
-                               return later.after(retry, again);
+                               return later.after(backup_retry_delay, again);
                            then(later, answer.response);
                        });
 }
@@ -61,7 +61,8 @@ void Backups::save(World& world) {
 
 void Backups::restore(World& world) {
     if (saves_in_progress_ != 0)
-        return world.after(retry, [](World& later) { later.part<Backups>().restore(later); });
+        return world.after(backup_retry_delay,
+                           [](World& later) { later.part<Backups>().restore(later); });
     if (!saved_) return world.fail("timeline", "restore-snapshot comes before any save-snapshot");
     schema::Request request;
     request.mutable_restore_snapshot()->set_file(saved_->snapshot_file());

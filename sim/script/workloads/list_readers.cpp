@@ -44,7 +44,7 @@ server::ResponsePtr with_known_rows(const server::ResponsePtr& response,
     return whole;
 }
 
-std::string name_of(schema::Query::KindCase list) {
+std::string query_field_name(schema::Query::KindCase list) {
     return std::string{
         schema::Query::descriptor()->FindFieldByNumber(static_cast<int>(list))->name()};
 }
@@ -118,7 +118,7 @@ void ListReaders::on_response(World& world, std::size_t reader, std::uint64_t ne
         histories_[one.list].record(index, content_of(*one.last_response), newest_before);
     world.judge("readers");
     if (!wrong.empty()) {
-        world.fail("readers", name_of(watched_lists[one.list]) + " by server " +
+        world.fail("readers", query_field_name(watched_lists[one.list]) + " by server " +
                                   std::to_string(one.server + 1) + ": " + wrong);
     }
     world.marks.add("list.read");
@@ -143,8 +143,8 @@ void ListReaders::check(World& world) {
         if (world.now() - *one.overdue_since < wake_within) continue;
         world.fail("readers", "server " + std::to_string(one.server + 1) +
                                   " does not wake the blocking query " +
-                                  name_of(watched_lists[one.list]) + " that waits at index " +
-                                  std::to_string(one.index));
+                                  query_field_name(watched_lists[one.list]) +
+                                  " that waits at index " + std::to_string(one.index));
     }
 }
 

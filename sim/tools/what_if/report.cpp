@@ -21,7 +21,7 @@ double in_seconds(Duration time) {
         .count();
 }
 
-const char* name_of(Survival verdict) {
+const char* verdict_word(Survival verdict) {
     return std::array{"survives", "cannot-tell", "fails"}.at(static_cast<std::size_t>(verdict));
 }
 
@@ -160,7 +160,7 @@ std::string what_if_json(const std::vector<WhatIfOutcome>& outcomes) {
             events.emplace_back(JsonValue::Object{{"seconds", in_seconds(time)}, {"text", text}});
         cases.emplace_back(JsonValue::Object{{"change", one.change},
                                              {"survives", one.survives()},
-                                             {"verdict", name_of(one.verdict())},
+                                             {"verdict", verdict_word(one.verdict())},
                                              {"result", verdict_of(one)},
                                              {"failures", json_list(one.failures)},
                                              {"unknown", json_list(one.doubts)},
@@ -177,11 +177,12 @@ std::string what_if_json(const std::vector<WhatIfOutcome>& outcomes) {
                                              {"events", std::move(events)}});
         if (!release.empty()) cases.back().set("release", std::move(release));
     }
-    return schema::print_json(JsonValue::Object{{"survives", outcomes.front().survives()},
-                                                {"verdict", name_of(outcomes.front().verdict())},
-                                                {"worst", outcomes.front().change},
-                                                {"cases", std::move(cases)}},
-                              true);
+    return schema::print_json(
+        JsonValue::Object{{"survives", outcomes.front().survives()},
+                          {"verdict", verdict_word(outcomes.front().verdict())},
+                          {"worst", outcomes.front().change},
+                          {"cases", std::move(cases)}},
+        true);
 }
 
 std::string what_if_timeline(const WhatIfOutcome& outcome) {

@@ -26,7 +26,7 @@ std::string join_address(const std::string& address) {
 }
 
 // Returns the server's host name, which always resolves to its current address.
-std::string name_of(std::uint32_t server) {
+std::string joining_server_name(std::uint32_t server) {
     return ("server-" + std::to_string(server + 1)).append(join_port);
 }
 
@@ -51,7 +51,7 @@ JoinHandshakes::Participant JoinHandshakes::participant_of(const World& world,
         // After swap-disks, a peer may have this server's first address.
         if (other == server.number() && !world.marks.count("disk.swapped")) continue;
         config.join_addresses.push_back(world.scenario.cluster.joins_names
-                                            ? name_of(other)
+                                            ? joining_server_name(other)
                                             : join_address(first_address(other)));
     }
     const Prng prng = world.stream("greetings", server.number());
@@ -149,7 +149,7 @@ void JoinHandshakes::admit(World& world, std::uint32_t server, const membership:
 void JoinHandshakes::send(World& world, std::uint32_t from, const membership::SendMessage& effect) {
     const auto there = std::ranges::find_if(world.servers, [&](const ServerProcess& server) {
         return effect.address == join_address(server.address()) ||
-               effect.address == name_of(server.number());
+               effect.address == joining_server_name(server.number());
     });
     if (there == world.servers.end()) return;
     constexpr std::size_t usual_bytes = 256;

@@ -19,7 +19,7 @@ std::int64_t count_of(Instant now) { return now.time_since_epoch().count(); }
 
 // Only settings that differ from the current defaults are sent, so the loaded release keeps its own
 // defaults.
-void fill(wire::ServerConfig& out, const server::Config& config) {
+void fill_server_message(wire::ServerConfig& out, const server::Config& config) {
     const server::Config defaults;
     const auto set = [&](auto put, const auto& value, const auto& own) {
         if (value != own) (out.*put)(value);
@@ -55,7 +55,7 @@ void fill(wire::ServerConfig& out, const server::Config& config) {
     host::write_settings(config, out);
 }
 
-void fill(wire::ServerInput& out, const server::Input& input) {
+void fill_server_message(wire::ServerInput& out, const server::Input& input) {
     std::visit(
         Match{
             [&](const server::TimePassed&) { out.mutable_time_passed(); },
@@ -103,7 +103,7 @@ Result<ReleasedServer> ReleasedServer::create(const drover_engine_table& table,
     wire::Create create;
     create.set_now(count_of(now));
     create.set_seed(seed);
-    fill(*create.mutable_server(), config);
+    fill_server_message(*create.mutable_server(), config);
     auto& from = *create.mutable_server_disk();
     for (const auto& [key, value] : disk.records) {
         auto& record = *from.add_records();
@@ -126,7 +126,7 @@ void ReleasedServer::step(Instant now, WallTime wall, std::vector<server::Input>
     wire::Inputs wire_inputs;
     wire_inputs.set_now(count_of(now));
     wire_inputs.set_wall(wall.value());
-    for (const auto& input : inputs) fill(*wire_inputs.add_server(), input);
+    for (const auto& input : inputs) fill_server_message(*wire_inputs.add_server(), input);
     write_ = {};
     written_.clear();
     compaction_ = {};

@@ -11,7 +11,7 @@
 namespace drover::sim {
 namespace {
 
-constexpr const char* version_path = "server/raft/version";
+constexpr const char* raft_version_path = "server/raft/version";
 
 // Agents know of their peers only what the join handshake carries. Each server reports its feature
 // levels itself.
@@ -51,12 +51,13 @@ std::optional<ServerProcess::Engine> ServerProcess::released_engine(World& world
     ReleasedDisk found{{disk_.records().begin(), disk_.records().end()},
                        disk_.snapshot() ? disk_.snapshot()->data : nullptr,
                        version_file_,
-                       version_path};
+                       raft_version_path};
     ReleasedRepair repair;
     auto engine =
         ReleasedServer::create(**table, config, found, world.now(number_), prng_.next(), repair);
     if (!engine) {
-        const bool of_protocol = engine.error().message.find(version_path) != std::string::npos;
+        const bool of_protocol =
+            engine.error().message.find(raft_version_path) != std::string::npos;
         if (!of_protocol) {
             refuse_start(world, engine.error());
         } else {

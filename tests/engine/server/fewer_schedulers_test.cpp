@@ -95,7 +95,7 @@ private:
 constexpr std::uint8_t nodes = 8;
 constexpr int jobs = 12;
 
-std::string name_of(int job) { return "job-" + std::to_string(job); }
+std::string numbered_job(int job) { return "job-" + std::to_string(job); }
 
 // Registers enough nodes for many lanes, and leaves evaluations unplanned.
 void leave_much_to_do(Machine& machine) {
@@ -106,7 +106,8 @@ void leave_much_to_do(Machine& machine) {
         machine.ask(node_status(node, "ready"));
     }
     machine.plans = false;
-    for (int job = 0; job < jobs; ++job) machine.ask(register_job(service_job(name_of(job), 2)));
+    for (int job = 0; job < jobs; ++job)
+        machine.ask(register_job(service_job(numbered_job(job), 2)));
     machine.run_for(100ms);
     machine.plans = true;
 }
@@ -115,7 +116,7 @@ std::size_t placed(const Machine& machine) {
     std::size_t count = 0;
     const auto view = machine.server().view();
     for (int job = 0; job < jobs; ++job) {
-        for (const auto& row : view.allocations_of({"default", name_of(job)})) {
+        for (const auto& row : view.allocations_of({"default", numbered_job(job)})) {
             count += row->terminal() ? 0 : 1;
         }
     }

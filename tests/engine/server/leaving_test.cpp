@@ -32,7 +32,7 @@ schema::Request force_leave(const std::string& name, bool prune = false) {
     return request;
 }
 
-std::string name_of(std::size_t server) { return "server-" + std::to_string(server + 1); }
+std::string numbered_server(std::size_t server) { return "server-" + std::to_string(server + 1); }
 
 bool votes(Cluster& cluster, std::size_t server) {
     const auto leader = cluster.leader();
@@ -129,7 +129,8 @@ TEST(Leaving, below_its_level_a_server_stays_and_says_what_to_do) {
     }
     cluster.run_for(5s);
     EXPECT_TRUE(votes(cluster, goes));
-    EXPECT_EQ(failure_of(cluster.call(leader, force_leave(name_of(goes)))), Errc::unsupported);
+    EXPECT_EQ(failure_of(cluster.call(leader, force_leave(numbered_server(goes)))),
+              Errc::unsupported);
 }
 
 TEST(Leaving, from_a_new_cluster_waits_until_its_level_is_agreed) {
@@ -166,7 +167,7 @@ TEST(Leaving, the_next_leader_finishes_an_interrupted_removal) {
         const std::size_t goes = (leader + 1) % 5;
         cluster.crash(goes);
         cluster.filter([&](std::size_t, const PeerMessage& one) { return !changes_members(one); });
-        (void)cluster.ask(leader, force_leave(name_of(goes)));
+        (void)cluster.ask(leader, force_leave(numbered_server(goes)));
         ASSERT_TRUE(cluster.run_until([&] { return departure_of(cluster, goes) == schema::LEFT; }));
         ASSERT_TRUE(votes(cluster, goes));
         cluster.crash(leader);
@@ -192,7 +193,7 @@ TEST(ForceLeave, a_dead_server_goes_and_comes_back_when_it_lives) {
     // A follower forwards the request, and repeating it changes nothing.
     for (int time = 0; time < 2; ++time) {
         const auto response =
-            cluster.call((leader + 2) % 3, force_leave(name_of(dead) + ".global"));
+            cluster.call((leader + 2) % 3, force_leave(numbered_server(dead) + ".global"));
         EXPECT_EQ(failure_of(response), std::nullopt) << response.failure().message();
     }
     EXPECT_FALSE(votes(cluster, dead));
@@ -205,7 +206,7 @@ TEST(ForceLeave, a_server_that_lives_comes_back_by_itself) {
     Cluster cluster;
     const std::size_t leader = cluster.elect();
     const std::size_t lives = (leader + 1) % 3;
-    ASSERT_EQ(failure_of(cluster.call(leader, force_leave(name_of(lives)))), std::nullopt);
+    ASSERT_EQ(failure_of(cluster.call(leader, force_leave(numbered_server(lives)))), std::nullopt);
     EXPECT_FALSE(cluster.run_until([&] { return votes(cluster, lives); }, 4s));
     EXPECT_TRUE(cluster.run_until([&] { return votes(cluster, lives); }, 5s));
 }
@@ -217,9 +218,10 @@ TEST(ForceLeave, a_pruned_server_is_forgotten_and_stays_out) {
         const std::size_t dead = (leader + 1) % 3;
         cluster.crash(dead);
         if (left_before) {
-            ASSERT_EQ(failure_of(cluster.call(leader, force_leave(name_of(dead)))), std::nullopt);
+            ASSERT_EQ(failure_of(cluster.call(leader, force_leave(numbered_server(dead)))),
+                      std::nullopt);
         }
-        const auto response = cluster.call(leader, force_leave(name_of(dead), true));
+        const auto response = cluster.call(leader, force_leave(numbered_server(dead), true));
         ASSERT_EQ(failure_of(response), std::nullopt) << response.failure().message();
         EXPECT_EQ(cluster.server(leader).view().server(dead + 1), nullptr);
         cluster.restart(dead);
@@ -227,7 +229,8 @@ TEST(ForceLeave, a_pruned_server_is_forgotten_and_stays_out) {
         cluster.run_for(30s);
         EXPECT_EQ(role_of(cluster, dead), "removed");
         EXPECT_FALSE(votes(cluster, dead));
-        EXPECT_EQ(failure_of(cluster.call(leader, force_leave(name_of(dead)))), Errc::not_found);
+        EXPECT_EQ(failure_of(cluster.call(leader, force_leave(numbered_server(dead)))),
+                  Errc::not_found);
     }
 }
 
@@ -241,7 +244,8 @@ TEST(ForceLeave, a_server_pruned_while_rejoining_learns_of_it) {
         const std::size_t dead = (leader + 1) % 3;
         const raft::RaftId id{dead + 1};
         cluster.crash(dead);
-        ASSERT_EQ(failure_of(cluster.call(leader, force_leave(name_of(dead)))), std::nullopt);
+        ASSERT_EQ(failure_of(cluster.call(leader, force_leave(numbered_server(dead)))),
+                  std::nullopt);
         // The next three entries add the server's row, its membership and its vote.
         const std::uint64_t last = cluster.server(leader).view().applied_index() + (learns ? 2 : 1);
         bool is_tried = learns;
@@ -263,7 +267,8 @@ TEST(ForceLeave, a_server_pruned_while_rejoining_learns_of_it) {
         };
         ASSERT_TRUE(cluster.run_until(is_on_its_way, 20s));
         cluster.crash(dead);
-        ASSERT_EQ(failure_of(cluster.call(leader, force_leave(name_of(dead), true))), std::nullopt);
+        ASSERT_EQ(failure_of(cluster.call(leader, force_leave(numbered_server(dead), true))),
+                  std::nullopt);
         cluster.filter([](std::size_t, const PeerMessage&) { return true; });
         cluster.restart(dead);
         const auto is_told = [&] {
@@ -276,7 +281,7 @@ TEST(ForceLeave, a_server_pruned_while_rejoining_learns_of_it) {
 TEST(ForceLeave, a_running_server_cannot_be_pruned) {
     Cluster cluster;
     const std::size_t leader = cluster.elect();
-    auto request = force_leave(name_of((leader + 1) % 3), true);
+    auto request = force_leave(numbered_server((leader + 1) % 3), true);
     request.set_timeout_ns(std::chrono::nanoseconds{5s}.count());
     const auto response = cluster.call(leader, request);
     EXPECT_EQ(failure_of(response), Errc::conflict);

@@ -40,7 +40,8 @@ std::optional<std::int64_t> version_named(const Invocation& invocation, const st
 
 // Monitors the evaluation that a change created. With -detach, only prints the evaluation's ID.
 // `job` is given if the change covers all regions of a multiregion job.
-int follow(const Invocation& invocation, const JsonValue& written, const JsonValue& job = {}) {
+int follow_change(const Invocation& invocation, const JsonValue& written,
+                  const JsonValue& job = {}) {
     const std::string warnings = text(written, "Warnings");
     if (!warnings.empty()) std::cout << "Job Warnings:\n" << warnings << "\n\n";
     const std::string evaluation = text(written, "EvalID");
@@ -113,7 +114,7 @@ int job_revert(const Invocation& invocation) {
                                               {"JobVersion", *version},
                                               {"EnforcePriorVersion", integer(*job, "Version")}});
     if (!reply) return report_error("Error reverting job: " + reply.error().message);
-    return follow(invocation, reply->json, *job);
+    return follow_change(invocation, reply->json, *job);
 }
 
 int job_scale(const Invocation& invocation) {
@@ -139,7 +140,7 @@ int job_scale(const Invocation& invocation) {
     }
     const auto reply = invocation.api->put(path_of(id) + "/scale", body);
     if (!reply) return report_error("Error submitting scaling request: " + reply.error().message);
-    return follow(invocation, reply->json);
+    return follow_change(invocation, reply->json);
 }
 
 int job_promote(const Invocation& invocation) {
@@ -216,7 +217,7 @@ int job_start(const Invocation& invocation) {
     if (!reply) return report_error("Error starting job: " + reply.error().message);
     if (invocation.flags.on("detach") || text(reply->json, "EvalID").empty())
         std::cout << "Job start successful\n";
-    return follow(invocation, reply->json, *job);
+    return follow_change(invocation, reply->json, *job);
 }
 
 int job_stop(const Invocation& invocation) {

@@ -13,7 +13,7 @@ namespace {
 
 using schema::JsonValue;
 
-std::string path_of(const std::string& id) { return "/v1/job/" + segment(id); }
+std::string job_url_path(const std::string& id) { return "/v1/job/" + segment(id); }
 
 int print_source(const Invocation& invocation, const JsonValue& job) {
     const auto* const given = invocation.flags.value("version");
@@ -56,7 +56,7 @@ int job_allocs(const Invocation& invocation) {
     const auto job = find_job(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     const auto reply =
-        invocation.api->get(path_of(text(*job, "ID")) + "/allocations",
+        invocation.api->get(job_url_path(text(*job, "ID")) + "/allocations",
                             {{"all", invocation.flags.on("all") ? "true" : "false"}});
     if (!reply) return report_error("Error retrieving allocations: " + reply.error().message);
     if (const auto code = print_as_asked(invocation, reply->json)) return *code;

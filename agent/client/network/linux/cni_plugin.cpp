@@ -14,7 +14,7 @@ constexpr Duration time_to_answer = std::chrono::seconds{60};
 
 std::string search_path() { return std::string{"PATH="} + system_folders; }
 
-std::string text_in(const schema::JsonValue* object, std::string_view name) {
+std::string text_of_field(const schema::JsonValue* object, std::string_view name) {
     const auto* const member = object == nullptr ? nullptr : object->find(name);
     const std::string* const text = member == nullptr ? nullptr : member->text();
     return text == nullptr ? std::string{} : *text;
@@ -24,8 +24,8 @@ std::string text_in(const schema::JsonValue* object, std::string_view name) {
 std::string reason_of(const drivers::ProgramOutput& printed) {
     const auto received = schema::parse_json(printed.output);
     if (received && received->object() != nullptr) {
-        const std::string message = text_in(&*received, "msg"),
-                          details = text_in(&*received, "details");
+        const std::string message = text_of_field(&*received, "msg"),
+                          details = text_of_field(&*received, "details");
         if (!message.empty()) return message + (details.empty() ? "" : ": " + details);
     }
     std::string text = printed.errors.empty() ? printed.output : printed.errors;

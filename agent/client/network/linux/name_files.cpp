@@ -7,7 +7,7 @@
 namespace drover::network {
 namespace {
 
-constexpr std::size_t size_max = 1U << 20U;
+constexpr std::size_t name_file_bytes_max = 1U << 20U;
 
 Dns parse(std::string_view text) {
     Dns dns;
@@ -53,12 +53,14 @@ std::string resolv_conf(const Dns& requested, std::string_view of_host) {
 }
 
 std::string resolv_conf_of_host() {
-    const std::string text = drivers::read_file("/etc/resolv.conf", size_max).value_or("");
+    const std::string text =
+        drivers::read_file("/etc/resolv.conf", name_file_bytes_max).value_or("");
     for (const auto& server : parse(text).servers) {
         if (!is_loopback(server)) return text;
     }
     // systemd-resolved lists its upstream servers in this file.
-    return drivers::read_file("/run/systemd/resolve/resolv.conf", size_max).value_or(text);
+    return drivers::read_file("/run/systemd/resolve/resolv.conf", name_file_bytes_max)
+        .value_or(text);
 }
 
 std::string hosts_file(const std::vector<std::string>& addresses, const std::string& hostname) {

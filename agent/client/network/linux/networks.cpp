@@ -42,7 +42,7 @@ private:
     bool is_held_ = false;
 };
 
-std::string text_in(const JsonValue& object, std::string_view name) {
+std::string text_of_member(const JsonValue& object, std::string_view name) {
     const JsonValue* const member = object.find(name);
     const std::string* const text = member == nullptr ? nullptr : member->text();
     return text == nullptr ? std::string{} : *text;
@@ -86,7 +86,7 @@ NetworkStatus status_from_result(const JsonValue& result) {
     const JsonValue* const addresses = result.find("ips");
     if (addresses != nullptr && addresses->array() != nullptr) {
         for (const JsonValue& one : *addresses->array()) {
-            std::string address = text_in(one, "address");
+            std::string address = text_of_member(one, "address");
             address.resize(std::min(address.find('/'), address.size()));
             const bool v6 = address.find(':') != std::string::npos;
             std::string& target = v6 ? made.address_v6 : made.address;
@@ -111,13 +111,13 @@ bool has_ports(const Chain& chain) {
 bool is_of_bridge(const Chain& chain, const BridgeOptions& bridge) {
     const JsonValue* const plugins = chain.list.find("plugins");
     const auto* const list = plugins == nullptr ? nullptr : plugins->array();
-    return text_in(chain.list, "name") == bridge.name && list != nullptr && list->size() == 3 &&
-           text_in((*list)[1], "iptablesAdminChainName") == admin_chain;
+    return text_of_member(chain.list, "name") == bridge.name && list != nullptr &&
+           list->size() == 3 && text_of_member((*list)[1], "iptablesAdminChainName") == admin_chain;
 }
 
 bool needs_netns(const std::string& mode) { return !mode.empty() && mode != "host"; }
 
-std::string name_of(const NetworkSpec& spec) {
+std::string hostname_of(const NetworkSpec& spec) {
     return spec.hostname.empty() ? spec.allocation.substr(0, 8) : spec.hostname;
 }
 
@@ -158,8 +158,8 @@ Result<std::optional<Networks::Record>> Networks::read(const std::string& alloca
                        value->find("begun")->integer() != nullptr;
     if (!sound) return fail(Errc::corrupt, path + " is damaged; remove its folder");
     Record record;
-    record.hostname = text_in(*value, "hostname");
-    record.arguments = text_in(*value, "arguments");
+    record.hostname = text_of_member(*value, "hostname");
+    record.arguments = text_of_member(*value, "arguments");
     record.chain.list = *value->find("list");
     if (const auto* runtime = value->find("runtime")) record.chain.runtime = *runtime;
     if (const auto* result = value->find("result")) record.chain.result = *result;
@@ -239,7 +239,7 @@ Result<void> Networks::write_names(const NetworkSpec& spec, const NetworkStatus&
     for (const auto& address : {made.address, made.address_v6}) {
         if (!address.empty()) addresses.push_back(address);
     }
-    return put("hosts", hosts_file(addresses, name_of(spec)));
+    return put("hosts", hosts_file(addresses, hostname_of(spec)));
 }
 
 Result<void> Networks::tear_down(const std::string& allocation, Record& record) const {
@@ -290,7 +290,7 @@ Result<NetworkStatus> Networks::make(const NetworkSpec& spec) const {
             return tl::unexpected{removed.error()};
     }
     const bool everywhere = options_.binds_wildcard && options_.host_networks.empty();
-    Record record{name_of(spec), arguments_of(spec), {}, false};
+    Record record{hostname_of(spec), arguments_of(spec), {}, false};
     record.chain.list = std::move(*list);
     record.chain.runtime = port_mappings(spec, everywhere);
     if (auto begun = begin(spec, record); !begun) {
@@ -305,7 +305,7 @@ Result<NetworkStatus> Networks::make(const NetworkSpec& spec) const {
 
 Result<void> Networks::adopt(const NetworkSpec& spec, const std::string& namespace_path) const {
     if (!netns_exists(namespace_path)) return {};  // make() creates a new one
-    Record record{name_of(spec), arguments_of(spec), {}, true, true};
+    Record record{hostname_of(spec), arguments_of(spec), {}, true, true};
     record.chain.list = *list_of("none");
     if (spec.mode != "none") {
         const std::string name =
@@ -317,14 +317,15 @@ Result<void> Networks::adopt(const NetworkSpec& spec, const std::string& namespa
                 return schema::parse_json(text);
             });
         auto list = cache.and_then([](const JsonValue& json) {
-            return read_plugin_list(base64_decoded(text_in(json, "config")).value_or(""));
+            return read_plugin_list(base64_decoded(text_of_member(json, "config")).value_or(""));
         });
         if (!list)
             return fail(Errc::corrupt,
                         "its network's record " + file + " is not usable: " + list.error().message);
         JsonValue::Array& plugins = *list->find("plugins")->array();
-        std::erase_if(plugins,
-                      [](const JsonValue& one) { return text_in(one, "type") == "loopback"; });
+        std::erase_if(plugins, [](const JsonValue& one) {
+            return text_of_member(one, "type") == "loopback";
+        });
         record.chain = {*list, consul_vault::member(*cache, "capabilityArgs"), plugins.size(),
                         consul_vault::member(*cache, "result")};
     }

@@ -214,7 +214,7 @@ std::vector<WatchKey> work_keys(const ReadRequest& question) {
     return keys;
 }
 
-constexpr std::array reads{
+constexpr std::array allocation_read_table{
     Read{Query::kListAllocations, list_all, index_of_all<Table::allocations>,
          any_of<Table::allocations>, rows_of<schema::Allocation>},
     Read{Query::kAllocation, show_one,
@@ -285,6 +285,6 @@ constexpr std::array reads{
 
 }  // namespace
 
-std::span<const Read> allocation_reads() { return reads; }
+std::span<const Read> allocation_reads() { return allocation_read_table; }
 
 }  // namespace drover::state

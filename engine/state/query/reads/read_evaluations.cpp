@@ -12,7 +12,7 @@ constexpr char evaluation[] = "eval";
 constexpr char deployment[] = "deployment";
 
 template <Plain Kind, class Add>
-void list_all(const ReadContext& context, Add add) {
+void list_evaluations_everywhere(const ReadContext& context, Add add) {
     const auto wanted = [&](const typename Kind::Pointer& row) {
         return (context.namespace_ == "*" || row->namespace_() == context.namespace_) &&
                context.passes(row);
@@ -23,14 +23,14 @@ void list_all(const ReadContext& context, Add add) {
 
 void list_evaluations(const ReadContext& context) {
     auto& out = *context.response.mutable_evaluations();
-    list_all<Evaluations>(context,
-                          [&out](const EvaluationPtr& row) { *out.add_evaluations() = *row; });
+    list_evaluations_everywhere<Evaluations>(
+        context, [&out](const EvaluationPtr& row) { *out.add_evaluations() = *row; });
 }
 
 void list_deployments(const ReadContext& context) {
     auto& out = *context.response.mutable_deployments();
-    list_all<Deployments>(context,
-                          [&out](const DeploymentPtr& row) { *out.add_deployments() = *row; });
+    list_evaluations_everywhere<Deployments>(
+        context, [&out](const DeploymentPtr& row) { *out.add_deployments() = *row; });
 }
 
 void list_evaluations_of_job(const ReadContext& context) {
@@ -57,7 +57,7 @@ void show_latest_deployment(const ReadContext& context) {
     if (row) *context.response.mutable_deployment() = *row;
 }
 
-constexpr std::array reads{
+constexpr std::array evaluation_read_table{
     Read{Query::kListEvaluations, list_evaluations, index_of_all<Table::evaluations>,
          any_of<Table::evaluations>, rows_of<schema::Evaluation>},
     read_one<Evaluations, &Query::evaluation, &schema::Response::mutable_evaluation, evaluation>(
@@ -97,6 +97,6 @@ constexpr std::array reads{
 
 }  // namespace
 
-std::span<const Read> evaluation_reads() { return reads; }
+std::span<const Read> evaluation_reads() { return evaluation_read_table; }
 
 }  // namespace drover::state

@@ -67,7 +67,7 @@ JobSubmissions::Pointer submission_of(const StateView& view, const ReadRequest& 
     return row;
 }
 
-constexpr std::array reads{
+constexpr std::array job_read_table{
     Read{Query::kListJobs, list_jobs,
          [](const StateView& view, const ReadRequest&) -> IndexSource {
              return {
@@ -107,6 +107,6 @@ constexpr std::array reads{
 
 }  // namespace
 
-std::span<const Read> job_reads() { return reads; }
+std::span<const Read> job_reads() { return job_read_table; }
 
 }  // namespace drover::state

@@ -71,7 +71,7 @@ void list_jobs_of_pool(const ReadContext& context) {
         [&](const JobKey& key, const Jobs::Stored& row) { out.add(key, row); }));
 }
 
-constexpr std::array reads{
+constexpr std::array name_read_table{
     Read{Query::kListNodePools, list_pools, index_of_all<Table::node_pools>,
          any_of<Table::node_pools>, rows_of<schema::NodePool>},
     Read{Query::kNodePool, show_pool,
@@ -114,6 +114,6 @@ constexpr std::array reads{
 
 }  // namespace
 
-std::span<const Read> name_reads() { return reads; }
+std::span<const Read> name_reads() { return name_read_table; }
 
 }  // namespace drover::state

@@ -44,7 +44,7 @@ void show_policy(const ReadContext& context) {
 
 // Policies are derived from jobs. A query cannot tell which job a policy ID belongs to, so it
 // watches all jobs.
-constexpr std::array reads{
+constexpr std::array scaling_read_table{
     Read{Query::kJobScale, show_scale,
          [](const StateView& view, const ReadRequest& question) -> IndexSource {
              const JobPtr job = view.job(question.job(question.query.job_scale()));
@@ -68,6 +68,6 @@ constexpr std::array reads{
 
 }  // namespace
 
-std::span<const Read> scaling_reads() { return reads; }
+std::span<const Read> scaling_reads() { return scaling_read_table; }
 
 }  // namespace drover::state

@@ -269,7 +269,7 @@ std::vector<Table> searched_tables() {
     return tables;
 }
 
-constexpr std::array reads{
+constexpr std::array search_read_table{
     Read{Query::kFuzzySearch, search_names,
          [](const StateView& view, const ReadRequest&) -> IndexSource {
              std::uint64_t index = 0;
@@ -286,6 +286,6 @@ constexpr std::array reads{
 
 }  // namespace
 
-std::span<const Read> search_reads() { return reads; }
+std::span<const Read> search_reads() { return search_read_table; }
 
 }  // namespace drover::state

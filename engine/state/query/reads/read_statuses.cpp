@@ -114,7 +114,7 @@ void list_statuses(const ReadContext& context) {
     for (const JobPtr& job : jobs) show_status(context.view, *job, *out.add_statuses());
 }
 
-constexpr std::array reads{
+constexpr std::array status_read_table{
     Read{Query::kJobStatuses, list_statuses,
          [](const StateView& view, const ReadRequest&) -> IndexSource {
              return {std::max({view.table_index(Table::jobs), view.table_index(Table::allocations),
@@ -129,6 +129,6 @@ constexpr std::array reads{
 
 }  // namespace
 
-std::span<const Read> status_reads() { return reads; }
+std::span<const Read> status_reads() { return status_read_table; }
 
 }  // namespace drover::state

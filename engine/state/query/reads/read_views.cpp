@@ -59,7 +59,7 @@ std::vector<Table> tables_of_view(const ReadRequest& request) {
     return tables;
 }
 
-constexpr std::array reads{
+constexpr std::array view_read_table{
     Read{Query::kView,
          [](const ReadContext& context) {
              refuse(context.response, Errc::internal, "a view must be computed by views::answer");
@@ -79,6 +79,6 @@ constexpr std::array reads{
 
 }  // namespace
 
-std::span<const Read> view_reads() { return reads; }
+std::span<const Read> view_reads() { return view_read_table; }
 
 }  // namespace drover::state

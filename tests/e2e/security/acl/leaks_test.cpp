@@ -68,7 +68,7 @@ bool is_secret(const pb::FieldDescriptor& field) {
     return field.options().GetExtension(schema::secret);
 }
 
-std::string name_of(const pb::FieldDescriptor& field) {
+std::string qualified_field_name(const pb::FieldDescriptor& field) {
     return field.full_name().substr(field.file()->package().size() + 1);
 }
 
@@ -99,7 +99,7 @@ void add_filled_secrets(const pb::Message& message, Names& filled) {
     for (const pb::FieldDescriptor* field : fields) {
         if (is_secret(*field)) {
             if (field->is_repeated() || reflection.GetString(message, field) != "redacted")
-                filled.insert(name_of(*field));
+                filled.insert(qualified_field_name(*field));
         } else if (field->message_type() != nullptr && !field->is_repeated()) {
             add_filled_secrets(reflection.GetMessage(message, field), filled);
         } else if (field->message_type() != nullptr) {
@@ -125,7 +125,8 @@ std::string private_line_of(const std::string& pem) {
 
 TEST(Secrets, every_secret_field_and_key_has_a_mark) {
     Names fields, known;
-    for (const pb::FieldDescriptor* field : secret_fields()) fields.insert(name_of(*field));
+    for (const pb::FieldDescriptor* field : secret_fields())
+        fields.insert(qualified_field_name(*field));
     for (const auto& one : marks_of_fields) known.insert(one.first);
     EXPECT_EQ(fields, known);
     std::size_t written = 0;  // includes messages outside requests and responses
