@@ -1,4 +1,3 @@
-// See browser.hpp.
 #include "agent/cli/browser.hpp"
 
 #include <cstdlib>

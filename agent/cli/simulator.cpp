@@ -1,4 +1,3 @@
-// See simulator.hpp.
 #include "agent/cli/simulator.hpp"
 
 #include <filesystem>

@@ -1,4 +1,3 @@
-// See web_ui.hpp.
 #include "agent/cli/web_ui.hpp"
 
 #include <array>

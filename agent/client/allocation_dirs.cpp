@@ -1,4 +1,3 @@
-// See allocation_dirs.hpp.
 #include "agent/client/allocation_dirs.hpp"
 
 #include <filesystem>

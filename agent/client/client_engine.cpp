@@ -1,4 +1,3 @@
-// See client_engine.hpp.
 #include "agent/client/client_engine.hpp"
 
 namespace drover::agent {

@@ -1,4 +1,3 @@
-// See client_store.hpp.
 #include "agent/client/client_store.hpp"
 
 #include <string_view>

@@ -1,4 +1,3 @@
-// See code_loaders.hpp.
 #include "agent/client/code_loaders.hpp"
 
 #include <re2/re2.h>

@@ -1,4 +1,3 @@
-// See gauges.hpp.
 #include "agent/client/gauges.hpp"
 
 #include <fstream>

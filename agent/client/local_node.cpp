@@ -1,4 +1,3 @@
-// See local_node.hpp.
 #include "agent/client/local_node.hpp"
 
 #include <utility>

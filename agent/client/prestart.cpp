@@ -1,4 +1,3 @@
-// See prestart.hpp.
 #include "agent/client/prestart.hpp"
 
 #include <algorithm>

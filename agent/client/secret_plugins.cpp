@@ -1,4 +1,3 @@
-// See secret_plugins.hpp.
 #include "agent/client/secret_plugins.hpp"
 
 #include <atomic>

@@ -1,4 +1,3 @@
-// See task_manager.hpp.
 #include "agent/client/task_manager.hpp"
 
 #include <algorithm>

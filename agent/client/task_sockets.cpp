@@ -1,4 +1,3 @@
-// See task_sockets.hpp.
 #include "agent/client/task_sockets.hpp"
 
 #include "agent/client/task_dir/task_socket.hpp"

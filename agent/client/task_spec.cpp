@@ -1,4 +1,3 @@
-// See task_spec.hpp.
 #include "agent/client/task_spec.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See usage_history.hpp.
 #include "agent/client/usage_history.hpp"
 
 #include "agent/client/client_host.hpp"

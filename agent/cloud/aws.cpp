@@ -1,4 +1,3 @@
-// See aws.hpp.
 #include "agent/cloud/aws.hpp"
 
 #include "agent/cloud/metadata.hpp"

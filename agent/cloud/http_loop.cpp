@@ -1,4 +1,3 @@
-// See http_loop.hpp.
 #include "agent/cloud/http_loop.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See key_services.hpp.
 #include "agent/cloud/key_services.hpp"
 
 #include "agent/cloud/aws.hpp"

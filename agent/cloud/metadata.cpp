@@ -1,4 +1,3 @@
-// See metadata.hpp.
 #include "agent/cloud/metadata.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See requests.hpp.
 #include "agent/cloud/requests.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See beside_nomad.hpp.
 #include "agent/config/beside_nomad.hpp"
 
 #include "io/os/file_status.hpp"

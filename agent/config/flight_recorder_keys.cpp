@@ -1,4 +1,3 @@
-// See flight_recorder_keys.hpp.
 #include "agent/config/flight_recorder_keys.hpp"
 
 namespace drover::agent {

@@ -1,4 +1,3 @@
-// See plugin_programs.hpp.
 #include "agent/config/plugin_programs.hpp"
 
 #include <filesystem>

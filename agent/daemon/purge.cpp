@@ -1,4 +1,3 @@
-// See purge.hpp.
 #include "agent/daemon/purge.hpp"
 
 #include <filesystem>

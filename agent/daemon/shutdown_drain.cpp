@@ -1,4 +1,3 @@
-// See shutdown_drain.hpp.
 #include "agent/daemon/shutdown_drain.hpp"
 
 #include <thread>

@@ -1,4 +1,3 @@
-// See consul_directory.hpp.
 #include "agent/discovery/consul_directory.hpp"
 
 #include "engine/base/percent_encoding.hpp"

@@ -1,4 +1,3 @@
-// See discovery_host.hpp.
 #include "agent/discovery/discovery_host.hpp"
 
 #include <iterator>

@@ -1,4 +1,3 @@
-// See recorded.hpp.
 #include "agent/flight_recorder/recorded.hpp"
 
 #include "agent/log/log.hpp"

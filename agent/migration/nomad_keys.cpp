@@ -1,4 +1,3 @@
-// See nomad_keys.hpp.
 #include "agent/migration/nomad_keys.hpp"
 
 #include "agent/cloud/key_services.hpp"

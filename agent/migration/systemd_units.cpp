@@ -1,4 +1,3 @@
-// See systemd_units.hpp.
 #include "agent/migration/systemd_units.hpp"
 
 #include <array>

@@ -1,4 +1,3 @@
-// See undo.hpp.
 #include "agent/migration/undo.hpp"
 
 #include <filesystem>

@@ -1,4 +1,3 @@
-// See reverse_connections.hpp.
 #include "agent/rpc/reverse_connections.hpp"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// See region_host.hpp.
 #include "agent/server/region_host.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See log_search.hpp.
 #include "agent/streams/log_search.hpp"
 
 #include <re2/re2.h>

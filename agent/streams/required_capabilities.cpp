@@ -1,4 +1,3 @@
-// See required_capabilities.hpp.
 #include "agent/streams/required_capabilities.hpp"
 
 #include "drivers/shared/isolation/isolation.hpp"

@@ -1,4 +1,3 @@
-// See adopted_driver.hpp.
 #include "drivers/adopted/adopted_driver.hpp"
 
 #include <fcntl.h>

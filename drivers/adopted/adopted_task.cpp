@@ -1,4 +1,3 @@
-// See adopted_task.hpp.
 #include "drivers/adopted/adopted_task.hpp"
 
 #include "drivers/shared/os/record.hpp"

@@ -1,4 +1,3 @@
-// See auth_method.hpp.
 #include "engine/acl/auth_method.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See binding.hpp.
 #include "engine/acl/binding.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See callers.hpp.
 #include "engine/acl/callers.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See selector.hpp.
 #include "engine/acl/selector.hpp"
 
 #include "engine/base/quoted.hpp"

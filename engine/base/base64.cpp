@@ -1,4 +1,3 @@
-// See base64.hpp.
 #include "engine/base/base64.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See pattern.hpp.
 #include "engine/base/pattern.hpp"
 
 #include <re2/re2.h>

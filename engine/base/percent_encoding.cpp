@@ -1,4 +1,3 @@
-// See percent_encoding.hpp.
 #include "engine/base/percent_encoding.hpp"
 
 #include <charconv>

@@ -1,4 +1,3 @@
-// See quoted.hpp.
 #include "engine/base/quoted.hpp"
 
 #include "engine/base/text.hpp"

@@ -1,4 +1,3 @@
-// See text.hpp.
 #include "engine/base/text.hpp"
 
 #include <cstring>

@@ -1,4 +1,3 @@
-// See cleanups.hpp.
 #include "engine/client/cleanups.hpp"
 
 #include "engine/client/turn.hpp"

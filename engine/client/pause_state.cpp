@@ -1,4 +1,3 @@
-// See pause_state.hpp.
 #include "engine/client/pause_state.hpp"
 
 #include <algorithm>

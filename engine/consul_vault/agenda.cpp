@@ -1,4 +1,3 @@
-// See agenda.hpp.
 #include "engine/consul_vault/agenda.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See answers.hpp.
 #include "engine/consul_vault/answers.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See consul_registration.hpp.
 #include "engine/consul_vault/consul_registration.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See consul_services.hpp.
 #include "engine/consul_vault/consul_services.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See fingerprint.hpp.
 #include "engine/consul_vault/fingerprint.hpp"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// See integrations.hpp.
 #include "engine/consul_vault/integrations.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See json.hpp.
 #include "engine/consul_vault/json.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See logins.hpp.
 #include "engine/consul_vault/logins.hpp"
 
 #include "engine/base/percent_encoding.hpp"

@@ -1,4 +1,3 @@
-// See mesh_starts.hpp.
 #include "engine/consul_vault/mesh_starts.hpp"
 
 #include <utility>

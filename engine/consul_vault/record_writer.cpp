@@ -1,4 +1,3 @@
-// See record_writer.hpp.
 #include "engine/consul_vault/record_writer.hpp"
 
 #include "engine/consul_vault/parts.hpp"

@@ -1,4 +1,3 @@
-// See revocations.hpp.
 #include "engine/consul_vault/revocations.hpp"
 
 #include "engine/consul_vault/parts.hpp"

@@ -1,4 +1,3 @@
-// See task_starts.hpp.
 #include "engine/consul_vault/task_starts.hpp"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// See task_tokens.hpp.
 #include "engine/consul_vault/task_tokens.hpp"
 
 #include <utility>

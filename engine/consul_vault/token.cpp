@@ -1,4 +1,3 @@
-// See token.hpp.
 #include "engine/consul_vault/token.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See token_needs.hpp.
 #include "engine/consul_vault/token_needs.hpp"
 
 #include <algorithm>

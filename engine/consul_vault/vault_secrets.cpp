@@ -1,4 +1,3 @@
-// See vault_secrets.hpp.
 #include "engine/consul_vault/vault_secrets.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See autopilot.hpp.
 #include "engine/control/autopilot.hpp"
 
 #include <algorithm>

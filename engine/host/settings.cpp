@@ -1,4 +1,3 @@
-// See settings.hpp.
 #include "engine/host/settings.hpp"
 
 #include <algorithm>

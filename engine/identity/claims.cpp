@@ -1,4 +1,3 @@
-// See claims.hpp.
 #include "engine/identity/claims.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See csi_volume.hpp.
 #include "engine/jobspec/csi_volume.hpp"
 
 #include <algorithm>

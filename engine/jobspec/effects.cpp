@@ -1,4 +1,3 @@
-// See effects.hpp.
 #include "engine/jobspec/effects.hpp"
 
 #include <google/protobuf/descriptor.h>

@@ -1,4 +1,3 @@
-// See host_volume.hpp.
 #include "engine/jobspec/host_volume.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See multiregion.hpp.
 #include "engine/jobspec/multiregion.hpp"
 
 #include <algorithm>

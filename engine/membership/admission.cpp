@@ -1,4 +1,3 @@
-// See admission.hpp.
 #include "engine/membership/admission.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See discovery.hpp.
 #include "engine/membership/discovery.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See federation.hpp.
 #include "engine/membership/federation.hpp"
 
 #include <algorithm>

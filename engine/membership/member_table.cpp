@@ -1,4 +1,3 @@
-// See member_table.hpp.
 #include "engine/membership/member_table.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See adoption.hpp.
 #include "engine/migration/adoption.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See bolt.hpp.
 #include "engine/migration/bolt.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See dropped_fields.hpp.
 #include "engine/migration/dropped_fields.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See findings.hpp.
 #include "engine/migration/findings.hpp"
 
 #include <re2/re2.h>

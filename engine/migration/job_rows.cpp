@@ -1,4 +1,3 @@
-// See job_rows.hpp.
 #include "engine/migration/job_rows.hpp"
 
 #include "engine/state/borrowed_view.hpp"

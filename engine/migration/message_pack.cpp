@@ -1,4 +1,3 @@
-// See message_pack.hpp.
 #include "engine/migration/message_pack.hpp"
 
 #include <bit>

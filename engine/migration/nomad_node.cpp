@@ -1,4 +1,3 @@
-// See nomad_node.hpp.
 #include "engine/migration/nomad_node.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See nomad_records.hpp.
 #include "engine/migration/nomad_records.hpp"
 
 #include <algorithm>

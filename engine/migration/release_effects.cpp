@@ -1,4 +1,3 @@
-// See release_effects.hpp.
 #include "engine/migration/release_effects.hpp"
 
 #include <map>

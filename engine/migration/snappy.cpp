@@ -1,4 +1,3 @@
-// See snappy.hpp.
 #include "engine/migration/snappy.hpp"
 
 #include "engine/migration/bytes.hpp"

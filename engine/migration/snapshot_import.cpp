@@ -1,4 +1,3 @@
-// See snapshot_import.hpp.
 #include "engine/migration/snapshot_import.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See unit_settings.hpp.
 #include "engine/migration/unit_settings.hpp"
 
 #include <algorithm>

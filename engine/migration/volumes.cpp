@@ -1,4 +1,3 @@
-// See volumes.hpp.
 #include "engine/migration/volumes.hpp"
 
 #include <algorithm>

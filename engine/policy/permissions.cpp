@@ -1,4 +1,3 @@
-// See permissions.hpp.
 #include "engine/policy/permissions.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See authority.hpp.
 #include "engine/regions/authority.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See context.hpp.
 #include "engine/regions/context.hpp"
 
 namespace drover::regions {

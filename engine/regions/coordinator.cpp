@@ -1,4 +1,3 @@
-// See coordinator.hpp.
 #include "engine/regions/coordinator.hpp"
 
 #include "engine/scheduler/reconcile/deployment.hpp"

@@ -1,4 +1,3 @@
-// See directory.hpp.
 #include "engine/regions/directory.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See forwarder.hpp.
 #include "engine/regions/forwarder.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See gateway.hpp.
 #include "engine/regions/gateway.hpp"
 
 #include <tuple>

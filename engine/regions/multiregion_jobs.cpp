@@ -1,4 +1,3 @@
-// See multiregion_jobs.hpp.
 #include "engine/regions/multiregion_jobs.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See replication_plan.hpp.
 #include "engine/regions/replication_plan.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See replicator.hpp.
 #include "engine/regions/replicator.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See rollout_rules.hpp.
 #include "engine/regions/rollout_rules.hpp"
 
 #include <algorithm>

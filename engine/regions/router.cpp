@@ -1,4 +1,3 @@
-// See router.hpp.
 #include "engine/regions/router.hpp"
 
 #include "engine/base/quoted.hpp"

@@ -1,4 +1,3 @@
-// See status.hpp.
 #include "engine/regions/status.hpp"
 
 #include "engine/base/quoted.hpp"

@@ -1,4 +1,3 @@
-// See own_region.hpp.
 #include "engine/server/own_region.hpp"
 
 #include <ranges>

@@ -1,4 +1,3 @@
-// See volume_totals.hpp.
 #include "engine/state/volume_totals.hpp"
 
 #include <algorithm>

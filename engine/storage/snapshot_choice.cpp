@@ -1,4 +1,3 @@
-// See snapshot_choice.hpp.
 #include "engine/storage/snapshot_choice.hpp"
 
 #include "engine/storage/recovery.hpp"

@@ -1,4 +1,3 @@
-// See env_file.hpp.
 #include "engine/templates/env_file.hpp"
 
 #include <algorithm>

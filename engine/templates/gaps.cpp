@@ -1,4 +1,3 @@
-// See gaps.hpp.
 #include "engine/templates/gaps.hpp"
 
 #include <algorithm>

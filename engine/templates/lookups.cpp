@@ -1,4 +1,3 @@
-// See lookups.hpp.
 #include "engine/templates/lookups.hpp"
 
 #include <algorithm>

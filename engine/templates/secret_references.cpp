@@ -1,4 +1,3 @@
-// See secret_references.hpp.
 #include "engine/templates/secret_references.hpp"
 
 #include <string_view>

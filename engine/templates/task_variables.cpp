@@ -1,4 +1,3 @@
-// See task_variables.hpp.
 #include "engine/templates/task_variables.hpp"
 
 #include <algorithm>

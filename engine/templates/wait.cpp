@@ -1,4 +1,3 @@
-// See wait.hpp.
 #include "engine/templates/wait.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See watch.hpp.
 #include "engine/templates/watch.hpp"
 
 #include "engine/client/instants.hpp"

@@ -1,4 +1,3 @@
-// See answer.hpp.
 #include "engine/views/answer.hpp"
 
 #include "engine/scheduler/rebalance/rebalance.hpp"

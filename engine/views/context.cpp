@@ -1,4 +1,3 @@
-// See context.hpp.
 #include "engine/views/context.hpp"
 
 #include <algorithm>

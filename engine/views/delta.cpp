@@ -1,4 +1,3 @@
-// See delta.hpp.
 #include "engine/views/delta.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See diagnosis.hpp.
 #include "engine/views/diagnosis.hpp"
 
 #include <algorithm>

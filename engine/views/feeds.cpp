@@ -1,4 +1,3 @@
-// See feeds.hpp.
 #include "engine/views/feeds.hpp"
 
 #include "engine/schema/objects/failure.hpp"

@@ -1,4 +1,3 @@
-// See kinds.hpp.
 #include "engine/views/kinds.hpp"
 
 #include <algorithm>

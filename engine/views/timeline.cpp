@@ -1,4 +1,3 @@
-// See timeline.hpp.
 #include "engine/views/timeline.hpp"
 
 #include "engine/schema/evaluation.pb.h"

@@ -1,4 +1,3 @@
-// See window.hpp.
 #include "engine/views/window.hpp"
 
 #include <algorithm>

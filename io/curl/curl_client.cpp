@@ -1,4 +1,3 @@
-// See curl_client.hpp.
 #include "io/curl/curl_client.hpp"
 
 #include <cctype>

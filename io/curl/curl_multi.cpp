@@ -1,4 +1,3 @@
-// See curl_multi.hpp.
 #include "io/curl/curl_multi.hpp"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// See xml_texts.hpp.
 #include "io/curl/xml_texts.hpp"
 
 #include <boost/property_tree/xml_parser.hpp>

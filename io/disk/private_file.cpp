@@ -1,4 +1,3 @@
-// See private_file.hpp.
 #include "io/disk/private_file.hpp"
 
 #include <cerrno>

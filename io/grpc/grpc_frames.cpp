@@ -1,4 +1,3 @@
-// See grpc_frames.hpp.
 #include "io/grpc/grpc_frames.hpp"
 
 namespace drover::io {

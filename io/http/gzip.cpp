@@ -1,4 +1,3 @@
-// See gzip.hpp.
 #include "io/http/gzip.hpp"
 
 #define ZLIB_CONST

@@ -1,4 +1,3 @@
-// See nomad_snapshot.hpp.
 #include "io/nomad_snapshot/nomad_snapshot.hpp"
 
 #include <archive.h>

@@ -1,4 +1,3 @@
-// See reader.hpp.
 #include "io/recording/reader.hpp"
 
 #include <filesystem>

@@ -1,4 +1,3 @@
-// See recorder.hpp.
 #include "io/recording/recorder.hpp"
 
 #include <charconv>

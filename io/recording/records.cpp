@@ -1,4 +1,3 @@
-// See records.hpp.
 #include "io/recording/records.hpp"
 
 #include "engine/base/release.hpp"

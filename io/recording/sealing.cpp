@@ -1,4 +1,3 @@
-// See sealing.hpp.
 #include "io/recording/sealing.hpp"
 
 #include <openssl/err.h>

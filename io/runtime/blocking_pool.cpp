@@ -1,4 +1,3 @@
-// See blocking_pool.hpp.
 #include "io/runtime/blocking_pool.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See poller.hpp.
 #include "io/runtime/poller.hpp"
 
 #include <condition_variable>

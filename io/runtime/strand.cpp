@@ -1,4 +1,3 @@
-// See strand.hpp.
 #include "io/runtime/strand.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See hidden_damage.hpp.
 #include "io/store/hidden_damage.hpp"
 
 #include <rocksdb/db.h>

@@ -1,4 +1,3 @@
-// See dialer.hpp.
 #include "io/transport/dialer.hpp"
 
 #include <algorithm>

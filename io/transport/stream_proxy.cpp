@@ -1,4 +1,3 @@
-// See stream_proxy.hpp.
 #include "io/transport/stream_proxy.hpp"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// See causes.hpp.
 #include "sim/checks/causes.hpp"
 
 #include <algorithm>

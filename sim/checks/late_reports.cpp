@@ -1,4 +1,3 @@
-// See late_reports.hpp.
 #include "sim/checks/late_reports.hpp"
 
 #include "engine/schema/entry.pb.h"

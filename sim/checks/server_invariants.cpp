@@ -1,4 +1,3 @@
-// See server_invariants.hpp.
 #include "sim/checks/server_invariants.hpp"
 
 #include <algorithm>

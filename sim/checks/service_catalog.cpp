@@ -1,4 +1,3 @@
-// See service_catalog.hpp.
 #include "sim/checks/service_catalog.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See variable_keys.hpp.
 #include "sim/checks/variable_keys.hpp"
 
 #include <algorithm>

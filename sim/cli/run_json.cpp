@@ -1,4 +1,3 @@
-// See run_json.hpp.
 #include "sim/cli/run_json.hpp"
 
 #include <iostream>

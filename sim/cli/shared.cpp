@@ -1,4 +1,3 @@
-// See shared.hpp.
 #include "sim/cli/shared.hpp"
 
 #include <array>

@@ -1,4 +1,3 @@
-// See cluster_run.hpp.
 #include "sim/run/cluster_run.hpp"
 
 #include <bit>

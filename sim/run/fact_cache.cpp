@@ -1,4 +1,3 @@
-// See fact_cache.hpp.
 #include "sim/run/fact_cache.hpp"
 
 #include "sim/world/world.hpp"

@@ -1,4 +1,3 @@
-// See job_rest.hpp.
 #include "sim/run/job_rest.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See excuses.hpp.
 #include "sim/scenario/excuses.hpp"
 
 #include <algorithm>

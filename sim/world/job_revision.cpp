@@ -1,4 +1,3 @@
-// See job_revision.hpp.
 #include "sim/world/job_revision.hpp"
 
 #include <charconv>

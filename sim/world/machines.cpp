@@ -1,4 +1,3 @@
-// See machines.hpp.
 #include "sim/world/machines.hpp"
 
 #include "engine/base/release.hpp"

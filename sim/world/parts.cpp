@@ -1,4 +1,3 @@
-// See parts.hpp.
 #include "sim/world/parts.hpp"
 
 #include <atomic>

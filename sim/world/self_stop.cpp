@@ -1,4 +1,3 @@
-// See self_stop.hpp.
 #include "sim/world/self_stop.hpp"
 
 #include <algorithm>

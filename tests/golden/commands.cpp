@@ -1,4 +1,3 @@
-// See commands.hpp.
 #include "tests/golden/commands.hpp"
 
 #include <string>

@@ -1,4 +1,3 @@
-// See row_texts.hpp.
 #include "agent/api/http/row_texts.hpp"
 
 namespace drover::agent {

@@ -1,4 +1,3 @@
-// See socket_logs.hpp.
 #include "agent/api/http/socket_logs.hpp"
 
 #include "agent/api/http/number_in.hpp"

@@ -1,4 +1,3 @@
-// See ui_bundle.hpp.
 #include "agent/api/http/ui_bundle.hpp"
 
 #include <zlib.h>

@@ -1,4 +1,3 @@
-// See view_request.hpp.
 #include "agent/api/http/view_request.hpp"
 
 #include <algorithm>

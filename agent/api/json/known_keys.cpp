@@ -1,4 +1,3 @@
-// See known_keys.hpp.
 #include "agent/api/json/known_keys.hpp"
 
 #include <set>

@@ -1,4 +1,3 @@
-// See namespaces.hpp.
 #include "agent/api/json/namespaces.hpp"
 
 #include "engine/schema/json.hpp"

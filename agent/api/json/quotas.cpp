@@ -1,4 +1,3 @@
-// See quotas.hpp.
 #include "agent/api/json/quotas.hpp"
 
 #include <algorithm>

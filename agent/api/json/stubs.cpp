@@ -1,4 +1,3 @@
-// See stubs.hpp.
 #include "agent/api/json/stubs.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See csi_routes.hpp.
 #include "agent/api/routes/csi_routes.hpp"
 
 #include <deque>

@@ -1,4 +1,3 @@
-// See host_volume_routes.hpp.
 #include "agent/api/routes/host_volume_routes.hpp"
 
 #include "agent/api/json/stubs.hpp"

@@ -1,4 +1,3 @@
-// See quota_routes.hpp.
 #include "agent/api/routes/quota_routes.hpp"
 
 #include "agent/api/http/agent_operations.hpp"

@@ -1,4 +1,3 @@
-// See rebalance_routes.hpp.
 #include "agent/api/routes/rebalance_routes.hpp"
 
 #include "engine/base/strings.hpp"

@@ -1,4 +1,3 @@
-// See tail.hpp.
 #include "agent/cli/allocations/tail.hpp"
 
 #include <charconv>

@@ -1,4 +1,3 @@
-// See agent_files.hpp.
 #include "agent/cli/commands/agent_files.hpp"
 
 #include "agent/config/beside_nomad.hpp"

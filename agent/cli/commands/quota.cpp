@@ -1,4 +1,3 @@
-// See quota.hpp.
 #include "agent/cli/commands/quota.hpp"
 
 #include <iostream>

@@ -1,4 +1,3 @@
-// See quota_file.hpp.
 #include "agent/cli/files/quota_file.hpp"
 
 #include <algorithm>

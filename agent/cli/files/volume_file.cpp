@@ -1,4 +1,3 @@
-// See volume_file.hpp.
 #include "agent/cli/files/volume_file.hpp"
 
 #include "agent/cli/files/job_file.hpp"

@@ -1,4 +1,3 @@
-// See job_causes.hpp.
 #include "agent/cli/jobs/job_causes.hpp"
 
 #include <algorithm>

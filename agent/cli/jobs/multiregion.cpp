@@ -1,4 +1,3 @@
-// See multiregion.hpp.
 #include "agent/cli/jobs/multiregion.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See waits.hpp.
 #include "agent/cli/jobs/waits.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See agent/cli/other_program.hpp.
 #include "agent/cli/other_program.hpp"
 
 #include <sys/wait.h>

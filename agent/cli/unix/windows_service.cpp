@@ -1,4 +1,3 @@
-// See agent/cli/windows_service.hpp.
 #include "agent/cli/windows_service.hpp"
 
 namespace drover::agent::cli {

@@ -1,4 +1,3 @@
-// See service_files.hpp.
 #include "agent/cli/windows/service_files.hpp"
 
 #include "io/os/windows/win32.hpp"

@@ -1,4 +1,3 @@
-// See artifacts.hpp.
 #include "agent/client/artifacts/artifacts.hpp"
 
 #include <algorithm>

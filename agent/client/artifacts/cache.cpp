@@ -1,4 +1,3 @@
-// See cache.hpp.
 #include "agent/client/artifacts/cache.hpp"
 
 #include <algorithm>

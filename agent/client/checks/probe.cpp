@@ -1,4 +1,3 @@
-// See probe.hpp.
 #include "agent/client/checks/probe.hpp"
 
 #include <cctype>

@@ -1,4 +1,3 @@
-// See prober.hpp.
 #include "agent/client/checks/prober.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See script_probes.hpp.
 #include "agent/client/checks/script_probes.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See web_probes.hpp.
 #include "agent/client/checks/web_probes.hpp"
 
 #include "agent/client/checks/web_request.hpp"

@@ -1,4 +1,3 @@
-// See consul_functions.hpp.
 #include "agent/client/consul_vault/consul_functions.hpp"
 
 #include <algorithm>

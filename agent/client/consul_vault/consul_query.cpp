@@ -1,4 +1,3 @@
-// See consul_query.hpp.
 #include "agent/client/consul_vault/consul_query.hpp"
 
 #include <algorithm>

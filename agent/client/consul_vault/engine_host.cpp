@@ -1,4 +1,3 @@
-// See engine_host.hpp.
 #include "agent/client/consul_vault/engine_host.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See mesh_access.hpp.
 #include "agent/client/consul_vault/mesh_access.hpp"
 
 #include "agent/client/task_dir/safe_path.hpp"

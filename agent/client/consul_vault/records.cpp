@@ -1,4 +1,3 @@
-// See records.hpp.
 #include "agent/client/consul_vault/records.hpp"
 
 #include <openssl/sha.h>

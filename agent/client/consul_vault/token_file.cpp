@@ -1,4 +1,3 @@
-// See token_file.hpp.
 #include "agent/client/consul_vault/token_file.hpp"
 
 #include "agent/client/task_dir/safe_path.hpp"

@@ -1,4 +1,3 @@
-// See vault_functions.hpp.
 #include "agent/client/consul_vault/vault_functions.hpp"
 
 #include <algorithm>

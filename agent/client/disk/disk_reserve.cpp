@@ -1,4 +1,3 @@
-// See disk_reserve.hpp.
 #include "agent/client/disk/disk_reserve.hpp"
 
 #include "agent/log/log.hpp"

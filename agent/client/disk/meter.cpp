@@ -1,4 +1,3 @@
-// See meter.hpp.
 #include "agent/client/disk/meter.hpp"
 
 #include "engine/client/records/records.hpp"

@@ -1,4 +1,3 @@
-// See unclaimed_folders.hpp.
 #include "agent/client/disk/unclaimed_folders.hpp"
 
 #include "agent/log/log.hpp"

@@ -1,4 +1,3 @@
-// See meta.hpp.
 #include "agent/client/fingerprint/meta.hpp"
 
 #include "io/disk/durable_file.hpp"

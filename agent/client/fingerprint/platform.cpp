@@ -1,4 +1,3 @@
-// See platform.hpp.
 #include "agent/client/fingerprint/platform.hpp"
 
 #include "agent/cloud/metadata.hpp"

@@ -1,4 +1,3 @@
-// See identity_files.hpp.
 #include "agent/client/identity/identity_files.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See introduction.hpp.
 #include "agent/client/identity/introduction.hpp"
 
 #include <cstdlib>

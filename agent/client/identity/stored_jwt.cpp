@@ -1,4 +1,3 @@
-// See stored_jwt.hpp.
 #include "agent/client/identity/stored_jwt.hpp"
 
 #include <algorithm>

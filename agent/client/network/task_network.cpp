@@ -1,4 +1,3 @@
-// See task_network.hpp.
 #include "agent/client/network/task_network.hpp"
 
 #include "engine/client/records/shared_job.hpp"

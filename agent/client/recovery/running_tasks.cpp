@@ -1,4 +1,3 @@
-// See running_tasks.hpp.
 #include "agent/client/recovery/running_tasks.hpp"
 
 #include <cstdint>

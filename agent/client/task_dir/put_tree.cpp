@@ -1,4 +1,3 @@
-// See put_tree.hpp.
 #include "agent/client/task_dir/put_tree.hpp"
 
 #include <cerrno>

@@ -1,4 +1,3 @@
-// See safe_path.hpp.
 #include "agent/client/task_dir/safe_path.hpp"
 
 #include <algorithm>

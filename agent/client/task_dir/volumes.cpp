@@ -1,4 +1,3 @@
-// See volumes.hpp.
 #include "agent/client/task_dir/volumes.hpp"
 
 #include <unistd.h>

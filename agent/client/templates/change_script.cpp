@@ -1,4 +1,3 @@
-// See change_script.hpp.
 #include "agent/client/templates/change_script.hpp"
 
 #include <future>

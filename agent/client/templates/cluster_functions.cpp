@@ -1,4 +1,3 @@
-// See cluster_functions.hpp.
 #include "agent/client/templates/cluster_functions.hpp"
 
 #include <algorithm>

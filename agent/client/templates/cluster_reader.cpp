@@ -1,4 +1,3 @@
-// See cluster_reader.hpp.
 #include "agent/client/templates/cluster_reader.hpp"
 
 #include <algorithm>

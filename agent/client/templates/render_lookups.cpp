@@ -1,4 +1,3 @@
-// See render_lookups.hpp.
 #include "agent/client/templates/render_lookups.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See saved_values.hpp.
 #include "agent/client/templates/saved_values.hpp"
 
 #include "agent/client/task_dir/safe_path.hpp"

@@ -1,4 +1,3 @@
-// See task_origin.hpp.
 #include "agent/client/templates/task_origin.hpp"
 
 #include <fstream>

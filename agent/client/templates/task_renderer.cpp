@@ -1,4 +1,3 @@
-// See task_renderer.hpp.
 #include "agent/client/templates/task_renderer.hpp"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// See task_secrets.hpp.
 #include "agent/client/templates/task_secrets.hpp"
 
 #include <utility>

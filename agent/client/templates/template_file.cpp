@@ -1,4 +1,3 @@
-// See template_file.hpp.
 #include "agent/client/templates/template_file.hpp"
 
 #include <charconv>

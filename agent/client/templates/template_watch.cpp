@@ -1,4 +1,3 @@
-// See template_watch.hpp.
 #include "agent/client/templates/template_watch.hpp"
 
 #include <mutex>

@@ -1,4 +1,3 @@
-// See byte_size.hpp.
 #include "agent/config/blocks/byte_size.hpp"
 
 #include <cctype>

@@ -1,4 +1,3 @@
-// See join_source.hpp.
 #include "agent/config/blocks/join_source.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See key_protection.hpp.
 #include "agent/config/blocks/key_protection.hpp"
 
 #include "agent/config/blocks/config_block.hpp"

@@ -1,4 +1,3 @@
-// See snapshot_schedule.hpp.
 #include "agent/config/blocks/snapshot_schedule.hpp"
 
 #include "agent/config/blocks/config_block.hpp"

@@ -1,4 +1,3 @@
-// See ui.hpp.
 #include "agent/config/blocks/ui.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See agent/main/hidden_commands.hpp.
 #include "agent/main/hidden_commands.hpp"
 
 #include <cstdlib>

@@ -1,4 +1,3 @@
-// See agent/metrics/process_metrics.hpp.
 #include "agent/metrics/process_metrics.hpp"
 
 #include "io/os/processes/process.hpp"

@@ -1,4 +1,3 @@
-// See adopted_tokens.hpp.
 #include "agent/migration/adopted_tokens.hpp"
 
 #include "agent/client/consul_vault/records.hpp"

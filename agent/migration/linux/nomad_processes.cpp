@@ -1,4 +1,3 @@
-// See nomad_processes.hpp.
 #include "agent/migration/nomad_processes.hpp"
 
 #include <filesystem>

@@ -1,4 +1,3 @@
-// See takeover.hpp.
 #include "agent/migration/takeover.hpp"
 
 #include <fcntl.h>

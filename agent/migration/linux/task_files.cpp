@@ -1,4 +1,3 @@
-// See task_files.hpp.
 #include "agent/migration/task_files.hpp"
 
 #include <fcntl.h>

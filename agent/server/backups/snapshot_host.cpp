@@ -1,4 +1,3 @@
-// See snapshot_host.hpp.
 #include "agent/server/backups/snapshot_host.hpp"
 
 #include "agent/config/config.hpp"

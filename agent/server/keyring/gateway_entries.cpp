@@ -1,4 +1,3 @@
-// See gateway_entries.hpp.
 #include "agent/server/keyring/gateway_entries.hpp"
 
 #include "agent/cloud/http_loop.hpp"

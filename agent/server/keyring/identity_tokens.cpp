@@ -1,4 +1,3 @@
-// See identity_tokens.hpp.
 #include "agent/server/keyring/identity_tokens.hpp"
 
 #include "agent/crypto/jwt.hpp"

@@ -1,4 +1,3 @@
-// See key_work.hpp.
 #include "agent/server/keyring/key_work.hpp"
 
 #include <algorithm>

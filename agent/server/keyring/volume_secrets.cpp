@@ -1,4 +1,3 @@
-// See volume_secrets.hpp.
 #include "agent/server/keyring/volume_secrets.hpp"
 
 namespace drover::agent::secrets {

@@ -1,4 +1,3 @@
-// See bind_mounts.hpp.
 #include "drivers/shared/container/bind_mounts.hpp"
 
 #include <fcntl.h>

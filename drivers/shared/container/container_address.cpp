@@ -1,4 +1,3 @@
-// See container_address.hpp.
 #include "drivers/shared/container/container_address.hpp"
 
 #include "drivers/shared/container/runtime/json.hpp"

@@ -1,4 +1,3 @@
-// See container_cores.hpp.
 #include "drivers/shared/container/container_cores.hpp"
 
 #include <unistd.h>

@@ -1,4 +1,3 @@
-// See container_process.hpp.
 #include "drivers/shared/container/container_process.hpp"
 
 #include <sys/stat.h>

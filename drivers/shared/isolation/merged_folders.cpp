@@ -1,4 +1,3 @@
-// See merged_folders.hpp.
 #include "drivers/shared/isolation/merged_folders.hpp"
 
 #include <dirent.h>

@@ -1,4 +1,3 @@
-// See log_backlog.hpp.
 #include "drivers/shared/logs/log_backlog.hpp"
 
 #include <algorithm>

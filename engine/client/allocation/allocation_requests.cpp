@@ -1,4 +1,3 @@
-// See allocation_requests.hpp.
 #include "engine/client/allocation/allocation_requests.hpp"
 
 #include <string>

@@ -1,4 +1,3 @@
-// See allocation_services.hpp.
 #include "engine/client/allocation/allocation_services.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See allocation_setup.hpp.
 #include "engine/client/allocation/allocation_setup.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See deployment_health.hpp.
 #include "engine/client/allocation/deployment_health.hpp"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// See redirection.hpp.
 #include "engine/client/allocation/redirection.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See shutdown.hpp.
 #include "engine/client/allocation/shutdown.hpp"
 
 #include <algorithm>

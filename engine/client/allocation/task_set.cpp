@@ -1,4 +1,3 @@
-// See task_set.hpp.
 #include "engine/client/allocation/task_set.hpp"
 
 #include "engine/base/sometimes.hpp"

@@ -1,4 +1,3 @@
-// See data_handovers.hpp.
 #include "engine/client/handover/data_handovers.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See finished_work.hpp.
 #include "engine/client/handover/finished_work.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See held_resources.hpp.
 #include "engine/client/handover/held_resources.hpp"
 
 #include "engine/base/sometimes.hpp"

@@ -1,4 +1,3 @@
-// See machine_shutdown.hpp.
 #include "engine/client/handover/machine_shutdown.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See restore_confirmation.hpp.
 #include "engine/client/handover/restore_confirmation.hpp"
 
 #include "engine/base/sometimes.hpp"

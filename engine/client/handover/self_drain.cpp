@@ -1,4 +1,3 @@
-// See self_drain.hpp.
 #include "engine/client/handover/self_drain.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See start_gate.hpp.
 #include "engine/client/handover/start_gate.hpp"
 
 #include "engine/client/task/task_events.hpp"

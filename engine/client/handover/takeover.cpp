@@ -1,4 +1,3 @@
-// See takeover.hpp.
 #include "engine/client/handover/takeover.hpp"
 
 namespace drover::client {

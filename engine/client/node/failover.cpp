@@ -1,4 +1,3 @@
-// See failover.hpp.
 #include "engine/client/node/failover.hpp"
 
 #include <utility>

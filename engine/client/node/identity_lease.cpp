@@ -1,4 +1,3 @@
-// See identity_lease.hpp.
 #include "engine/client/node/identity_lease.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See node_identity.hpp.
 #include "engine/client/node/node_identity.hpp"
 
 #include <utility>

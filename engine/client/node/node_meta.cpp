@@ -1,4 +1,3 @@
-// See node_meta.hpp.
 #include "engine/client/node/node_meta.hpp"
 
 #include <cctype>

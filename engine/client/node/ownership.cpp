@@ -1,4 +1,3 @@
-// See ownership.hpp.
 #include "engine/client/node/ownership.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See plugin_supervisor.hpp.
 #include "engine/client/node/plugin_supervisor.hpp"
 
 #include "engine/base/quoted.hpp"

@@ -1,4 +1,3 @@
-// See quarantine.hpp.
 #include "engine/client/records/quarantine.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See check.hpp.
 #include "engine/client/services/check.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See probe_queue.hpp.
 #include "engine/client/services/probe_queue.hpp"
 
 #include <utility>

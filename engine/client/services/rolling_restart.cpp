@@ -1,4 +1,3 @@
-// See rolling_restart.hpp.
 #include "engine/client/services/rolling_restart.hpp"
 
 #include <algorithm>

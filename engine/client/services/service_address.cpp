@@ -1,4 +1,3 @@
-// See service_address.hpp.
 #include "engine/client/services/service_address.hpp"
 
 #include <algorithm>

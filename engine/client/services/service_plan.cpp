@@ -1,4 +1,3 @@
-// See service_plan.hpp.
 #include "engine/client/services/service_plan.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See service_set.hpp.
 #include "engine/client/services/service_set.hpp"
 
 #include <algorithm>

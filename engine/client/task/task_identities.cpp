@@ -1,4 +1,3 @@
-// See task_identities.hpp.
 #include "engine/client/task/task_identities.hpp"
 
 #include <algorithm>

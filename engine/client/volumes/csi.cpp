@@ -1,4 +1,3 @@
-// See csi.hpp.
 #include "engine/client/volumes/csi.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See csi_calls.hpp.
 #include "engine/client/volumes/csi_calls.hpp"
 
 #include <algorithm>

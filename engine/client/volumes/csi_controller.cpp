@@ -1,4 +1,3 @@
-// See csi_controller.hpp.
 #include "engine/client/volumes/csi_controller.hpp"
 
 #include <algorithm>

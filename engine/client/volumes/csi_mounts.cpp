@@ -1,4 +1,3 @@
-// See csi_mounts.hpp.
 #include "engine/client/volumes/csi_mounts.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See csi_plugins.hpp.
 #include "engine/client/volumes/csi_plugins.hpp"
 
 #include <algorithm>

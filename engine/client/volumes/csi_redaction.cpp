@@ -1,4 +1,3 @@
-// See csi_redaction.hpp.
 #include "engine/client/volumes/csi_redaction.hpp"
 
 #include "engine/base/percent_encoding.hpp"

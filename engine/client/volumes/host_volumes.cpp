@@ -1,4 +1,3 @@
-// See host_volumes.hpp.
 #include "engine/client/volumes/host_volumes.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See snapshot_schedule.hpp.
 #include "engine/control/backups/snapshot_schedule.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See quota_check.hpp.
 #include "engine/control/evaluations/quota_check.hpp"
 
 #include "engine/control/evaluations/removal_check.hpp"

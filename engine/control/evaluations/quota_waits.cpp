@@ -1,4 +1,3 @@
-// See quota_waits.hpp.
 #include "engine/control/evaluations/quota_waits.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See removal_check.hpp.
 #include "engine/control/evaluations/removal_check.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See rollout_check.hpp.
 #include "engine/control/evaluations/rollout_check.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See volume_waits.hpp.
 #include "engine/control/evaluations/volume_waits.hpp"
 
 #include <algorithm>

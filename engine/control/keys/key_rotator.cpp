@@ -1,4 +1,3 @@
-// See key_rotator.hpp.
 #include "engine/control/keys/key_rotator.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See key_usage.hpp.
 #include "engine/control/keys/key_usage.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See fences.hpp.
 #include "engine/control/watchers/fences.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See lack_of_room.hpp.
 #include "engine/control/watchers/lack_of_room.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See rebalancer.hpp.
 #include "engine/control/watchers/rebalancer.hpp"
 
 #include <map>

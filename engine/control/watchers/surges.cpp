@@ -1,4 +1,3 @@
-// See surges.hpp.
 #include "engine/control/watchers/surges.hpp"
 
 #include "engine/schema/objects/surge.hpp"

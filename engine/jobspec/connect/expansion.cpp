@@ -1,4 +1,3 @@
-// See expansion.hpp.
 #include "engine/jobspec/connect/expansion.hpp"
 
 #include <algorithm>

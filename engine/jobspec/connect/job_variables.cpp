@@ -1,4 +1,3 @@
-// See job_variables.hpp.
 #include "engine/jobspec/connect/job_variables.hpp"
 
 #include "engine/base/quoted.hpp"

@@ -1,4 +1,3 @@
-// See proxy_task.hpp.
 #include "engine/jobspec/connect/proxy_task.hpp"
 
 #include <algorithm>

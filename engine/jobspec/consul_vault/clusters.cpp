@@ -1,4 +1,3 @@
-// See clusters.hpp.
 #include "engine/jobspec/consul_vault/clusters.hpp"
 
 #include <algorithm>

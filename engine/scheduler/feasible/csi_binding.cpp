@@ -1,4 +1,3 @@
-// See csi_binding.hpp.
 #include "engine/scheduler/feasible/csi_binding.hpp"
 
 #include "engine/state/rules/csi.hpp"

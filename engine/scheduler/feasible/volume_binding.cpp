@@ -1,4 +1,3 @@
-// See volume_binding.hpp.
 #include "engine/scheduler/feasible/volume_binding.hpp"
 
 #include <algorithm>

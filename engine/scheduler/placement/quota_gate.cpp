@@ -1,4 +1,3 @@
-// See quota_gate.hpp.
 #include "engine/scheduler/placement/quota_gate.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See ranking_key.hpp.
 #include "engine/scheduler/placement/ranking_key.hpp"
 
 #include <google/protobuf/text_format.h>

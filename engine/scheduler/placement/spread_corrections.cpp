@@ -1,4 +1,3 @@
-// See spread_corrections.hpp.
 #include "engine/scheduler/placement/spread_corrections.hpp"
 
 #include "engine/schema/job.pb.h"

@@ -1,4 +1,3 @@
-// See spread_survivors.hpp.
 #include "engine/scheduler/placement/spread_survivors.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See volume_placement.hpp.
 #include "engine/scheduler/placement/volume_placement.hpp"
 
 #include <algorithm>

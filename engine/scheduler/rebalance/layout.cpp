@@ -1,4 +1,3 @@
-// See layout.hpp.
 #include "engine/scheduler/rebalance/layout.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See movable.hpp.
 #include "engine/scheduler/rebalance/movable.hpp"
 
 #include "engine/schema/objects/csi_rules.hpp"

@@ -1,4 +1,3 @@
-// See preferences.hpp.
 #include "engine/scheduler/rebalance/preferences.hpp"
 
 #include <algorithm>

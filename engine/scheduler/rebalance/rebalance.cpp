@@ -1,4 +1,3 @@
-// See rebalance.hpp.
 #include "engine/scheduler/rebalance/rebalance.hpp"
 
 #include <algorithm>

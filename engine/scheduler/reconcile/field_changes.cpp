@@ -1,4 +1,3 @@
-// See field_changes.hpp.
 #include "engine/scheduler/reconcile/field_changes.hpp"
 
 #include <map>

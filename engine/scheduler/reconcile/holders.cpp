@@ -1,4 +1,3 @@
-// See holders.hpp.
 #include "engine/scheduler/reconcile/holders.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See replacement_versions.hpp.
 #include "engine/scheduler/reconcile/replacement_versions.hpp"
 
 #include "engine/base/sometimes.hpp"

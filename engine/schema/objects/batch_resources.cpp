@@ -1,4 +1,3 @@
-// See batch_resources.hpp.
 #include "engine/schema/objects/batch_resources.hpp"
 
 #include <limits>

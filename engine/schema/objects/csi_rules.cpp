@@ -1,4 +1,3 @@
-// See csi_rules.hpp.
 #include "engine/schema/objects/csi_rules.hpp"
 
 #include <algorithm>

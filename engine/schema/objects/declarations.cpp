@@ -1,4 +1,3 @@
-// See declarations.hpp.
 #include "engine/schema/objects/declarations.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See failure.hpp.
 #include "engine/schema/objects/failure.hpp"
 
 #include "engine/schema/request.pb.h"

@@ -1,4 +1,3 @@
-// See host_volumes.hpp.
 #include "engine/schema/objects/host_volumes.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See mesh.hpp.
 #include "engine/schema/objects/mesh.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See node_attributes.hpp.
 #include "engine/schema/objects/node_attributes.hpp"
 
 #include <charconv>

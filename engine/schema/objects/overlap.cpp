@@ -1,4 +1,3 @@
-// See overlap.hpp.
 #include "engine/schema/objects/overlap.hpp"
 
 #include "engine/schema/job.pb.h"

@@ -1,4 +1,3 @@
-// See port_index.hpp.
 #include "engine/schema/objects/port_index.hpp"
 
 #include "engine/schema/allocation.pb.h"

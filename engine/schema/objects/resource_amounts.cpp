@@ -1,4 +1,3 @@
-// See resource_amounts.hpp.
 #include "engine/schema/objects/resource_amounts.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See services.hpp.
 #include "engine/schema/objects/services.hpp"
 
 #include <algorithm>

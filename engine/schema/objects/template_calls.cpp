@@ -1,4 +1,3 @@
-// See template_calls.hpp.
 #include "engine/schema/objects/template_calls.hpp"
 
 #include <algorithm>

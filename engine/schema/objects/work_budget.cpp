@@ -1,4 +1,3 @@
-// See work_budget.hpp.
 #include "engine/schema/objects/work_budget.hpp"
 
 #include <algorithm>

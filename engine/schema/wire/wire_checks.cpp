@@ -1,4 +1,3 @@
-// See wire_checks.hpp.
 #include "engine/schema/wire/wire_checks.hpp"
 
 #include <google/protobuf/descriptor.h>

@@ -1,4 +1,3 @@
-// See clock_skew.hpp.
 #include "engine/server/members/clock_skew.hpp"
 
 #include <algorithm>

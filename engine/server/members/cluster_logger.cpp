@@ -1,4 +1,3 @@
-// See cluster_logger.hpp.
 #include "engine/server/members/cluster_logger.hpp"
 
 #include <algorithm>

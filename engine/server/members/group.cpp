@@ -1,4 +1,3 @@
-// See group.hpp.
 #include "engine/server/members/group.hpp"
 
 #include <algorithm>

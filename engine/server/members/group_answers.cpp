@@ -1,4 +1,3 @@
-// See group_answers.hpp.
 #include "engine/server/members/group_answers.hpp"
 
 #include "engine/server/members/feature_level.hpp"

@@ -1,4 +1,3 @@
-// See known_servers.hpp.
 #include "engine/server/members/known_servers.hpp"
 
 #include <algorithm>

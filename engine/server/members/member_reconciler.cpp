@@ -1,4 +1,3 @@
-// See member_reconciler.hpp.
 #include "engine/server/members/member_reconciler.hpp"
 
 #include <algorithm>

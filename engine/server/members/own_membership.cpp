@@ -1,4 +1,3 @@
-// See own_membership.hpp.
 #include "engine/server/members/own_membership.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See registration.hpp.
 #include "engine/server/members/registration.hpp"
 
 #include <algorithm>

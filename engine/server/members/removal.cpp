@@ -1,4 +1,3 @@
-// See removal.hpp.
 #include "engine/server/members/removal.hpp"
 
 #include <string>

@@ -1,4 +1,3 @@
-// See routing.hpp.
 #include "engine/server/members/routing.hpp"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// See applied_state.hpp.
 #include "engine/server/snapshots/applied_state.hpp"
 
 #include <utility>

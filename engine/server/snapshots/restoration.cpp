@@ -1,4 +1,3 @@
-// See restoration.hpp.
 #include "engine/server/snapshots/restoration.hpp"
 
 #include <google/protobuf/message.h>

@@ -1,4 +1,3 @@
-// See snapshots.hpp.
 #include "engine/server/snapshots/snapshots.hpp"
 
 #include <algorithm>

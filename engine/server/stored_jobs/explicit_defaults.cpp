@@ -1,4 +1,3 @@
-// See explicit_defaults.hpp.
 #include "engine/server/stored_jobs/explicit_defaults.hpp"
 
 #include <algorithm>

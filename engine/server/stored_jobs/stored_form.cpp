@@ -1,4 +1,3 @@
-// See stored_form.hpp.
 #include "engine/server/stored_jobs/stored_form.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See expiries.hpp.
 #include "engine/server/tracking/expiries.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See admit_connect.hpp.
 #include "engine/server/writes/admit_connect.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See job_dry_run.hpp.
 #include "engine/server/writes/job_dry_run.hpp"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// See older_nodes.hpp.
 #include "engine/server/writes/older_nodes.hpp"
 
 #include <algorithm>

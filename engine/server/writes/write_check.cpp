@@ -1,4 +1,3 @@
-// See write_check.hpp.
 #include "engine/server/writes/write_check.hpp"
 
 #include "engine/state/rules/names.hpp"

@@ -1,4 +1,3 @@
-// See writes.hpp.
 #include "engine/server/writes/writes.hpp"
 
 #include "engine/jobspec/bounds.hpp"

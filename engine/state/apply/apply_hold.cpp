@@ -1,4 +1,3 @@
-// See apply_hold.hpp.
 #include "engine/state/apply/apply_hold.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See restored_indexes.hpp.
 #include "engine/state/apply/restored_indexes.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See budget_waits.hpp.
 #include "engine/state/disruptions/budget_waits.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See disruption_budget.hpp.
 #include "engine/state/disruptions/disruption_budget.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See replacements.hpp.
 #include "engine/state/disruptions/replacements.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See surge.hpp.
 #include "engine/state/disruptions/surge.hpp"
 
 #include "engine/schema/objects/surge.hpp"

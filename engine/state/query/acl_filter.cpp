@@ -1,4 +1,3 @@
-// See acl_filter.hpp.
 #include "engine/state/query/acl_filter.hpp"
 
 #include <algorithm>

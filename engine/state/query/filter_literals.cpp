@@ -1,4 +1,3 @@
-// See filter_literals.hpp.
 #include "engine/state/query/filter_literals.hpp"
 
 #include <charconv>

@@ -1,4 +1,3 @@
-// See filter_reader.hpp.
 #include "engine/state/query/filter_reader.hpp"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// See job_list.hpp.
 #include "engine/state/query/job_list.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See job_stub.hpp.
 #include "engine/state/query/job_stub.hpp"
 
 #include "engine/schema/job.pb.h"

@@ -1,4 +1,3 @@
-// See query_budget.hpp.
 #include "engine/state/query/query_budget.hpp"
 
 #include <algorithm>

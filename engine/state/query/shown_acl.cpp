@@ -1,4 +1,3 @@
-// See shown_acl.hpp.
 #include "engine/state/query/shown_acl.hpp"
 
 namespace drover::state {

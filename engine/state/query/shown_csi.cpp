@@ -1,4 +1,3 @@
-// See shown_csi.hpp.
 #include "engine/state/query/shown_csi.hpp"
 
 #include <set>

@@ -1,4 +1,3 @@
-// See claims.hpp.
 #include "engine/state/quotas/claims.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See job_account.hpp.
 #include "engine/state/quotas/job_account.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See ledger.hpp.
 #include "engine/state/quotas/ledger.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See plan_ledger.hpp.
 #include "engine/state/quotas/plan_ledger.hpp"
 
 namespace drover::state {

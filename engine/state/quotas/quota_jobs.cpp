@@ -1,4 +1,3 @@
-// See quota_jobs.hpp.
 #include "engine/state/quotas/quota_jobs.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See bootstrap.hpp.
 #include "engine/state/rules/bootstrap.hpp"
 
 #include "engine/schema/acl.pb.h"

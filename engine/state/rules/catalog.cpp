@@ -1,4 +1,3 @@
-// See catalog.hpp.
 #include "engine/state/rules/catalog.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See csi.hpp.
 #include "engine/state/rules/csi.hpp"
 
 #include <algorithm>

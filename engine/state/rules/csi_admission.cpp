@@ -1,4 +1,3 @@
-// See csi_admission.hpp.
 #include "engine/state/rules/csi_admission.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See csi_fan_out.hpp.
 #include "engine/state/rules/csi_fan_out.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See global_rows.hpp.
 #include "engine/state/rules/global_rows.hpp"
 
 #include "engine/base/quoted.hpp"

@@ -1,4 +1,3 @@
-// See holding.hpp.
 #include "engine/state/rules/holding.hpp"
 
 #include <algorithm>

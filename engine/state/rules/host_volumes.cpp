@@ -1,4 +1,3 @@
-// See host_volumes.hpp.
 #include "engine/state/rules/host_volumes.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See serving.hpp.
 #include "engine/state/rules/serving.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See start_waits.hpp.
 #include "engine/state/rules/start_waits.hpp"
 
 #include <algorithm>

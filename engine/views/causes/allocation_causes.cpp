@@ -1,4 +1,3 @@
-// See allocation_causes.hpp.
 #include "engine/views/causes/allocation_causes.hpp"
 
 #include <algorithm>

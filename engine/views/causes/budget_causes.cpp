@@ -1,4 +1,3 @@
-// See budget_causes.hpp.
 #include "engine/views/causes/budget_causes.hpp"
 
 #include <algorithm>

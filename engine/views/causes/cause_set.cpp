@@ -1,4 +1,3 @@
-// See cause_set.hpp.
 #include "engine/views/causes/cause_set.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See deployment_causes.hpp.
 #include "engine/views/causes/deployment_causes.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See downtime.hpp.
 #include "engine/views/causes/downtime.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See placement_causes.hpp.
 #include "engine/views/causes/placement_causes.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See words.hpp.
 #include "engine/views/causes/words.hpp"
 
 #include <algorithm>

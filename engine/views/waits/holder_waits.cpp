@@ -1,4 +1,3 @@
-// See holder_waits.hpp.
 #include "engine/views/waits/holder_waits.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See quota_shortage.hpp.
 #include "engine/views/waits/quota_shortage.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See remedies.hpp.
 #include "engine/views/waits/remedies.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See wait.hpp.
 #include "engine/views/waits/wait.hpp"
 
 #include "engine/base/text.hpp"

@@ -1,4 +1,3 @@
-// See wait_kinds.hpp.
 #include "engine/views/waits/wait_kinds.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See io/archive_names/archive_names.hpp.
 #include "io/archive_names/archive_names.hpp"
 
 #include <archive_entry.h>

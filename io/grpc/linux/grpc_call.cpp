@@ -1,4 +1,3 @@
-// See grpc_call.hpp.
 #include "io/grpc/grpc_call.hpp"
 
 #include <fcntl.h>

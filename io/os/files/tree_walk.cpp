@@ -1,4 +1,3 @@
-// See tree_walk.hpp.
 #include "io/os/files/tree_walk.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See io/os/bytes.hpp.
 #include "io/os/bytes.hpp"
 
 #include <boost/algorithm/searching/knuth_morris_pratt.hpp>

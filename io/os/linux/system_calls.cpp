@@ -1,4 +1,3 @@
-// See io/os/unix/system_calls.hpp.
 #include "io/os/unix/system_calls.hpp"
 
 #include <poll.h>

@@ -1,4 +1,3 @@
-// See io/os/directory.hpp.
 #include "io/os/directory.hpp"
 
 #include <dirent.h>

@@ -1,4 +1,3 @@
-// See io/os/file_status.hpp.
 #include "io/os/file_status.hpp"
 
 #include <sys/stat.h>

@@ -1,4 +1,3 @@
-// See io/os/process.hpp.
 #include "io/os/process.hpp"
 
 #include <pthread.h>

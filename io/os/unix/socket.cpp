@@ -1,4 +1,3 @@
-// See io/os/socket.hpp.
 #include "io/os/socket.hpp"
 
 #include <arpa/inet.h>

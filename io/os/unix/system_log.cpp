@@ -1,4 +1,3 @@
-// See io/os/system_log.hpp.
 #include "io/os/system_log.hpp"
 
 #include <syslog.h>

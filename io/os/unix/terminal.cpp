@@ -1,4 +1,3 @@
-// See io/os/terminal.hpp.
 #include "io/os/terminal.hpp"
 
 #include <poll.h>

@@ -1,4 +1,3 @@
-// See adapters.hpp.
 #include "io/os/generic/adapters.hpp"
 
 #include "io/os/windows/win32.hpp"

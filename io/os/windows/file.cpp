@@ -1,4 +1,3 @@
-// See io/os/file.hpp.
 #include "io/os/file.hpp"
 
 #include <algorithm>

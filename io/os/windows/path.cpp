@@ -1,4 +1,3 @@
-// See io/os/path.hpp.
 #include "io/os/path.hpp"
 
 #include "io/os/windows/win32.hpp"

@@ -1,4 +1,3 @@
-// See io/os/signals.hpp.
 #include "io/os/signals.hpp"
 
 #include <array>

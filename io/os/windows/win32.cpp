@@ -1,4 +1,3 @@
-// See win32.hpp.
 #include "io/os/windows/win32.hpp"
 
 #include <io.h>

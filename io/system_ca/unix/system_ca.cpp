@@ -1,4 +1,3 @@
-// See io/system_ca/system_ca.hpp.
 #include "io/system_ca/system_ca.hpp"
 
 #include <unistd.h>

@@ -1,4 +1,3 @@
-// See exchange.hpp.
 #include "sim/checks/data/exchange.hpp"
 
 #include "sim/checks/decisions/committed_states.hpp"

@@ -1,4 +1,3 @@
-// See lock_timers.hpp.
 #include "sim/checks/data/lock_timers.hpp"
 
 #include "engine/schema/request.pb.h"

@@ -1,4 +1,3 @@
-// See response_checker.hpp.
 #include "sim/checks/data/response_checker.hpp"
 
 #include "sim/checks/data/exchange.hpp"

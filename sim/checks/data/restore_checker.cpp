@@ -1,4 +1,3 @@
-// See restore_checker.hpp.
 #include "sim/checks/data/restore_checker.hpp"
 
 #include "sim/checks/decisions/committed_states.hpp"

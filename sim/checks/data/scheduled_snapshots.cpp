@@ -1,4 +1,3 @@
-// See scheduled_snapshots.hpp.
 #include "sim/checks/data/scheduled_snapshots.hpp"
 
 #include <algorithm>

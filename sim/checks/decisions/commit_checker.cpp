@@ -1,4 +1,3 @@
-// See commit_checker.hpp.
 #include "sim/checks/decisions/commit_checker.hpp"
 
 #include "engine/state/state.hpp"

@@ -1,4 +1,3 @@
-// See committed_states.hpp.
 #include "sim/checks/decisions/committed_states.hpp"
 
 #include "engine/schema/entry.pb.h"

@@ -1,4 +1,3 @@
-// See due_checker.hpp.
 #include "sim/checks/decisions/due_checker.hpp"
 
 #include <algorithm>

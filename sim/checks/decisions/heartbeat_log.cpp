@@ -1,4 +1,3 @@
-// See heartbeat_log.hpp.
 #include "sim/checks/decisions/heartbeat_log.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See hold_checker.hpp.
 #include "sim/checks/decisions/hold_checker.hpp"
 
 #include <algorithm>

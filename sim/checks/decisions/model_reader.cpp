@@ -1,4 +1,3 @@
-// See model_reader.hpp.
 #include "sim/checks/decisions/model_reader.hpp"
 
 #include <algorithm>

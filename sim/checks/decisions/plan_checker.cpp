@@ -1,4 +1,3 @@
-// See plan_checker.hpp.
 #include "sim/checks/decisions/plan_checker.hpp"
 
 #include <algorithm>

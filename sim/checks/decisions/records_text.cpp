@@ -1,4 +1,3 @@
-// See records_text.hpp.
 #include "sim/checks/decisions/records_text.hpp"
 
 #include <algorithm>

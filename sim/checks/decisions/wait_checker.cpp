@@ -1,4 +1,3 @@
-// See wait_checker.hpp.
 #include "sim/checks/decisions/wait_checker.hpp"
 
 #include <algorithm>

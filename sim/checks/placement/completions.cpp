@@ -1,4 +1,3 @@
-// See completions.hpp.
 #include "sim/checks/placement/completions.hpp"
 
 #include <string>

@@ -1,4 +1,3 @@
-// See final_ends.hpp.
 #include "sim/checks/placement/final_ends.hpp"
 
 #include <string>

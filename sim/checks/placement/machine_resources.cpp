@@ -1,4 +1,3 @@
-// See machine_resources.hpp.
 #include "sim/checks/placement/machine_resources.hpp"
 
 #include "engine/schema/allocation.pb.h"

@@ -1,4 +1,3 @@
-// See ports.hpp.
 #include "sim/checks/placement/ports.hpp"
 
 #include "engine/schema/allocation.pb.h"

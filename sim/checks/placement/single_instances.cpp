@@ -1,4 +1,3 @@
-// See single_instances.hpp.
 #include "sim/checks/placement/single_instances.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See stored_job.hpp.
 #include "sim/checks/placement/stored_job.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See summaries.hpp.
 #include "sim/checks/placement/summaries.hpp"
 
 #include <utility>

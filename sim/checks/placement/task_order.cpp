@@ -1,4 +1,3 @@
-// See task_order.hpp.
 #include "sim/checks/placement/task_order.hpp"
 
 #include "engine/schema/job.pb.h"

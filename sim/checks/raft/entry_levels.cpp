@@ -1,4 +1,3 @@
-// See entry_levels.hpp.
 #include "sim/checks/raft/entry_levels.hpp"
 
 #include "engine/schema/entry.pb.h"

@@ -1,4 +1,3 @@
-// See protocol.hpp.
 #include "sim/checks/raft/protocol.hpp"
 
 #include <algorithm>

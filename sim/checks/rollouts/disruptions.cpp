@@ -1,4 +1,3 @@
-// See disruptions.hpp.
 #include "sim/checks/rollouts/disruptions.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See job_changes.hpp.
 #include "sim/checks/rollouts/job_changes.hpp"
 
 #include <algorithm>

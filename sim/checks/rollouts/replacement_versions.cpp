@@ -1,4 +1,3 @@
-// See replacement_versions.hpp.
 #include "sim/checks/rollouts/replacement_versions.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See rolling_restarts.hpp.
 #include "sim/checks/rollouts/rolling_restarts.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See agent_monitor.hpp.
 #include "sim/checks/tasks/agent_monitor.hpp"
 
 #include "engine/base/duration.hpp"

@@ -1,4 +1,3 @@
-// See allocation_step.hpp.
 #include "sim/checks/tasks/allocation_step.hpp"
 
 #include "engine/client/service_instance.hpp"

@@ -1,4 +1,3 @@
-// See file_retention.hpp.
 #include "sim/checks/tasks/file_retention.hpp"
 
 #include "engine/base/match.hpp"

@@ -1,4 +1,3 @@
-// See request_pacing.hpp.
 #include "sim/checks/tasks/request_pacing.hpp"
 
 #include "engine/schema/request.pb.h"

@@ -1,4 +1,3 @@
-// See task_checker.hpp.
 #include "sim/checks/tasks/task_checker.hpp"
 
 #include "sim/checks/tasks/agent_monitor.hpp"

@@ -1,4 +1,3 @@
-// See child_process.hpp.
 #include "sim/cli/child_process.hpp"
 
 #include <sys/wait.h>

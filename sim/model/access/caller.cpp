@@ -1,4 +1,3 @@
-// See caller.hpp.
 #include "sim/model/access/caller.hpp"
 
 #include <algorithm>

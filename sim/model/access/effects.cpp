@@ -1,4 +1,3 @@
-// See effects.hpp.
 #include "sim/model/access/effects.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See filter.hpp.
 #include "sim/model/access/filter.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See messages.hpp.
 #include "sim/model/access/messages.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See permission.hpp.
 #include "sim/model/access/permission.hpp"
 
 #include <algorithm>

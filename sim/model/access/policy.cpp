@@ -1,4 +1,3 @@
-// See policy.hpp.
 #include "sim/model/access/policy.hpp"
 
 #include <vector>

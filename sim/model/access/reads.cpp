@@ -1,4 +1,3 @@
-// See reads.hpp.
 #include "sim/model/access/reads.hpp"
 
 #include <google/protobuf/util/message_differencer.h>

@@ -1,4 +1,3 @@
-// See refusals.hpp.
 #include "sim/model/access/refusals.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See required_fields.hpp.
 #include "sim/model/access/required_fields.hpp"
 
 #include <google/protobuf/message.h>

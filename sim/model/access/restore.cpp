@@ -1,4 +1,3 @@
-// See restore.hpp.
 #include "sim/model/access/restore.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See rights.hpp.
 #include "sim/model/access/rights.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See store.hpp.
 #include "sim/model/access/store.hpp"
 
 #include <algorithm>

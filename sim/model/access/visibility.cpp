@@ -1,4 +1,3 @@
-// See visibility.hpp.
 #include "sim/model/access/visibility.hpp"
 
 namespace drover::sim::model::access {

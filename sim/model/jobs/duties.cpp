@@ -1,4 +1,3 @@
-// See duties.hpp.
 #include "sim/model/jobs/duties.hpp"
 
 #include <algorithm>

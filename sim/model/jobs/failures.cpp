@@ -1,4 +1,3 @@
-// See failures.hpp.
 #include "sim/model/jobs/failures.hpp"
 
 #include <algorithm>

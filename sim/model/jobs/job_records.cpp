@@ -1,4 +1,3 @@
-// See job_records.hpp.
 #include "sim/model/jobs/job_records.hpp"
 
 namespace drover::sim::model {

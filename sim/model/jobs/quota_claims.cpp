@@ -1,4 +1,3 @@
-// See quota_claims.hpp.
 #include "sim/model/jobs/quota_claims.hpp"
 
 #include <algorithm>

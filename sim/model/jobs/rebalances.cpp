@@ -1,4 +1,3 @@
-// See rebalances.hpp.
 #include "sim/model/jobs/rebalances.hpp"
 
 #include <algorithm>

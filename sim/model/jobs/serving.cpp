@@ -1,4 +1,3 @@
-// See serving.hpp.
 #include "sim/model/jobs/serving.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See surges.hpp.
 #include "sim/model/jobs/surges.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See updates.hpp.
 #include "sim/model/jobs/updates.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See vacancies.hpp.
 #include "sim/model/jobs/vacancies.hpp"
 
 #include <algorithm>

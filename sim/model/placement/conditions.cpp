@@ -1,4 +1,3 @@
-// See conditions.hpp.
 #include "sim/model/placement/conditions.hpp"
 
 #include <re2/re2.h>

@@ -1,4 +1,3 @@
-// See fleet.hpp.
 #include "sim/model/placement/fleet.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See overlap.hpp.
 #include "sim/model/placement/overlap.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See placer.hpp.
 #include "sim/model/placement/placer.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See quotas.hpp.
 #include "sim/model/placement/quotas.hpp"
 
 #include <algorithm>

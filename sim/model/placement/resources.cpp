@@ -1,4 +1,3 @@
-// See resources.hpp.
 #include "sim/model/placement/resources.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See scores.hpp.
 #include "sim/model/placement/scores.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See volumes.hpp.
 #include "sim/model/placement/volumes.hpp"
 
 #include <algorithm>

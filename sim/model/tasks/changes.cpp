@@ -1,4 +1,3 @@
-// See changes.hpp.
 #include "sim/model/tasks/changes.hpp"
 
 #include <cctype>

@@ -1,4 +1,3 @@
-// See check_history.hpp.
 #include "sim/model/tasks/check_history.hpp"
 
 #include <algorithm>

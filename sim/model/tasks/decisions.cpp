@@ -1,4 +1,3 @@
-// See decisions.hpp.
 #include "sim/model/tasks/decisions.hpp"
 
 #include "sim/model/tasks/events.hpp"

@@ -1,4 +1,3 @@
-// See duties.hpp.
 #include "sim/model/tasks/duties.hpp"
 
 #include "sim/model/tasks/changes.hpp"

@@ -1,4 +1,3 @@
-// See events.hpp.
 #include "sim/model/tasks/events.hpp"
 
 #include "sim/model/tasks/poststop.hpp"

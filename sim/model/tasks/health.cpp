@@ -1,4 +1,3 @@
-// See health.hpp.
 #include "sim/model/tasks/health.hpp"
 
 #include "sim/model/tasks/services.hpp"

@@ -1,4 +1,3 @@
-// See job_rules.hpp.
 #include "sim/model/tasks/job_rules.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See launch.hpp.
 #include "sim/model/tasks/launch.hpp"
 
 #include <cctype>

@@ -1,4 +1,3 @@
-// See migration.hpp.
 #include "sim/model/tasks/migration.hpp"
 
 #include "engine/base/result.hpp"

@@ -1,4 +1,3 @@
-// See poststop.hpp.
 #include "sim/model/tasks/poststop.hpp"
 
 namespace drover::sim::task_model {

@@ -1,4 +1,3 @@
-// See reports.hpp.
 #include "sim/model/tasks/reports.hpp"
 
 #include "sim/model/tasks/health.hpp"

@@ -1,4 +1,3 @@
-// See services.hpp.
 #include "sim/model/tasks/services.hpp"
 
 #include "engine/base/uuid.hpp"

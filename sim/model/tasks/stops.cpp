@@ -1,4 +1,3 @@
-// See stops.hpp.
 #include "sim/model/tasks/stops.hpp"
 
 #include "sim/model/tasks/services.hpp"

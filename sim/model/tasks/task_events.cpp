@@ -1,4 +1,3 @@
-// See task_events.hpp.
 #include "sim/model/tasks/task_events.hpp"
 
 #include <algorithm>

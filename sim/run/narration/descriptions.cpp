@@ -1,4 +1,3 @@
-// See descriptions.hpp.
 #include "sim/run/narration/descriptions.hpp"
 
 #include "engine/schema/objects/placement_batch.hpp"

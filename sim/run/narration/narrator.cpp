@@ -1,4 +1,3 @@
-// See narrator.hpp.
 #include "sim/run/narration/narrator.hpp"
 
 #include "engine/base/duration.hpp"

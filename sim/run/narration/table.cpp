@@ -1,4 +1,3 @@
-// See table.hpp.
 #include "sim/run/narration/table.hpp"
 
 #include <algorithm>

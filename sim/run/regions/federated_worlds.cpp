@@ -1,4 +1,3 @@
-// See federated_worlds.hpp.
 #include "sim/run/regions/federated_worlds.hpp"
 
 #include <algorithm>

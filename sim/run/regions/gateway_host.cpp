@@ -1,4 +1,3 @@
-// See gateway_host.hpp.
 #include "sim/run/regions/gateway_host.hpp"
 
 #include <algorithm>

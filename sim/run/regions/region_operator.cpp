@@ -1,4 +1,3 @@
-// See region_operator.hpp.
 #include "sim/run/regions/region_operator.hpp"
 
 #include <algorithm>

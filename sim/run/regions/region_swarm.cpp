@@ -1,4 +1,3 @@
-// See region_swarm.hpp.
 #include "sim/run/regions/region_swarm.hpp"
 
 #include <array>

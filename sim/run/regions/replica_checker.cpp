@@ -1,4 +1,3 @@
-// See replica_checker.hpp.
 #include "sim/run/regions/replica_checker.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See request_effects.hpp.
 #include "sim/run/regions/request_effects.hpp"
 
 #include <algorithm>

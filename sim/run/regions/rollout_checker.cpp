@@ -1,4 +1,3 @@
-// See rollout_checker.hpp.
 #include "sim/run/regions/rollout_checker.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See wan.hpp.
 #include "sim/run/regions/wan.hpp"
 
 #include <algorithm>

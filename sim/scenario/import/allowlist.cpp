@@ -1,4 +1,3 @@
-// See allowlist.hpp.
 #include "sim/scenario/import/allowlist.hpp"
 
 #include <algorithm>

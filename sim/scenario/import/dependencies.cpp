@@ -1,4 +1,3 @@
-// See dependencies.hpp.
 #include "sim/scenario/import/dependencies.hpp"
 
 #include <re2/re2.h>

@@ -1,4 +1,3 @@
-// See scrubber.hpp.
 #include "sim/scenario/import/scrubber.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See imported_cluster.hpp.
 #include "sim/scenario/reader/imported_cluster.hpp"
 
 #include <filesystem>

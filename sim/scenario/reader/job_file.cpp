@@ -1,4 +1,3 @@
-// See job_file.hpp.
 #include "sim/scenario/reader/job_file.hpp"
 
 #include "engine/base/quoted.hpp"

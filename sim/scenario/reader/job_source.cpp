@@ -1,4 +1,3 @@
-// See job_source.hpp.
 #include "sim/scenario/reader/job_source.hpp"
 
 #include <fstream>

@@ -1,4 +1,3 @@
-// See regions_reader.hpp.
 #include "sim/scenario/reader/regions_reader.hpp"
 
 #include <algorithm>

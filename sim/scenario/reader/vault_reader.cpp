@@ -1,4 +1,3 @@
-// See vault_reader.hpp.
 #include "sim/scenario/reader/vault_reader.hpp"
 
 #include "sim/scenario/scalars.hpp"

@@ -1,4 +1,3 @@
-// See world_reader.hpp.
 #include "sim/scenario/reader/world_reader.hpp"
 
 #include "sim/scenario/scalars.hpp"

@@ -1,4 +1,3 @@
-// See draw.hpp.
 #include "sim/script/draw/draw.hpp"
 
 #include <sstream>

@@ -1,4 +1,3 @@
-// See job_features.hpp.
 #include "sim/script/draw/job_features.hpp"
 
 #include <algorithm>

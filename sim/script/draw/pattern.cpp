@@ -1,4 +1,3 @@
-// See pattern.hpp.
 #include "sim/script/draw/pattern.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See step_kinds.hpp.
 #include "sim/script/draw/step_kinds.hpp"
 
 namespace drover::sim {

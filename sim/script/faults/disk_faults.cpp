@@ -1,4 +1,3 @@
-// See disk_faults.hpp.
 #include "sim/script/faults/disk_faults.hpp"
 
 #include "sim/script/faults/faults.hpp"

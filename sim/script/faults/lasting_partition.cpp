@@ -1,4 +1,3 @@
-// See lasting_partition.hpp.
 #include "sim/script/faults/lasting_partition.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See machine_faults.hpp.
 #include "sim/script/faults/machine_faults.hpp"
 
 #include "sim/world/world.hpp"

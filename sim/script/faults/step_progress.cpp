@@ -1,4 +1,3 @@
-// See step_progress.hpp.
 #include "sim/script/faults/step_progress.hpp"
 
 namespace drover::sim {

@@ -1,4 +1,3 @@
-// See step_text.hpp.
 #include "sim/script/faults/step_text.hpp"
 
 #include "sim/world/world.hpp"

@@ -1,4 +1,3 @@
-// See acl_tokens.hpp.
 #include "sim/script/workloads/acl_tokens.hpp"
 
 #include <utility>

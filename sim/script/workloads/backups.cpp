@@ -1,4 +1,3 @@
-// See backups.hpp.
 #include "sim/script/workloads/backups.hpp"
 
 #include <vector>

@@ -1,4 +1,3 @@
-// See csi_operators.hpp.
 #include "sim/script/workloads/csi_operators.hpp"
 
 #include <algorithm>

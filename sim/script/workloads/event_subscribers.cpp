@@ -1,4 +1,3 @@
-// See event_subscribers.hpp.
 #include "sim/script/workloads/event_subscribers.hpp"
 
 #include <set>

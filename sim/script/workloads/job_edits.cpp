@@ -1,4 +1,3 @@
-// See job_edits.hpp.
 #include "sim/script/workloads/job_edits.hpp"
 
 #include <algorithm>

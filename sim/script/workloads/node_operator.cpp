@@ -1,4 +1,3 @@
-// See node_operator.hpp.
 #include "sim/script/workloads/node_operator.hpp"
 
 #include "engine/schema/request.pb.h"

@@ -1,4 +1,3 @@
-// See operators.hpp.
 #include "sim/script/workloads/operators.hpp"
 
 #include <array>

@@ -1,4 +1,3 @@
-// See variable_locks.hpp.
 #include "sim/script/workloads/variable_locks.hpp"
 
 #include <algorithm>

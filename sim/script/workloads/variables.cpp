@@ -1,4 +1,3 @@
-// See variables.hpp.
 #include "sim/script/workloads/variables.hpp"
 
 #include <string>

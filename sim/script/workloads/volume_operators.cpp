@@ -1,4 +1,3 @@
-// See volume_operators.hpp.
 #include "sim/script/workloads/volume_operators.hpp"
 
 #include <algorithm>

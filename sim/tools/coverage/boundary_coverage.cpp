@@ -1,4 +1,3 @@
-// See boundary_coverage.hpp.
 #include "sim/tools/coverage/boundary_coverage.hpp"
 
 #include <boost/core/demangle.hpp>

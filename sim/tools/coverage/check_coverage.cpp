@@ -1,4 +1,3 @@
-// See check_coverage.hpp.
 #include "sim/tools/coverage/check_coverage.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See probes.hpp.
 #include "sim/tools/coverage/probes.hpp"
 
 #include <atomic>

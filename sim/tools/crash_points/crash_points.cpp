@@ -1,4 +1,3 @@
-// See crash_points.hpp.
 #include "sim/tools/crash_points/crash_points.hpp"
 
 #include <deque>

@@ -1,4 +1,3 @@
-// See comparison.hpp.
 #include "sim/tools/downtime/comparison.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See recording.hpp.
 #include "sim/tools/downtime/recording.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See report.hpp.
 #include "sim/tools/downtime/report.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See script.hpp.
 #include "sim/tools/downtime/script.hpp"
 
 #include <array>

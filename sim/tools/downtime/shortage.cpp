@@ -1,4 +1,3 @@
-// See shortage.hpp.
 #include "sim/tools/downtime/shortage.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See cases.hpp.
 #include "sim/tools/explore/cases.hpp"
 
 #include <algorithm>

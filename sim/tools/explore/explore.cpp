@@ -1,4 +1,3 @@
-// See explore.hpp.
 #include "sim/tools/explore/explore.hpp"
 
 #include <atomic>

@@ -1,4 +1,3 @@
-// See interventions.hpp.
 #include "sim/tools/explore/interventions.hpp"
 
 #include <algorithm>

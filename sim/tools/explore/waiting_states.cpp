@@ -1,4 +1,3 @@
-// See waiting_states.hpp.
 #include "sim/tools/explore/waiting_states.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See real_operator.hpp.
 #include "sim/tools/real/real_operator.hpp"
 
 #include "engine/base/percent_encoding.hpp"

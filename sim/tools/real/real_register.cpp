@@ -1,4 +1,3 @@
-// See real_register.hpp.
 #include "sim/tools/real/real_register.hpp"
 
 #include "engine/jobspec/jobspec.hpp"

@@ -1,4 +1,3 @@
-// See real_run.hpp.
 #include "sim/tools/real/real_run.hpp"
 
 #include <thread>

@@ -1,4 +1,3 @@
-// See real_steps.hpp.
 #include "sim/tools/real/real_steps.hpp"
 
 #include <csignal>

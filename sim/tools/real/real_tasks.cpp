@@ -1,4 +1,3 @@
-// See real_tasks.hpp.
 #include "sim/tools/real/real_tasks.hpp"
 
 #include <csignal>

@@ -1,4 +1,3 @@
-// See real_world.hpp.
 #include "sim/tools/real/real_world.hpp"
 
 #include <filesystem>

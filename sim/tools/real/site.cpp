@@ -1,4 +1,3 @@
-// See site.hpp.
 #include "sim/tools/real/site.hpp"
 
 #include <fcntl.h>

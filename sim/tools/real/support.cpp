@@ -1,4 +1,3 @@
-// See support.hpp.
 #include "sim/tools/real/support.hpp"
 
 #include "engine/base/strings.hpp"

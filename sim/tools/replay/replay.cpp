@@ -1,4 +1,3 @@
-// See replay.hpp.
 #include "sim/tools/replay/replay.hpp"
 
 #include "engine/schema/node.pb.h"

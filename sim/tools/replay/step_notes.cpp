@@ -1,4 +1,3 @@
-// See step_notes.hpp.
 #include "sim/tools/replay/step_notes.hpp"
 
 #include "engine/base/match.hpp"

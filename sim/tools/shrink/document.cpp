@@ -1,4 +1,3 @@
-// See document.hpp.
 #include "sim/tools/shrink/document.hpp"
 
 #include <algorithm>

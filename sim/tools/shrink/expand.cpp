@@ -1,4 +1,3 @@
-// See expand.hpp.
 #include "sim/tools/shrink/expand.hpp"
 
 #include "sim/run/regions/federated_worlds.hpp"

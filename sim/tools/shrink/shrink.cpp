@@ -1,4 +1,3 @@
-// See shrink.hpp.
 #include "sim/tools/shrink/shrink.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See timeline.hpp.
 #include "sim/tools/timeline/timeline.hpp"
 
 #include <numeric>

@@ -1,4 +1,3 @@
-// See changed_behaviour.hpp.
 #include "sim/tools/upgrade_plan/changed_behaviour.hpp"
 
 #include <algorithm>

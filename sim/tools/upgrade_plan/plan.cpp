@@ -1,4 +1,3 @@
-// See plan.hpp.
 #include "sim/tools/upgrade_plan/plan.hpp"
 
 #include "engine/base/release.hpp"

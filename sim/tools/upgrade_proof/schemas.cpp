@@ -1,4 +1,3 @@
-// See schemas.hpp.
 #include "sim/tools/upgrade_proof/schemas.hpp"
 
 #include "sim/world/releases/releases.hpp"

@@ -1,4 +1,3 @@
-// See changes.hpp.
 #include "sim/tools/what_if/changes.hpp"
 
 #include <algorithm>

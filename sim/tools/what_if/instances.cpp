@@ -1,4 +1,3 @@
-// See instances.hpp.
 #include "sim/tools/what_if/instances.hpp"
 
 #include "engine/schema/allocation.pb.h"

@@ -1,4 +1,3 @@
-// See job_facts.hpp.
 #include "sim/tools/what_if/job_facts.hpp"
 
 #include "engine/schema/job.pb.h"

@@ -1,4 +1,3 @@
-// See live_facts.hpp.
 #include "sim/tools/what_if/live_facts.hpp"
 
 #include "engine/consul_vault/json.hpp"

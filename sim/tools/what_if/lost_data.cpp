@@ -1,4 +1,3 @@
-// See lost_data.hpp.
 #include "sim/tools/what_if/lost_data.hpp"
 
 #include "engine/schema/host_volume.pb.h"

@@ -1,4 +1,3 @@
-// See next_launch.hpp.
 #include "sim/tools/what_if/next_launch.hpp"
 
 #include "engine/scheduler/plan.hpp"

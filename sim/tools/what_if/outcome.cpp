@@ -1,4 +1,3 @@
-// See outcome.hpp.
 #include "sim/tools/what_if/outcome.hpp"
 
 #include <algorithm>

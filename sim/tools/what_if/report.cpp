@@ -1,4 +1,3 @@
-// See report.hpp.
 #include "sim/tools/what_if/report.hpp"
 
 #include <algorithm>

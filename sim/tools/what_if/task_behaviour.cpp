@@ -1,4 +1,3 @@
-// See task_behaviour.hpp.
 #include "sim/tools/what_if/task_behaviour.hpp"
 
 #include "engine/scheduler/reconcile/changes.hpp"

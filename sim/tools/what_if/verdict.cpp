@@ -1,4 +1,3 @@
-// See verdict.hpp.
 #include "sim/tools/what_if/verdict.hpp"
 
 #include "engine/schema/job.pb.h"

@@ -1,4 +1,3 @@
-// See what_if.hpp.
 #include "sim/tools/what_if/what_if.hpp"
 
 #include <span>

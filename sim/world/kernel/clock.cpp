@@ -1,4 +1,3 @@
-// See clock.hpp.
 #include "sim/world/kernel/clock.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See message_filters.hpp.
 #include "sim/world/network/message_filters.hpp"
 
 #include "engine/schema/request.pb.h"

@@ -1,4 +1,3 @@
-// See node_checks.hpp.
 #include "sim/world/nodes/node_checks.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See node_cleanups.hpp.
 #include "sim/world/nodes/node_cleanups.hpp"
 
 #include <algorithm>

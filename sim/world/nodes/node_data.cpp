@@ -1,4 +1,3 @@
-// See node_data.hpp.
 #include "sim/world/nodes/node_data.hpp"
 
 #include <algorithm>

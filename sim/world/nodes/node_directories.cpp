@@ -1,4 +1,3 @@
-// See node_directories.hpp.
 #include "sim/world/nodes/node_directories.hpp"
 
 #include <algorithm>

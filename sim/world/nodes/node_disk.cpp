@@ -1,4 +1,3 @@
-// See node_disk.hpp.
 #include "sim/world/nodes/node_disk.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See node_driver.hpp.
 #include "sim/world/nodes/node_driver.hpp"
 
 #include <algorithm>

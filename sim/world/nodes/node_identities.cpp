@@ -1,4 +1,3 @@
-// See node_identities.hpp.
 #include "sim/world/nodes/node_identities.hpp"
 
 #include "engine/schema/request.pb.h"

@@ -1,4 +1,3 @@
-// See node_integrations.hpp.
 #include "sim/world/nodes/node_integrations.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See node_link.hpp.
 #include "sim/world/nodes/node_link.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See node_plugin.hpp.
 #include "sim/world/nodes/node_plugin.hpp"
 
 #include "sim/world/world.hpp"

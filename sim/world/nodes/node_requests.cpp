@@ -1,4 +1,3 @@
-// See node_requests.hpp.
 #include "sim/world/nodes/node_requests.hpp"
 
 #include <algorithm>

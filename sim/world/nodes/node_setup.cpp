@@ -1,4 +1,3 @@
-// See node_setup.hpp.
 #include "sim/world/nodes/node_setup.hpp"
 
 #include <algorithm>

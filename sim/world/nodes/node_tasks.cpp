@@ -1,4 +1,3 @@
-// See node_tasks.hpp.
 #include "sim/world/nodes/node_tasks.hpp"
 
 #include <utility>

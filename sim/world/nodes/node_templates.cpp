@@ -1,4 +1,3 @@
-// See node_templates.hpp.
 #include "sim/world/nodes/node_templates.hpp"
 
 #include <algorithm>

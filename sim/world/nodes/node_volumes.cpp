@@ -1,4 +1,3 @@
-// See node_volumes.hpp.
 #include "sim/world/nodes/node_volumes.hpp"
 
 #include <algorithm>

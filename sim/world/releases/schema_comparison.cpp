@@ -1,4 +1,3 @@
-// See schema_comparison.hpp.
 #include "sim/world/releases/schema_comparison.hpp"
 
 #include <google/protobuf/descriptor.h>

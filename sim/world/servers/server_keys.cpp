@@ -1,4 +1,3 @@
-// See server_keys.hpp.
 #include "sim/world/servers/server_keys.hpp"
 
 #include <algorithm>

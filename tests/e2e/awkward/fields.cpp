@@ -1,4 +1,3 @@
-// See fields.hpp.
 #include "tests/e2e/awkward/fields.hpp"
 
 #include <google/protobuf/descriptor.h>

@@ -1,4 +1,3 @@
-// See raw_http.hpp.
 #include "tests/e2e/awkward/raw_http.hpp"
 
 #include <arpa/inet.h>

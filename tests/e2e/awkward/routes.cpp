@@ -1,4 +1,3 @@
-// See routes.hpp.
 #include "tests/e2e/awkward/routes.hpp"
 
 #include <re2/re2.h>

@@ -1,4 +1,3 @@
-// See subject.hpp.
 #include "tests/e2e/awkward/subject.hpp"
 
 #include <sys/resource.h>

@@ -1,4 +1,3 @@
-// See values.hpp.
 #include "tests/e2e/awkward/values.hpp"
 
 #include <array>

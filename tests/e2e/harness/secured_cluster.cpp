@@ -1,4 +1,3 @@
-// See secured_cluster.hpp.
 #include "tests/e2e/harness/secured_cluster.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See shop.hpp.
 #include "tests/e2e/harness/shop.hpp"
 
 #include <stdexcept>

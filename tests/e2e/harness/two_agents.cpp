@@ -1,4 +1,3 @@
-// See two_agents.hpp.
 #include "tests/e2e/harness/two_agents.hpp"
 
 #include <stdlib.h>

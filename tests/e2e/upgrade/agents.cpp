@@ -1,4 +1,3 @@
-// See agents.hpp.
 #include "tests/e2e/upgrade/agents.hpp"
 
 #include <signal.h>

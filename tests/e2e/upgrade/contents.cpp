@@ -1,4 +1,3 @@
-// See contents.hpp.
 #include "tests/e2e/upgrade/contents.hpp"
 
 namespace drover::agent::releases {

@@ -1,4 +1,3 @@
-// See life.hpp.
 #include "tests/e2e/upgrade/life.hpp"
 
 #include <algorithm>

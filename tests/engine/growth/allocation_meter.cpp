@@ -1,4 +1,3 @@
-// See allocation_meter.hpp.
 #include "tests/engine/growth/allocation_meter.hpp"
 
 #include <atomic>

@@ -1,4 +1,3 @@
-// See cost.hpp.
 #include "tests/engine/growth/cost.hpp"
 
 #include "engine/schema/objects/work_budget.hpp"

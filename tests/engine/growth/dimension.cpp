@@ -1,4 +1,3 @@
-// See dimension.hpp.
 #include "tests/engine/growth/dimension.hpp"
 
 #include <set>

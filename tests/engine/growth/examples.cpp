@@ -1,4 +1,3 @@
-// See examples.hpp.
 #include "tests/engine/growth/examples.hpp"
 
 #include <google/protobuf/text_format.h>

@@ -1,4 +1,3 @@
-// See instruction_counter.hpp.
 #include "tests/engine/growth/instruction_counter.hpp"
 
 #include <google/protobuf/util/delimited_message_util.h>

@@ -1,4 +1,3 @@
-// See node_pipeline.hpp.
 #include "tests/engine/growth/node_pipeline.hpp"
 
 #include "engine/client/allocation/group_network.hpp"

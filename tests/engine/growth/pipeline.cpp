@@ -1,4 +1,3 @@
-// See pipeline.hpp.
 #include "tests/engine/growth/pipeline.hpp"
 
 #include "engine/jobspec/multiregion.hpp"

@@ -1,4 +1,3 @@
-// See small_cluster.hpp.
 #include "tests/engine/rebalance/small_cluster.hpp"
 
 #include <deque>

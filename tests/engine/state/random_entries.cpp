@@ -1,4 +1,3 @@
-// See random_entries.hpp.
 #include "tests/engine/state/random_entries.hpp"
 
 #include <array>

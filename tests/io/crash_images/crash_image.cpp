@@ -1,4 +1,3 @@
-// See crash_image.hpp.
 #include "tests/io/crash_images/crash_image.hpp"
 
 #include <fstream>

@@ -1,4 +1,3 @@
-// See file_seam.hpp.
 #include "tests/io/crash_images/file_seam.hpp"
 
 #include <fcntl.h>

@@ -1,4 +1,3 @@
-// See agent/api/http/prediction_process.hpp.
 #include "agent/api/http/prediction_process.hpp"
 
 #include <sys/mman.h>

@@ -1,4 +1,3 @@
-// See migration_review.hpp.
 #include "agent/cli/commands/operator/migration_review.hpp"
 
 #include <iostream>

@@ -1,4 +1,3 @@
-// See nomad_restore.hpp.
 #include "agent/cli/commands/operator/nomad_restore.hpp"
 
 #include <iostream>

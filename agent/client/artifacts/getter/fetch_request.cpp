@@ -1,4 +1,3 @@
-// See fetch_request.hpp.
 #include "agent/client/artifacts/getter/fetch_request.hpp"
 
 #include "engine/schema/json_value.hpp"

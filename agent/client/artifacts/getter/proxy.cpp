@@ -1,4 +1,3 @@
-// See proxy.hpp.
 #include "agent/client/artifacts/getter/proxy.hpp"
 
 #include <curl/curl.h>

@@ -1,4 +1,3 @@
-// See s3.hpp.
 #include "agent/client/artifacts/getter/s3.hpp"
 
 #include <algorithm>

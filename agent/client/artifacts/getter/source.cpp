@@ -1,4 +1,3 @@
-// See source.hpp.
 #include "agent/client/artifacts/getter/source.hpp"
 
 #include <algorithm>

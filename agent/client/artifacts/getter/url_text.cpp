@@ -1,4 +1,3 @@
-// See url_text.hpp.
 #include "agent/client/artifacts/getter/url_text.hpp"
 #include "engine/base/percent_encoding.hpp"
 

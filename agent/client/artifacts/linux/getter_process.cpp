@@ -1,4 +1,3 @@
-// See getter_process.hpp.
 #include "agent/client/artifacts/getter_process.hpp"
 #include "io/os/processes/spawn.hpp"
 

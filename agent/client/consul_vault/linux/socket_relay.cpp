@@ -1,4 +1,3 @@
-// See socket_relay.hpp.
 #include "agent/client/consul_vault/socket_relay.hpp"
 
 #include <netdb.h>

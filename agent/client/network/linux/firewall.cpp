@@ -1,4 +1,3 @@
-// See firewall.hpp.
 #include "agent/client/network/firewall.hpp"
 
 #include "agent/client/network/networks.hpp"

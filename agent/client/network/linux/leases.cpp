@@ -1,4 +1,3 @@
-// See leases.hpp.
 #include "agent/client/network/leases.hpp"
 
 #include <filesystem>

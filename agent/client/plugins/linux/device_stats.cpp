@@ -1,4 +1,3 @@
-// See device_stats.hpp.
 #include "agent/client/plugins/device_stats.hpp"
 
 #include <cmath>

@@ -1,4 +1,3 @@
-// See plugins.hpp.
 #include "agent/client/plugins/plugins.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See adopted_tasks.hpp.
 #include "agent/client/recovery/adopted_tasks.hpp"
 
 namespace drover::agent {

@@ -1,4 +1,3 @@
-// See task_socket.hpp.
 #include <fcntl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>

@@ -1,4 +1,3 @@
-// See csi_host.hpp.
 #include "agent/client/volumes/csi_host.hpp"
 
 #include <fcntl.h>

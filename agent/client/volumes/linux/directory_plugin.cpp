@@ -1,4 +1,3 @@
-// See directory_plugin.hpp.
 #include "agent/client/volumes/directory_plugin.hpp"
 
 #include <fcntl.h>

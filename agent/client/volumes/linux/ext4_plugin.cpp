@@ -1,4 +1,3 @@
-// See ext4_plugin.hpp.
 #include "agent/client/volumes/ext4_plugin.hpp"
 
 #include <fcntl.h>

@@ -1,4 +1,3 @@
-// See program_plugin.hpp.
 #include "agent/client/volumes/program_plugin.hpp"
 
 #include <sys/wait.h>

@@ -1,4 +1,3 @@
-// See volume_plugins.hpp.
 #include "agent/client/volumes/volume_plugins.hpp"
 
 #include <unistd.h>

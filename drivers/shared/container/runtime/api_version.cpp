@@ -1,4 +1,3 @@
-// See api_version.hpp.
 #include "drivers/shared/container/runtime/api_version.hpp"
 
 #include <algorithm>

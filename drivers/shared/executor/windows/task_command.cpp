@@ -1,4 +1,3 @@
-// See task_command.hpp.
 #include "drivers/shared/executor/windows/task_command.hpp"
 
 #include "io/os/processes/windows/child.hpp"

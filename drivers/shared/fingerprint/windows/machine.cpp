@@ -1,4 +1,3 @@
-// See drivers/shared/fingerprint/machine.hpp.
 #include "drivers/shared/fingerprint/machine.hpp"
 
 #include "io/os/windows/win32.hpp"

@@ -1,4 +1,3 @@
-// See log_monitor.hpp.
 #include "drivers/shared/logs/log_monitor.hpp"
 
 #include <fcntl.h>

@@ -1,4 +1,3 @@
-// See run_program.hpp.
 #include "drivers/shared/os/run_program.hpp"
 
 #include <fcntl.h>

@@ -1,4 +1,3 @@
-// See saved_environment.hpp.
 #include "drivers/shared/os/saved_environment.hpp"
 
 #include <sys/mman.h>

@@ -1,4 +1,3 @@
-// See drivers/shared/process/exec_in_run.hpp.
 #include "drivers/shared/process/exec_in_run.hpp"
 
 #include "drivers/shared/alloc_exec/client.hpp"

@@ -1,4 +1,3 @@
-// See drivers/shared/process/process_watch.hpp.
 #include "drivers/shared/process/process_watch.hpp"
 
 #include <cerrno>

@@ -1,4 +1,3 @@
-// See user_environment.hpp.
 #include "drivers/shared/process/user_environment.hpp"
 
 #include <pwd.h>

@@ -1,4 +1,3 @@
-// See io/os/processes/user.hpp.
 #include "io/os/processes/user.hpp"
 
 namespace drover::drivers {

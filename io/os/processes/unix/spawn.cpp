@@ -1,4 +1,3 @@
-// See spawn.hpp.
 #include "io/os/processes/spawn.hpp"
 
 #include <fcntl.h>

@@ -1,4 +1,3 @@
-// See child.hpp.
 #include "io/os/processes/windows/child.hpp"
 
 #include <sstream>

@@ -1,4 +1,3 @@
-// See command_line.hpp.
 #include "io/os/processes/windows/command_line.hpp"
 
 #include <algorithm>

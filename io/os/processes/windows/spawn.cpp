@@ -1,4 +1,3 @@
-// See io/os/processes/spawn.hpp.
 #include "io/os/processes/spawn.hpp"
 
 #include <cstdlib>

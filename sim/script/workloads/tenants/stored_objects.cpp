@@ -1,4 +1,3 @@
-// See stored_objects.hpp.
 #include "sim/script/workloads/tenants/stored_objects.hpp"
 
 #include <map>

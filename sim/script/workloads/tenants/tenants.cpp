@@ -1,4 +1,3 @@
-// See tenants.hpp.
 #include "sim/script/workloads/tenants/tenants.hpp"
 
 #include "sim/script/workloads/tenants/drawn_requests.hpp"

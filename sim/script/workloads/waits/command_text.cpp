@@ -1,4 +1,3 @@
-// See command_text.hpp.
 #include "sim/script/workloads/waits/command_text.hpp"
 
 #include <algorithm>

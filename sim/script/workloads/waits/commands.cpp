@@ -1,4 +1,3 @@
-// See commands.hpp.
 #include "sim/script/workloads/waits/commands.hpp"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See interference.hpp.
 #include "sim/script/workloads/waits/interference.hpp"
 
 #include <algorithm>

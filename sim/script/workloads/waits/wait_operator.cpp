@@ -1,4 +1,3 @@
-// See wait_operator.hpp.
 #include "sim/script/workloads/waits/wait_operator.hpp"
 
 #include <algorithm>

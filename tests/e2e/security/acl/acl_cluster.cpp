@@ -1,4 +1,3 @@
-// See acl_cluster.hpp.
 #include "tests/e2e/security/acl/acl_cluster.hpp"
 
 #include <gtest/gtest.h>
