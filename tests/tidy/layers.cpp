@@ -21,7 +21,8 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"agent/cli/", "commands > jobs > allocations files > . > text"},
         {"agent/cli/commands/", "job node operator > acl alloc var volume > ."},
         {"agent/client/",
-         ". > consul_vault plugins disk recovery > templates identity artifacts fingerprint volumes > task_dir "
+         ". > consul_vault plugins disk recovery > templates identity artifacts fingerprint "
+         "volumes > task_dir "
          "network "
          "checks"},
         {"agent/client/artifacts/", ". > getter"},

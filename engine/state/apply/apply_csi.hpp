@@ -1,6 +1,6 @@
 // What the files that apply CSI changes share, and the hooks that other changes call. Claims are
-// granted and ended only here, so the log decides who may write. docs/internals/architecture.md has the
-// reasons.
+// granted and ended only here, so the log decides who may write. docs/internals/architecture.md has
+// the reasons.
 #pragma once
 
 #include "engine/state/apply/apply.hpp"

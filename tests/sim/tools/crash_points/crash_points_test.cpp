@@ -19,10 +19,11 @@ protected:
         return try_crashes(scenario, 1, sample, {.threads = 2});
     }
 
-    Scenario scenario = read_scenario_file(DROVER_SOURCE_DIR "/scenarios/crash-points/crash-points-of-" +
-                                           std::string{GetParam()} + ".yaml")
-                            .value()
-                            .scenario;
+    Scenario scenario =
+        read_scenario_file(DROVER_SOURCE_DIR "/scenarios/crash-points/crash-points-of-" +
+                           std::string{GetParam()} + ".yaml")
+            .value()
+            .scenario;
 };
 
 TEST_P(CrashPoints, AreSurvived) {

@@ -50,8 +50,8 @@ TEST(ReleasedScenarios, pass_with_todays_simulator) {
         if (record.path().extension() == ".md") continue;
         std::string commit;
         std::ifstream{record.path()} >> commit;
-        const auto changed = output_of_git("diff --name-only -M100% --diff-filter=MD " +
-                                           commit + " -- 'scenarios/*.yaml'");
+        const auto changed = output_of_git("diff --name-only -M100% --diff-filter=MD " + commit +
+                                           " -- 'scenarios/*.yaml'");
         ASSERT_TRUE(changed) << record.path() << " names a commit that git does not know";
         std::istringstream files{*changed};
         for (std::string file; std::getline(files, file);) {
