@@ -7,6 +7,7 @@
 
 #include "agent/crypto/jwt.hpp"
 #include "agent/crypto/openssl.hpp"
+#include "engine/schema/json/json_members.hpp"
 
 namespace drover::agent::jwt {
 namespace {
@@ -38,11 +39,6 @@ Result<Key> usable(EVP_PKEY* raw_key) {
 
 // Without this callback, OpenSSL would prompt for a password on the terminal.
 int no_password(char*, int, int, void*) { return -1; }
-
-std::string text_member(const JsonValue& jwk, std::string_view name) {
-    const JsonValue* member = jwk.find(name);
-    return member != nullptr && member->text() != nullptr ? *member->text() : std::string{};
-}
 
 Result<std::string> bytes_member(const JsonValue& jwk, const std::string& name, std::size_t fewest,
                                  std::size_t most) {
