@@ -19,6 +19,7 @@ namespace {
 struct PlannedStops {
     std::set<Uuid> for_update, others;
     std::vector<Uuid> surplus;                   // those of `others` that are no longer needed
+    std::vector<Uuid> moved;                     // those of `others` that migrate
     std::vector<state::AllocationPtr> updated;   // these need the budget
     std::vector<state::AllocationPtr> replaced;  // these have ended or must leave anyway
 };
@@ -31,6 +32,8 @@ PlannedStops stops_of(const schema::Plan& plan) {
             (is_update ? stops.for_update : stops.others).insert(state::to_uuid(one.id()));
             if (one.desired_description() == scheduler::not_needed)
                 stops.surplus.push_back(state::to_uuid(one.id()));
+            if (one.desired_description() == scheduler::stopped_for_migration)
+                stops.moved.push_back(state::to_uuid(one.id()));
         }
     }
     return stops;
@@ -69,6 +72,18 @@ bool keeps_new_failure(const state::StateView& view, const PlannedStops& stops,
     });
 }
 
+// A failure follows the reschedule policy. A move would replace it without an attempt left, and
+// claim the room in the quota that the failure has freed.
+bool moves_new_failure(const state::StateView& view, const PlannedStops& stops,
+                       std::uint64_t planned_at) {
+    return std::ranges::any_of(stops.moved, [&](const Uuid& id) {
+        const state::AllocationPtr row = view.allocation(id);
+        return row && row->client_status == state::ClientStatus::failed &&
+               !row->server_terminal() && row->body.modify_index() > planned_at &&
+               row->job->type() == "service";
+    });
+}
+
 bool was_halted(const state::DeploymentPtr& deployment, std::uint64_t planned_at) {
     return deployment && deployment->modify_index() > planned_at &&
            (deployment->status() == "paused" || deployment->status() == "failed");
@@ -97,6 +112,10 @@ bool is_rollout_overtaken(const state::StateView& view, const schema::Plan& plan
     PlannedStops stops = stops_of(plan);
     if (keeps_new_failure(view, stops, planned_at)) {
         SOMETIMES("control.failure_during_scale_down");
+        return true;
+    }
+    if (moves_new_failure(view, stops, planned_at)) {
+        SOMETIMES("control.failure_during_move");
         return true;
     }
     for (const schema::NodeAllocations& node : plan.placements()) {

@@ -49,6 +49,7 @@ struct ReconcileInputs {
 };
 
 inline constexpr const char* not_needed = "alloc not needed due to job update";
+inline constexpr const char* stopped_for_migration = "alloc is being migrated";
 inline constexpr const char* stopped_for_update = "alloc is being updated due to job update";
 
 struct Stop {

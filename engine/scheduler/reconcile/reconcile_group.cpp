@@ -267,7 +267,7 @@ void GroupRun::take_out_lost_canaries() {
             job_.result.stops.push_back({row, why, client_status, {}});
         }
     };
-    take_out(classes_.migrate, "alloc is being migrated", "");
+    take_out(classes_.migrate, stopped_for_migration, "");
     take_out(classes_.lost, lost_with_node, "lost");
     for (const auto& [id, row] : trials_) {
         if (untainted_.contains(id) || reschedule_now_.contains(id)) canaries_.emplace(id, row);

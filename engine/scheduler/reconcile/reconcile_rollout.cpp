@@ -104,7 +104,7 @@ void GroupRun::replace_duplicates() {
 void GroupRun::migrate() {
     desired_.set_migrate(classes_.migrate.size());
     for (const auto& row : in_name_order(classes_.migrate)) {
-        job_.result.stops.push_back({row, "alloc is being migrated", {}, {}});
+        job_.result.stops.push_back({row, stopped_for_migration, {}, {}});
         const auto transition = row->body.desired_transition();
         const bool only_stops = job_.inputs.batch &&
                                 (transition.reschedule() || transition.migrate_disable_placement());
