@@ -1,5 +1,5 @@
 // Who may send which request. See "Required capabilities" in docs/guides/access-control.md, and the
-// tables of docs/operations/events.md and docs/reference/views.md.
+// tables of docs/reference/events.md and docs/reference/views.md.
 #pragma once
 
 #include "sim/model/access/caller.hpp"

@@ -1,4 +1,4 @@
-// What a permitted query returns. See docs/reference/http-api.md and docs/operations/events.md.
+// What a permitted query returns. See docs/reference/http-api.md and docs/reference/events.md.
 #pragma once
 
 #include <optional>
