@@ -1,4 +1,4 @@
-// What a restore brings back. See "Save and restore a snapshot" in docs/operations/operations.md.
+// What a restore brings back. See "What a restore does" in docs/operations/backup.md.
 #pragma once
 
 #include "sim/model/access/store.hpp"
