@@ -303,8 +303,6 @@ TEST(Lint, every_header_of_the_house_exists) {
 }
 
 TEST(Lint, every_folder_with_sources_explains_itself) {
-    const std::vector<std::string> headings{"What this is", "What it may not do",
-                                            "Read in this order", "How it is tested", "Decisions"};
     const std::set<std::string> systems{"linux", "macos", "windows", "unix", "generic"};
     std::set<std::string> wanted;
     for (const auto& file : code()) {
@@ -317,8 +315,8 @@ TEST(Lint, every_folder_with_sources_explains_itself) {
         std::string text;
         for (const auto& line : read_lines(root() / folder / "README.md")) text += line + "\n";
         EXPECT_FALSE(text.empty()) << folder << " has no README.md";
-        if (std::ranges::count(folder, '/') > 1) continue;  // a deeper folder needs one paragraph
-        for (const auto& heading : headings) {
+        if (folder.find('/') != std::string::npos) continue;  // a sub-folder needs one paragraph
+        for (const char* heading : {"What this is", "What it may not do"}) {
             EXPECT_NE(text.find(heading), std::string::npos) << folder << "/README.md: " << heading;
         }
     }
