@@ -2,7 +2,7 @@
 // core.hpp.
 #include <utility>
 
-#include "engine/base/sometimes.hpp"
+#include "engine/raft/conf_change.hpp"
 #include "engine/schema/wire/decoding.hpp"
 #include "engine/server/core/core.hpp"
 
@@ -27,13 +27,9 @@ control::EntryPtr command_of(Step& step, const raft::Entry& entry, const Proposa
     return parsed;
 }
 
-bool holds_secrets(const schema::Entry& entry) {
-    return entry.has_change_acl() || entry.has_change_variable();
-}
-
 }  // namespace
 
-void Server::Core::apply_committed(Step& step, const std::vector<raft::Entry>& entries) {
+void Server::Core::apply_committed(StepContext& step, const std::vector<raft::Entry>& entries) {
     if (entries.empty()) return;
     if (entries.size() >= many_entries && !is_watched()) state_.defer_digest();
     for (const raft::Entry& entry : entries) {
@@ -47,29 +43,30 @@ void Server::Core::apply_committed(Step& step, const std::vector<raft::Entry>& e
 
 // Whoever leads or waits for an answer must see the state as of every entry. Where nobody does, as
 // when a log is replayed, rows need to be hashed only after the last entry.
-bool Server::Core::is_watched() const { return leadership_ || requests_.size() > 0; }
+bool Server::Core::is_watched() const { return leadership_ || requests_.table().size() > 0; }
 
-void Server::Core::apply_one(Step& step, const raft::Entry& entry) {
+void Server::Core::apply_one(StepContext& step, const raft::Entry& entry) {
     const std::uint64_t index = entry.index.value();
     snapshots_.applied(entry.payload().size());
-    for (const RequestKey key : requests_.disproved_by(entry.term)) resend(step, key);
+    WritePath::retry_disproved(step, requests_, entry.term);
     const bool is_conf_change = entry.kind == raft::EntryKind::conf_change;
     if (!is_conf_change && !entry.payload().empty()) return apply_command(step, entry);
     again_ = again_ || leadership_.has_value();
     if (is_conf_change) return apply_conf_change(step, entry);
     state_.apply_empty(index);
-    if (leadership_) leadership_->leader.applied_empty(index);
-    (void)settle_slots(step, entry);
+    if (leadership_) leadership_->leader().applied_empty(index);
+    writes_.applied_empty(step, requests_, entry);
 }
 
-void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
+void Server::Core::apply_command(StepContext& step, const raft::Entry& entry) {
     const std::uint64_t index = entry.index.value();
-    const control::EntryPtr command = command_of(step, entry, slots_);
+    const control::EntryPtr command = command_of(step, entry, writes_.proposals());
     if (!command) {
         return halt(step, "entry " + std::to_string(index) +
                               " cannot be read; restore this server from its peers");
     }
-    auto foreseen = leadership_ ? leadership_->leader.take_foreseen(index, *command) : std::nullopt;
+    auto foreseen =
+        leadership_ ? leadership_->leader().take_foreseen(index, *command) : std::nullopt;
     state::ApplyResult result = state_.apply(index, *command, std::move(foreseen));
     if (result.outcome == state::Applied::unknown) {
         return halt(step, "nothing is applied from entry " + std::to_string(index) +
@@ -82,65 +79,72 @@ void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
     if (is_watched() || !result.changes.of<state::Servers>().empty() ||
         command->has_restore_state())
         state_.settle_digest();
-    parked_.changed(result.changes);
+    requests_.parked().changed(result.changes);
     if (command->has_restore_state() && result.outcome == state::Applied::done) {
         restored(step, result.unknown_sections);
     }
-    if (leadership_) leadership_->leader.applied(index, *command, result, view(), step.moment());
-    if (leadership_) leadership_->expiries.applied(*command, result.changes, view(), step.now);
+    if (leadership_) leadership_->applied(step, index, *command, result);
     // Any other entry may have given the leader something to do. Expiries have their own deadline.
-    if (leadership_ && (!holds_secrets(*command) || leadership_->leader.broker().has_work()))
+    if (leadership_ && (!holds_secrets(*command) || leadership_->leader().broker().has_work()))
         again_ = true;
-    learn_outcome(step, *command, result);
-    if (const auto asked = settle_slots(step, entry)) {
-        answer_written(step, *asked, *command, result);
-    }
-    if (!result.changes.of<state::Servers>().empty()) {
-        servers_changed(step);
-        if (leadership_) leadership_->next_level_check = step.now;
-    }
-    if (config_.has_event_stream && !command->has_restore_state()) {
-        events_.set_subscribed(step.now < subscribed_until_);
-        events_.note(index, *command, std::move(result.changes), entry.payload().size());
-    }
+    writes_.applied(step, requests_, acting_leader(), entry, *command, result);
+    if (!result.changes.of<state::Servers>().empty()) servers_changed(step);
+    reads_.applied(step, entry, *command, std::move(result.changes));
     if (!command->has_change_feature_level()) return;
-    offer_workers();
+    if (leadership_) leadership_->offer_workers(step);
     retry_held(step);
 }
 
-// Returns the request whose entry this is, for its answer. What can never happen is tried again.
-std::optional<RequestKey> Server::Core::settle_slots(Step& step, const raft::Entry& entry) {
-    const ProposalTracker::Settled settled = slots_.settle(entry);
-    for (const RequestKey key : settled.never) {
-        if (requests_.find(key) != nullptr) resend(step, key);
+void Server::Core::apply_conf_change(StepContext& step, const raft::Entry& entry) {
+    const auto change = raft::decode_conf_change(entry.payload());
+    if (!change) {
+        return halt(step, "entry " + std::to_string(entry.index.value()) +
+                              " is no configuration change: " + change.error().message +
+                              "; restore this server from its peers");
     }
-    if (settled.committed && requests_.find(*settled.committed) != nullptr) {
-        SOMETIMES("server.proposal_settled");
-        return settled.committed;
-    }
-    return std::nullopt;
+    // A refusal is the same on every member, and leaves the configuration as it is.
+    const raft::ConfState before = raft_.conf();
+    const auto outcome = raft_.apply_conf_change(step.now, *change);
+    const state::Changes changes =
+        state_.apply_departures(entry.index.value(), raft::departed(before, raft_.conf()));
+    state_.settle_digest();
+    requests_.parked().changed(changes);
+    if (leadership_) leadership_->leader().applied_empty(entry.index.value());
+    servers_changed(step);
+    writes_.applied_conf_change(step, requests_, entry, change->context, outcome);
+    if (members_.conf_changed(step.now, before.contains(raft_.id()), raft_, view()))
+        requests_.refuse_waiting(step);
 }
 
-// A write that we passed on shows up in our own log: that is its answer, whatever became of the
-// server that we passed it to.
-void Server::Core::learn_outcome(Step& step, const schema::Entry& command,
-                                 const state::ApplyResult& result) {
-    const auto key = requests_.forwarded_with_id(command.request_id());
-    if (!key) return;
-    Pending* pending = requests_.find(*key);
-    // The leader alone knows how long a node may be silent.
-    const auto body = pending->request->body_case();
-    if (body == schema::Request::kRegisterNode || body == schema::Request::kUpdateNodeStatus) {
-        SOMETIMES("server.node_write_settled");
-        pending->fate_hidden = true;
-        return;
+// An operator brought another state back: nothing that was known about the old one holds.
+void Server::Core::restored(StepContext& step, const std::vector<state::SnapshotSection>& unknown) {
+    state_.keep(unknown);
+    reads_.state_replaced(view());
+    drop_leaders_work();
+    requests_.state_replaced();
+    step.report(Severity::warning, "the state was replaced by that of a snapshot at entry " +
+                                       std::to_string(view().applied_index()));
+}
+
+void Server::Core::install(StepContext& step, const raft::Snapshot& snapshot) {
+    auto loaded = intake_.take(snapshot, state_.config());
+    if (!loaded) {
+        return halt(step, "the snapshot received at index " +
+                              std::to_string(snapshot.meta.index.value()) +
+                              " cannot be loaded: " + loaded.error().message);
     }
-    // Anybody can choose a request's id, so an entry with secrets answers nobody: the leader does.
-    if (holds_secrets(command)) {
-        pending->fate_hidden = true;
-        return;
-    }
-    answer_written(step, *key, command, result);
+    state_.replace(std::move(*loaded));
+    reads_.state_replaced(view());
+    snapshots_.installed(snapshot.meta.index, snapshot.data);
+    members_.snapshot_installed(group());
+    writes_.log_replaced(step, requests_, snapshots_.index());
+    requests_.state_replaced();
+    servers_changed(step);
+}
+
+void Server::Core::servers_changed(StepContext& step) {
+    members_.servers_changed(step, group(), config_);
+    if (leadership_) leadership_->servers_changed(step);
 }
 
 }  // namespace drover::server

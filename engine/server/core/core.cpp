@@ -6,6 +6,8 @@
 
 #include "engine/base/match.hpp"
 #include "engine/base/sometimes.hpp"
+#include "engine/server/core/forwarding.hpp"
+#include "engine/server/core/hand_over.hpp"
 #include "engine/server/members/feature_level.hpp"
 #include "engine/server/own_region.hpp"
 #include "engine/server/snapshots/snapshot.hpp"
@@ -14,10 +16,6 @@
 
 namespace drover::server {
 namespace {
-
-// Where a life of a server begins to count what it asks of others. What they answer to an earlier
-// life may still be on its way, and must not look like an answer to this one.
-std::uint64_t first_number(Prng& prng) { return prng.next() >> 1; }
 
 bool asks(const raft::Message& message) {
     return std::holds_alternative<raft::MsgPreVote>(message.body) ||
@@ -44,16 +42,14 @@ Server::Core::Core(Config config, raft::Raft raft, AppliedState state, Instant n
       state_{std::move(state)},
       prng_{prng.stream("server")},
       id_prng_{prng.stream("ids")},
-      node_order_{prng.stream("nodes").next()},
       last_now_{now},
       next_chore_{now},
-      registration_{now},
-      news_{now, config_.raft.election_timeout()},
-      requests_{first_number(prng_)},
-      read_indexes_{first_number(prng_)},
-      snapshots_{config_.snapshot_transfer} {
-    events_.begin_at(view());
-}
+      members_{now, config_.raft.election_timeout()},
+      access_{config_.acl},
+      requests_{prng_},
+      reads_{config_, view(), prng_},
+      planning_{prng.stream("nodes").next()},
+      snapshots_{config_.snapshot_transfer} {}
 
 Result<std::unique_ptr<Server::Core>> Server::Core::recover(Config config, DurableState durable,
                                                             Instant now, std::uint64_t seed) {
@@ -101,24 +97,25 @@ Result<std::unique_ptr<Server::Core>> Server::Core::recover(Config config, Durab
 void Server::Core::step(Instant now, WallTime wall, std::span<const Input> inputs,
                         std::vector<Effect>& effects) {
     if (halted_) return;
-    Step step{now, wall, effects};
+    StepContext step{{now, wall, effects}, config_, raft_, state_, members_, id_prng_, last_work_};
     last_now_ = now;
     again_ = rested_ = false;
-    if (leadership_) leadership_->leader.forget_doings();
+    if (leadership_) leadership_->leader().forget_doings();
     if (!std::exchange(started_, true)) {
         servers_changed(step);
-        const state::ServerPtr row = view().server(raft_.id().value());
-        const bool marked = row && row->departure() != schema::STAYS;
-        if (marked && !group().is_member(raft_.id())) belonging_.start_outside();
+        members_.started(group());
     }
     raft_.time_passed(now);
     for (const Input& input : inputs) {
         follow_role(step);  // what came before may have ended it
         std::visit(
             Match{[&](const TimePassed&) {}, [&](const PeerMessageReceived& one) { on(step, one); },
-                  [&](const RequestReceived& one) { on(step, one); },
+                  [&](const RequestReceived& one) {
+                      members_.requested(one, *config_.self);
+                      accept(step, one.ticket, with_whole_job_id(view(), one.request));
+                  },
                   [&](const RequestAbandoned& one) {
-                      if (const auto key = requests_.of(one.ticket)) forget(*key);
+                      if (const auto key = requests_.table().of(one.ticket)) requests_.forget(*key);
                   },
                   [&](const WriteCompleted& one) { raft_.write_completed(now, one.write); },
                   [&](const WriteFailed& one) { on(step, one); },
@@ -128,7 +125,9 @@ void Server::Core::step(Instant now, WallTime wall, std::span<const Input> input
                       snapshots_.on(step, one, raft_, view().applied_index(), config_);
                   },
                   [&](const SelfChanged& one) { on(step, one); },
-                  [&](const PeerReconnected& one) { hurry_forwarded(step, one.peer); },
+                  [&](const PeerReconnected& one) {
+                      hurry_after_reconnect(step, requests_.table(), one.peer);
+                  },
                   [&](const PeerLost& one) { raft_.peer_lost(now, one.peer); }},
             input);
         if (halted_) return;
@@ -139,40 +138,45 @@ void Server::Core::step(Instant now, WallTime wall, std::span<const Input> input
         if (rested_) return;
     }
     follow_role(step);
-    pass_time(step);
-    work_as_leader(step);
-    // All reads of one step share one question. Where it cannot even be asked, their timers ask
-    // again.
-    if (const auto question = read_indexes_.take_request()) {
-        (void)raft_.read_index(step.now, *question);
-    }
+    for (const RequestKey key : requests_.table().due(now)) expire(step, key);
+    if (members_.poll_registration(step, group(), *config_.self))
+        accept(step, OwnWork{}, members_.begin_registration(*config_.self));
+    if (leadership_) leadership_->work(step, writes_.proposals(), planning_);
+    requests_.send_read_index_request(step);
     drain(step);
     end_step();
 }
 
-void Server::Core::on(Step& step, const PeerMessageReceived& input) {
-    known_.hear(input.from, step.now);
-    std::visit(Match{[&](const raft::Message& message) { hear(step, input.from, message); },
-                     [&](const ForwardedRequest& forwarded) {
-                         tell_if_no_member(step, input.from);
-                         accept(step, PeerTicket{input.from, forwarded.ticket, forwarded.term},
-                                forwarded.request);
-                     },
-                     [&](const ForwardedResponse& response) {
-                         on_forwarded_response(step, input.from, response);
-                     },
-                     [&](const SnapshotPart& part) { on(step, input.from, part); },
-                     [&](const SnapshotReceived& answer) {
-                         snapshots_.heard(step.now, input.from, answer);
-                     },
-                     [&](const NoMember& told) { on(step, input.from, told); },
-                     [&](const PlanRequest& request) { on(step, input.from, request); },
-                     [&](const PlanResponse& response) { on(step, response); }},
-               input.message);
+void Server::Core::on(StepContext& step, const PeerMessageReceived& input) {
+    members_.heard_from(input.from, step.now);
+    std::visit(
+        Match{
+            [&](const raft::Message& message) { hear(step, input.from, message); },
+            [&](const ForwardedRequest& forwarded) {
+                tell_if_no_member(step, group(), input.from);
+                accept(step, PeerTicket{input.from, forwarded.ticket, forwarded.term},
+                       forwarded.request);
+            },
+            [&](const ForwardedResponse& response) {
+                on_forwarded_response(step, requests_, input.from, response);
+            },
+            [&](const SnapshotPart& part) {
+                const auto progress = intake_.receive(step.now, input.from, part, raft_);
+                if (!progress) return;
+                if (progress->whole) hear(step, input.from, *progress->whole);
+                step.emit(SendMessage{input.from, progress->answer});
+            },
+            [&](const SnapshotReceived& answer) { snapshots_.heard(step.now, input.from, answer); },
+            [&](const NoMember& told) { on(step, input.from, told); },
+            [&](const PlanRequest& request) { planning_.requested(step, input.from, request); },
+            [&](const PlanResponse& response) {
+                if (leadership_) leadership_->on(response);
+            }},
+        input.message);
 }
 
 // What no correct peer sends is dropped here, before consensus rests anything on it.
-void Server::Core::hear(Step& step, raft::RaftId from, const raft::Message& message) {
+void Server::Core::hear(StepContext& step, raft::RaftId from, const raft::Message& message) {
     const auto drop = [&](const std::string& why) {
         step.report(Severity::warning,
                     "a message of server " + std::to_string(from.value()) + " was dropped: " + why);
@@ -180,8 +184,8 @@ void Server::Core::hear(Step& step, raft::RaftId from, const raft::Message& mess
     if (message.from != from) {
         return drop("it says that it comes from server " + std::to_string(message.from.value()));
     }
-    clock_skew_.observe(step, known_, from, message.sent_at_ns);
-    if (asks(message)) tell_if_no_member(step, from);
+    members_.observe_clock(step, message);
+    if (asks(message)) tell_if_no_member(step, group(), from);
     // A heartbeat commits only what its receiver has acknowledged. The leader would never send
     // those entries again, and this server's vote could undo their commit.
     const auto* beat = std::get_if<raft::MsgHeartbeat>(&message.body);
@@ -194,90 +198,93 @@ void Server::Core::hear(Step& step, raft::RaftId from, const raft::Message& mess
                               ": its disk has lost writes, or was restored from a copy; " +
                               storage::start_afresh);
     }
-    const auto* snap = std::get_if<raft::MsgSnap>(&message.body);
-    if (snap != nullptr && message.term >= raft_.term() &&
-        snap->snapshot.meta.index > raft_.commit_index()) {
-        auto loaded = load_snapshot(snap->snapshot, state_.config());
+    if (auto loaded = intake_.preload(message, raft_, state_.config()); !loaded) {
         // What a release beyond ours wrote is no damage: we would wait for a better one for ever.
-        if (!loaded && loaded.error().code == Errc::unsupported) {
-            return halt(step, loaded.error().message);
-        }
-        if (!loaded) return drop(loaded.error().message);
-        incoming_ = Incoming{snap->snapshot.data, std::move(*loaded)};
+        if (loaded.error().code == Errc::unsupported) return halt(step, loaded.error().message);
+        return drop(loaded.error().message);
     }
     raft_.receive(step.now, message);
 }
 
-void Server::Core::on(Step& step, const RequestReceived& input) {
-    if (is_own_departure(*config_.self, *input.request)) belonging_.want_to_leave(input.ticket);
-    accept(step, input.ticket, with_whole_job_id(view(), input.request));
+// A removed server hears from no leader, so it registers through the member that told it.
+void Server::Core::on(StepContext& step, raft::RaftId from, const NoMember& notice) {
+    const auto result = members_.hear(step.now, from, notice, raft_, view());
+    if (result == OwnMembership::NoticeResult::none) return;
+    if (result == OwnMembership::NoticeResult::taken_out) requests_.refuse_waiting(step);
+    if (members_.may_rejoin(step.now))
+        accept(step, OwnWork{from}, members_.begin_registration(*config_.self));
 }
 
-void Server::Core::on(Step& step, const WriteFailed& input) {
+void Server::Core::on(StepContext& step, const WriteFailed& input) {
     halt(step, "writing the log failed: " + input.reason +
                    "; nothing that was acknowledged is lost: when the disk is well, start again");
 }
 
-void Server::Core::on(Step& step, const PlanComputed& input) {
+void Server::Core::on(StepContext& step, const PlanComputed& input) {
     // A blocked evaluation is planned many times, and this plan shows that it crashes no server.
     std::erase(config_.interrupted_evaluations, input.output->evaluation().id());
-    const auto purpose = plans_.take(input.work);
-    if (!purpose) return;
-    std::visit(
-        Match{[&](const PlanForLane& lane) {
-                  if (leadership_) leadership_->leader.plan_computed(lane.work, input.output);
-              },
-              [&](const PlanForRequest& one) { job_planned(step, one, *input.output); },
-              [&](const PlanForLeader& asked) {
-                  if (raft_.term() != asked.term) return;
-                  step.emit(SendMessage{asked.leader,
-                                        PlanResponse{asked.term, asked.work, input.output}});
-              }},
-        *purpose);
+    planning_.computed(step, requests_, acting_leader(), input);
 }
 
 // The others learn it from the log: its row is no longer true.
-void Server::Core::on(Step& step, const SelfChanged& input) {
+void Server::Core::on(StepContext& step, const SelfChanged& input) {
     auto self = std::make_shared<schema::ServerInfo>(*input.self);
     self->set_raft_id(config_.self->raft_id());
     self->set_id(config_.self->id());
     self->set_level_min(config_.self->level_min());
     self->set_level_max(config_.self->level_max());
     config_.self = std::move(self);
-    registration_.metadata_changed(step.now);
+    members_.self_changed(step.now);
 }
 
-void Server::Core::pass_time(Step& step) {
-    for (const RequestKey key : requests_.due(step.now)) expire(step, key);
-    make_self_known(step);
-    steer_members(step);
-    raise_level(step);
+void Server::Core::follow_role(StepContext& step) {
+    if (leadership_ && (!raft_.leads() || raft_.term() != leadership_->term())) drop_leaders_work();
+    // The leader predicts the state from its own proposals. Entries that were proposed behind a
+    // restore are not among them, so they must be applied first.
+    if (!leadership_ && raft_.leads() &&
+        raft::Index{view().applied_index()} == raft_.last_index() &&
+        raft_.term_at(raft::Index{view().applied_index()}) == raft_.term()) {
+        leadership_.emplace(step, prng_);
+        retry_held(step);
+        again_ = true;
+    }
+    const auto leader = group().leader();
+    if (!members_.note_leader(step.now, leader)) return;
+    hurry_after_leader_change(step, requests_.table());
+    if (!leader) return;
+    // Reads that waited for the former leader are never answered.
+    for (const RequestKey key : requests_.table().in_phase(Phase::reading))
+        requests_.ask_read_index(step, key);
+    retry_held(step);
 }
 
-void Server::Core::drain(Step& step) {
+void Server::Core::drop_leaders_work() {
+    leadership_.reset();
+    planning_.leadership_ended();
+}
+
+void Server::Core::drain(StepContext& step) {
     raft::Ready ready = raft_.drain(step.now);
     if (raft_.violation()) return halt(step, *raft_.violation());
     if (ready.write) step.emit(WriteLog{std::move(*ready.write)});
     for (raft::Message& one : ready.messages) speak(step, std::move(one), snapshots_);
     snapshots_.send(step, raft_);
-    // What arrived by the log before its snapshot was whole is held for nothing.
-    const auto arriving = receiving_.receiving();
-    if (arriving && arriving->index <= raft_.commit_index()) receiving_.forget();
+    intake_.committed(raft_.commit_index());
     if (ready.install) install(step, *ready.install);
     if (halted_) return;
     apply_committed(step, ready.committed);
     if (halted_) return;
-    on_read_states(step, ready.reads);
+    requests_.on_read_states(ready.reads);
     follow_role(step);
-    plan_for_leader(step);
-    settle_hand_overs(step);
+    planning_.plan_for_leader(step);
+    settle_hand_overs(step, requests_);
     finish_reads(step);
-    tell_news(step);
+    members_.log_changes(step, group());
     snapshots_.save_if_due(step, raft_, state_, config_, last_work_);
-    again_ = again_ || raft_.has_ready() || read_indexes_.has_open_request();
+    again_ = again_ || raft_.has_ready() || requests_.has_read_index_request();
 }
 
-void Server::Core::halt(Step& step, std::string reason) {
+void Server::Core::halt(StepContext& step, std::string reason) {
     halted_ = true;
     again_ = false;
     drop_leaders_work();

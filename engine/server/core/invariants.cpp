@@ -12,14 +12,11 @@ BrokenInvariant Server::Core::broken_invariant() const {
     if (view().applied_index() > raft_.commit_index().value())
         return "the state holds an entry that is not committed";
     if (auto broken = requests_.broken_invariant()) return broken;
-    if (auto broken = read_indexes_.broken_invariant(requests_)) return broken;
-    if (auto broken = slots_.broken_invariant(requests_)) return broken;
-    if (parked_.size() != requests_.in_phase(Phase::parked).size())
-        return "the watches differ from the blocking queries";
+    if (auto broken = writes_.proposals().broken_invariant(requests_.table())) return broken;
     if (!leadership_) return std::nullopt;
-    if (!raft_.leads() || leadership_->term != raft_.term())
+    if (!raft_.leads() || leadership_->term() != raft_.term())
         return "the leader's work has outlived its term";
-    return leadership_->leader.broken_invariant(view());
+    return leadership_->leader().broken_invariant(view());
 }
 
 }  // namespace drover::server

@@ -1,13 +1,14 @@
-// Leadership as a server lives it: taking up and dropping the leader's work, and proposing. See
-// core.hpp.
+#include "engine/server/core/leadership.hpp"
+
 #include <google/protobuf/arena.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/wire/decoding.hpp"
 #include "engine/schema/wire/wire_checks.hpp"
-#include "engine/server/core/core.hpp"
 #include "engine/server/members/feature_level.hpp"
 #include "engine/state/features.hpp"
 
@@ -45,76 +46,72 @@ std::optional<std::string> decoding_defect(const std::string& payload) {
         .value_or("its bytes are malformed");
 }
 
+// A restore begins the leader's work again in the same term, and must not repeat its short IDs.
+Prng stream_of_term(const StepContext& step, const Prng& prng) {
+    const std::uint64_t restore = step.view().table_index(state::Table::restoration_pieces) - 1;
+    return prng.stream("leader", step.raft.term().value() + (restore << 32U));
+}
+
 }  // namespace
 
-Instant Server::Core::Leadership::next_deadline() const {
-    Instant next = steering.next_deadline();
-    for (const auto& other : {leader.next_deadline(), next_level_check, expiries.next_deadline()}) {
+Leadership::Leadership(const StepContext& step, const Prng& prng)
+    : term_{step.raft.term()},
+      leader_{step.config.control, step.state.config(), stream_of_term(step, prng), step.view(),
+              step.moment()},
+      steering_{{step.config.control.autopilot, step.config.raft.heartbeat_interval(), step.now},
+                step.now},
+      next_level_check_{step.now},
+      expiries_{step.config.acl, step.view(), step.now},
+      first_level_deadline_{step.now + first_level_timeout} {
+    offer_workers(step);
+}
+
+Instant Leadership::next_deadline() const {
+    Instant next = steering_.next_deadline();
+    for (const auto& other :
+         {leader_.next_deadline(), next_level_check_, expiries_.next_deadline()}) {
         if (other) next = std::min(next, *other);
     }
     return next;
 }
 
-void Server::Core::drop_leaders_work() {
-    leadership_.reset();
-    plans_.forget_lanes();
-}
-
-void Server::Core::follow_role(Step& step) {
-    if (leadership_ && (!raft_.leads() || raft_.term() != leadership_->term)) drop_leaders_work();
-    // The leader predicts the state from its own proposals. Entries that were proposed behind a
-    // restore are not among them, so they must be applied first.
-    if (!leadership_ && raft_.leads() &&
-        raft::Index{view().applied_index()} == raft_.last_index() &&
-        raft_.term_at(raft::Index{view().applied_index()}) == raft_.term()) {
-        take_up_leaders_work(step);
-    }
-    const auto leader = group().leader();
-    if (leader == known_leader_) return;
-    known_leader_ = leader;
-    leader_changed(step);
-}
-
-void Server::Core::take_up_leaders_work(Step& step) {
-    const raft::Term term = raft_.term();
-    // A restore begins the leader's work again in the same term, and must not repeat its short IDs.
-    const std::uint64_t restore = view().table_index(state::Table::restoration_pieces) - 1;
-    const Prng prng = prng_.stream("leader", term.value() + (restore << 32U));
-    leadership_ = Leadership{
-        term,
-        {config_.control, state_.config(), prng, view(), step.moment()},
-        {{config_.control.autopilot, config_.raft.heartbeat_interval(), step.now}, step.now},
-        step.now,
-        {config_.acl, view(), step.now},
-        step.now + first_level_timeout};
-    offer_workers();
-    retry_held(step);
-    again_ = true;
-}
-
-void Server::Core::work_as_leader(Step& step) {
-    if (!leadership_) return;
+void Leadership::work(StepContext& step, ProposalTracker& proposals, Planning& planning) {
+    steer_members(step, proposals);
+    raise_level(step, proposals);
     // What is not proposed now is due again later.
-    for (const auto& entry : leadership_->expiries.due(view(), step.now, {step.wall, id_prng_}))
-        (void)propose(step, entry, std::nullopt);
-    while (leadership_) {
-        control::Leader& leader = leadership_->leader;
-        control::Orders orders = leader.work(view(), step.moment());
+    for (const auto& entry : expiries_.due(step.view(), step.now, step.mint()))
+        (void)propose(step, proposals, entry, std::nullopt);
+    while (true) {
+        control::Orders orders = leader_.work(step.view(), step.moment());
         if (orders.empty()) return;
         for (const control::EntryPtr& entry : orders.proposals) {
-            if (!propose(step, entry, std::nullopt)) leader.refused(entry, step.moment());
+            if (!propose(step, proposals, entry, std::nullopt))
+                leader_.refused(entry, step.moment());
         }
-        if (orders.plan) order_plan(step, *orders.plan);
+        if (orders.plan) planning.order_plan(step, leader_, term_, *orders.plan);
     }
 }
 
-Result<raft::Receipt> Server::Core::propose(Step& step, const control::EntryPtr& drafted,
-                                            std::optional<RequestKey> request) {
+const char* Leadership::reason_to_hold(const StepContext& step,
+                                       const schema::Request& request) const {
+    if (step.now < first_level_deadline_ && needs_first_level(step.view(), request))
+        return "the new cluster has not agreed on its feature level yet; try again";
+    // A write that is drafted from the present state would be applied to the restored one.
+    if (step.view().applied_index() < restore_index_) {
+        SOMETIMES("server.write_awaits_restore");
+        return "a snapshot is being restored; try again";
+    }
+    return nullptr;
+}
+
+Result<raft::Receipt> Leadership::propose(StepContext& step, ProposalTracker& proposals,
+                                          const control::EntryPtr& drafted,
+                                          std::optional<RequestKey> request) {
     // The leader has decided on a state that is about to be replaced.
-    if (!request && leadership_ && view().applied_index() < leadership_->restore_index)
+    if (!request && step.view().applied_index() < restore_index_)
         return fail(Errc::overloaded, "a snapshot is being restored");
-    control::EntryPtr entry = with_settings(drafted, config_, view());
-    if (auto allowed = check_level(view(), *entry); !allowed)
+    control::EntryPtr entry = with_settings(drafted, step.config, step.view());
+    if (auto allowed = check_level(step.view(), *entry); !allowed)
         return tl::unexpected{allowed.error()};
     auto payload = std::make_shared<std::string>();
     entry->SerializeToString(payload.get());
@@ -127,32 +124,68 @@ Result<raft::Receipt> Server::Core::propose(Step& step, const control::EntryPtr&
         repaired->SerializeToString(payload.get());
         entry = std::move(repaired);
     }
-    const auto receipt = raft_.propose(step.now, raft::SharedBytes{std::move(payload)});
+    const auto receipt = step.raft.propose(step.now, raft::SharedBytes{std::move(payload)});
     if (!receipt) return receipt;
-    slots_.put(*receipt, entry, request);
-    if (!leadership_) return receipt;
-    leadership_->leader.proposed(receipt->index.value(), entry);
-    if (entry->has_restore_state()) leadership_->restore_index = receipt->index.value();
+    proposals.put(*receipt, entry, request);
+    leader_.proposed(receipt->index.value(), entry);
+    if (entry->has_restore_state()) restore_index_ = receipt->index.value();
     return receipt;
+}
+
+void Leadership::applied(const StepContext& step, std::uint64_t index, const schema::Entry& command,
+                         const state::ApplyResult& result) {
+    leader_.applied(index, command, result, step.view(), step.moment());
+    expiries_.applied(command, result.changes, step.view(), step.now);
+    if (!result.changes.of<state::Servers>().empty()) next_level_check_ = step.now;
+}
+
+void Leadership::servers_changed(const StepContext& step) {
+    offer_workers(step);
+    steering_.compare_again(step.now);
+}
+
+// Whoever says that it has workers knows the messages; at this level it cannot have gone back since
+// to a release that does not. The leader's own first worker is its own lane.
+void Leadership::offer_workers(const StepContext& step) {
+    std::set<control::Worker> workers;
+    if (step.view().feature_level() >= state::workers_level) {
+        for (const state::ServerPtr& server : step.view().servers()) {
+            const raft::RaftId id{server->raft_id()};
+            if (!step.raft.conf().contains(id) || server->departure() != schema::STAYS) continue;
+            // What the table says of ourselves may be from before a restart.
+            const bool here = id == step.raft.id();
+            const std::uint32_t count = (here ? *step.config.self : *server).schedulers();
+            for (std::uint32_t number = here ? 1 : 0; number < count; ++number) {
+                workers.insert({number, id.value()});
+            }
+        }
+    }
+    leader_.offer(std::move(workers));
+}
+
+void Leadership::on(const PlanResponse& response) {
+    if (response.term == term_) {
+        SOMETIMES("server.follower_plan_arrives");
+        leader_.plan_computed(response.work, response.output);
+    }
 }
 
 // A new cluster begins at the level that all of its servers support: there is nothing yet that
 // going back could lose. From then on it rises at an operator's word, or where the configuration
 // says so.
-void Server::Core::raise_level(Step& step) {
-    if (!leadership_) return;
-    std::optional<Instant>& next_check = leadership_->next_level_check;
-    if (!next_check || step.now < *next_check) return;
-    next_check.reset();
-    if (view().feature_level() != 0 && !config_.finalize_upgrades) return;
+void Leadership::raise_level(StepContext& step, ProposalTracker& proposals) {
+    if (!next_level_check_ || step.now < *next_level_check_) return;
+    next_level_check_.reset();
+    if (step.view().feature_level() != 0 && !step.config.finalize_upgrades) return;
     // Our own row may be from before a change of our release.
-    if (!registration_.is_known(group(), *config_.self)) return;
-    const auto level = next_common_level(group());
+    if (!step.members.is_registered(step.group(), *step.config.self)) return;
+    const auto level = next_common_level(step.group());
     if (!level) return;
-    const auto entry = control::new_entry({step.wall, id_prng_});
+    const auto entry = control::new_entry(step.mint());
     entry->mutable_change_feature_level()->set_level(*level);
     control::seal(*entry);
-    if (!propose(step, entry, std::nullopt)) next_check = step.now + level_retry_interval;
+    if (!propose(step, proposals, entry, std::nullopt))
+        next_level_check_ = step.now + level_retry_interval;
 }
 
 }  // namespace drover::server

@@ -29,18 +29,18 @@ std::optional<Instant> Server::Core::next_deadline() const {
 }
 
 std::optional<Instant> Server::Core::next_chore() const {
-    std::optional<Instant> next = earlier(requests_.next_deadline(), snapshots_.next_deadline());
+    std::optional<Instant> next =
+        earlier(requests_.table().next_deadline(), snapshots_.next_deadline());
     if (leadership_) next = earlier(next, leadership_->next_deadline());
-    if (raft_.conf() != raft::ConfState{}) next = earlier(next, news_.next_poll());
-    return earlier(next, registration_.next_deadline(group(), belonging_, *config_.self));
+    return earlier(next, members_.next_deadline(group(), *config_.self));
 }
 
 // The fast path is off while the server depends on Raft's progress tracking: during a snapshot or
 // leadership transfer, and while evaluations wait for a reachable scheduling worker.
 bool Server::Core::may_rest() const {
     if (again_ || halted_ || snapshots_.any_under_way()) return false;
-    if (!requests_.in_phase(Phase::handing_over).empty()) return false;
-    return !leadership_ || !leadership_->leader.broker().has_work();
+    if (!requests_.table().in_phase(Phase::handing_over).empty()) return false;
+    return !leadership_ || !leadership_->leader().broker().has_work();
 }
 
 void Server::Core::end_step() {

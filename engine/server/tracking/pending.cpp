@@ -4,23 +4,11 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
-#include "engine/schema/request.pb.h"
 
 namespace drover::server {
 namespace {
 
 constexpr std::size_t taken_up_max = 16384;
-
-// None unless it is a node's report or registration.
-std::optional<std::pair<int, std::string>> kind_and_node(const Pending& pending) {
-    if (!pending.request) return std::nullopt;
-    const schema::Request& request = *pending.request;
-    const int kind = request.body_case();
-    if (request.has_register_node()) return std::pair{kind, request.register_node().node().id()};
-    const auto& reports = request.update_allocations().allocations();
-    if (reports.empty()) return std::nullopt;
-    return std::pair{kind, reports[0].node_id()};
-}
 
 }  // namespace
 
@@ -72,7 +60,7 @@ void Requests::erase(RequestKey key) {
         order_.erase({timer->second, key});
         timers_.erase(timer);
     }
-    if (const auto subject = kind_and_node(found->second)) {
+    if (const auto& subject = found->second.series) {
         const auto last = last_proposed_.find(*subject);
         if (last != last_proposed_.end() && last->second == key) last_proposed_.erase(last);
     }
@@ -89,11 +77,11 @@ void Requests::move(RequestKey key, Phase phase) {
     if (phase != Phase::proposed) return;
     // A retry has used up its timer.
     if (!timers_.contains(key)) wake_at(key, at(key).deadline);
-    if (const auto subject = kind_and_node(at(key))) last_proposed_[*subject] = key;
+    if (const auto& subject = at(key).series) last_proposed_[*subject] = key;
 }
 
 bool Requests::has_unapplied_predecessor(RequestKey key) const {
-    const auto subject = kind_and_node(pending_.at(key));
+    const auto& subject = pending_.at(key).series;
     const auto last = subject ? last_proposed_.find(*subject) : last_proposed_.end();
     return last != last_proposed_.end() && is(last->second, Phase::proposed);
 }

@@ -52,7 +52,6 @@ struct Pending {
     std::uint64_t bytes{};
     Instant deadline{};                   // then it is answered, whatever is known
     Instant hold_until{};                 // a leader must be found by then
-    std::optional<Instant> park_until{};  // of a blocking query, from when it was asked
     std::optional<raft::RaftId> forwarded_to{};
     std::optional<raft::Term> forwarded_in{};  // the only term in which that server may propose it
     bool fate_hidden = false;         // our log does not show what became of what we passed on
@@ -63,6 +62,8 @@ struct Pending {
     std::string warnings{};
     acl::CallerPtr caller{};     // once it was judged, and its credential is valid
     bool has_caught_up = false;  // a write has passed a read index, as one without an entry must
+    // The kind and the sender of a write that declares an OrderedView.
+    std::optional<std::pair<int, std::string>> series{};
 };
 
 // The latest writes that other servers passed on and that were taken up here.
@@ -97,8 +98,7 @@ public:
     [[nodiscard]] bool is(RequestKey key, Phase phase) const;
     [[nodiscard]] Phase phase_of(RequestKey key) const;  // which must be there
     [[nodiscard]] std::vector<RequestKey> in_phase(Phase phase) const;
-    // Whether the same node has a request of this kind in the log that is not applied yet. A report
-    // or a registration is judged against the state, so it must wait for that one.
+    // Whether a write of the same series is in the log and not applied yet.
     [[nodiscard]] bool has_unapplied_predecessor(RequestKey key) const;
     // A write is to be proposed here, and what repeats it is dropped from now on; or nothing came
     // of it.
@@ -133,7 +133,7 @@ private:
     std::map<Origin, RequestKey> by_origin_;
     std::map<std::string, RequestKey> forwarded_ids_;
     std::map<RequestKey, std::string> id_of_forwarded_;
-    std::map<std::pair<int, std::string>, RequestKey> last_proposed_;  // by kind and node
+    std::map<std::pair<int, std::string>, RequestKey> last_proposed_;  // by series
     std::map<RequestKey, Instant> timers_;
     std::set<std::pair<Instant, RequestKey>> order_;
 };

@@ -8,7 +8,7 @@
 
 namespace drover::server {
 
-std::shared_ptr<schema::Entry> entry_for(const DraftContext& context) {
+std::shared_ptr<schema::Entry> entry_for(const RequestContext& context) {
     auto entry = control::new_entry(context.mint);
     const auto& who = context.request.authentication();
     if (!context.request.request_id().empty()) entry->set_request_id(context.request.request_id());
@@ -82,7 +82,7 @@ Result<Draft> draft_finalize_upgrade(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-Result<Draft> draft_rehearsal(const DraftContext& context) {
+Result<Draft> draft_rehearsal(const RequestContext& context) {
     auto entry = entry_for(context);
     entry->mutable_rehearse()->set_level(context.request.rehearsed_level());
     return Draft{sealed(std::move(entry))};

@@ -20,6 +20,13 @@
 
 namespace drover::server {
 
+// All that a draft gets if it reads no state.
+struct RequestContext {
+    const schema::Request& request;
+    control::Mint mint;
+    const acl::CallerPtr& caller;
+};
+
 struct DraftContext {
     const state::StateView& view;
     const schema::Request& request;
@@ -29,6 +36,8 @@ struct DraftContext {
     acl::CallerPtr caller = acl::unchecked_caller();
     acl::LifetimeBounds token_lifetime{};
     JobBounds job_bounds{};
+
+    operator RequestContext() const { return {request, mint, caller}; }
 };
 
 struct Draft {
@@ -38,11 +47,6 @@ struct Draft {
 
 // Whether the request is one that may change the state (register_job, ...).
 [[nodiscard]] bool is_write(const schema::Request& request);
-
-// Counts the request's reports whose allocation or deployment does not match the view. A draft
-// leaves those out.
-[[nodiscard]] std::ptrdiff_t unmatched_reports(const state::StateView& view,
-                                               const schema::Request& request);
 
 [[nodiscard]] Result<Draft> draft(const DraftContext& context);
 
@@ -54,7 +58,7 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_restart_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_stop_allocation(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_update_allocations(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_remove_service(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_remove_service(const RequestContext& context);
 [[nodiscard]] Result<Draft> draft_register_node(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_node_status(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_node_eligibility(const DraftContext& context);
@@ -63,13 +67,13 @@ struct Draft {
 // The entry is null unless this heartbeat confirms a restore.
 [[nodiscard]] Draft draft_restore_confirmation(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_evaluate_node(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_change_autopilot(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_change_autopilot(const RequestContext& context);
 [[nodiscard]] Result<Draft> draft_node_drain(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_update_deployment(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_register_server(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_finalize_upgrade(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_rehearsal(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_scheduler_configuration(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_rehearsal(const RequestContext& context);
+[[nodiscard]] Result<Draft> draft_scheduler_configuration(const RequestContext& context);
 [[nodiscard]] Result<Draft> draft_revert_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_set_job_stability(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_scale_job(const DraftContext& context);
@@ -78,15 +82,15 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_force_periodic_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_collect_garbage(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_delete_evaluations(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_reconcile_summaries(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_upsert_node_pool(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_delete_node_pool(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_upsert_namespace(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_delete_namespace(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_reconcile_summaries(const RequestContext& context);
+[[nodiscard]] Result<Draft> draft_upsert_node_pool(const RequestContext& context);
+[[nodiscard]] Result<Draft> draft_delete_node_pool(const RequestContext& context);
+[[nodiscard]] Result<Draft> draft_upsert_namespace(const RequestContext& context);
+[[nodiscard]] Result<Draft> draft_delete_namespace(const RequestContext& context);
 [[nodiscard]] Result<Draft> draft_restore_snapshot(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_stage_restoration(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_stage_restoration(const RequestContext& context);
 [[nodiscard]] Result<Draft> draft_change_variable(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_change_root_key(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_change_root_key(const RequestContext& context);
 // Each checks what a request wrote and completes it for the log; draft_login.cpp.
 [[nodiscard]] Result<void> complete_auth_method(const DraftContext& context,
                                                 schema::AclAuthMethod& method);
@@ -99,7 +103,7 @@ struct Draft {
 [[nodiscard]] std::uint32_t newest_level_of_any(const state::StateView& view);
 
 // An entry that carries the request's id and actor.
-[[nodiscard]] std::shared_ptr<schema::Entry> entry_for(const DraftContext& context);
+[[nodiscard]] std::shared_ptr<schema::Entry> entry_for(const RequestContext& context);
 [[nodiscard]] control::EntryPtr sealed(std::shared_ptr<schema::Entry> entry);
 
 // A job as it may be stored: canonical and valid, with its namespace from the request where the job

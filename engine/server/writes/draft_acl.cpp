@@ -312,7 +312,7 @@ void fill_acl_response(const AppliedWrite& written) {
 
 std::span<const Write> acl_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kChangeAcl, draft_change_acl, fill_acl_response},
+        Write{schema::Request::kChangeAcl, AppliedView{}, draft_change_acl, fill_acl_response},
     };
     return table;
 }

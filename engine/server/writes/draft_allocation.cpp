@@ -210,6 +210,19 @@ void note_report(schema::AllocationClientUpdate& body, schema::Allocation report
     }
 }
 
+const std::string* reporting_node(const schema::Request& request) {
+    const auto& reports = request.update_allocations().allocations();
+    return reports.empty() ? nullptr : &reports[0].node_id();
+}
+
+// Counts the reports whose allocation or deployment does not match the view.
+std::ptrdiff_t unmatched_reports(const state::StateView& view, const schema::Request& request) {
+    return std::ranges::count_if(request.update_allocations().allocations(), [&](const auto& one) {
+        const state::AllocationPtr row = view.allocation(state::to_uuid(one.id()));
+        return !row || state::has_outdated_health(one, *row);
+    });
+}
+
 Result<void> check_forced_stop(const state::StateView& view, const state::AllocationRow& row) {
     const state::NodePtr node = view.node(row.node_id);
     if (!node || !schema::predates(*node, 6)) return {};
@@ -275,13 +288,6 @@ Result<Draft> draft_stop_allocation(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-std::ptrdiff_t unmatched_reports(const state::StateView& view, const schema::Request& request) {
-    return std::ranges::count_if(request.update_allocations().allocations(), [&](const auto& one) {
-        const state::AllocationPtr row = view.allocation(state::to_uuid(one.id()));
-        return !row || state::has_outdated_health(one, *row);
-    });
-}
-
 Result<Draft> draft_update_allocations(const DraftContext& context) {
     auto entry = entry_for(context);
     auto& body = *entry->mutable_update_allocations();
@@ -320,8 +326,10 @@ Result<Draft> draft_update_allocations(const DraftContext& context) {
 
 std::span<const Write> allocation_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kStopAllocation, draft_stop_allocation, fill_stop_response},
-        Write{schema::Request::kUpdateAllocations, draft_update_allocations},
+        Write{schema::Request::kStopAllocation, AppliedView{}, draft_stop_allocation,
+              fill_stop_response},
+        Write{schema::Request::kUpdateAllocations,
+              CommittedView{{reporting_node}, unmatched_reports}, draft_update_allocations},
     };
     return table;
 }

@@ -69,8 +69,8 @@ void fill_csi_response(const AppliedWrite& written) {
 
 std::span<const Write> csi_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kCsi, draft_csi_request, fill_csi_response},
-        Write{schema::Request::kReportCsi, draft_report_csi},
+        Write{schema::Request::kCsi, AppliedView{}, draft_csi_request, fill_csi_response},
+        Write{schema::Request::kReportCsi, AppliedView{}, draft_report_csi},
     };
     return table;
 }

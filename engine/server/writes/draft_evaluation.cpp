@@ -47,9 +47,9 @@ Result<Draft> draft_delete_evaluations(const DraftContext& context) {
 
 std::span<const Write> evaluation_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kUpdateDeployment, draft_update_deployment,
+        Write{schema::Request::kUpdateDeployment, AppliedView{}, draft_update_deployment,
               fill_deployment_response},
-        Write{schema::Request::kDeleteEvaluations, draft_delete_evaluations,
+        Write{schema::Request::kDeleteEvaluations, AppliedView{}, draft_delete_evaluations,
               [](const AppliedWrite& written) {
                   written.response.mutable_evaluations_deleted()->set_count(
                       static_cast<std::uint64_t>(written.entry.reap().evaluation_ids_size()));

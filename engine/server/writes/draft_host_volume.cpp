@@ -181,13 +181,14 @@ void warn_of_volume_options(const state::StateView& view, const schema::Job& job
 
 std::span<const Write> host_volume_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kCreateHostVolume, draft_put_host_volume, fill_host_volume_response},
-        Write{schema::Request::kRegisterHostVolume, draft_put_host_volume,
+        Write{schema::Request::kCreateHostVolume, AppliedView{}, draft_put_host_volume,
               fill_host_volume_response},
-        Write{schema::Request::kDeleteHostVolume, draft_delete_host_volume,
+        Write{schema::Request::kRegisterHostVolume, AppliedView{}, draft_put_host_volume,
               fill_host_volume_response},
-        Write{schema::Request::kDeleteVolumeClaim, draft_delete_volume_claim},
-        Write{schema::Request::kReportHostVolumes, draft_report_host_volumes},
+        Write{schema::Request::kDeleteHostVolume, AppliedView{}, draft_delete_host_volume,
+              fill_host_volume_response},
+        Write{schema::Request::kDeleteVolumeClaim, AppliedView{}, draft_delete_volume_claim},
+        Write{schema::Request::kReportHostVolumes, AppliedView{}, draft_report_host_volumes},
     };
     return table;
 }

@@ -73,6 +73,16 @@ void keep_resources(const state::StateView& view, schema::Job& job) {
     }
 }
 
+// keep_resources() copies from the stored job, and would undo a change of it that is in flight.
+std::optional<std::uint64_t> version_of_preserved_job(const state::StateView& view,
+                                                      const schema::Request& request) {
+    if (!request.register_job().preserve_resources()) return std::nullopt;
+    const schema::Job& job = request.register_job().job();
+    const state::JobPtr stored =
+        view.job({job.namespace_().empty() ? namespace_of(request) : job.namespace_(), job.id()});
+    return stored ? stored->job_modify_index() : 0;
+}
+
 // The counts and resources that a job keeps of its stored version multiply like its own.
 Result<void> check_preserved(const DraftContext& context, const schema::Job& job) {
     const auto& request = context.request.register_job();
@@ -401,27 +411,32 @@ Result<Draft> draft_evaluate_job(const DraftContext& context) {
 
 std::span<const Write> job_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kRegisterJob, draft_register_job, fill_registered_job_response},
-        Write{schema::Request::kDeregisterJob, draft_deregister_job,
+        Write{schema::Request::kRegisterJob,
+              SettledView{version_of_preserved_job, "the job is being changed; try again"},
+              draft_register_job, fill_registered_job_response},
+        Write{schema::Request::kDeregisterJob, AppliedView{}, draft_deregister_job,
               [](const AppliedWrite& written) {
                   const auto& body = written.entry.deregister_job();
                   fill_job_response(written, {body.namespace_(), body.job_id()});
               }},
-        Write{schema::Request::kEvaluateJob, draft_evaluate_job,
+        Write{schema::Request::kEvaluateJob, AppliedView{}, draft_evaluate_job,
               [](const AppliedWrite& written) {
                   fill_job_response(written, {namespace_of(written.request),
                                               written.request.evaluate_job().job_id()});
               }},
-        Write{schema::Request::kRevertJob, draft_revert_job, fill_registered_job_response},
-        Write{schema::Request::kSetJobStability, draft_set_job_stability,
+        Write{schema::Request::kRevertJob, AppliedView{}, draft_revert_job,
+              fill_registered_job_response},
+        Write{schema::Request::kSetJobStability, AppliedView{}, draft_set_job_stability,
               [](const AppliedWrite& written) {
                   const auto& body = written.entry.change_job_stability();
                   fill_job_response(written, {body.namespace_(), body.job_id()});
               }},
-        Write{schema::Request::kTagJobVersion, draft_tag_job_version, fill_tagged_version_response},
-        Write{schema::Request::kRestartJob, draft_restart_job},
-        Write{schema::Request::kDispatchJob, draft_dispatch_job, fill_dispatched_job_response},
-        Write{schema::Request::kForcePeriodicJob, draft_force_periodic_job,
+        Write{schema::Request::kTagJobVersion, AppliedView{}, draft_tag_job_version,
+              fill_tagged_version_response},
+        Write{schema::Request::kRestartJob, AppliedView{}, draft_restart_job},
+        Write{schema::Request::kDispatchJob, AppliedView{}, draft_dispatch_job,
+              fill_dispatched_job_response},
+        Write{schema::Request::kForcePeriodicJob, AppliedView{}, draft_force_periodic_job,
               fill_registered_job_response},
     };
     return table;

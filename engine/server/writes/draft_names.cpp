@@ -189,7 +189,7 @@ Result<void> check_capabilities(const state::StateView& view, const schema::Job&
     return {};
 }
 
-Result<Draft> draft_upsert_node_pool(const DraftContext& context) {
+Result<Draft> draft_upsert_node_pool(const RequestContext& context) {
     const schema::NodePool& pool = context.request.upsert_node_pool();
     if (auto checked = check_pool(pool); !checked) return tl::unexpected{checked.error()};
     auto entry = entry_for(context);
@@ -199,13 +199,13 @@ Result<Draft> draft_upsert_node_pool(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-Result<Draft> draft_delete_node_pool(const DraftContext& context) {
+Result<Draft> draft_delete_node_pool(const RequestContext& context) {
     auto entry = entry_for(context);
     entry->mutable_change_node_pool()->set_remove(context.request.delete_node_pool());
     return Draft{sealed(std::move(entry))};
 }
 
-Result<Draft> draft_upsert_namespace(const DraftContext& context) {
+Result<Draft> draft_upsert_namespace(const RequestContext& context) {
     const schema::Namespace& wanted = context.request.upsert_namespace();
     const auto checked =
         check_name_and_description("namespace", wanted.name(), wanted.description())
@@ -220,7 +220,7 @@ Result<Draft> draft_upsert_namespace(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-Result<Draft> draft_delete_namespace(const DraftContext& context) {
+Result<Draft> draft_delete_namespace(const RequestContext& context) {
     auto entry = entry_for(context);
     entry->mutable_change_namespace()->set_remove(context.request.delete_namespace());
     return Draft{sealed(std::move(entry))};
@@ -228,10 +228,10 @@ Result<Draft> draft_delete_namespace(const DraftContext& context) {
 
 std::span<const Write> name_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kUpsertNodePool, draft_upsert_node_pool},
-        Write{schema::Request::kDeleteNodePool, draft_delete_node_pool},
-        Write{schema::Request::kUpsertNamespace, draft_upsert_namespace},
-        Write{schema::Request::kDeleteNamespace, draft_delete_namespace},
+        Write{schema::Request::kUpsertNodePool, NoView{}, draft_upsert_node_pool},
+        Write{schema::Request::kDeleteNodePool, NoView{}, draft_delete_node_pool},
+        Write{schema::Request::kUpsertNamespace, NoView{}, draft_upsert_namespace},
+        Write{schema::Request::kDeleteNamespace, NoView{}, draft_delete_namespace},
     };
     return table;
 }

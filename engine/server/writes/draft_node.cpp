@@ -155,6 +155,20 @@ Draft draft_disk_event(const DraftContext& context, const schema::Node& node) {
     return Draft{sealed(std::move(entry))};
 }
 
+// The entry for a disk event restates the node's status. If it is dropped, a later heartbeat adds
+// the event.
+bool restates_node_status(const state::StateView& view, const schema::Entry& entry) {
+    if (!entry.has_change_node_status()) return false;
+    const schema::NodeStatusChange& change = entry.change_node_status();
+    const state::NodePtr node = view.node(state::to_uuid(change.node_id()));
+    return node && node->status() == change.status() &&
+           node->status_updated_at() == change.updated_at_s();
+}
+
+const std::string* registering_node(const schema::Request& request) {
+    return &request.register_node().node().id();
+}
+
 bool known_status(const std::string& status) {
     return status == "initializing" || status == "ready" || status == "down" ||
            status == "disconnected";
@@ -351,34 +365,36 @@ Result<Draft> draft_node_eligibility(const DraftContext& context) {
 
 std::span<const Write> node_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kRegisterNode, draft_register_node,
+        Write{schema::Request::kRegisterNode, OrderedView{registering_node}, draft_register_node,
               [](const AppliedWrite& written) {
                   fill_node_response(written, written.entry.register_node().evaluations());
               }},
-        Write{schema::Request::kUpdateNodeStatus, draft_node_status,
+        Write{schema::Request::kUpdateNodeStatus, RecheckedView{restates_node_status},
+              draft_node_status,
               [](const AppliedWrite& written) {
                   fill_node_response(written, written.entry.change_node_status().evaluations());
               }},
-        Write{schema::Request::kUpdateNodeEligibility, draft_node_eligibility,
+        Write{schema::Request::kUpdateNodeEligibility, AppliedView{}, draft_node_eligibility,
               [](const AppliedWrite& written) {
                   fill_node_response(written,
                                      written.entry.change_node_eligibility().evaluations());
               }},
-        Write{schema::Request::kUpdateNodeDrain, draft_node_drain,
+        Write{schema::Request::kUpdateNodeDrain, AppliedView{}, draft_node_drain,
               [](const AppliedWrite& written) {
                   fill_node_response(written, written.entry.change_node_drain().evaluations());
               }},
-        Write{schema::Request::kPurgeNode, draft_purge_node,
+        // A purge evaluates every job on its node, also one that a plan in flight brings there.
+        Write{schema::Request::kPurgeNode, FutureView{}, draft_purge_node,
               [](const AppliedWrite& written) {
                   fill_node_response(written, written.entry.purge_node().evaluations());
               }},
-        Write{schema::Request::kFenceNode, draft_fence_node,
+        Write{schema::Request::kFenceNode, AppliedView{}, draft_fence_node,
               [](const AppliedWrite& written) {
                   fill_node_response(written,
                                      written.entry.fence_node().allocations().evaluations());
                   fill_node_response(written, written.entry.transition_allocations().evaluations());
               }},
-        Write{schema::Request::kEvaluateNode, draft_evaluate_node,
+        Write{schema::Request::kEvaluateNode, AppliedView{}, draft_evaluate_node,
               [](const AppliedWrite& written) {
                   fill_node_response(written, written.entry.upsert_evaluations().evaluations());
               }},

@@ -6,7 +6,7 @@
 
 namespace drover::server {
 
-Result<Draft> draft_scheduler_configuration(const DraftContext& context) {
+Result<Draft> draft_scheduler_configuration(const RequestContext& context) {
     const auto& request = context.request.set_scheduler_configuration();
     schema::SchedulerConfiguration wanted = request.configuration();
     wanted.clear_held_since();
@@ -24,7 +24,7 @@ Result<Draft> draft_scheduler_configuration(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-Result<Draft> draft_change_autopilot(const DraftContext& context) {
+Result<Draft> draft_change_autopilot(const RequestContext& context) {
     const schema::AutopilotChange& change = context.request.change_autopilot();
     if (change.configuration().last_contact_threshold_ns() < 0 ||
         change.configuration().server_stabilization_time_ns() < 0) {
@@ -40,7 +40,7 @@ Result<Draft> draft_collect_garbage(const DraftContext& context) {
     return Draft{control::collect_everything(context.view, context.mint, entry_for(context))};
 }
 
-Result<Draft> draft_reconcile_summaries(const DraftContext& context) {
+Result<Draft> draft_reconcile_summaries(const RequestContext& context) {
     auto entry = entry_for(context);
     entry->mutable_reconcile_summaries();
     return Draft{sealed(std::move(entry))};
@@ -57,25 +57,25 @@ Result<void> check_registration_allowed(const state::StateView& view) {
 
 std::span<const Write> cluster_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kCollectGarbage, draft_collect_garbage},
-        Write{schema::Request::kReconcileSummaries, draft_reconcile_summaries},
-        Write{schema::Request::kRegisterServer, draft_register_server},
-        Write{schema::Request::kTransferLeadership},
-        Write{schema::Request::kRemovePeer},
-        Write{schema::Request::kAutopilotHealth},
-        Write{schema::Request::kChangeAutopilot, draft_change_autopilot},
-        Write{schema::Request::kFinalizeUpgrade, draft_finalize_upgrade,
+        Write{schema::Request::kCollectGarbage, AppliedView{}, draft_collect_garbage},
+        Write{schema::Request::kReconcileSummaries, NoView{}, draft_reconcile_summaries},
+        Write{schema::Request::kRegisterServer, AppliedView{}, draft_register_server},
+        Write{schema::Request::kTransferLeadership, AppliedView{}, nullptr},
+        Write{schema::Request::kRemovePeer, AppliedView{}, nullptr},
+        Write{schema::Request::kAutopilotHealth, AppliedView{}, nullptr},
+        Write{schema::Request::kChangeAutopilot, NoView{}, draft_change_autopilot},
+        Write{schema::Request::kFinalizeUpgrade, AppliedView{}, draft_finalize_upgrade,
               [](const AppliedWrite& written) {
                   written.response.mutable_upgrade_finalized()->set_level(
                       written.after.feature_level());
               }},
-        Write{schema::Request::kRehearse, draft_rehearsal},
-        Write{schema::Request::kSetSchedulerConfiguration, draft_scheduler_configuration,
+        Write{schema::Request::kRehearse, NoView{}, draft_rehearsal},
+        Write{schema::Request::kSetSchedulerConfiguration, NoView{}, draft_scheduler_configuration,
               [](const AppliedWrite& written) {
                   written.response.mutable_scheduler_configuration_set()->set_updated(true);
               }},
-        Write{schema::Request::kStageRestoration, draft_stage_restoration},
-        Write{schema::Request::kRestoreSnapshot, draft_restore_snapshot,
+        Write{schema::Request::kStageRestoration, NoView{}, draft_stage_restoration},
+        Write{schema::Request::kRestoreSnapshot, AppliedView{}, draft_restore_snapshot,
               [](const AppliedWrite& written) {
                   written.response.mutable_snapshot_restored()->set_index(
                       written.after.applied_index());

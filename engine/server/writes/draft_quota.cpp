@@ -85,7 +85,7 @@ Result<Draft> draft_upsert_quota(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-Result<Draft> draft_delete_quota(const DraftContext& context) {
+Result<Draft> draft_delete_quota(const RequestContext& context) {
     auto entry = entry_for(context);
     entry->mutable_change_quota()->set_remove(context.request.delete_quota());
     return Draft{sealed(std::move(entry))};
@@ -94,8 +94,9 @@ Result<Draft> draft_delete_quota(const DraftContext& context) {
 }  // namespace
 
 std::span<const Write> quota_writes() {
-    static constexpr std::array table{Write{schema::Request::kUpsertQuota, draft_upsert_quota},
-                                      Write{schema::Request::kDeleteQuota, draft_delete_quota}};
+    static constexpr std::array table{
+        Write{schema::Request::kUpsertQuota, AppliedView{}, draft_upsert_quota},
+        Write{schema::Request::kDeleteQuota, NoView{}, draft_delete_quota}};
     return table;
 }
 

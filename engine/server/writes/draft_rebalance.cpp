@@ -37,7 +37,7 @@ Result<Draft> draft_start_rebalance(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-Result<Draft> draft_cancel_rebalance(const DraftContext& context) {
+Result<Draft> draft_cancel_rebalance(const RequestContext& context) {
     auto entry = entry_for(context);
     entry->mutable_change_rebalance()->set_kind(schema::RebalanceChange::CANCEL);
     return Draft{sealed(std::move(entry))};
@@ -47,8 +47,8 @@ Result<Draft> draft_cancel_rebalance(const DraftContext& context) {
 
 std::span<const Write> rebalance_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kStartRebalance, draft_start_rebalance},
-        Write{schema::Request::kCancelRebalance, draft_cancel_rebalance}};
+        Write{schema::Request::kStartRebalance, AppliedView{}, draft_start_rebalance},
+        Write{schema::Request::kCancelRebalance, NoView{}, draft_cancel_rebalance}};
     return table;
 }
 

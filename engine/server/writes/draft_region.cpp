@@ -11,7 +11,7 @@
 namespace drover::server {
 namespace {
 
-Result<Draft> draft_change_region(const DraftContext& context) {
+Result<Draft> draft_change_region(const RequestContext& context) {
     auto entry = entry_for(context);
     schema::RegionChange& change = *entry->mutable_change_region() =
         context.request.change_region();
@@ -67,9 +67,9 @@ Result<Draft> draft_advance_deployment(const DraftContext& context) {
 
 std::span<const Write> region_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kChangeRegion, draft_change_region},
-        Write{schema::Request::kSetAuthority, draft_set_authority},
-        Write{schema::Request::kAdvanceDeployment, draft_advance_deployment},
+        Write{schema::Request::kChangeRegion, NoView{}, draft_change_region},
+        Write{schema::Request::kSetAuthority, AppliedView{}, draft_set_authority},
+        Write{schema::Request::kAdvanceDeployment, AppliedView{}, draft_advance_deployment},
     };
     return table;
 }

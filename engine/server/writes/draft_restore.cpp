@@ -40,7 +40,7 @@ Result<Draft> draft_from_pieces(const DraftContext& context) {
 
 }  // namespace
 
-Result<Draft> draft_stage_restoration(const DraftContext& context) {
+Result<Draft> draft_stage_restoration(const RequestContext& context) {
     auto entry = entry_for(context);
     *entry->mutable_stage_restoration() = context.request.stage_restoration();
     return Draft{sealed(std::move(entry))};

@@ -162,7 +162,7 @@ Result<Draft> draft_scale_job(const DraftContext& context) {
 
 std::span<const Write> scaling_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kScaleJob, draft_scale_job,
+        Write{schema::Request::kScaleJob, AppliedView{}, draft_scale_job,
               [](const AppliedWrite& written) {
                   fill_job_response(written, {namespace_of(written.request),
                                               written.request.scale_job().job_id()});

@@ -85,7 +85,7 @@ void require_external_servers(const state::StateView& view, schema::Job& job,
     }
 }
 
-Result<Draft> draft_remove_service(const DraftContext& context) {
+Result<Draft> draft_remove_service(const RequestContext& context) {
     auto entry = entry_for(context);
     schema::ServiceRemoval& body = *entry->mutable_remove_service();
     body = context.request.remove_service();
@@ -95,7 +95,7 @@ Result<Draft> draft_remove_service(const DraftContext& context) {
 
 std::span<const Write> service_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kRemoveService, draft_remove_service},
+        Write{schema::Request::kRemoveService, NoView{}, draft_remove_service},
     };
     return table;
 }

@@ -137,7 +137,7 @@ void fill_variable_conflict_response(const AppliedWrite& written, const acl::Cal
         out.clear_sealed();
 }
 
-Result<Draft> draft_change_root_key(const DraftContext& context) {
+Result<Draft> draft_change_root_key(const RequestContext& context) {
     auto entry = entry_for(context);
     schema::RootKeyChange& change = *entry->mutable_change_root_key() =
         context.request.change_root_key();
@@ -165,8 +165,10 @@ void fill_root_key_response(const AppliedWrite& written) {
 
 std::span<const Write> variable_writes() {
     static constexpr std::array table{
-        Write{schema::Request::kChangeVariable, draft_change_variable, fill_variable_response},
-        Write{schema::Request::kChangeRootKey, draft_change_root_key, fill_root_key_response},
+        Write{schema::Request::kChangeVariable, AppliedView{}, draft_change_variable,
+              fill_variable_response},
+        Write{schema::Request::kChangeRootKey, NoView{}, draft_change_root_key,
+              fill_root_key_response},
     };
     return table;
 }

@@ -24,7 +24,10 @@ Result<Draft> draft(const DraftContext& context) {
     if (auto within = budget.spend_on_patterns(context.request); !within)
         return tl::unexpected{std::move(within.error())};
     const Write* const write = find_write(context.request);
-    if (write != nullptr && write->draft != nullptr) return write->draft(context);
+    if (write != nullptr && write->draft_from_state != nullptr)
+        return write->draft_from_state(context);
+    if (write != nullptr && write->draft_from_request != nullptr)
+        return write->draft_from_request(context);
     return fail(Errc::invalid_argument, "the request has no body that changes anything");
 }
 

@@ -1,11 +1,12 @@
-// Describes a write request: how it becomes a log entry, and how its response is built. Each
-// subject has a table of its writes at the end of its draft_*.cpp.
+// Describes a write request: which view of the state it needs, how it becomes a log entry, and how
+// its response is built. Each subject has a table of its writes at the end of its draft_*.cpp.
 #pragma once
 
 #include <array>
 #include <span>
 
 #include "engine/server/writes/draft.hpp"
+#include "engine/server/writes/write_view.hpp"
 
 namespace drover::server {
 
@@ -18,12 +19,26 @@ struct AppliedWrite {
     schema::Response& response;
 };
 
+// A row cannot be built without a view, and a draft that reads the state cannot declare NoView.
 struct Write {
-    schema::Request::BodyCase body;
-    // Null if the request concerns Raft itself, so that no state entry is drafted for it.
-    Result<Draft> (*draft)(const DraftContext& context) = nullptr;
+    using Body = schema::Request::BodyCase;
+    using DraftFromState = Result<Draft> (*)(const DraftContext& context);
+    using DraftFromRequest = Result<Draft> (*)(const RequestContext& context);
+    using FillResponse = void (*)(const AppliedWrite& written);
+
+    constexpr Write(Body kind, WriteView needs, DraftFromState draft, FillResponse fill = nullptr)
+        : body{kind}, view{needs}, draft_from_state{draft}, fill_response{fill} {}
+    constexpr Write(Body kind, NoView needs, DraftFromRequest draft, FillResponse fill = nullptr)
+        : body{kind}, view{needs}, draft_from_request{draft}, fill_response{fill} {}
+    Write(Body, NoView, DraftFromState, FillResponse = nullptr) = delete;
+
+    Body body;
+    WriteView view;
+    // Both are null if the request concerns Raft itself, so that no state entry is drafted for it.
+    DraftFromState draft_from_state = nullptr;
+    DraftFromRequest draft_from_request = nullptr;
     // Null if the response contains only the index.
-    void (*fill_response)(const AppliedWrite& written) = nullptr;
+    FillResponse fill_response;
 };
 
 #define DROVER_DECLARE(subject) [[nodiscard]] std::span<const Write> subject##_writes();
