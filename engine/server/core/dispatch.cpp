@@ -11,8 +11,7 @@
 namespace drover::server {
 
 void Server::Core::accept(StepContext& step, Origin origin, RequestPtr request) {
-    if (const auto key = requests_.accept(step, std::move(origin), std::move(request)))
-        route(step, *key);
+    if (const auto key = requests_.accept(step, origin, std::move(request))) route(step, *key);
 }
 
 void Server::Core::route(StepContext& step, RequestKey key) {

@@ -107,7 +107,7 @@ std::optional<RequestKey> OpenRequests::accept(StepContext& step, Origin origin,
     }
     const Duration timeout =
         request->timeout_ns() > 0 ? Duration{request->timeout_ns()} : step.config.request_timeout;
-    Pending pending{std::move(origin), std::move(request), bytes};
+    Pending pending{origin, std::move(request), bytes};
     pending.deadline = step.now + std::min<Duration>(timeout, std::chrono::hours{1});
     pending.hold_until = std::min(pending.deadline, step.now + step.config.hold_timeout);
     const auto* const sender = write ? ordered_sender(write->view, *pending.request) : nullptr;
