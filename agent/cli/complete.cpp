@@ -1,6 +1,6 @@
 #include "agent/cli/complete.hpp"
 
-#include <array>
+#include <algorithm>
 #include <iostream>
 #include <string_view>
 
@@ -8,33 +8,25 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
+#include "engine/base/strings.hpp"
+#include "engine/schema/objects/declarations.hpp"
 
 namespace drover::agent::cli {
 namespace {
 
 using schema::JsonValue;
 
-// Maps an argument in a command's usage string to its /v1/search context.
-struct Kind {
-    std::string_view argument, context;
-};
-constexpr std::array kinds{Kind{"job>", "jobs"},
-                           Kind{"job]", "jobs"},
-                           Kind{"allocation", "allocs"},
-                           Kind{"evaluation", "evals"},
-                           Kind{"deployment", "deployment"},
-                           Kind{"[node]", "nodes"},
-                           Kind{"<node-pool>", "node_pools"},
-                           Kind{"<quota>", "quotas"},
-                           Kind{"<namespace>", "namespaces"},
-                           Kind{"[id]", "all"}};
-
+// Returns the context of /v1/search that has the objects which the command takes as its argument.
 std::string_view context_of(const Command& command, const Flags& flags) {
     if (flags.on("job")) return "jobs";  // with -job, the argument is a job
-    for (const Kind& kind : kinds) {
-        if (command.usage.find(kind.argument) != std::string_view::npos) return kind.context;
+    const auto takes = [&](std::string_view argument) {
+        return command.usage.find(argument) != std::string_view::npos;
+    };
+    for (const schema::SearchContext& context : schema::search_contexts()) {
+        if (std::ranges::any_of(split(context.options->completes(), ' ', EmptyParts::skip), takes))
+            return context.name();
     }
-    return {};
+    return takes("[id]") ? "all" : "";
 }
 
 // Services need their own requests, because /v1/search does not cover them.

@@ -16,13 +16,21 @@ add_custom_command(
   COMMENT "Installing the web UI's packages; -DDROVER_UI=OFF builds without them"
   VERBATIM)
 
+# The module "@lists" exports each page in src/pages/lists.
+file(GLOB lists CONFIGURE_DEPENDS src/pages/lists/*.tsx)
+list(TRANSFORM lists REPLACE "^.*/([^/]+)\\.tsx$" "export { default as \\1 } from '@/pages/lists/\\1'\n")
+string(JOIN "" exports ${lists})
+file(GENERATE OUTPUT lists.ts CONTENT "${exports}")
+
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/*)
 add_custom_command(
   OUTPUT ${DROVER_UI_BUNDLE}
   COMMAND ${CMAKE_COMMAND} -E make_directory generated
+  COMMAND ${CMAKE_COMMAND} -E copy ${CMAKE_CURRENT_BINARY_DIR}/lists.ts generated
   COMMAND write_types generated/schema.ts
   COMMAND ${NPM_PROGRAM} run --silent build -- ${DROVER_UI_BUNDLE}
-  DEPENDS ${packages} ${sources} write_types tools/bundle.ts package.json tsconfig.json
+  DEPENDS ${packages} ${sources} ${CMAKE_CURRENT_BINARY_DIR}/lists.ts write_types tools/bundle.ts package.json
+          tsconfig.json
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
   COMMENT "Bundling the web UI"
   VERBATIM)

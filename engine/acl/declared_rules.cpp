@@ -1,9 +1,8 @@
 // Enforces the `needs` options of request.proto.
-#include <algorithm>
-
 #include "engine/acl/rules.hpp"
 #include "engine/base/ensure.hpp"
 #include "engine/schema/needs.pb.h"
+#include "engine/schema/objects/declarations.hpp"
 
 namespace drover::acl {
 namespace {
@@ -27,6 +26,12 @@ Kind kind_of(const schema::Request& request) {
     return {query, schema::Query::descriptor()->FindFieldByNumber(query.kind_case())};
 }
 
+const Needs& declared_needs(const schema::Request& request, const Kind& kind) {
+    if (request.query().has_view()) return schema::declaration_of(request.query().view()).needs();
+    return kind.field != nullptr ? kind.field->options().GetExtension(schema::needs)
+                                 : Needs::default_instance();
+}
+
 // A test makes every kind of request, so a misspelled declaration never reaches a release.
 template <class Capability>
 Capability declared_capability(const std::string& name) {
@@ -36,9 +41,9 @@ Capability declared_capability(const std::string& name) {
 }
 
 Scope declared_scope(const std::string& name) {
-    const auto* const found = std::ranges::find(scope_words, name);
-    ENSURE(found != scope_words.end());
-    return static_cast<Scope>(found - scope_words.begin());
+    const auto scope = scope_called(name);
+    ENSURE(scope.has_value());
+    return *scope;
 }
 
 Missing for_rule(const Access& access, const Kind& kind, const Needs& needs) {
@@ -80,8 +85,7 @@ Missing for_rule(const Access& access, const Kind& kind, const Needs& needs) {
 
 Missing missing_as_declared(const Access& access) {
     const Kind kind = kind_of(access.request);
-    const Needs& needs = kind.field != nullptr ? kind.field->options().GetExtension(schema::needs)
-                                               : Needs::default_instance();
+    const Needs& needs = declared_needs(access.request, kind);
     // Not even a management token may act as a server or as a node.
     if (needs.caller() == Needs::SERVER) return "a server";
     if (needs.caller() == Needs::OWN_NODE) return "the node's own secret";

@@ -16,9 +16,7 @@ using Query = schema::Query;
 Missing for_check(const Access& access, const schema::AccessCheck& check) {
     const std::string& need = check.need();
     if (need == "known") return access.known_caller();
-    for (const auto& [word, scope] :
-         {std::pair{"agent", Scope::agent}, std::pair{"node", Scope::node},
-          std::pair{"operator", Scope::operator_}, std::pair{"plugin", Scope::plugin}}) {
+    for (const auto& [word, scope] : scope_words) {
         if (need == std::string{word} + ":read") return access.reading(scope);
         if (need == std::string{word} + ":write") return access.writing(scope);
     }
@@ -109,50 +107,11 @@ Missing for_events(const Access& access, const schema::EventSubscription& subscr
     return subscription.topics().empty() ? Access::management() : Missing{};
 }
 
-// A view also leaves out each row that the caller may not see.
+// Every other view declares what it needs.
 Missing for_view(const Access& access, const schema::ViewQuery& view) {
-    using View = schema::ViewQuery;
-    constexpr auto read_job = NamespaceCapability::read_job;
-    switch (view.kind()) {
-        case View::OVERVIEW:
-        case View::RIGHTS:
-        case View::VARIABLES:
-        case View::NAMESPACES:
-        case View::NODE_POOLS:
-        case View::POLICIES:
-        case View::ROLES:
-            return access.known_caller();
-        case View::JOBS:
-            return access.for_list(NamespaceCapability::list_jobs);
-        case View::ALLOCATIONS:
-        case View::DEPLOYMENTS:
-        case View::EVALUATIONS:
-        case View::SERVICES:
-        case View::WAITS:
-            return access.for_list(read_job);
-        case View::CSI_VOLUMES:
-            return access.for_list(NamespaceCapability::csi_read_volume);
-        case View::QUOTAS:
-            return access.reading(Scope::quota);
-        case View::MOVES:
-            return access.reading(Scope::operator_);
-        case View::CSI_PLUGINS:
-            return access.reading(Scope::plugin);
-        case View::HOST_VOLUMES:
-        case View::VOLUME_CLAIMS:
-            return access.for_list(NamespaceCapability::host_volume_read);
-        case View::JOB:
-            return access.here(read_job);
-        case View::ALLOCATION:
-            return access.of_allocation(Uuid::from_text(view.id()).value_or(Uuid{}).raw(),
-                                        read_job);
-        case View::NODE:
-        case View::NODES:
-        case View::NODE_MAP:
-            return access.reading(Scope::node);
-        default:
-            return Access::management();
-    }
+    if (view.kind() != schema::ViewQuery::ALLOCATION) return Access::management();
+    return access.of_allocation(Uuid::from_text(view.id()).value_or(Uuid{}).raw(),
+                                NamespaceCapability::read_job);
 }
 
 // A task may look up services in every namespace that its policies do not deny. A list of all

@@ -21,8 +21,7 @@ std::string capability_text(Capability capability) {
 }
 
 Missing scope_text(Scope scope, const char* level) {
-    return std::string{scope_words.at(static_cast<std::size_t>(scope))} + " { policy = \"" + level +
-           "\" }";
+    return std::string{name_of_scope(scope)} + " { policy = \"" + level + "\" }";
 }
 
 // `namespace_` is empty if the object does not exist.

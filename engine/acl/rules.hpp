@@ -2,7 +2,6 @@
 // it needs in request.proto; a kind without a declaration needs a management token.
 #pragma once
 
-#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,10 +13,6 @@
 #include "engine/state/view.hpp"
 
 namespace drover::acl {
-
-// The names of scopes in policies, in the order of Scope.
-inline constexpr std::array<std::string_view, scope_count> scope_words{"agent", "node", "operator",
-                                                                       "quota", "plugin"};
 
 // Returns nothing if policies have no capability of that name.
 template <class Capability>

@@ -7,6 +7,13 @@
 
 namespace drover::acl {
 
+// Resources whose access is granted as a whole, not by name.
+enum class Scope : std::uint8_t {
+#define SCOPE(name, word) name,
+#include "engine/policy/scopes.def"
+#undef SCOPE
+};
+
 enum class NamespaceCapability : std::uint8_t {
 #define CAPABILITY(name, word) name,
 #include "engine/policy/namespace_capabilities.def"

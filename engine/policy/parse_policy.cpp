@@ -34,11 +34,6 @@ constexpr Naming path_names{
     "path", "-_~/*",
     "write 1 to 128 letters, digits, -, _, ~ and /, or * for any of them, without a / in front"};
 
-constexpr Word<Scope> scope_words[]{{"agent", Scope::agent},
-                                    {"node", Scope::node},
-                                    {"operator", Scope::operator_},
-                                    {"quota", Scope::quota},
-                                    {"plugin", Scope::plugin}};
 constexpr std::span<const Word<Scope>> scopes{scope_words};
 constexpr Word<Level> level_words[]{
     {"deny", Level::deny}, {"read", Level::read}, {"write", Level::write}, {"list", Level::list}};

@@ -11,12 +11,11 @@
 
 #include "engine/base/result.hpp"
 #include "engine/policy/capabilities.hpp"
+#include "engine/policy/vocabulary.hpp"
 
 namespace drover::acl {
 
-// Resources whose access is granted as a whole, not by name.
-enum class Scope : std::uint8_t { agent, node, operator_, quota, plugin };
-constexpr std::size_t scope_count = 5;
+constexpr std::size_t scope_count = std::size(scope_words);
 
 // Each level includes the lower ones, and `deny` overrides all. Merging keeps the highest level.
 enum class Level : std::uint8_t { none, list, read, write, deny };

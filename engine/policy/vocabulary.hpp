@@ -2,6 +2,7 @@
 // `policy = "read"`, and the capabilities that other capabilities imply.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -14,6 +15,24 @@ struct Word {
     std::string_view text;
     Meaning meaning;
 };
+
+// Indexed by Scope.
+inline constexpr Word<Scope> scope_words[]{
+#define SCOPE(name, word) {word, Scope::name},
+#include "engine/policy/scopes.def"
+#undef SCOPE
+};
+
+[[nodiscard]] constexpr std::optional<Scope> scope_called(std::string_view text) {
+    for (const auto& word : scope_words) {
+        if (word.text == text) return word.meaning;
+    }
+    return std::nullopt;
+}
+
+[[nodiscard]] constexpr std::string_view name_of_scope(Scope scope) {
+    return scope_words[static_cast<std::size_t>(scope)].text;
+}
 
 inline constexpr Word<NamespaceCapability> namespace_capabilities[]{
 #define CAPABILITY(name, word) {word, NamespaceCapability::name},

@@ -54,6 +54,14 @@ bool is_only_a_name(const Row& row) {
     return false;
 }
 
+// Returns "node pool" for the table node_pools.
+std::string noun_of_table(state::Table table) {
+    std::string noun{state::table_facts.at(static_cast<std::size_t>(table)).name};
+    std::ranges::replace(noun, '_', ' ');
+    noun.pop_back();
+    return noun;
+}
+
 bool has_gone_back(const schema::ReplicationSource& source,
                    const schema::ReplicationUpdate& update) {
     const bool are_both_known = source.restore_index() != 0 && update.restore_index() != 0;
@@ -76,13 +84,13 @@ public:
     }
 
     template <class Kind>
-    void put_if_changed(const typename Kind::Row& row, auto add) {
+    void put_if_changed(const typename Kind::Row& row) {
         const auto stored = view_.find<Kind>(Kind::key(row));
         if (stored && comparable(*stored) == comparable(row)) return;
         add_to_list<Kind>(stored ? plan_.changed : plan_.added, Kind::key(row));
         // The host may fail to encrypt a method's secret, which must not hold back earlier objects.
         if (Kind::table == state::Table::auth_methods) bytes_ = batch_bytes;
-        *(batch_for(row.ByteSizeLong()).mutable_rows()->*add)() = row;
+        state::add_global_row(*batch_for(row.ByteSizeLong()).mutable_rows(), row);
     }
 
     ReplicationPlan take() { return std::move(plan_); }
@@ -91,11 +99,8 @@ private:
     // Returns false if the object is in use.
     bool remove(state::Table table, const std::string& key) {
         if (!state::check_name_unused(view_.tables(), table, key)) {
-            const char* const kind = table == state::Table::quotas       ? "quota "
-                                     : table == state::Table::namespaces ? "namespace "
-                                                                         : "node pool ";
             if (plan_.kept.size() < kept_listed_max)
-                plan_.kept.push_back(kind + drover::quoted(key));
+                plan_.kept.push_back(noun_of_table(table) + " " + drover::quoted(key));
             return false;
         }
         auto& removals = *batch_for(key.size()).mutable_removals();
@@ -125,16 +130,17 @@ private:
 ReplicationPlan plan_replication(const state::StateView& view,
                                  const schema::ReplicationUpdate& update) {
     Planner planner{view};
-    state::for_each_global_kind([&]<class Kind>(Kind, auto, auto) {
+    state::for_each_global_kind([&]<class Kind>(Kind) {
         for (const schema::TableKeys& present : update.present()) {
             if (present.table() == static_cast<std::uint32_t>(Kind::table))
                 planner.remove_absent<Kind>(present);
         }
     });
-    state::for_each_global_kind([&]<class Kind>(Kind, auto list, auto add) {
+    state::for_each_global_kind([&]<class Kind>(Kind) {
         // A table of a later level must not hold back the others, such as a revoked token.
         if (Kind::since > std::max(view.feature_level(), state::regions_level)) return;
-        for (const auto& row : (update.rows().*list)()) planner.put_if_changed<Kind>(row, add);
+        for (const auto* row : state::global_rows_of<Kind>(update.rows()))
+            planner.put_if_changed<Kind>(*row);
     });
     return planner.take();
 }

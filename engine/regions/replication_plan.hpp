@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "engine/schema/region.pb.h"
+#include "engine/schema/request.pb.h"
 #include "engine/state/view.hpp"
 
 namespace drover::regions {
@@ -23,7 +23,7 @@ struct ReplicationPlan {
     // Removals come first, so that nothing delays a revocation. No object precedes one that it
     // refers to. The field `region` is not set yet.
     std::deque<schema::RegionChange> batches;
-    // Describes up to ten namespaces and pools that the authority lacks, but that are in use here.
+    // Describes up to ten objects that the authority lacks, but that are in use here.
     std::vector<std::string> kept;
     // What the batches do to the objects of this region.
     ObjectList removed, changed, added;

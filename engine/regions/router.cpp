@@ -23,10 +23,9 @@ bool deletes_name(const schema::Request& request) {
     return request.has_delete_namespace() || request.has_delete_node_pool();
 }
 
-bool writes_name(const schema::Request& request) {
-    return deletes_name(request) || request.has_upsert_namespace() ||
-           request.has_upsert_node_pool() || request.has_upsert_quota() ||
-           request.has_delete_quota();
+// A change of ACL objects is not among these, because its content decides whether it is global.
+bool is_for_authority(const schema::Request& request) {
+    return schema::declaration_of(request).at_authority();
 }
 
 // Only the gateway of another region may send these.
@@ -63,7 +62,7 @@ std::size_t held_bytes(const schema::Request& request) {
 
 bool needs_gateway(const schema::Request& request, const std::string& region) {
     return names_other_region(request, region) || is_between_regions(request) ||
-           is_own_work(request) || writes_name(request) || request.has_change_acl() ||
+           is_own_work(request) || is_for_authority(request) || request.has_change_acl() ||
            request.has_set_authority() || request.has_revert_job() ||
            request.deregister_job().global() || request.register_job().job().has_multiregion() ||
            request.plan_job().job().has_multiregion();
@@ -132,7 +131,7 @@ Forwarder::Handle Router::route(const RequestReceived& received, const Then& rep
     const bool replicates_acl = context_.config.acl_enabled && context_.is_replica();
     if (request.has_set_authority()) {
         authority_.move(request, reply);
-    } else if ((context_.is_replica() && writes_name(request)) ||
+    } else if ((context_.is_replica() && is_for_authority(request)) ||
                (replicates_acl &&
                 state::is_global_change(context_.view->tables(), request.change_acl()))) {
         write_at_authority(request, received.origin, reply);

@@ -13,6 +13,7 @@
 #include "engine/schema/objects/services.hpp"
 #include "engine/schema/objects/surge.hpp"
 #include "engine/schema/server.pb.h"
+#include "engine/state/global_kinds.hpp"
 #include "engine/state/sealed_secrets.hpp"
 
 namespace drover::state {
@@ -50,7 +51,8 @@ constexpr std::array<FeatureLevel, 7> levels{
                  {}},
     FeatureLevel{5,
                  "0.5.0",
-                 "quotas, node pool rules, max_surge and rebalancing are available, "
+                 "quotas, node pool rules, max_surge, rebalancing, Connect, key services and the "
+                 "hold of a cluster are available, "
                  "a CSI volume changes its writer only when the old one has ended or is fenced, "
                  "its secrets and mount flags are encrypted, plans store their ports compactly, "
                  "a restore waits for the nodes to confirm what they hold, and rolling restarts "
@@ -105,7 +107,6 @@ bool has_parts_of_fourth_level(const schema::Entry& entry) {
 bool has_parts_of_fifth_level(const schema::Entry& entry) {
     const schema::Namespace& space = entry.change_namespace().namespace_();
     if (!space.quota().empty() || space.has_node_pool_configuration() ||
-        !entry.change_region().rows().quotas().empty() ||
         schema::has_move_settings(entry.register_job().job()) ||
         !entry.apply_plan().plan().takeovers().empty())
         return true;
@@ -125,6 +126,17 @@ bool has_parts_of_sixth_level(const schema::Entry& entry) {
            entry.change_scheduler_configuration().configuration().has_allow_overlap() ||
            std::ranges::any_of(reports.allocations(), &schema::Allocation::has_check_results) ||
            std::ranges::any_of(reports.with_known_tasks(), &schema::Allocation::has_check_results);
+}
+
+// A batch of replicated objects needs the level of the newest table that it has rows for.
+std::uint32_t level_of_global_rows(const schema::Entry& entry) {
+    std::uint32_t level = oldest_level;
+    if (!entry.has_change_region()) return level;
+    for_each_global_kind([&]<class Kind>(Kind) {
+        if (!global_rows_of<Kind>(entry.change_region().rows()).empty())
+            level = std::max(level, Kind::since);
+    });
+    return level;
 }
 
 static_assert(levels.back().level == rehearsal_level && rehearsal_level == newest_level + 1);
@@ -187,7 +199,8 @@ std::uint32_t level_of_entry_type(std::uint32_t type) {
 
 std::uint32_t level_of_contents(const schema::Entry& entry) {
     if (entry.rehearse().level() != 0) return entry.rehearse().level();
-    const std::uint32_t by_type = level_of_entry_type(entry.type());
+    const std::uint32_t by_type =
+        std::max(level_of_entry_type(entry.type()), level_of_global_rows(entry));
     if (has_parts_of_sixth_level(entry)) return std::max(by_type, release_0_6_level);
     if (has_parts_of_fifth_level(entry)) return std::max(by_type, release_0_5_level);
     if (has_parts_of_fourth_level(entry)) return std::max(by_type, release_0_4_level);

@@ -1,6 +1,7 @@
-// What each kind in kinds.hpp declares about events, search and import.
+// What each kind in kinds.hpp declares about events, search, import and replication.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
@@ -24,6 +25,14 @@ enum class Import : std::uint8_t {
     omitted,
     copied,     // with the `(imported_fields)` of their message
     rewritten,  // by their own code in sim/scenario/import
+};
+
+// How regions replicate the kind from their authority. See global_kinds.hpp.
+struct Replication {
+    // The kinds are replicated in this order, from 1 and without gaps. A row may refer only to rows
+    // of earlier kinds. At 0, each region has rows of its own.
+    std::size_t position{};
+    bool is_acl{};  // only regions with access control exchange the rows
 };
 
 // There are no defaults, so a kind that is not classified does not compile.

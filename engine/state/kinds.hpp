@@ -1,6 +1,7 @@
 // Describes every kind of stored object: its table's number and name, the feature level that
 // introduced it, its row type, its key and its traits. Tables, changes, digests, snapshots,
-// restores, events, search, import and the offline tools all iterate over these descriptions.
+// restores, events, search, import, replication, ACL filters, views and the offline tools all
+// iterate over these descriptions.
 #pragma once
 
 #include <algorithm>
@@ -126,9 +127,10 @@ template <Table Number, class Message, class FoundBy>
 struct Kind : FoundBy {
     static constexpr Table table = Number;
     static constexpr std::uint32_t since = oldest_level;  // the level that introduced the table
-    // The capability that lets a caller see a row in the row's namespace. If it is empty, the rule
-    // is an overload of AclFilter::allows().
+    // The right that lets a caller see a row: a capability in the row's namespace, "SCOPE:read" or
+    // "management". If it is empty, the rule is an overload of AclFilter::allows().
     static constexpr std::string_view visible_with{};
+    static constexpr Replication replication{};
     using Row = Message;
     using Pointer = std::shared_ptr<const Message>;
     using Stored = HashedRow<Message>;
@@ -138,6 +140,7 @@ struct Kind : FoundBy {
 
 struct Nodes : Kind<Table::nodes, schema::Node, ById> {
     static constexpr std::string_view name = "nodes";
+    static constexpr std::string_view visible_with = "node:read";
     static constexpr KindTraits traits{EventTopic{"Node", "", "NodeDeregistration"},
                                        SearchedAs{"nodes"}, Import::rewritten};
 };
@@ -225,6 +228,7 @@ struct PeriodicLaunches : Kind<Table::periodic_launches, schema::PeriodicLaunch,
 struct NodePools : Kind<Table::node_pools, schema::NodePool, ByName> {
     static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "node_pools";
+    static constexpr Replication replication{.position = 3};
     static constexpr KindTraits traits{
         EventTopic{"NodePool", "NodePoolUpserted", "NodePoolDeleted"}, SearchedAs{"node_pools"},
         Import::copied};
@@ -233,6 +237,7 @@ struct NodePools : Kind<Table::node_pools, schema::NodePool, ByName> {
 struct Namespaces : Kind<Table::namespaces, schema::Namespace, ByName> {
     static constexpr std::uint32_t since = release_0_2_level;
     static constexpr std::string_view name = "namespaces";
+    static constexpr Replication replication{.position = 2};
     static constexpr KindTraits traits{no_events, SearchedAs{"namespaces"}, Import::copied};
 };
 
@@ -270,6 +275,7 @@ struct JobSubmissions : Kind<Table::job_submissions, schema::JobSubmission, Sour
 struct AclPolicies : Kind<Table::acl_policies, schema::AclPolicy, ByName> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_policies";
+    static constexpr Replication replication{.position = 4, .is_acl = true};
     static constexpr KindTraits traits{
         EventTopic{"ACLPolicy", "ACLPolicyUpserted", "ACLPolicyDeleted"}, no_search,
         Import::omitted};
@@ -278,6 +284,7 @@ struct AclPolicies : Kind<Table::acl_policies, schema::AclPolicy, ByName> {
 struct AclRoles : Kind<Table::acl_roles, schema::AclRole, ById> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_roles";
+    static constexpr Replication replication{.position = 5, .is_acl = true};
     static constexpr KindTraits traits{EventTopic{"ACLRole", "ACLRoleUpserted", "ACLRoleDeleted"},
                                        no_search, Import::omitted};
 };
@@ -290,6 +297,7 @@ struct ByAccessor {
 struct AclTokens : Kind<Table::acl_tokens, schema::AclToken, ByAccessor> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "acl_tokens";
+    static constexpr Replication replication{.position = 6, .is_acl = true};
     static constexpr KindTraits traits{
         EventTopic{"ACLToken", "ACLTokenUpserted", "ACLTokenDeleted"}, no_search, Import::omitted};
 };
@@ -318,6 +326,7 @@ struct AclBootstraps : Kind<Table::acl_bootstrap, schema::AclBootstrap, OnlyRow>
 struct AuthMethods : Kind<Table::auth_methods, schema::AclAuthMethod, ByName> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "auth_methods";
+    static constexpr Replication replication{.position = 7, .is_acl = true};
     static constexpr KindTraits traits{
         EventTopic{"ACLAuthMethod", "ACLAuthMethodUpserted", "ACLAuthMethodDeleted"}, no_search,
         Import::omitted};
@@ -326,6 +335,8 @@ struct AuthMethods : Kind<Table::auth_methods, schema::AclAuthMethod, ByName> {
 struct BindingRules : Kind<Table::binding_rules, schema::AclBindingRule, ById> {
     static constexpr std::uint32_t since = release_0_3_level;
     static constexpr std::string_view name = "binding_rules";
+    static constexpr std::string_view visible_with = "management";
+    static constexpr Replication replication{.position = 8, .is_acl = true};
     static constexpr KindTraits traits{
         EventTopic{"ACLBindingRule", "ACLBindingRuleUpserted", "ACLBindingRuleDeleted"}, no_search,
         Import::omitted};
@@ -412,6 +423,8 @@ struct CsiAttachments : Kind<Table::csi_attachments, schema::CsiAttachment, ByVo
 struct CsiVolumes : Kind<Table::csi_volumes, schema::CsiVolume, JobItself> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_volumes";
+    // A list has only stubs. The readers of whole volumes also check csi-read-volume.
+    static constexpr std::string_view visible_with = "csi-list-volume";
     static constexpr KindTraits traits{
         EventTopic{"CSIVolume", "CSIVolumeRegistered", "CSIVolumeDeregistered"},
         SearchedAs{"volumes"}, Import::copied};
@@ -420,6 +433,7 @@ struct CsiVolumes : Kind<Table::csi_volumes, schema::CsiVolume, JobItself> {
 struct CsiNodes : Kind<Table::csi_nodes, schema::CsiNode, ById> {
     static constexpr std::uint32_t since = release_0_4_level;
     static constexpr std::string_view name = "csi_nodes";
+    static constexpr std::string_view visible_with = "plugin:read";
     static constexpr KindTraits traits{
         EventTopic{"CSIPlugin", "CSIPluginUpdated", "CSIPluginUpdated"}, SearchedAs{"plugins"},
         Import::copied};
@@ -440,6 +454,8 @@ struct UnconfirmedNodes : Kind<Table::unconfirmed_nodes, schema::UnconfirmedNode
 struct Quotas : Kind<Table::quotas, schema::QuotaSpec, ByName> {
     static constexpr std::uint32_t since = release_0_5_level;
     static constexpr std::string_view name = "quotas";
+    static constexpr std::string_view visible_with = "quota:read";
+    static constexpr Replication replication{.position = 1};
     static constexpr KindTraits traits{no_events, SearchedAs{"quotas"}, Import::copied};
 };
 

@@ -7,6 +7,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
+#include "engine/schema/objects/declarations.hpp"
 #include "engine/views/causes/words.hpp"
 
 namespace drover::views {
@@ -14,46 +15,53 @@ namespace {
 
 using View = schema::ViewQuery;
 
-struct ViewKind {
-    std::string_view name;
+struct ComputedView {
     View::Kind kind;
     Result<Json> (*compute)(Context&);
-    std::string_view parameters{};  // named as the fields of ViewQuery
-
-    [[nodiscard]] bool is_window() const { return kind >= View::JOBS; }
 };
 
 constexpr std::string_view window_parameters = "id search state filter order fields offset limit";
 
-constexpr std::array view_kinds{
-    ViewKind{"overview", View::OVERVIEW, overview},
-    ViewKind{"rights", View::RIGHTS, rights, "id"},
-    ViewKind{"node-map", View::NODE_MAP, node_map, "group job"},
-    ViewKind{"job", View::JOB, job_view, "id"},
-    ViewKind{"allocation", View::ALLOCATION, allocation_view, "id"},
-    ViewKind{"node", View::NODE, node_view, "id"},
-    ViewKind{"jobs", View::JOBS, job_window, "job"},
-    ViewKind{"allocations", View::ALLOCATIONS, allocation_window, "job group node"},
-    ViewKind{"nodes", View::NODES, node_window},
-    ViewKind{"deployments", View::DEPLOYMENTS, deployment_window, "job"},
-    ViewKind{"evaluations", View::EVALUATIONS, evaluation_window, "job"},
-    ViewKind{"services", View::SERVICES, service_window, "job"},
-    ViewKind{"variables", View::VARIABLES, variable_window, "job"},
-    ViewKind{"host-volumes", View::HOST_VOLUMES, host_volume_window},
-    ViewKind{"volume-claims", View::VOLUME_CLAIMS, volume_claim_window, "job"},
-    ViewKind{"csi-volumes", View::CSI_VOLUMES, csi_volume_window},
-    ViewKind{"csi-plugins", View::CSI_PLUGINS, csi_plugin_window},
-    ViewKind{"namespaces", View::NAMESPACES, namespace_window},
-    ViewKind{"node-pools", View::NODE_POOLS, node_pool_window},
-    ViewKind{"quotas", View::QUOTAS, quota_window},
-    ViewKind{"moves", View::MOVES, move_window, "job"},
-    ViewKind{"waits", View::WAITS, wait_window, "job node"},
-    ViewKind{"tokens", View::TOKENS, token_window},
-    ViewKind{"policies", View::POLICIES, policy_window},
-    ViewKind{"roles", View::ROLES, role_window},
-    ViewKind{"auth-methods", View::AUTH_METHODS, auth_method_window},
-    ViewKind{"binding-rules", View::BINDING_RULES, binding_rule_window},
+// An error lists the views in this order. A window with declared columns needs no row, and then
+// comes last.
+constexpr std::array computed_views{
+    ComputedView{View::OVERVIEW, overview},
+    ComputedView{View::RIGHTS, rights},
+    ComputedView{View::NODE_MAP, node_map},
+    ComputedView{View::JOB, job_view},
+    ComputedView{View::ALLOCATION, allocation_view},
+    ComputedView{View::NODE, node_view},
+    ComputedView{View::JOBS, job_window},
+    ComputedView{View::ALLOCATIONS, allocation_window},
+    ComputedView{View::NODES, node_window},
+    ComputedView{View::DEPLOYMENTS, deployment_window},
+    ComputedView{View::EVALUATIONS, evaluation_window},
+    ComputedView{View::SERVICES, service_window},
+    ComputedView{View::VARIABLES, variable_window},
+    ComputedView{View::HOST_VOLUMES, host_volume_window},
+    ComputedView{View::VOLUME_CLAIMS, declared_window},
+    ComputedView{View::CSI_VOLUMES, csi_volume_window},
+    ComputedView{View::CSI_PLUGINS, csi_plugin_window},
+    ComputedView{View::NAMESPACES, namespace_window},
+    ComputedView{View::NODE_POOLS, node_pool_window},
+    ComputedView{View::QUOTAS, quota_window},
+    ComputedView{View::MOVES, move_window},
+    ComputedView{View::WAITS, wait_window},
+    ComputedView{View::TOKENS, token_window},
+    ComputedView{View::POLICIES, policy_window},
+    ComputedView{View::ROLES, role_window},
+    ComputedView{View::AUTH_METHODS, auth_method_window},
 };
+
+const ComputedView* find_computed(int kind) {
+    return std::ranges::find(computed_views, static_cast<View::Kind>(kind), &ComputedView::kind);
+}
+
+std::string names_of_views() {
+    auto kinds = schema::view_kinds();
+    std::ranges::stable_sort(kinds, {}, [](auto* kind) { return find_computed(kind->number()); });
+    return listed(kinds, [](auto* kind) { return schema::view_name(*kind); });
+}
 
 Result<void> set_parameter(View& query, const std::string& name, const std::string& value) {
     const auto* const field = View::descriptor()->FindFieldByName(name);
@@ -76,15 +84,18 @@ Result<void> set_parameter(View& query, const std::string& name, const std::stri
 
 Result<View> parse_query(std::string_view name,
                          const std::vector<std::pair<std::string, std::string>>& parameters) {
-    const auto* const kind = std::ranges::find(view_kinds, name, &ViewKind::name);
-    if (kind == view_kinds.end())
-        return fail(Errc::not_found, "there is no view " + quoted(name) + "; use one of " +
-                                         listed(view_kinds, &ViewKind::name));
-    std::vector<std::string_view> accepted =
-        split(kind->is_window() ? window_parameters : "", ' ', EmptyParts::skip);
-    std::ranges::copy(split(kind->parameters, ' ', EmptyParts::skip), std::back_inserter(accepted));
+    const auto kinds = schema::view_kinds();
+    const auto kind =
+        std::ranges::find(kinds, name, [](auto* one) { return schema::view_name(*one); });
+    if (kind == kinds.end())
+        return fail(Errc::not_found,
+                    "there is no view " + quoted(name) + "; use one of " + names_of_views());
     View query;
-    query.set_kind(kind->kind);
+    query.set_kind(static_cast<View::Kind>((*kind)->number()));
+    std::vector<std::string_view> accepted =
+        split(schema::is_window(**kind) ? window_parameters : "", ' ', EmptyParts::skip);
+    std::ranges::copy(split(schema::declaration_of(query).parameters(), ' ', EmptyParts::skip),
+                      std::back_inserter(accepted));
     for (const auto& [parameter, value] : parameters) {
         if (std::ranges::count(accepted, parameter) == 0) {
             accepted.emplace_back("namespace");
@@ -99,11 +110,12 @@ Result<View> parse_query(std::string_view name,
 }
 
 Result<Json> compute(Context& context) {
-    const auto* const kind = std::ranges::find(view_kinds, context.query.kind(), &ViewKind::kind);
-    if (kind == view_kinds.end())
+    if (!schema::declaration_of(context.query).columns().empty()) return declared_window(context);
+    const ComputedView* const view = find_computed(context.query.kind());
+    if (view == computed_views.end())
         return fail(Errc::unsupported,
                     "this server's release does not have that view; upgrade the servers");
-    return kind->compute(context);
+    return view->compute(context);
 }
 
 }  // namespace drover::views

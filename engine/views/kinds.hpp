@@ -1,4 +1,5 @@
-// The table of all views: their names, their parameters and the functions that compute them.
+// The functions that compute the views. ViewQuery in request.proto declares their names, their
+// parameters and the rights that they need.
 #pragma once
 
 #include <string>
@@ -29,7 +30,6 @@ Result<Json> evaluation_window(Context& context);
 Result<Json> service_window(Context& context);
 Result<Json> variable_window(Context& context);
 [[nodiscard]] Result<Json> host_volume_window(Context& context);
-[[nodiscard]] Result<Json> volume_claim_window(Context& context);
 [[nodiscard]] Result<Json> csi_volume_window(Context& context);
 [[nodiscard]] Result<Json> csi_plugin_window(Context& context);
 Result<Json> namespace_window(Context& context);
@@ -41,6 +41,7 @@ Result<Json> token_window(Context& context);
 Result<Json> policy_window(Context& context);
 Result<Json> role_window(Context& context);
 Result<Json> auth_method_window(Context& context);
-Result<Json> binding_rule_window(Context& context);
+// Lists the stored rows of a kind by the `columns` that the view declares.
+[[nodiscard]] Result<Json> declared_window(Context& context);
 
 }  // namespace drover::views

@@ -19,13 +19,17 @@ void add_capabilities(const Context& context, const acl::Permissions& may, schem
         add_allowed<acl::NamespaceCapability>(*one.mutable_capabilities(), [&](auto capability) {
             return may.allows(one.name(), capability);
         });
-    for (const auto& [name, scope] : {std::pair{"agent", acl::Scope::agent},
-                                      {"node", acl::Scope::node},
-                                      {"quota", acl::Scope::quota},
-                                      {"operator", acl::Scope::operator_}}) {
-        if (may.may_read(scope)) out.add_scopes(std::string{name} + ":read");
-        if (may.may_write(scope)) out.add_scopes(std::string{name} + ":write");
+    const auto add_scope = [&](acl::Scope scope) {
+        const std::string name{acl::name_of_scope(scope)};
+        if (may.may_read(scope)) out.add_scopes(name + ":read");
+        if (may.may_write(scope)) out.add_scopes(name + ":write");
+    };
+    // The released answer ends with the operator's rights, and omits those for plugins.
+    for (const auto& word : acl::scope_words) {
+        if (word.meaning != acl::Scope::operator_ && word.meaning != acl::Scope::plugin)
+            add_scope(word.meaning);
     }
+    add_scope(acl::Scope::operator_);
     const std::string& id = context.query.id();
     if (id.empty()) return;
     add_allowed<acl::VariableCapability>(*out.mutable_variable(), [&](auto capability) {

@@ -1,5 +1,8 @@
 // The windows whose rows are stored objects. Secrets are removed from a row before a filter sees
 // it.
+#include "engine/base/strings.hpp"
+#include "engine/schema/json/field_plan.hpp"
+#include "engine/schema/objects/declarations.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/state/query/shown_acl.hpp"
 #include "engine/state/query/shown_csi.hpp"
@@ -47,6 +50,29 @@ Result<Json> window_of_names(Context& context, std::vector<std::shared_ptr<const
         .text("Name", &Row::name)
         .text("Description", &Row::description)
         .answer(context, "Name", [](const auto& row) { return *row; });
+}
+
+std::string window_id(const Uuid& key) { return key.text(); }
+std::string window_id(const std::string& key) { return key; }
+
+template <class Kind>
+concept ListableKind =
+    !Kind::visible_with.empty() && requires(typename Kind::Key key) { window_id(key); };
+
+template <class Kind>
+Result<Json> window_of_columns(Context& context, const std::vector<std::string_view>& columns) {
+    using Row = typename Kind::Row;
+    Window window{visible_rows<Kind>(context)};
+    window.id([](const Row* row) { return window_id(Kind::key(*row)); });
+    for (const std::string_view name : columns) {
+        const schema::FieldPlan* const column = schema::plan_of(*Row::descriptor()).find(name);
+        ENSURE(column != nullptr);
+        // A generated message holds a std::string, so the scratch space is never used.
+        window.text(name, [field = column->field](const Row* row) -> std::string_view {
+            return Row::GetReflection()->GetStringReference(*row, field, nullptr);
+        });
+    }
+    return window.answer(context, columns.front(), [](const Row* row) { return *row; });
 }
 
 std::string_view service_state(const schema::ServiceRegistration* service) {
@@ -170,16 +196,6 @@ Result<Json> host_volume_window(Context& context) {
         .answer(context, "State", [](const Row* row) { return *row; });
 }
 
-Result<Json> volume_claim_window(Context& context) {
-    using Row = schema::HostVolumeClaim;
-    return Window{visible_rows<state::VolumeClaims>(context)}
-        .uuid(&Row::id)
-        .text("AllocName", &Row::alloc_name)
-        .text("Namespace", &Row::namespace_)
-        .text("VolumeName", &Row::volume_name)
-        .answer(context, "AllocName", [](const Row* row) { return *row; });
-}
-
 Result<Json> csi_volume_window(Context& context) {
     using Row = schema::CsiVolume;
     auto rows = visible_rows<state::CsiVolumes>(context);
@@ -282,14 +298,17 @@ Result<Json> auth_method_window(Context& context) {
         .answer(context, "Name", [](const Row* row) { return state::redacted(*row); });
 }
 
-Result<Json> binding_rule_window(Context& context) {
-    using Row = schema::AclBindingRule;
-    return Window{visible_rows<state::BindingRules>(context)}
-        .uuid(&Row::id)
-        .text("AuthMethod", &Row::auth_method)
-        .text("BindName", &Row::bind_name)
-        .text("Selector", &Row::selector)
-        .answer(context, "AuthMethod", [](const Row* row) { return *row; });
+Result<Json> declared_window(Context& context) {
+    const schema::ViewOptions& declared = schema::declaration_of(context.query);
+    std::optional<Result<Json>> answer;
+    state::for_each_plain_kind([&]<class Kind>(Kind) {
+        if constexpr (ListableKind<Kind>) {
+            if (Kind::Row::descriptor()->name() == declared.message())
+                answer = window_of_columns<Kind>(context, split(declared.columns(), ' '));
+        }
+    });
+    ENSURE(answer.has_value());  // a test reads every view
+    return std::move(*answer);
 }
 
 }  // namespace drover::views

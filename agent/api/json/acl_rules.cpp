@@ -79,14 +79,17 @@ JsonValue policy_rules_json(const std::string& rules) {
     if (!policy) return {};
     JsonValue::Array namespaces;
     for (const auto& rule : policy->namespaces) namespaces.push_back(namespace_rule_json(rule));
-    return JsonValue::Object{{"Namespaces", null_if_no_rule(std::move(namespaces))},
-                             {"NodePools", named_rules_json(policy->node_pools)},
-                             {"HostVolumes", named_rules_json(policy->host_volumes)},
-                             {"Agent", scope_rule_json(*policy, acl::Scope::agent)},
-                             {"Node", scope_rule_json(*policy, acl::Scope::node)},
-                             {"Operator", scope_rule_json(*policy, acl::Scope::operator_)},
-                             {"Quota", scope_rule_json(*policy, acl::Scope::quota)},
-                             {"Plugin", scope_rule_json(*policy, acl::Scope::plugin)}};
+    JsonValue json = JsonValue::Object{{"Namespaces", null_if_no_rule(std::move(namespaces))},
+                                       {"NodePools", named_rules_json(policy->node_pools)},
+                                       {"HostVolumes", named_rules_json(policy->host_volumes)}};
+    for (const auto& [word, scope] : acl::scope_words) {
+        // Nomad shows its scopes even without a rule. Any other appears only with one.
+        if (scope > acl::Scope::plugin && policy->level(scope) == acl::Level::none) continue;
+        std::string name{word};
+        name.front() = static_cast<char>(name.front() - 'a' + 'A');
+        json.set(name, scope_rule_json(*policy, scope));
+    }
+    return json;
 }
 
 }  // namespace drover::agent

@@ -1,11 +1,11 @@
 // `status`: shows the status of any object by its ID.
 #include <algorithm>
 #include <iostream>
-#include <map>
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text/text.hpp"
+#include "engine/schema/objects/declarations.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -43,20 +43,10 @@ int any_status(const Invocation& invocation) {
         return report_error("Multiple matches found for ID \"" + given + "\"\n\n" + columns(rows));
     }
     const std::string& kind = found.front().first;
-    static const std::map<std::string_view, std::string_view> commands{
-        {"jobs", "job status"},
-        {"allocs", "alloc status"},
-        {"evals", "eval status"},
-        {"nodes", "node status"},
-        {"deployment", "deployment status"},
-        {"host_volumes", "volume status"},
-        {"volumes", "volume status"},
-        {"plugins", "plugin status"},
-        {"node_pools", "node pool info"},
-        {"quotas", "quota status"},
-        {"namespaces", "namespace status"}};
-    const auto command = commands.find(kind);
-    if (command != commands.end()) return run_named(command->second, invocation);
+    for (const schema::SearchContext& context : schema::search_contexts()) {
+        const std::string& command = context.options->status_command();
+        if (context.name() == kind && !command.empty()) return run_named(command, invocation);
+    }
     return report_error("\"" + given + "\" matches an object of type " + kind +
                         ", which has no status command");
 }

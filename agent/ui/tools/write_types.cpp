@@ -4,10 +4,12 @@
 #include <iostream>
 #include <map>
 
+#include "engine/base/ensure.hpp"
 #include "engine/schema/diff.pb.h"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/field_plan.hpp"
+#include "engine/schema/objects/declarations.hpp"
 #include "engine/schema/view.pb.h"
 
 namespace drover::schema {
@@ -30,6 +32,15 @@ public:
         }
         bodies_[message.name()] = body;
         return message.name();
+    }
+
+    // Adds the view to the type `Rows` if it is a window, and otherwise to `Summaries`.
+    void declare_view(const google::protobuf::EnumValueDescriptor& kind) {
+        const Descriptor* const message = kind.file()->pool()->FindMessageTypeByName(
+            "drover.schema." + kind.options().GetExtension(view_type).message());
+        ENSURE(message != nullptr);
+        const std::string member = "  '" + view_name(kind) + "': " + declare(*message) + ";\n";
+        bodies_[is_window(kind) ? "Rows" : "Summaries"] += member;
     }
 
     void print(std::ostream& out) const {
@@ -74,12 +85,9 @@ bool write_types(const char* path) {
     TypeWriter writer;
     const auto& views = *Overview::descriptor()->file();
     for (int i = 0; i < views.message_type_count(); ++i) writer.declare(*views.message_type(i));
-    for (const Descriptor* const message :
-         {Evaluation::descriptor(), JobDiff::descriptor(), JobSubmission::descriptor(),
-          Variable::descriptor(), Namespace::descriptor(), NodePool::descriptor(),
-          HostVolume::descriptor(), HostVolumeClaim::descriptor(), CsiVolume::descriptor(),
-          CsiPlugin::descriptor(), QuotaRow::descriptor(), Rebalance::descriptor(),
-          AclObjects::descriptor()})
+    for (const auto* const kind : view_kinds()) writer.declare_view(*kind);
+    for (const Descriptor* const message : {JobDiff::descriptor(), JobSubmission::descriptor(),
+                                            Rebalance::descriptor(), AclObjects::descriptor()})
         writer.declare(*message);
     std::ofstream out{path};
     writer.print(out);

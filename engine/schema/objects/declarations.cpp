@@ -43,6 +43,25 @@ const EntryOptions& declaration_of(const Entry& entry) {
     return options_of_field<Entry>(entry.body_case()).GetExtension(entry_type);
 }
 
+const ViewOptions& declaration_of(const ViewQuery& view) {
+    const auto* const kind = ViewQuery::Kind_descriptor()->FindValueByNumber(view.kind());
+    return kind != nullptr ? kind->options().GetExtension(view_type)
+                           : ViewOptions::default_instance();
+}
+
+std::string view_name(const google::protobuf::EnumValueDescriptor& kind) {
+    std::string name = kind.name();
+    for (char& letter : name) {
+        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
+        if (letter == '_') letter = '-';
+    }
+    return name;
+}
+
+bool is_window(const google::protobuf::EnumValueDescriptor& kind) {
+    return kind.number() >= ViewQuery::JOBS;
+}
+
 OneofFields write_fields() {
     OneofFields fields = fields_of_oneof<Request>("body");
     std::erase(fields, Request::descriptor()->FindFieldByNumber(Request::kQuery));
@@ -52,6 +71,14 @@ OneofFields write_fields() {
 OneofFields query_fields() { return fields_of_oneof<Query>("kind"); }
 
 OneofFields entry_fields() { return fields_of_oneof<Entry>("body"); }
+
+std::vector<const google::protobuf::EnumValueDescriptor*> view_kinds() {
+    const auto& values = *ViewQuery::Kind_descriptor();
+    std::vector<const google::protobuf::EnumValueDescriptor*> kinds;
+    kinds.reserve(static_cast<std::size_t>(values.value_count()));
+    for (int i = 0; i < values.value_count(); ++i) kinds.push_back(values.value(i));
+    return kinds;
+}
 
 const std::vector<SearchContext>& search_contexts() {
     static const auto all = [] {

@@ -45,12 +45,13 @@ Result<void> apply_body(Context& context, const schema::RegionChange& body) {
     const schema::Region* const stored = region_row(context.tables());
     if (body.region().modify_index() != (stored != nullptr ? stored->modify_index() : 0))
         return fail(Errc::conflict, "the region's replication state has changed; try again");
-    for_each_global_kind([&]<class Kind>(Kind, auto list, auto) {
+    for_each_global_kind([&]<class Kind>(Kind) {
         for (const schema::TableKeys& removals : body.removals()) {
             if (removals.table() != static_cast<std::uint32_t>(Kind::table)) continue;
             for (const std::string& key : removals.keys()) remove_replicated<Kind>(context, key);
         }
-        for (const auto& row : (body.rows().*list)()) put_replicated<Kind>(context, row);
+        for (const auto* row : global_rows_of<Kind>(body.rows()))
+            put_replicated<Kind>(context, *row);
     });
     if (!body.rows().tokens().empty()) close_bootstrap(context);
     auto row = std::make_shared<schema::Region>(body.region());

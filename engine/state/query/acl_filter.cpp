@@ -22,20 +22,12 @@ bool AclFilter::allows(const AllocationRow& row) const {
     return limited_->permissions->allows(row.body.namespace_(), Capability::read_job);
 }
 
-bool AclFilter::allows(const schema::Node&) const {
-    return limited_->permissions->may_read(acl::Scope::node);
-}
-
 bool AclFilter::allows(const schema::NodePool& row) const {
     return limited_->permissions->allows_node_pool(row.name(), acl::NodePoolCapability::read);
 }
 
 bool AclFilter::allows(const schema::Namespace& row) const {
     return limited_->permissions->allows_anything_in(row.name());
-}
-
-bool AclFilter::allows(const schema::QuotaSpec&) const {
-    return limited_->permissions->may_read(acl::Scope::quota);
 }
 
 bool AclFilter::allows(const schema::QuotaJob& row) const {
@@ -47,17 +39,8 @@ bool AclFilter::allows(const schema::ScalingPolicy& row) const {
                                          Capability::list_scaling_policies);
 }
 
-// A list has no more than stubs. The readers of whole volumes also check csi-read-volume.
-bool AclFilter::allows(const schema::CsiVolume& row) const {
-    return limited_->permissions->allows(row.namespace_(), Capability::csi_list_volume);
-}
-
 bool AclFilter::allows(const schema::CsiPlugin&) const {
     return limited_->permissions->may_list(acl::Scope::plugin);
-}
-
-bool AclFilter::allows(const schema::CsiNode&) const {
-    return limited_->permissions->may_read(acl::Scope::plugin);
 }
 
 bool AclFilter::allows(const schema::Variable& row) const {
@@ -85,7 +68,5 @@ bool AclFilter::allows(const schema::AclToken& row) const {
 
 // Users need to see the auth methods to log in, and the list shows only their names and types.
 bool AclFilter::allows(const schema::AclAuthMethod&) { return true; }
-
-bool AclFilter::allows(const schema::AclBindingRule&) { return false; }
 
 }  // namespace drover::state

@@ -15,7 +15,7 @@ template <class Row, class Kind>
 concept RowOfKind = std::is_same_v<Row, typename Kind::Row>;
 
 template <class Row>
-[[nodiscard]] constexpr std::string_view capability_to_see() {
+[[nodiscard]] constexpr std::string_view right_to_see() {
     std::string_view word;
     for_each_kind([&]<class Kind>(Kind) {
         if constexpr (RowOfKind<Row, Kind>) word = Kind::visible_with;
@@ -49,28 +49,34 @@ public:
 
 private:
     template <class Row>
-    [[nodiscard]] bool allows(const Row& row) const {
-        constexpr auto capability = acl::namespace_capability(capability_to_see<Row>());
-        return limited_->permissions->allows(row.namespace_(), capability);
+    [[nodiscard]] bool allows([[maybe_unused]] const Row& row) const {
+        constexpr std::string_view right = right_to_see<Row>();
+        constexpr std::string_view of_scope = ":read";
+        if constexpr (right == "management") {
+            return false;
+        } else if constexpr (right.ends_with(of_scope)) {
+            constexpr auto scope =
+                acl::scope_called(right.substr(0, right.size() - of_scope.size()));
+            static_assert(scope.has_value());
+            return limited_->permissions->may_read(*scope);
+        } else {
+            constexpr auto capability = acl::namespace_capability(right);
+            return limited_->permissions->allows(row.namespace_(), capability);
+        }
     }
     [[nodiscard]] bool allows(const schema::Job& row) const;
     [[nodiscard]] bool allows(const AllocationRow& row) const;
-    [[nodiscard]] bool allows(const schema::Node& row) const;
     [[nodiscard]] bool allows(const schema::NodePool& row) const;
     [[nodiscard]] bool allows(const schema::Namespace& row) const;
-    [[nodiscard]] bool allows(const schema::QuotaSpec& row) const;
     [[nodiscard]] bool allows(const schema::QuotaJob& row) const;
     [[nodiscard]] bool allows(const schema::ScalingPolicy& row) const;
     [[nodiscard]] bool allows(const schema::Variable& row) const;
-    [[nodiscard]] bool allows(const schema::CsiVolume& row) const;
     [[nodiscard]] bool allows(const schema::CsiPlugin& row) const;
-    [[nodiscard]] bool allows(const schema::CsiNode& row) const;
     [[nodiscard]] bool allows(const schema::ServiceRegistration& row) const;
     [[nodiscard]] bool allows(const schema::AclPolicy& row) const;
     [[nodiscard]] bool allows(const schema::AclRole& row) const;
     [[nodiscard]] bool allows(const schema::AclToken& row) const;
     [[nodiscard]] static bool allows(const schema::AclAuthMethod& row);
-    [[nodiscard]] static bool allows(const schema::AclBindingRule& row);
 
     const acl::Caller* limited_;
     bool shows_whole_jobs_;

@@ -1,6 +1,7 @@
 #include "engine/state/rules/global_rows.hpp"
 
 #include "engine/base/quoted.hpp"
+#include "engine/schema/objects/declarations.hpp"
 
 namespace drover::state {
 
@@ -35,11 +36,11 @@ bool is_global_change(const Tables& tables, const schema::AclChange& change) {
 }
 
 Result<void> check_authority(const Tables& tables, const schema::Entry& entry) {
-    if (!entry.has_change_namespace() && !entry.has_change_node_pool() &&
-        !entry.has_change_quota() && !is_global_change(tables, entry.change_acl()))
-        return {};
     const schema::Region* const region = region_row(tables);
     if (region == nullptr || region->authority().region() == region->name()) return {};
+    if (!schema::declaration_of(entry).at_authority() &&
+        !is_global_change(tables, entry.change_acl()))
+        return {};
     return fail(Errc::conflict, "the authoritative region is now " +
                                     drover::quoted(region->authority().region()) +
                                     ", so nothing was written; send the request again");

@@ -1,5 +1,5 @@
-// The kinds of objects that regions replicate from their authority, and the rules that the state
-// machine, the authority's reads and the replicator share.
+// The rules for replicated objects that the state machine, the authority's reads and the replicator
+// share.
 #pragma once
 
 #include <string>
@@ -8,33 +8,10 @@
 #include "engine/base/result.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/state/features.hpp"
+#include "engine/state/global_kinds.hpp"
 #include "engine/state/tables.hpp"
 
 namespace drover::state {
-
-// Calls `visit(kind, list, add)` in the order of replication. `list` and `add` are the accessors of
-// the kind's field in schema::GlobalRows.
-template <class Visit>
-void for_each_global_kind(Visit&& visit) {
-    using Rows = schema::GlobalRows;
-    const auto one =
-        [&]<class Kind>(
-            Kind kind,
-            const google::protobuf::RepeatedPtrField<typename Kind::Row>& (Rows::*list)() const,
-            typename Kind::Row* (Rows::*add)()) { visit(kind, list, add); };
-    one(Quotas{}, &Rows::quotas, &Rows::add_quotas);
-    one(Namespaces{}, &Rows::namespaces, &Rows::add_namespaces);
-    one(NodePools{}, &Rows::node_pools, &Rows::add_node_pools);
-    one(AclPolicies{}, &Rows::policies, &Rows::add_policies);
-    one(AclRoles{}, &Rows::roles, &Rows::add_roles);
-    one(AclTokens{}, &Rows::tokens, &Rows::add_tokens);
-    one(AuthMethods{}, &Rows::auth_methods, &Rows::add_auth_methods);
-    one(BindingRules{}, &Rows::binding_rules, &Rows::add_binding_rules);
-}
-
-[[nodiscard]] constexpr bool is_name_table(Table table) {
-    return table == Table::namespaces || table == Table::node_pools || table == Table::quotas;
-}
 
 // Only tokens can be local to a region.
 template <class Row>

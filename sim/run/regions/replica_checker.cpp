@@ -131,12 +131,10 @@ std::string ReplicaChecker::difference() const {
             if (row == nullptr || row->authority().region() != source->name())
                 return "region " + one->name() + " does not know the authority " + source->name();
         }
-        state::for_each_global_kind([&]<class Kind>(Kind, auto, auto) {
-            // "A region gets the quotas once it works at feature level 5."
-            if (Kind::table == state::Table::quotas && region.latest.feature_level() < Kind::since)
-                return;
-            if (!state::is_name_table(Kind::table) && (!region.has_acl() || !source->has_acl()))
-                return;
+        state::for_each_global_kind([&]<class Kind>(Kind) {
+            // A region gets a kind that is newer than replication once it works at its level.
+            if (Kind::since > std::max(region.latest.feature_level(), state::regions_level)) return;
+            if (Kind::replication.is_acl && (!region.has_acl() || !source->has_acl())) return;
             if (is_replicated<Kind>(source->latest, region.latest)) return;
             found = "the " + std::string{Kind::name} + " of region " + region.name() +
                     " differ from those of " + source->name();

@@ -16,7 +16,7 @@ namespace {
 struct TestRegion {
     TestRegion() {
         schema::Entry entry;
-        entry.mutable_change_feature_level()->set_level(state::Quotas::since);
+        entry.mutable_change_feature_level()->set_level(state::newest_level);
         apply(entry);
     }
 
@@ -54,7 +54,7 @@ struct TestRegion {
     [[nodiscard]] std::set<std::string> global_rows() const {
         std::set<std::string> rows;
         const state::StateView view = machine.view();
-        state::for_each_global_kind([&]<class Kind>(Kind, auto, auto) {
+        state::for_each_global_kind([&]<class Kind>(Kind) {
             for (const auto& stored : view.tables().of<Kind>().all()) {
                 auto row = *stored;
                 row.clear_create_index();

@@ -8,7 +8,7 @@
 #include "engine/base/strings.hpp"
 #include "engine/server/writes/writes.hpp"
 #include "engine/state/apply/apply.hpp"
-#include "engine/state/rows.hpp"
+#include "engine/state/global_kinds.hpp"
 
 namespace drover::server {
 namespace {
@@ -71,6 +71,40 @@ TEST(Declarations, queries_and_tables_agree_on_the_search_contexts) {
     state::for_each_kind([&]<class Kind>(Kind) { of_tables.insert(Kind::traits.search_context); });
     of_tables.erase("");
     EXPECT_EQ(of_queries, of_tables);
+}
+
+TEST(Declarations, every_list_of_global_rows_has_one_kind_with_a_position_of_its_own) {
+    std::set<const google::protobuf::FieldDescriptor*> lists;
+    std::set<std::size_t> positions;
+    state::for_each_global_kind([&]<class Kind>(Kind) {
+        EXPECT_TRUE(lists.insert(state::global_list_of(Kind::Row::descriptor())).second);
+        EXPECT_TRUE(positions.insert(Kind::replication.position).second) << Kind::name;
+    });
+    EXPECT_EQ(std::ssize(lists), schema::GlobalRows::descriptor()->field_count());
+}
+
+// A window with declared columns shows whole rows, and lets a filter test every field.
+void expect_no_secret(const google::protobuf::Descriptor& type, std::set<std::string>& seen) {
+    if (!seen.insert(type.full_name()).second) return;
+    for (int i = 0; i < type.field_count(); ++i) {
+        const auto& field = *type.field(i);
+        EXPECT_FALSE(field.options().GetExtension(schema::secret)) << field.full_name();
+        if (field.message_type() != nullptr) expect_no_secret(*field.message_type(), seen);
+    }
+}
+
+TEST(Declarations, every_view_has_a_right_and_declared_columns_show_no_secret) {
+    for (const auto* const kind : schema::view_kinds()) {
+        SCOPED_TRACE(kind->name());
+        const auto& declared = kind->options().GetExtension(schema::view_type);
+        EXPECT_NE(declared.needs().rule_case(), schema::Needs::RULE_NOT_SET);
+        if (declared.columns().empty()) continue;
+        const auto* const row =
+            kind->file()->pool()->FindMessageTypeByName("drover.schema." + declared.message());
+        ASSERT_NE(row, nullptr);
+        std::set<std::string> seen;
+        expect_no_secret(*row, seen);
+    }
 }
 
 TEST(Declarations, every_imported_table_has_an_allowlist) {

@@ -9,6 +9,7 @@
 #include "engine/schema/namespace.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/node_pool.pb.h"
+#include "engine/schema/objects/declarations.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/objects/placement_batch.hpp"
@@ -242,38 +243,44 @@ schema::Entry random_fence(Dice& dice) {
     return entry;
 }
 
-}  // namespace
-
-schema::Entry random_name(Dice& dice) {
-    schema::Entry entry;
-    const std::string name = dice.one_of({"x", "y"});
-    switch (dice.below(4)) {
-        case 0:
-            entry.mutable_change_node_pool()->mutable_pool()->set_name(name);
-            break;
-        case 1:
-            entry.mutable_change_node_pool()->set_remove(name);
-            break;
-        case 2:
-            entry.mutable_change_namespace()->mutable_namespace_()->set_name(name);
-            break;
-        default:
-            entry.mutable_change_namespace()->set_remove(name);
-    }
-    return entry;
+// Returns the entries up to `level` whose body is a row with a name, and the name of one to remove.
+schema::OneofFields changes_by_name(std::uint32_t level) {
+    schema::OneofFields entries = schema::entry_fields();
+    std::erase_if(entries, [&](const auto* entry) {
+        const auto& body = *entry->message_type();
+        const auto* const row = body.field_count() == 2 ? body.field(0)->message_type() : nullptr;
+        return row == nullptr || row->FindFieldByName("name") == nullptr ||
+               body.field(1)->name() != "remove" ||
+               body.field(1)->type() != google::protobuf::FieldDescriptor::TYPE_STRING ||
+               level_of_entry_type(static_cast<std::uint32_t>(entry->number())) > level;
+    });
+    return entries;
 }
 
-schema::Entry random_quota_or_move(Dice& dice) {
+schema::Entry random_move(Dice& dice) {
     schema::Entry entry;
-    const std::uint32_t kind = dice.below(6);
-    if (kind == 0) entry.mutable_change_quota()->set_remove(dice.job());
-    if (kind == 1) entry.mutable_change_quota()->mutable_quota()->set_name(dice.job());
-    if (kind <= 1) return entry;
     schema::RebalanceChange& change = *entry.mutable_change_rebalance();
-    change.set_kind(static_cast<schema::RebalanceChange::Kind>(kind % 3));
+    change.set_kind(static_cast<schema::RebalanceChange::Kind>(dice.below(3)));
     schema::Move& move = *change.add_moves();
     move.set_id(allocation_id(dice.below(12)).raw());
     move.set_status(dice.below(2) == 0 ? "moving" : "complete");
+    return entry;
+}
+
+}  // namespace
+
+schema::Entry random_name(Dice& dice, std::uint32_t level) {
+    const schema::OneofFields kinds = changes_by_name(level);
+    const auto* const kind = kinds.at(dice.below(static_cast<std::uint32_t>(kinds.size())));
+    schema::Entry entry;
+    google::protobuf::Message* holder =
+        schema::Entry::GetReflection()->MutableMessage(&entry, kind);
+    const auto* field = kind->message_type()->field(static_cast<int>(dice.below(2)));
+    if (field->message_type() != nullptr) {
+        holder = holder->GetReflection()->MutableMessage(holder, field);
+        field = field->message_type()->FindFieldByName("name");
+    }
+    holder->GetReflection()->SetString(holder, field, dice.one_of({"x", "y"}));
     return entry;
 }
 
@@ -484,7 +491,8 @@ schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
         case 18:
             return random_service_report(dice, state);
         default:
-            return dice.below(10) == 0 ? random_quota_or_move(dice) : random_entry(dice, state);
+            if (dice.below(8) != 0) return random_entry(dice, state);
+            return dice.below(2) == 0 ? random_move(dice) : random_name(dice, newest_level);
     }
 }
 

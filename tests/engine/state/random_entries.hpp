@@ -28,8 +28,9 @@ private:
 };
 
 [[nodiscard]] schema::Entry random_entry(Dice& dice, const State& state);
-// Creates or removes a node pool or a namespace.
-[[nodiscard]] schema::Entry random_name(Dice& dice);
+// Creates or removes an object that is known by its name, such as a namespace. The kinds come from
+// the schema, up to `level`.
+[[nodiscard]] schema::Entry random_name(Dice& dice, std::uint32_t level = names_level);
 // Generates any kind of entry except a snapshot restore. Feature level changes may also go down.
 [[nodiscard]] schema::Entry entry_of_any_kind(Dice& dice, const State& state);
 

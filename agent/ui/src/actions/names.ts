@@ -1,11 +1,9 @@
-// The actions on namespaces and node pools.
+// The actions on objects that have a name and belong to no namespace.
 import { get, put, remove, route } from "@/api/http";
 import type { Rows, Window } from "@/api/views";
 import { type Action, drover } from "./action";
 
-type Kind = "namespace" | "node pool" | "quota";
-
-const routeOf = (kind: Kind, name: string) => route(`${kind.replace(" ", "/")}/${encodeURIComponent(name)}`);
+const routeOf = (kind: string, name: string) => route(`${kind.replace(" ", "/")}/${encodeURIComponent(name)}`);
 
 /** The API overwrites an object of the same name, which nobody expects of "Create". */
 export async function requireUnusedName(view: keyof Rows, name: string): Promise<void> {
@@ -14,7 +12,7 @@ export async function requireUnusedName(view: keyof Rows, name: string): Promise
 }
 
 export const saveName = (
-  kind: Kind,
+  kind: "namespace" | "node pool",
   missing: string | undefined,
   old?: { Name: string; Description: string },
 ): Action => ({
@@ -41,7 +39,8 @@ export const saveName = (
   },
 });
 
-export const deleteName = (kind: Kind, missing: string | undefined, name: string): Action => ({
+/** `kind` is the noun of the object's commands, which also names its route. */
+export const deleteName = (kind: string, missing: string | undefined, name: string): Action => ({
   label: "Delete",
   subject: name,
   missing,

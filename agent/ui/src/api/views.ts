@@ -1,42 +1,11 @@
 // Hooks that keep a component's data up to date.
-import type * as schema from "@schema";
+import type { Rows, Summaries } from "@schema";
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { Params } from "@/lib/router";
 import { type ApiError, asApiError, get, route } from "./http";
 import { subscribe } from "./subscriptions";
 
-export interface Rows {
-  jobs: schema.JobRow;
-  allocations: schema.AllocRow;
-  nodes: schema.NodeRow;
-  deployments: schema.Deployment;
-  evaluations: schema.Evaluation;
-  services: schema.ServiceRow;
-  variables: schema.Variable;
-  namespaces: schema.Namespace;
-  "host-volumes": schema.HostVolume;
-  "csi-volumes": schema.CsiVolume;
-  "csi-plugins": schema.CsiPlugin;
-  "volume-claims": schema.HostVolumeClaim;
-  "node-pools": schema.NodePool;
-  quotas: schema.QuotaRow;
-  moves: schema.Move;
-  waits: schema.Wait;
-  tokens: schema.AclToken;
-  policies: schema.AclPolicy;
-  roles: schema.AclRole;
-  "auth-methods": schema.AclAuthMethod;
-  "binding-rules": schema.AclBindingRule;
-}
-
-interface Summaries {
-  overview: schema.Overview;
-  rights: schema.Rights;
-  "node-map": schema.NodeMap;
-  job: schema.JobView;
-  allocation: schema.AllocationView;
-  node: schema.NodeView;
-}
+export type { Rows };
 
 export interface Window<Row> {
   Total: number;

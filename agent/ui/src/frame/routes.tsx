@@ -20,7 +20,6 @@ import { NamespacesPage, NodePoolsPage } from "@/pages/names";
 import { NodePage } from "@/pages/node";
 import { NodesPage } from "@/pages/nodes";
 import { OverviewPage } from "@/pages/overview";
-import { QuotasPage } from "@/pages/quotas";
 import { RebalancePage } from "@/pages/rebalance";
 import { ServersPage } from "@/pages/servers";
 import { ServicesPage } from "@/pages/services";
@@ -29,6 +28,7 @@ import { NewVariablePage, VariablePage } from "@/pages/variable";
 import { VariablesPage } from "@/pages/variables";
 import { VolumesPage } from "@/pages/volumes";
 import { WaitsPage } from "@/pages/waits";
+import { LISTS } from "./sections";
 
 const JOB_TAB = "definition|versions|deployments|allocations|evaluations|clients|services|variables|dispatch";
 
@@ -55,7 +55,9 @@ function execPage(job: string, namespace: string, group: string, task: string) {
   return <Redirect to={jobLink(target.namespace, job)} after={() => openInDock(shellTab(target))} />;
 }
 
-const ROUTES: [string, (...parts: string[]) => ComponentChildren][] = [
+type Route = [pattern: string, page: (...parts: string[]) => ComponentChildren];
+
+const ROUTES: Route[] = [
   ["|index.html", () => <OverviewPage />],
   ["jobs", () => <JobsPage />],
   ["jobs/run(?:/templates[^@]*)?", () => <RunJobPage />],
@@ -99,11 +101,11 @@ const ROUTES: [string, (...parts: string[]) => ComponentChildren][] = [
   ],
   ["node-pools", () => <NodePoolsPage />],
   ["backups", () => <BackupsPage />],
-  ["quotas", () => <QuotasPage />],
   ["rebalance", () => <RebalancePage />],
   ["servers(?:/.*)?", () => <ServersPage />],
   ["failure-points/?(|nodes|datacenters|servers)", (tab) => <FailurePointsPage tab={tab || "nodes"} />],
   ["namespaces", () => <NamespacesPage />],
+  ...LISTS.map(({ path, Page }): Route => [path, () => <Page />]),
   ["administration/namespaces/?(.*)", (open) => <Redirect to={link("namespaces", { open })} />],
   ["administration/?([^/]*)", (tab) => <AccessPage tab={tab || "tokens"} />],
   ["administration/([^/]+)/(.+)", (tab, open) => <Redirect to={link(`administration/${tab}`, { open })} />],

@@ -1,4 +1,6 @@
-// The sections of the navigation. A new kind of object needs a line here and one in routes.tsx.
+// The sections of the navigation.
+import * as lists from "@lists";
+import type { ComponentType } from "preact";
 
 interface Section {
   title: string;
@@ -6,6 +8,13 @@ interface Section {
   /** Further first segments of its pages. */
   also?: string;
 }
+
+/** The default export of each file in pages/lists. The build finds the files, so a new one needs no line elsewhere. */
+export interface ListSection extends Section {
+  Page: ComponentType;
+}
+
+export const LISTS: ListSection[] = Object.values(lists).sort((a, b) => a.title.localeCompare(b.title, "en"));
 
 export const SECTIONS: Section[][] = [
   [
@@ -27,9 +36,5 @@ export const SECTIONS: Section[][] = [
     { title: "Failure points", path: "failure-points" },
     { title: "Rebalance", path: "rebalance" },
   ],
-  [
-    { title: "Namespaces", path: "namespaces" },
-    { title: "Quotas", path: "quotas" },
-    { title: "Access", path: "administration" },
-  ],
+  [{ title: "Namespaces", path: "namespaces" }, ...LISTS, { title: "Access", path: "administration" }],
 ];

@@ -22,9 +22,9 @@ void read_replication(const ReadContext& context) {
     std::uint64_t since = context.query.min_index();
     if (since > view.applied_index() || view.table_index(Table::restoration_pieces) > since)
         since = 0;
-    for_each_global_kind([&]<class Kind>(Kind, auto, auto add) {
+    for_each_global_kind([&]<class Kind>(Kind) {
         // Names are always listed, because a replica deletes one only when nothing there uses it.
-        if (!is_name_table(Kind::table) &&
+        if (Kind::replication.is_acl &&
             (context.query.replication().without_acl() || view.table_index(Kind::table) <= since))
             return;
         schema::TableKeys& present = *update.add_present();
@@ -32,14 +32,14 @@ void read_replication(const ReadContext& context) {
         for (const auto& row : view.tables().of<Kind>().all()) {
             if (!is_global_row(*row)) continue;
             present.add_keys(key_bytes(Kind::key(*row)));
-            if (row->modify_index() > since) *(update.mutable_rows()->*add)() = *row;
+            if (row->modify_index() > since) add_global_row(*update.mutable_rows(), *row);
         }
     });
 }
 
 std::vector<WatchKey> wakes_of_replication(const ReadRequest&) {
     std::vector<WatchKey> keys{watch_any(Table::region)};
-    for_each_global_kind([&](auto kind, auto, auto) { keys.push_back(watch_any(kind.table)); });
+    for_each_global_kind([&](auto kind) { keys.push_back(watch_any(kind.table)); });
     return keys;
 }
 

@@ -200,11 +200,6 @@ void search_table(SearchResults& findings, const char* context, Namespaces) {
                        [&](const auto& row) { findings.offer(context, row.name(), {}); });
 }
 
-void search_table(SearchResults& findings, const char* context, Quotas) {
-    findings.scan_rows(context, findings.read.view.tables().of<Quotas>().all(),
-                       [&](const auto& row) { findings.offer(context, row.name(), {}); });
-}
-
 void search_table(SearchResults& findings, const char* context, Variables) {
     findings.scan_rows(context, findings.read.view.tables().of<Variables>().all(),
                        [&](const auto& row) {
@@ -231,11 +226,17 @@ void search_table(SearchResults& findings, const char* context, CsiNodes) {
     }
 }
 
-// Any other kind is found by a prefix of its UUID.
+// Any other kind is found by its key: by a part of its name, or by a prefix of its UUID.
 template <class Kind>
 void search_table(SearchResults& findings, const char* context, Kind) {
-    findings.find_ids(context, findings.read.view.tables().of<Kind>(),
-                      [](const auto& row) -> std::string_view { return row.namespace_(); });
+    const auto& table = findings.read.view.tables().of<Kind>();
+    if constexpr (std::is_same_v<typename Kind::Key, std::string>) {
+        findings.scan_rows(context, table.all(),
+                           [&](const auto& row) { findings.offer(context, Kind::key(row), {}); });
+    } else {
+        findings.find_ids(context, table,
+                          [](const auto& row) -> std::string_view { return row.namespace_(); });
+    }
 }
 
 template <class Visit>

@@ -3,57 +3,35 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/base/ensure.hpp"
+#include "engine/base/strings.hpp"
+#include "engine/schema/objects/declarations.hpp"
 #include "engine/state/query/read.hpp"
 
 namespace drover::state {
 namespace {
 
-std::vector<Table> tables_shown_by(schema::ViewQuery::Kind kind) {
-    using View = schema::ViewQuery;
-    using enum Table;
-    switch (kind) {
-        case View::OVERVIEW:
-        case View::JOB:
-        case View::JOBS:
-        case View::NODE:
-        case View::WAITS:
-            return {jobs,   job_versions, job_summaries,   allocations,      evaluations,
-                    nodes,  deployments,  services,        settings,         periodic_launches,
-                    quotas, moves,        csi_attachments, unconfirmed_nodes};
-        case View::ALLOCATION:
-        case View::ALLOCATIONS:
-            return {allocations, evaluations, services};
-        case View::NODES:
-        case View::NODE_MAP:
-            return {nodes, allocations};
-        case View::DEPLOYMENTS:
-            return {deployments};
-        case View::EVALUATIONS:
-            return {evaluations};
-        case View::SERVICES:
-            return {services};
-        case View::VARIABLES:
-            return {variables};
-        case View::HOST_VOLUMES:
-            return {host_volumes};
-        case View::CSI_VOLUMES:
-        case View::CSI_PLUGINS:
-            return {csi_volumes, csi_attachments, csi_nodes, jobs};
-        case View::QUOTAS:
-            return {quotas, allocations, variables,   host_volumes,
-                    jobs,   deployments, evaluations, nodes};
-        case View::MOVES:
-            return {moves};
-        case View::VOLUME_CLAIMS:
-            return {volume_claims};
-        default:
-            return {node_pools, auth_methods, binding_rules};
+// A test reads every view, so a misspelled name never reaches a release.
+std::vector<Table> tables_shown_by(const schema::ViewQuery& view) {
+    const std::string& names = schema::declaration_of(view).tables();
+    if (names.empty()) return {Table::node_pools, Table::auth_methods, Table::binding_rules};
+    if (schema::ViewQuery::Kind kind{}; schema::ViewQuery::Kind_Parse(names, &kind)) {
+        schema::ViewQuery other;
+        other.set_kind(kind);
+        return tables_shown_by(other);
     }
+    std::vector<Table> tables;
+    for (const std::string_view name : split(names, ' ')) {
+        const auto* const found = std::ranges::find(table_facts, name, &TableFacts::name);
+        ENSURE(found != table_facts.end());
+        tables.push_back(static_cast<Table>(found - table_facts.begin()));
+    }
+    return tables;
 }
 
 // Every view also depends on its caller's permissions.
 std::vector<Table> tables_of_view(const ReadRequest& request) {
-    std::vector<Table> tables = tables_shown_by(request.query.view().kind());
+    std::vector<Table> tables = tables_shown_by(request.query.view());
     tables.insert(tables.end(),
                   {Table::acl_policies, Table::acl_roles, Table::acl_tokens, Table::namespaces});
     return tables;

@@ -4,11 +4,12 @@ import { deleteName } from "@/actions/names";
 import { lacks } from "@/api/session";
 import { Facts, Grid, Header, Needs } from "@/components/layout";
 import { Meter } from "@/components/values";
+import type { ListSection } from "@/frame/sections";
 import { bytes, mebibytes, megahertz, number } from "@/lib/format";
 import { jobLink } from "@/lib/links";
+import { nameColumns } from "@/pages/names";
 import type { TableSpec } from "@/table/spec";
 import { Table } from "@/table/table";
-import { nameColumns } from "./names";
 
 type Limit = QuotaRow["Limits"][number];
 
@@ -69,7 +70,7 @@ const quotaTable: TableSpec<"quotas"> = {
   empty: "A quota limits what namespaces may use. drover quota init writes an example.",
 };
 
-export const QuotasPage = () => (
+const QuotasPage = () => (
   <>
     <Header title="Quotas" />
     <Needs right="quota:read">
@@ -77,3 +78,5 @@ export const QuotasPage = () => (
     </Needs>
   </>
 );
+
+export default { title: "Quotas", path: "quotas", Page: QuotasPage } satisfies ListSection;
