@@ -1,6 +1,6 @@
 find_package(CLI11 REQUIRED)
 
-add_library(drover_manual STATIC drover.cpp sim.cpp text.cpp markdown.cpp man.cpp bash.cpp rights.cpp waits.cpp)
+add_library(drover_manual STATIC drover.cpp sim.cpp text.cpp markdown.cpp man.cpp bash.cpp tables.cpp)
 target_include_directories(drover_manual PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(drover_manual PUBLIC drover_cli engine_policy PRIVATE CLI11::CLI11 project_warnings)
 

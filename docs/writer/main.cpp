@@ -6,8 +6,7 @@
 #include <string>
 
 #include "docs/writer/formats.hpp"
-#include "docs/writer/rights.hpp"
-#include "docs/writer/waits.hpp"
+#include "docs/writer/tables.hpp"
 
 namespace drover::manual {
 namespace {
@@ -35,10 +34,10 @@ bool write_installed(const fs::path& folder) {
     return true;
 }
 
-bool write_table(const fs::path& path, const auto& with_current_table) {
+bool write_table(const fs::path& path, const GeneratedTable& table) {
     std::ostringstream text;
     text << std::ifstream{path, std::ios::binary}.rdbuf();
-    if (const auto page = with_current_table(text.str())) return write(path, *page);
+    if (const auto page = with_current_rows(table, text.str())) return write(path, *page);
     std::cerr << path.string() << ": cannot be read, or lacks that table\n";
     return false;
 }
@@ -48,17 +47,15 @@ int main_(const std::vector<std::string>& arguments) {
         return write(arguments[1], markdown_page({describe_drover(), describe_sim()})) ? 0 : 1;
     if (arguments.size() == 2 && arguments[0] == "installed")
         return write_installed(arguments[1]) ? 0 : 1;
-    if (arguments.size() == 2 && arguments[0] == "rights")
-        return write_table(arguments[1], with_current_rights) ? 0 : 1;
-    if (arguments.size() == 2 && arguments[0] == "waits")
-        return write_table(arguments[1], with_current_waits) ? 0 : 1;
-    std::cerr
-        << "Usage: write_manual page <file>         the reference page, "
-           "docs/reference/command-line.md\n"
-           "       write_manual rights <file>       the table of ACL rights in "
-           "docs/guides/access-control.md\n"
-           "       write_manual waits <file>        the table of waits in docs/guarantees.md\n"
-           "       write_manual installed <folder>  man1 and bash-completion, for packages\n";
+    for (const GeneratedTable& table : generated_tables()) {
+        if (arguments.size() == 2 && arguments[0] == table.name)
+            return write_table(arguments[1], table) ? 0 : 1;
+    }
+    std::cerr << "Usage: write_manual page <file>: the whole of docs/reference/command-line.md\n"
+                 "       write_manual installed <folder>: man1 and bash-completion, for packages\n";
+    for (const GeneratedTable& table : generated_tables())
+        std::cerr << "       write_manual " << table.name << " <file>: its table in " << table.page
+                  << "\n";
     return 1;
 }
 

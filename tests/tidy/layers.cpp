@@ -6,10 +6,7 @@
 #include <string_view>
 
 namespace drover::tidy {
-namespace {
 
-// `A > B` means that A may include B. Folders of one layer may not include each other. "." stands
-// for the files directly in the parent. docs/internals/architecture.md shows the outer layers.
 const std::map<std::string, std::string>& layers_by_parent() {
     static const std::map<std::string, std::string> layers{
         {"agent/",
@@ -70,6 +67,8 @@ const std::map<std::string, std::string>& layers_by_parent() {
     };
     return layers;
 }
+
+namespace {
 
 // The layer of a folder, counted from the top.
 struct Position {

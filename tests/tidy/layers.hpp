@@ -7,6 +7,10 @@
 
 namespace drover::tidy {
 
+// `A > B` means that A may include B. Folders of one layer may not include each other. "." stands
+// for the files directly in the parent. docs/internals/architecture.md shows the outer layers.
+[[nodiscard]] const std::map<std::string, std::string>& layers_by_parent();
+
 // Maps each source file to the headers that it includes. Paths start at the repository's root.
 using Includes = std::map<std::string, std::vector<std::string>>;
 

@@ -1,3 +1,3 @@
 drover_test(manual_test drover_manual)
-target_compile_definitions(manual_test PRIVATE DROVER_COMMAND_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/command-line.md"
-  DROVER_ACL_PAGE="${PROJECT_SOURCE_DIR}/docs/guides/access-control.md" DROVER_GUARANTEES_PAGE="${PROJECT_SOURCE_DIR}/docs/guarantees.md")
+target_sources(manual_test PRIVATE ${PROJECT_SOURCE_DIR}/tests/tidy/layers.cpp)
+target_compile_definitions(manual_test PRIVATE DROVER_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

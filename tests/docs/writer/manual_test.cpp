@@ -3,75 +3,39 @@
 
 #include <cstdio>
 #include <fstream>
-#include <sstream>
 
 #include "docs/writer/formats.hpp"
-#include "docs/writer/rights.hpp"
-#include "docs/writer/waits.hpp"
-#include "engine/policy/vocabulary.hpp"
+#include "docs/writer/tables.hpp"
+#include "tests/docs/writer/source_text.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::manual {
 namespace {
 
-std::string read_file(const std::string& path) {
-    std::ifstream in{path, std::ios::binary};
-    std::ostringstream text;
-    text << in.rdbuf();
-    return text.str();
-}
-
 TEST(Manual, the_page_says_what_the_tables_say) {
-    EXPECT_TRUE(read_file(DROVER_COMMAND_PAGE) ==
+    EXPECT_TRUE(source_text("docs/reference/command-line.md") ==
                 markdown_page({describe_drover(), describe_sim()}))
         << "A command has changed. Write the page anew:\n"
            "  ninja -C build/dev write_manual && "
            "build/dev/bin/write_manual page docs/reference/command-line.md";
 }
 
-TEST(Manual, the_table_of_rights_is_current) {
-    const std::string page = read_file(DROVER_ACL_PAGE);
-    EXPECT_TRUE(with_current_rights(page) == page)
-        << "A capability has changed. Regenerate the table:\n"
-           "  ninja -C build/dev write_manual && "
-           "build/dev/bin/write_manual rights docs/guides/access-control.md";
+TEST(Manual, the_generated_tables_are_current) {
+    for (const GeneratedTable& table : generated_tables()) {
+        const std::string page = source_text(table.page);
+        EXPECT_TRUE(with_current_rows(table, page) == page)
+            << "The code has changed. Regenerate the table:\n"
+            << "  ninja -C build/dev write_manual && build/dev/bin/write_manual " << table.name
+            << " " << table.page;
+    }
 }
 
-TEST(Manual, only_the_rows_of_the_table_of_rights_are_replaced) {
-    const std::string page =
-        with_current_rights("Before\n\n| Block | Rule | Grants |\n| stale |\n\nAfter\n")
-            .value_or("");
-    EXPECT_TRUE(page.starts_with("Before\n\n| Block |"));
-    EXPECT_TRUE(page.ends_with(" |\n\nAfter\n"));
-    EXPECT_NE(page.find("\n| `namespace` | `read-fs` | `read-logs` |\n"), std::string::npos);
-    EXPECT_EQ(page.find("stale"), std::string::npos);
-    EXPECT_FALSE(with_current_rights("No table\n\n").has_value());
-}
-
-TEST(Manual, the_table_of_waits_is_current) {
-    const std::string page = read_file(DROVER_GUARANTEES_PAGE);
-    EXPECT_TRUE(with_current_waits(page) == page)
-        << "A kind of wait has changed. Regenerate the table:\n"
-           "  ninja -C build/dev write_manual && "
-           "build/dev/bin/write_manual waits docs/guarantees.md";
-}
-
-TEST(Manual, only_the_table_in_the_section_on_waits_is_replaced) {
-    const std::string head = "| other |\n\n## Waits, and how to end them\n\nBefore\n\n";
-    const std::string page = with_current_waits(head + "| stale |\n\nAfter\n").value_or("");
-    EXPECT_TRUE(page.starts_with(head + "| Kind |"));
-    EXPECT_TRUE(page.ends_with(" |\n\nAfter\n"));
-    EXPECT_NE(page.find("\n| `promotion` | A deployment waits"), std::string::npos);
-    EXPECT_EQ(page.find("stale"), std::string::npos);
-    EXPECT_FALSE(with_current_waits(head + "## Next\n\n| other |\n\n").has_value());
-    EXPECT_FALSE(with_current_waits("Text\n\n| other |\n\n").has_value());
-}
-
-// The generated table lacks a capability that no shorthand grants and that implies no other.
-TEST(Manual, the_page_on_access_control_names_every_namespace_capability) {
-    const std::string page = read_file(DROVER_ACL_PAGE);
-    for (const auto& word : acl::vocabulary<acl::NamespaceCapability>().capabilities)
-        EXPECT_NE(page.find("`" + std::string{word.text} + "`"), std::string::npos) << word.text;
+TEST(Manual, only_the_rows_of_a_generated_table_are_replaced) {
+    const GeneratedTable table{"", "", "| Kind |", [] { return std::string{"\n| new |"}; }};
+    const std::string other = "| Other |\n|---|\n| kept |\n\n", head = other + "| Kind |\n|---|\n";
+    EXPECT_EQ(with_current_rows(table, head + "| stale |\n\nAfter\n"), head + "| new |\n\nAfter\n");
+    EXPECT_EQ(with_current_rows(table, head + "| stale |\n"), head + "| new |\n");
+    EXPECT_EQ(with_current_rows(table, other), std::nullopt);
 }
 
 TEST(Manual, every_noun_says_what_its_commands_are_for) {
