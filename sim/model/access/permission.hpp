@@ -1,4 +1,4 @@
-// Who may send which request. See "Required capabilities" in docs/guides/access-control.md, and the
+// Who may send which request. See docs/reference/rights.md, and the
 // tables of docs/operations/events.md and docs/reference/views.md.
 #pragma once
 
