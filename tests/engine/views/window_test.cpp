@@ -59,5 +59,28 @@ TEST(Windows, AnErrorNamesTheParameterAndItsValue) {
               R"(the view "overview" has no parameter "limit"; it has namespace)");
 }
 
+TEST(Windows, DeclaredColumnsAreSearchedAndSorted) {
+    World world;
+    schema::Entry method;
+    method.mutable_change_acl()->mutable_put_auth_method()->set_name("idp");
+    world.apply(method);
+    for (std::uint32_t number = 0; const char* name : {"ops", "dev", "devops"}) {
+        schema::Entry entry;
+        schema::AclBindingRule& rule = *entry.mutable_change_acl()->mutable_put_binding_rule();
+        rule.set_id(state::testing::node_id(number++).raw());
+        rule.set_auth_method("idp");
+        rule.set_bind_name(name);
+        world.apply(entry);
+    }
+    const auto names = [&](const Parameters& parameters) {
+        return column(read_view(world, "binding-rules", parameters), "Rows", "BindName");
+    };
+    using Names = std::vector<std::string>;
+    EXPECT_EQ(names({{"order", "BindName"}}), (Names{"dev", "devops", "ops"}));
+    EXPECT_EQ(names({{"search", "ops"}}), (Names{"ops", "devops"}));
+    EXPECT_EQ(names({{"id", state::testing::node_id(1).text()}}), Names{"dev"});
+    EXPECT_TRUE(read_view(world, "bogus").text()->ends_with("auth-methods, binding-rules"));
+}
+
 }  // namespace
 }  // namespace drover::views::testing
