@@ -1,6 +1,8 @@
 #include "engine/client/allocation/allocation_requests.hpp"
 
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "engine/client/task/task_events.hpp"
 
@@ -24,8 +26,6 @@ Result<TaskRunner*> find_running(AllocationRunner& runner, const std::string& ta
     }
     return find_task(runner, task);
 }
-
-}  // namespace
 
 Result<void> restart_tasks(AllocationRunner& runner, const RestartAsked& request, Turn& turn) {
     const auto named = find_running(runner, request.task);
@@ -82,6 +82,33 @@ Result<SignalTasks> signal_tasks(AllocationRunner& runner, const SignalAsked& re
     return fail(Errc::conflict, request.task.empty()
                                     ? "no task of the allocation is running"
                                     : "task \"" + request.task + "\" is not running");
+}
+
+tl::unexpected<Error> not_here(const Uuid& allocation) {
+    return fail(Errc::not_found, "this node does not run allocation " + allocation.text());
+}
+
+void answer_request(AskId ask, const Result<void>& done, Turn& turn) {
+    turn.ask(Answer{ask, done ? std::optional<Error>{} : done.error()});
+}
+
+}  // namespace
+
+void serve_request(const RestartAsked& request, AllocationRunner* runner, Turn& turn) {
+    if (runner == nullptr) return answer_request(request.ask, not_here(request.allocation), turn);
+    answer_request(request.ask, restart_tasks(*runner, request, turn), turn);
+}
+
+void serve_request(const HoursAsked& request, AllocationRunner* runner, Turn& turn) {
+    if (runner == nullptr) return answer_request(request.ask, not_here(request.allocation), turn);
+    answer_request(request.ask, override_schedule(*runner, request, turn), turn);
+}
+
+void serve_request(const SignalAsked& request, AllocationRunner* runner, Turn& turn) {
+    if (runner == nullptr) return answer_request(request.ask, not_here(request.allocation), turn);
+    auto effect = signal_tasks(*runner, request, turn);
+    if (!effect) return turn.ask(Answer{request.ask, effect.error()});
+    turn.ask(std::move(*effect));
 }
 
 }  // namespace drover::client

@@ -6,11 +6,10 @@
 
 namespace drover::client {
 
-[[nodiscard]] Result<void> restart_tasks(AllocationRunner& runner, const RestartAsked& request,
-                                         Turn& turn);
-[[nodiscard]] Result<void> override_schedule(AllocationRunner& runner, const HoursAsked& request,
-                                             Turn& turn);
-[[nodiscard]] Result<SignalTasks> signal_tasks(AllocationRunner& runner, const SignalAsked& request,
-                                               Turn& turn);
+// `runner` is null if the node does not hold the allocation. Each request is answered here, except
+// a valid signal, which the host answers when it has delivered it.
+void serve_request(const RestartAsked& request, AllocationRunner* runner, Turn& turn);
+void serve_request(const HoursAsked& request, AllocationRunner* runner, Turn& turn);
+void serve_request(const SignalAsked& request, AllocationRunner* runner, Turn& turn);
 
 }  // namespace drover::client

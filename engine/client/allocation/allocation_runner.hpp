@@ -36,8 +36,8 @@ public:
     // The servers changed their mind about it, or no longer know it.
     void update(Assignment assignment, Turn& turn);
     void remove(Turn& turn);
-    // A replaced state of the cluster lacks it: its tasks end, and its files stay.
-    void orphan(Turn& turn);
+    // A complete list lacks it, so its tasks end. After a replaced state its files stay.
+    void drop(bool is_state_replaced, Turn& turn);
     // The servers list it, so they decide about its files.
     void adopt(Turn& turn);
     // No server was heard of for longer than the group bears.
@@ -137,6 +137,7 @@ private:
     void watch_health(Turn& turn);
     void dismantle(Turn& turn);
     // set_aside.cpp
+    void orphan(Turn& turn);
     void fail_all(const std::string& reason, Turn& turn);
     void resume_set_aside(Turn& turn);
 

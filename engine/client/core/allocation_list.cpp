@@ -64,6 +64,48 @@ schema::Allocation report_on(const schema::Allocation& allocation, const char* c
     return report;
 }
 
+// With stop_on_client_after, the replacement of a lost allocation waits for this node's report. The
+// status stays "lost", because "complete" would count as finished work.
+std::optional<schema::Allocation> absence_report(const schema::Allocation& allocation,
+                                                 const SharedJobPtr& job) {
+    const auto group = job ? job->group(allocation.task_group()) : std::nullopt;
+    if (!group || !schema::stop_on_client_after(*group) || allocation.desired_transition().fenced())
+        return std::nullopt;
+    SOMETIMES("client.lost_allocation_absent");
+    std::map<std::string, schema::TaskState> tasks;
+    for (const schema::Task& task : group->tasks()) tasks[task.name()].set_task(task.name());
+    for (const schema::TaskState& task : allocation.task_states()) tasks[task.task()] = task;
+    schema::Allocation report = report_on(allocation, "lost");
+    for (auto& [name, task] : tasks) {
+        task.set_state("dead");
+        task.set_failed(true);
+        *report.add_task_states() = std::move(task);
+    }
+    return report;
+}
+
+// Whether the allocation is newer than the servers' state, because their disks were rolled back.
+bool is_ahead_of(const schema::AllocationList& list, const AllocationRunner& runner) {
+    return list.has_origin() &&
+           runner.assignment().allocation()->create_index() > list.origin().applied_index();
+}
+
+// Gives a runner the servers' version of its allocation.
+void reconcile_runner(AllocationRunner& runner, const schema::Allocation& allocation,
+                      ListedJobs& jobs, RunnerTable& runners, ReportBatch& reports, Turn& turn) {
+    const Uuid id = runner.assignment().id();
+    if (runner.is_orphaned()) runners.edit(id)->adopt(turn);
+    // Most allocations are unchanged, so compare indexes before copying an allocation.
+    if (allocation.alloc_modify_index() < runner.assignment().modify_index()) reports.count_anew();
+    if (!runner.is_quarantined() && is_changed(allocation, runner))
+        runners.update(runner, allocation, jobs.of(allocation), turn);
+    if (runner.servers_reached(allocation.client_status(), turn)) runners.touch(id);
+    AllocationServices* const services = runner.services();
+    if (services != nullptr && services->servers_have_sequence(allocation.service_sequence()))
+        runners.touch(id);
+    if (runner.lives_by_mistake()) reports.withdraw(id);
+}
+
 }  // namespace
 
 void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn) {
@@ -79,13 +121,10 @@ void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn)
             continue;
         }
         const CrashScope scope{*config_, id};
-        drop(runner, list, turn);
-        touched_.insert(id);
+        runner.drop(ownership_.state_replaced() || is_ahead_of(list, runner), turn);
+        runners_.touch(id);
     }
-    for (auto id = refused_.begin(); id != refused_.end();) {
-        if (!listed_.contains(*id)) reports_.withdraw(*id);
-        id = listed_.contains(*id) ? std::next(id) : refused_.erase(id);
-    }
+    listed_.forget_unlisted(reports_);
     if (ownership_.state_replaced()) {
         // The restored state may lack acknowledged updates, and its indexes belong to another log.
         reports_.count_anew();
@@ -106,49 +145,35 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
 }
 
 void Client::Core::reconcile_list(const schema::AllocationList& list, Turn& turn) {
-    ListedJobs jobs{list, jobs_};
+    ListedJobs jobs{list, runners_.jobs()};
     // A delta does not say what a restore has dropped, and that must stop before anything starts.
     if (list.changes_only() && ownership_.state_replaced()) return watch_.forget_index();
     const bool has_outdated_volumes =
         ownership_.state_replaced() && !list.unchanged_volumes().empty();
     if (!volumes_.take_list(list) || has_outdated_volumes) watch_.forget_index();
     csi_.take_work(list.csi(), turn);
-    if (!list.changes_only()) listed_.clear();
-    std::map<Uuid, const schema::Allocation*> received;
-    for (const auto& allocation : list.allocations()) {
-        if (const auto id = Uuid::from_raw(allocation.id())) received[*id] = &allocation;
-    }
-    for (const auto& [id, allocation] : received) listed_.insert(id);
+    const ListedAllocations::Received received = listed_.begin_list(list);
     // Stop unlisted allocations first, so that their replacements find free resources.
     if (!list.changes_only()) drop_unlisted(list, turn);
     // The delta does not match the allocations that this agent knows, so request a complete list.
     if (list.changes_only() && listed_.size() != list.total()) watch_.forget_index();
     for (const auto& [id, allocation] : received) {
-        const auto known = runners_.find(id);
-        if (known == runners_.end()) continue;
+        AllocationRunner* const runner = runners_.find(id);
+        if (runner == nullptr) continue;
         const CrashScope scope{*config_, id};
-        // A restore wants it again while it is being removed, so a later list must add it.
-        if (known->second.is_removed() && !is_terminal_client_status(allocation->client_status()))
-            revived_.insert(id);
-        if (known->second.is_orphaned()) touch(id)->adopt(turn);
-        // Most allocations are unchanged, so compare indexes before copying an allocation.
-        if (allocation->alloc_modify_index() < known->second.assignment().modify_index())
-            reports_.count_anew();
-        if (!known->second.is_quarantined() && is_changed(*allocation, known->second))
-            update(known->second, *allocation, jobs.of(*allocation), turn);
-        if (known->second.servers_reached(allocation->client_status(), turn)) touched_.insert(id);
-        AllocationServices* const services = known->second.services();
-        if (services != nullptr && services->servers_have_sequence(allocation->service_sequence()))
-            touched_.insert(id);
-        if (known->second.lives_by_mistake()) reports_.withdraw(id);
+        if (runner->is_removed() && !is_terminal_client_status(allocation->client_status()))
+            listed_.note_revived(id);
+        reconcile_runner(*runner, *allocation, jobs, runners_, reports_, turn);
     }
     for (const auto& [id, allocation] : received) {
-        if (runners_.contains(id) || refused_.contains(id)) continue;
-        if (allocation->client_status() == "lost")
-            report_as_absent(*allocation, jobs.of(*allocation), turn);
+        if (runners_.contains(id) || listed_.is_refused(id)) continue;
+        if (allocation->client_status() == "lost") {
+            if (const auto report = absence_report(*allocation, jobs.of(*allocation)))
+                listed_.refuse(id, *report, reports_, turn.now);
+        }
         // The servers know that this allocation has ended, and the node holds nothing of it.
         if (is_terminal_client_status(allocation->client_status())) continue;
-        if (collected_.contains(id)) {
+        if (listed_.was_collected(id)) {
             watch_.forget_index();  // the complete list shows whether it is wanted again
             continue;
         }
@@ -159,98 +184,52 @@ void Client::Core::reconcile_list(const schema::AllocationList& list, Turn& turn
             continue;
         }
         const CrashScope scope{*config_, id};
-        add(*allocation, jobs.of(*allocation), turn);
+        add(id, *allocation, jobs.of(*allocation), turn);
     }
-    collected_.clear();
-    for (const Uuid& id : touched_) {
-        if (runners_.contains(id)) csi_.mounts().observe(runners_.at(id));
+    listed_.end_list();
+    for (const Uuid& id : runners_.touched()) {
+        if (const auto* runner = runners_.find(id)) csi_.mounts().observe(*runner);
     }
-    gate_.take_list(list, runners_);
+    gate_.take_list(list, runners_.all());
     if (!list.changes_only()) confirmation_.take_list(list, csi_.mounts());
     for (const auto& [id, allocation] : received) {
         const CrashScope scope{*config_, id};
         reports_.servers_believe(*allocation, watch_.index(), turn.now);
     }
-    bound_ended(turn);  // only now is it known which ends the servers have forgotten
+    // Only the list has shown which ends the servers have forgotten.
+    limit_ended(runners_, retention(), turn);
     reports_.allow();
 }
 
-void Client::Core::update(AllocationRunner& runner, const schema::Allocation& allocation,
-                          SharedJobPtr job, Turn& turn) {
-    touched_.insert(runner.assignment().id());
+void Client::Core::add(const Uuid& id, const schema::Allocation& allocation, SharedJobPtr job,
+                       Turn& turn) {
+    const auto refuse = [&](const std::string& reason) {
+        turn.report(Severity::error, "allocation " + allocation.name() + " refused: " + reason);
+        schema::Allocation failure = report_on(allocation, "failed");
+        failure.set_client_description("Failed to add the allocation to its node: " + reason);
+        listed_.refuse(id, failure, reports_, turn.now);
+    };
+    if (const auto result = finished_.report_for(allocation, job, turn.wall))
+        return listed_.refuse(id, *result, reports_, turn.now);
+    const std::string problem = disk_.problem(journal_);
+    if (!problem.empty() && allocation.desired_status() == "run") return refuse(problem);
+    if (const auto crashed = quarantine::crash_reason(*config_, id)) {
+        records::StoredAllocation original;
+        *original.record.mutable_allocation() = allocation;
+        original.job = std::move(job);
+        const records::StoredAllocation stand_in = quarantine::stand_in(id, original, *crashed);
+        AllocationRunner& runner = runners_.add_stand_in(stand_in, turn);
+        restore_volume_use(runner, stand_in.record.allocation());
+        return runners_.recover(runner, turn);
+    }
     auto assignment =
         Assignment::check(std::make_shared<const schema::Allocation>(allocation), std::move(job));
-    if (!assignment) {
-        turn.report(Severity::error, "an update is not applied: " + assignment.error().message);
-        return;
-    }
-    const SharedJobPtr before = runner.assignment().job();
-    runner.update(std::move(*assignment), turn);
-    jobs_.hold(runner.assignment().job(), turn);
-    jobs_.release(before, turn);
-}
-
-void Client::Core::add(const schema::Allocation& allocation, SharedJobPtr job, Turn& turn) {
-    if (const auto result = finished_.report_for(allocation, job, turn.wall)) {
-        const Uuid id = *Uuid::from_raw(allocation.id());
-        refused_.insert(id);
-        return reports_.offer(id, *result, turn.now);
-    }
-    if (const std::string problem = disk_problem();
-        !problem.empty() && allocation.desired_status() == "run") {
-        return refuse(allocation, problem, turn);
-    }
-    if (const auto crashed = quarantine::crash_reason(*config_, *Uuid::from_raw(allocation.id())))
-        return add_stand_in(allocation, std::move(job), *crashed, turn);
-    auto assignment =
-        Assignment::check(std::make_shared<const schema::Allocation>(allocation), std::move(job));
-    if (!assignment) {
-        refuse(allocation, assignment.error().message, turn);
-        return;
-    }
-    const Uuid id = assignment->id();
-    // After a restore, a request may still wait for the removal of its earlier files.
-    for (GarbageRequest& request : garbage_requests_) std::erase(request.allocations, id);
-    jobs_.hold(assignment->job(), turn);
+    if (!assignment) return refuse(assignment.error().message);
+    garbage_.spare(id);
     volumes_.add_user(id, allocation);
     csi_.add_allocation(*assignment, *config_);
-    auto& runner =
-        runners_.emplace(id, AllocationRunner{std::move(*assignment), turn}).first->second;
-    if (auto* const services = runner.services())
+    if (auto* const services = runners_.add(std::move(*assignment), turn).services())
         services->servers_have_sequence(allocation.service_sequence());
-    touched_.insert(id);
-}
-
-// With stop_on_client_after, the replacement of a lost allocation waits for this node's report. The
-// status stays "lost", because "complete" would count as finished work.
-void Client::Core::report_as_absent(const schema::Allocation& allocation, const SharedJobPtr& job,
-                                    Turn& turn) {
-    const auto group = job ? job->group(allocation.task_group()) : std::nullopt;
-    if (!group || !schema::stop_on_client_after(*group) || allocation.desired_transition().fenced())
-        return;
-    SOMETIMES("client.lost_allocation_absent");
-    std::map<std::string, schema::TaskState> tasks;
-    for (const schema::Task& task : group->tasks()) tasks[task.name()].set_task(task.name());
-    for (const schema::TaskState& task : allocation.task_states()) tasks[task.task()] = task;
-    schema::Allocation report = report_on(allocation, "lost");
-    for (auto& [name, task] : tasks) {
-        task.set_state("dead");
-        task.set_failed(true);
-        *report.add_task_states() = std::move(task);
-    }
-    const Uuid id = *Uuid::from_raw(allocation.id());
-    refused_.insert(id);
-    reports_.offer(id, report, turn.now);
-}
-
-void Client::Core::refuse(const schema::Allocation& allocation, const std::string& reason,
-                          Turn& turn) {
-    turn.report(Severity::error, "allocation " + allocation.name() + " refused: " + reason);
-    const auto id = Uuid::from_raw(allocation.id());
-    schema::Allocation failure = report_on(allocation, "failed");
-    failure.set_client_description("Failed to add the allocation to its node: " + reason);
-    refused_.insert(*id);
-    reports_.offer(*id, failure, turn.now);
 }
 
 }  // namespace drover::client

@@ -5,6 +5,15 @@
 #include "engine/schema/node.pb.h"
 
 namespace drover::client {
+namespace {
+
+std::vector<AllocationSummary> summaries(const RunnerTable& runners, bool is_brief) {
+    std::vector<AllocationSummary> all;
+    for (const auto& [id, runner] : runners.all()) all.push_back(runner.summary(is_brief));
+    return all;
+}
+
+}  // namespace
 
 Result<Client> Client::restore(Config config,
                                std::vector<std::pair<std::string, std::string>> durable,
@@ -36,18 +45,25 @@ void Client::step(Instant now, WallTime wall, const std::vector<Input>& inputs,
 }
 
 std::optional<Instant> Client::next_deadline() const { return core_->next_deadline(); }
-std::vector<AllocationSummary> Client::allocations() const { return core_->allocations(false); }
+std::vector<AllocationSummary> Client::allocations() const {
+    return summaries(core_->runners(), false);
+}
 std::vector<AllocationSummary> Client::brief_allocations() const {
-    return core_->allocations(true);
+    return summaries(core_->runners(), true);
 }
 std::optional<AllocationProgress> Client::progress(const Uuid& allocation) const {
-    return core_->progress(allocation);
+    const AllocationRunner* const runner = core_->runners().find(allocation);
+    return runner == nullptr ? std::nullopt : std::optional{runner->progress()};
 }
 bool Client::has_task_ended(const Uuid& allocation, const std::string& task) const {
-    return core_->has_task_ended(allocation, task);
+    const AllocationRunner* const runner = core_->runners().find(allocation);
+    return runner == nullptr || runner->tasks().has_ended(task);
 }
 std::optional<std::vector<CheckSummary>> Client::checks(const Uuid& allocation) const {
-    return core_->checks(allocation);
+    const AllocationRunner* const runner = core_->runners().find(allocation);
+    if (runner == nullptr) return std::nullopt;
+    const AllocationServices* const services = runner->services();
+    return services != nullptr ? services->set().checks() : std::vector<CheckSummary>{};
 }
 bool Client::registered() const { return core_->registered(); }
 Conditions Client::conditions() const { return core_->conditions(); }

@@ -1,11 +1,10 @@
-// Conditions that keep a node from accepting work: servers of another cluster, and a full disk.
-#include <algorithm>
-#include <utility>
+#include "engine/client/core/disk_health.hpp"
 
+#include <algorithm>
+
+#include "engine/base/sometimes.hpp"
 #include "engine/base/text.hpp"
-#include "engine/client/core/core.hpp"
 #include "engine/client/task/task_events.hpp"
-#include "engine/schema/objects/disk_problem.hpp"
 
 namespace drover::client {
 namespace {
@@ -35,73 +34,57 @@ std::string shortage_of(const std::vector<DiskSpace>& disks, bool was_full) {
 
 }  // namespace
 
-Conditions Client::Core::conditions() const {
-    Conditions now;
-    now.cluster_problem = registration_.rejection();
-    now.disk_problem = disk_problem();
-    now.orphaned_allocations = orphaned_.size();
-    now.quarantined_allocations = quarantined_.size();
-    return now;
+std::string DiskHealth::problem(const StateJournal& journal) const {
+    if (!shortage_.empty() || !journal.failure()) return shortage_;
+    return clean_text("the agent cannot store its state: " + *journal.failure(), problem_bytes_max);
 }
 
-std::string Client::Core::disk_problem() const {
-    if (!disk_shortage_.empty() || !journal_.failure()) return disk_shortage_;
-    return clean_text("the agent cannot store its state: " + *journal_.failure(),
-                      problem_bytes_max);
+void DiskHealth::on(const DiskSpaceMeasured& input, RunnerTable& runners, Turn& turn) {
+    const bool was_full = !shortage_.empty();
+    shortage_ = clean_text(shortage_of(input.disks, was_full), problem_bytes_max);
+    if (shortage_.empty()) turn.journal.retry();
+    publish(runners, turn);
 }
 
-void Client::Core::on(const DiskSpaceMeasured& event, Turn& turn) {
-    const bool was_full = !disk_shortage_.empty();
-    disk_shortage_ = clean_text(shortage_of(event.disks, was_full), problem_bytes_max);
-    if (disk_shortage_.empty()) journal_.retry();
-    publish_disk_problem(turn);
+void DiskHealth::on(const StateWritten& input, RunnerTable& runners, Turn& turn) {
+    const bool had_failed = turn.journal.failure().has_value();
+    if (!turn.journal.written(input.write)) return;
+    if (had_failed) {
+        SOMETIMES("client.disk_writable_again");
+        turn.report(Severity::info, "the agent can store its state again");
+        publish(runners, turn);
+        runners.touch_all();
+    }
+    runners.touch_awaiting_disk();
 }
 
-// Only the start and the end of a disk problem are published: the servers keep the first text.
-void Client::Core::publish_disk_problem(Turn& turn) {
-    std::string problem = disk_problem();
-    if (problem.empty() == published_disk_problem_.empty()) return;
-    if (problem.empty()) {
+// The failure is published with the next measurement, which may name a full disk as its cause.
+void DiskHealth::on(const StateWriteFailed& input, RunnerTable& runners, Turn& turn) {
+    const bool had_failed = turn.journal.failure().has_value();
+    if (!turn.journal.write_failed(input.write, input.reason) || had_failed) return;
+    turn.report(Severity::error, "the agent cannot store its state (" + input.reason +
+                                     "): it starts no task until it can; what runs "
+                                     "keeps running");
+    runners.touch_all();
+}
+
+void DiskHealth::publish(RunnerTable& runners, Turn& turn) {
+    std::string text = problem(turn.journal);
+    if (text.empty() == published_.empty()) return;
+    if (text.empty()) {
         turn.report(Severity::info, "the disk has space again: the node takes new allocations");
     } else {
-        turn.report(Severity::error, problem +
+        turn.report(Severity::error, text +
                                          "; the node takes no new allocations until there "
                                          "is space again, and running tasks go on");
-        for (auto& [id, runner] : runners_) {
+        for (auto& [id, runner] : runners) {
             if (runner.client_status() != "running") continue;
             runner.tasks().note_all(events::disk_full(), turn);
-            touched_.insert(id);
+            runners.touch(id);
         }
     }
-    published_disk_problem_ = std::move(problem);
-    registration_.renew(turn.now);
-}
-
-void Client::Core::on(const AbandonClusterAsked& event, Turn& turn) {
-    if (registration_.rejection().empty()) {
-        return turn.ask(
-            Answer{event.ask, Error{Errc::conflict,
-                                    "no servers have refused this node, so it has no cluster to "
-                                    "give up; to empty the node, use `drover node drain`"}});
-    }
-    ownership_.abandon();
-    registration_.renew(turn.now);
-    turn.report(Severity::warning,
-                "an operator gave up the node's cluster: the node joins the servers that it "
-                "reaches, and stops the allocations that they do not have");
-    turn.ask(Answer{event.ask, std::nullopt});
-}
-
-NodeRegistration::Facts Client::Core::registration_facts() const {
-    NodeRegistration::Facts facts{std::nullopt, takeover_.attributes()};
-    if (!published_disk_problem_.empty())
-        facts.attributes.emplace(schema::disk_problem_attribute, published_disk_problem_);
-    const bool holds_allocations = std::ranges::any_of(runners_, [](const auto& entry) {
-        return !entry.second.is_orphaned() && !entry.second.is_removed();
-    });
-    if (holds_allocations) facts.owner = ownership_.owner();
-    facts.is_urgent = stored_contact_ != WallTime{};
-    return facts;
+    published_ = std::move(text);
+    has_changed_ = true;
 }
 
 }  // namespace drover::client

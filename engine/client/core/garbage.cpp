@@ -1,10 +1,9 @@
-// Client garbage collection: removes the files of ended allocations when the node needs the space,
-// even if the servers still list those allocations.
+#include "engine/client/core/garbage.hpp"
+
 #include <algorithm>
 #include <utility>
 
 #include "engine/base/sometimes.hpp"
-#include "engine/client/core/core.hpp"
 #include "engine/client/instants.hpp"
 
 namespace drover::client {
@@ -13,16 +12,20 @@ namespace {
 // A request is answered after this time even if its removals are still in progress.
 constexpr Duration garbage_request_timeout = std::chrono::seconds{5};
 
-}  // namespace
+bool is_end_reported(const Uuid& id, const Retention& retention) {
+    return retention.reports.is_end_told(id) && !retention.unstored_ends.contains(id);
+}
 
-std::vector<Uuid> Client::Core::ended() const {
+// Returns the allocations whose end the servers know and whose data no replacement needs, the
+// oldest first.
+std::vector<Uuid> collectable(const RunnerTable& runners, const Retention& retention) {
     std::map<Uuid, std::int64_t> candidates;
-    for (const auto& [id, runner] : runners_) {
+    for (const auto& [id, runner] : runners.all()) {
         if (!runner.tasks().all_dead() || runner.is_removed() || runner.is_orphaned()) continue;
-        if (is_reported(id) && !handovers_.holds(id))
+        if (is_end_reported(id, retention) && !retention.handovers.holds(id))
             candidates.emplace_hint(candidates.end(), id, runner.tasks().finished_at());
     }
-    for (const auto& [id, runner] : runners_) {
+    for (const auto& [id, runner] : runners.all()) {
         if (candidates.empty()) break;
         if (runner.tasks().all_dead()) continue;
         if (const auto previous = runner.heir_of()) candidates.erase(*previous);
@@ -35,104 +38,111 @@ std::vector<Uuid> Client::Core::ended() const {
     return ids;
 }
 
-void Client::Core::remove_ended(std::size_t count, Turn& turn) {
-    if (count == 0) return;
-    auto oldest = ended();
-    oldest.resize(std::min(count, oldest.size()));
-    for (const Uuid& id : oldest) touch(id)->remove(turn);
+bool may_collect_on_request(const AllocationRunner& runner, const Retention& retention) {
+    // Only the first list shows whether a damaged record was an orphan's.
+    if (runner.is_quarantined() && !retention.reports.is_allowed()) return false;
+    return runner.is_orphaned() || is_end_reported(runner.assignment().id(), retention);
 }
 
-void Client::Core::bound_ended(Turn& turn) {
-    if (runners_.size() <= config_->ended_max) return;
-    auto oldest = ended();
-    oldest.resize(oldest.size() - std::min(oldest.size(), config_->ended_max));
-    for (const Uuid& id : oldest) touch(id)->remove(turn);
-}
+}  // namespace
 
-void Client::Core::on(const DisksMeasured& event, Turn& turn) {
-    for (const auto& [id, bytes] : event.bytes) {
-        const auto found = runners_.find(id);
-        if (found != runners_.end() && found->second.note_disk_use(bytes, turn))
-            touched_.insert(id);
+void remove_leftovers(const RunnerTable& runners, Turn& turn) {
+    for (const Uuid& id : turn.config.found_networks) {
+        if (!runners.contains(id)) turn.cleanups.end_network(id, turn);
     }
-    const bool full = event.used_percent > config_->disk_percent_max ||
-                      event.inodes_percent > config_->inodes_percent_max;
-    const std::size_t in_progress = std::min(cleanups_.directory_count(), config_->removed_at_once);
-    if (full) remove_ended(config_->removed_at_once - in_progress, turn);
-    bound_ended(turn);
-}
-
-// A killed agent may have erased an allocation's record before its directory or network was gone.
-void Client::Core::remove_leftovers(Turn& turn) {
-    for (const Uuid& id : config_->found_networks) {
-        if (!runners_.contains(id)) cleanups_.end_network(id, turn);
-    }
-    for (const Uuid& id : config_->found_directories) {
-        if (runners_.contains(id)) continue;
-        turn.report(Severity::info, "removing " + config_->alloc_dir + "/" + id.text() +
+    for (const Uuid& id : turn.config.found_directories) {
+        if (runners.contains(id)) continue;
+        turn.report(Severity::info, "removing " + turn.config.alloc_dir + "/" + id.text() +
                                         ", whose allocation was collected");
-        cleanups_.destroy_directory(id, turn);
+        turn.cleanups.destroy_directory(id, turn);
     }
 }
 
-void Client::Core::on(const GarbageAsked& event, Turn& turn) {
-    GarbageRequest request{event.ask, {}, after(turn.now, garbage_request_timeout)};
-    if (!event.allocation) {
-        request.allocations = ended();
-        request.allocations.insert(request.allocations.end(), orphaned_.begin(), orphaned_.end());
-        return garbage_requests_.push_back(std::move(request));
+void limit_ended(RunnerTable& runners, const Retention& retention, Turn& turn) {
+    if (runners.all().size() <= turn.config.ended_max) return;
+    auto oldest = collectable(runners, retention);
+    oldest.resize(oldest.size() - std::min(oldest.size(), turn.config.ended_max));
+    for (const Uuid& id : oldest) runners.edit(id)->remove(turn);
+}
+
+void check_disk_use(const DisksMeasured& input, RunnerTable& runners, const Retention& retention,
+                    Turn& turn) {
+    for (const auto& [id, bytes] : input.bytes) {
+        AllocationRunner* const runner = runners.find(id);
+        if (runner != nullptr && runner->note_disk_use(bytes, turn)) runners.touch(id);
     }
-    const std::string name = "allocation " + event.allocation->text();
-    const auto found = runners_.find(*event.allocation);
-    if (found == runners_.end())
-        return turn.ask(Answer{event.ask, Error{Errc::not_found, name + " is not on this node"}});
-    if (!found->second.tasks().all_dead()) {
+    const Config& config = turn.config;
+    const bool is_full = input.used_percent > config.disk_percent_max ||
+                         input.inodes_percent > config.inodes_percent_max;
+    const std::size_t in_progress = turn.cleanups.directory_count();
+    if (is_full && in_progress < config.removed_at_once) {
+        auto oldest = collectable(runners, retention);
+        oldest.resize(std::min(oldest.size(), config.removed_at_once - in_progress));
+        for (const Uuid& id : oldest) runners.edit(id)->remove(turn);
+    }
+    limit_ended(runners, retention, turn);
+}
+
+void GarbageRequests::on(const GarbageAsked& input, const RunnerTable& runners,
+                         const Retention& retention, Turn& turn) {
+    Request request{input.ask, {}, after(turn.now, garbage_request_timeout)};
+    if (!input.allocation) {
+        request.allocations = collectable(runners, retention);
+        for (const Uuid& id : runners.orphaned()) request.allocations.push_back(id);
+        return requests_.push_back(std::move(request));
+    }
+    const std::string name = "allocation " + input.allocation->text();
+    const AllocationRunner* const runner = runners.find(*input.allocation);
+    if (runner == nullptr)
+        return turn.ask(Answer{input.ask, Error{Errc::not_found, name + " is not on this node"}});
+    if (!runner->tasks().all_dead()) {
         SOMETIMES("client.collection_of_live_allocation");
         return turn.ask(
-            Answer{event.ask, Error{Errc::conflict, name + " still runs; stop it first"}});
+            Answer{input.ask, Error{Errc::conflict, name + " still runs; stop it first"}});
     }
-    request.allocations = {*event.allocation};
-    garbage_requests_.push_back(std::move(request));
+    request.allocations = {*input.allocation};
+    requests_.push_back(std::move(request));
 }
 
-// Servers that do not know of an allocation's end would have this node run it again.
-bool Client::Core::may_collect(const AllocationRunner& runner) const {
-    // Only the first list shows whether a damaged record was an orphan's.
-    if (runner.is_quarantined() && !reports_.is_allowed()) return false;
-    return runner.is_orphaned() || is_reported(runner.assignment().id());
+void GarbageRequests::spare(const Uuid& id) {
+    for (Request& request : requests_) std::erase(request.allocations, id);
 }
 
-void Client::Core::collect_requested(Turn& turn) {
-    for (const GarbageRequest& request : garbage_requests_) {
+void GarbageRequests::collect(RunnerTable& runners, const Retention& retention, Turn& turn) const {
+    for (const Request& request : requests_) {
         for (const Uuid& id : request.allocations) {
-            const auto found = runners_.find(id);
-            if (found == runners_.end() || found->second.is_removed()) continue;
-            if (may_collect(found->second)) touch(id)->remove(turn);
+            const AllocationRunner* const runner = runners.find(id);
+            if (runner == nullptr || runner->is_removed()) continue;
+            if (may_collect_on_request(*runner, retention)) runners.edit(id)->remove(turn);
         }
     }
 }
 
-void Client::Core::answer_garbage_requests(Turn& turn) {
-    const auto is_gone = [this](const Uuid& id) {
-        return !runners_.contains(id) && !cleanups_.in_progress(id);
+void GarbageRequests::answer(const RunnerTable& runners, Turn& turn) {
+    const auto is_gone = [&](const Uuid& id) {
+        return !runners.contains(id) && !turn.cleanups.in_progress(id);
     };
-    for (GarbageRequest& request : std::exchange(garbage_requests_, {})) {
+    for (Request& request : std::exchange(requests_, {})) {
         std::erase_if(request.allocations, is_gone);
         if (!request.allocations.empty() && turn.now < request.deadline) {
             SOMETIMES("client.collection_waits");
-            garbage_requests_.push_back(std::move(request));
+            requests_.push_back(std::move(request));
             continue;
         }
         Answer answer{request.ask, std::nullopt};
         for (const Uuid& id : request.allocations) {
-            const auto found = runners_.find(id);
-            if (found == runners_.end() || found->second.is_removed()) continue;
+            const AllocationRunner* const runner = runners.find(id);
+            if (runner == nullptr || runner->is_removed()) continue;
             answer.refusal = {Errc::conflict,
                               "the servers do not know yet that allocation " + id.text() +
                                   " has ended; try again when the node reaches them"};
         }
         turn.ask(std::move(answer));
     }
+}
+
+std::optional<Instant> GarbageRequests::deadline() const {
+    return requests_.empty() ? std::nullopt : std::optional{requests_.front().deadline};
 }
 
 }  // namespace drover::client

@@ -1,0 +1,22 @@
+#include "engine/client/core/unstored_ends.hpp"
+
+namespace drover::client {
+
+bool UnstoredEnds::offer_report(AllocationRunner& runner, ReportBatch& reports, const Turn& turn) {
+    const Uuid& id = runner.assignment().id();
+    if (!runner.take_news() && !contains(id)) return true;
+    if (is_terminal_client_status(runner.client_status()) && !turn.journal.failure()) {
+        const StateWriteId write =
+            writes_.try_emplace(id, turn.journal.latest_write()).first->second;
+        if (!turn.journal.is_durable(write)) {
+            // Its services leave the catalog without waiting for the disk.
+            if (runner.services() != nullptr) reports.offer_services(id, runner.report(), turn.now);
+            return false;
+        }
+    }
+    forget(id);
+    reports.offer(id, runner.report(), turn.now);
+    return true;
+}
+
+}  // namespace drover::client
