@@ -5,7 +5,7 @@
 #include "engine/client/csi_paths.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/csi_protocol.pb.h"
-#include "engine/schema/objects/csi_fencing.hpp"
+#include "engine/client/volumes/csi_fencing.hpp"
 
 namespace drover::client {
 namespace {
