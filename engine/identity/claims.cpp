@@ -85,11 +85,6 @@ Result<schema::Vouched> vouch_for_claims(const JsonValue& claims) {
 
 }  // namespace
 
-bool has_ended_on_node(const schema::Allocation& allocation) {
-    const std::string& status = allocation.client_status();
-    return status == "complete" || status == "failed" || status == "lost";
-}
-
 Result<JsonValue> workload_claims(const Issuer& issuer, const schema::Allocation& allocation,
                                   const std::string& task, const std::string& identity) {
     const schema::WorkloadIdentity* const block = find_identity(allocation, task, identity);

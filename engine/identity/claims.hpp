@@ -19,8 +19,6 @@ struct Issuer {
     Uuid token_id{};  // random
 };
 
-[[nodiscard]] bool has_ended_on_node(const schema::Allocation& allocation);
-
 // `allocation` must include its job. Fails with Errc::not_found if the task has no identity of this
 // name.
 [[nodiscard]] Result<schema::JsonValue> workload_claims(const Issuer& issuer,

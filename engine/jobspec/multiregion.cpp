@@ -5,6 +5,7 @@
 #include <set>
 
 #include "engine/base/quoted.hpp"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::jobspec {
 namespace {
@@ -130,7 +131,8 @@ std::vector<std::string> multiregion_warnings(const schema::Job& job) {
     const schema::Multiregion& block = job.multiregion();
     const auto deploys = [](const auto& group) { return group.update().max_parallel() > 0; };
     if ((block.strategy().max_parallel() > 0 || !block.strategy().on_failure().empty()) &&
-        (job.type() != "service" || std::ranges::none_of(job.task_groups(), deploys))) {
+        (type_of(job) != schema::JobType::service ||
+         std::ranges::none_of(job.task_groups(), deploys))) {
         warnings.emplace_back(
             "multiregion: strategy has no effect, because only the deployments of services wait "
             "for other regions");

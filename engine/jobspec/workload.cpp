@@ -6,6 +6,7 @@
 #include "engine/base/saturating.hpp"
 #include "engine/jobspec/bounds.hpp"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/objects/work_budget.hpp"
 
 namespace drover::jobspec {
@@ -73,7 +74,8 @@ std::int64_t allocation_bytes(const schema::TaskGroup& group) {
 
 Result<void> check_allocations(const schema::Job& job, std::int64_t nodes,
                                schema::WorkBudget& budget) {
-    const bool on_every_node = job.type() == "system" || job.type() == "sysbatch";
+    const bool on_every_node =
+        type_of(job).is_any_of(schema::JobType::system, schema::JobType::sysbatch);
     const std::int64_t of_job = bytes_of(job.id()) + bytes_of(job.name()) +
                                 bytes_of(job.namespace_()) + bytes_of(job.node_pool()) +
                                 bytes_of_all(job.datacenters(), 8) + longest_of(job.constraints());

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/client/task/task_events.hpp"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::migration {
 namespace {
@@ -22,7 +23,7 @@ TaskRecord task_record(const schema::TaskState& task, const Adoption::Process& p
         record.set_is_adopted(true);
         if (!process.network.address().empty()) *record.mutable_network() = process.network;
     }
-    if (task.state() == "dead") record.set_stage(TaskRecord::ENDED);
+    if (status_of(task) == schema::TaskStatus::dead) record.set_stage(TaskRecord::ENDED);
     if (client::events::restart_time(task)) record.set_stage(TaskRecord::IDLE);
     return record;
 }

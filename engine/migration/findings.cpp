@@ -14,6 +14,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/disconnect.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/objects/template_calls.hpp"
 #include "engine/state/rules/group_index.hpp"
 
@@ -67,11 +68,12 @@ void review_version_constraints(const schema::Job& job, const std::string& versi
             const scheduler::Condition condition{one.l_target(), one.operand(), one.r_target()};
             if (one.l_target() == "${attr.nomad.version}" &&
                 !condition.holds(version, one.r_target()))
-                all.insert({job.stop() || job.status() == "dead" ? differs : blocks,
-                            job_subject(state::key_of(job)),
-                            "no node will meet its constraint " + condition.text() +
-                                ", because Drover reports " + version +
-                                "; remove the constraint, or stop the job"});
+                all.insert(
+                    {job.stop() || status_of(job) == schema::JobState::dead ? differs : blocks,
+                     job_subject(state::key_of(job)),
+                     "no node will meet its constraint " + condition.text() +
+                         ", because Drover reports " + version +
+                         "; remove the constraint, or stop the job"});
         }
     };
     review(job);
@@ -137,7 +139,7 @@ std::string fence_advice(const schema::Node& node) {
 
 void review_nodes(const state::StateView& view, Findings& all) {
     for (const state::NodePtr& node : view.nodes()) {
-        if (node->status() == "down" || node->status() == "disconnected")
+        if (schema::is_away(*node))
             all.insert({differs, "node " + node->name(),
                         "it is " + node->status() + ", which can block the release; " +
                             fence_advice(*node) + " after the import"});
@@ -151,20 +153,21 @@ void review_held_node(const state::StateView& view, const schema::Node& node, Fi
     const auto attribute = [&](const char* key) {
         return std::string{schema::attribute_of(node, key)};
     };
-    if (node.status() == "down" || node.status() == "disconnected") {
+    if (schema::is_away(node)) {
         if (view.find<state::UnconfirmedNodes>(state::to_uuid(node.id())))
             add(blocks, "it is " + node.status() +
                             ", and may still run tasks or hold volumes, so later updates would "
                             "wait for it; " +
                             fence_advice(node));
-        else if (node.status() == "disconnected")
+        else if (status_of(node) == schema::NodeStatus::disconnected)
             add(ordered,
                 "it is disconnected, and its allocations stay unknown; start Drover on it "
                 "when it is back");
         return;
     }
     add(moves, "");
-    if (attribute(schema::release_attribute).empty() || node.status() != "ready" ||
+    if (attribute(schema::release_attribute).empty() ||
+        status_of(node) != schema::NodeStatus::ready ||
         !attribute(client::takeover_unchecked_attribute).empty())
         add(blocks, "it has not been taken over, and its allocations would be replaced");
     if (const std::string ids = attribute(client::takeover_missing_attribute); !ids.empty())

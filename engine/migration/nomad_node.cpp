@@ -7,6 +7,7 @@
 #include "engine/migration/bolt.hpp"
 #include "engine/migration/message_pack.hpp"
 #include "engine/migration/volumes.hpp"
+#include "engine/schema/status_values.hpp"
 #include "engine/state/rules/group_index.hpp"
 
 namespace drover::migration {
@@ -30,8 +31,8 @@ public:
         for (const schema::Task& task : group.tasks()) {
             NomadTask& found = one.tasks[task.name()] = read_task(task.name());
             found.identities["default"] = text_in(member(record, "SignedIdentities"), task.name());
-            const bool runs =
-                text_in(member(member(record, "TaskStates"), task.name()), "State") == "running";
+            const bool runs = text_in(member(member(record, "TaskStates"), task.name()), "State") ==
+                              stored_text(schema::TaskStatus::running);
             if (can_adopt_tasks_of(task.driver())) continue;
             found.has_handle = false;
             if (runs)

@@ -15,6 +15,7 @@
 #include "engine/schema/json/field_plan.hpp"
 #include "engine/schema/json/json_text.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/value.pb.h"
 #include "engine/state/rules/group_index.hpp"
 
@@ -113,10 +114,10 @@ Result<state::JobPtr> read_job(Json record, DroppedFields* dropped) {
     }
     // Older versions store a policy that they never use, and that newer ones refuse.
     for (schema::TaskGroup& group : *job->mutable_task_groups()) {
-        if (job->type().starts_with("sys")) group.clear_reschedule_policy();
+        if (runs_on_every_node(*job)) group.clear_reschedule_policy();
     }
     // Before 1.11, a system job without an update block has zeros, and its file gets the defaults.
-    if (job->type() == "system" && job->update().stagger() == 0 &&
+    if (type_of(*job) == schema::JobType::system && job->update().stagger() == 0 &&
         std::ranges::none_of(job->task_groups(), &schema::TaskGroup::has_update))
         job->clear_update();
     jobspec::canonicalise(*job);

@@ -8,6 +8,7 @@
 #include "engine/scheduler/reconcile/classify.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/disruptions/replacements.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -50,7 +51,7 @@ public:
             auto& last = last_of_slot_[slot_of(*row)];
             if (!last || state::held_name_later(*row, *last)) last = row;
         }
-        if (job_ && job_->type().ends_with("batch")) {
+        if (job_ && runs_to_completion(*job_)) {
             for (const state::AllocationPtr& row : after_.allocations_of(key_)) {
                 if (!held_.allocation(row->id)) judge_run(*row);
             }
@@ -64,7 +65,8 @@ private:
     using Slot = std::pair<std::string, Uuid>;
 
     static Slot slot_of(const state::AllocationRow& row) {
-        return {std::string{row.body.name()}, row.job->type() == "sysbatch" ? row.node_id : Uuid{}};
+        return {std::string{row.body.name()},
+                type_of(*row.job) == schema::JobType::sysbatch ? row.node_id : Uuid{}};
     }
 
     void add(Finding::Kind kind, const std::string& text) {
@@ -74,8 +76,7 @@ private:
     [[nodiscard]] Reason reason_on_node(const state::AllocationRow& row) const {
         const state::NodePtr node = held_.node(row.node_id);
         if (!node) return "its node is purged";
-        if (node->status() == "down" || node->status() == "disconnected")
-            return "its node " + node->name() + " is " + node->status();
+        if (schema::is_away(*node)) return "its node " + node->name() + " is " + node->status();
         if (node->has_drain_strategy()) return "its node " + node->name() + " is drained";
         return std::nullopt;
     }
@@ -84,22 +85,24 @@ private:
         if (!job_ || job_->stop()) return "its job is stopped";
         const schema::TaskGroup* const group = state::indexed_group(job_, row.body.task_group());
         if (group == nullptr) return "its group is removed";
-        if (!job_->type().starts_with("sys") &&
+        if (!runs_on_every_node(*job_) &&
             std::cmp_greater_equal(scheduler::index_of(row.body.name()), group->count()))
             return "its group is scaled down";
         const auto deployment = held_.latest_deployment(key_);
         const bool is_of_job = deployment && deployment->job_version() == job_->version() &&
                                deployment->job_create_index() == job_->create_index();
-        const bool has_ended = is_of_job && state::deployment_terminal(*deployment);
+        const bool has_ended = is_of_job && schema::has_ended(*deployment);
         if (!is_current(row, *job_) && !has_ended)
             return "version " + std::to_string(job_->version()) + " of its job is rolled out";
         const auto own = after_.deployment(state::to_uuid(row.body.deployment_id()));
-        const bool has_failed = own && (own->status() == "failed" || own->status() == "cancelled");
+        const bool has_failed =
+            own && status_of(*own).is_any_of(schema::DeploymentStatus::failed,
+                                             schema::DeploymentStatus::cancelled);
         if (has_failed && row.body.deployment_status().canary())
             return "it is a canary of a deployment that has ended";
         const auto outcome =
             is_of_job && !has_ended ? after_.deployment(state::to_uuid(deployment->id())) : nullptr;
-        if (outcome && outcome->status() == "failed")
+        if (outcome && status_of(*outcome) == schema::DeploymentStatus::failed)
             return "its job's deployment fails: " + outcome->status_description();
         return std::nullopt;
     }
@@ -122,10 +125,11 @@ private:
         if (end.client_terminal()) return false;
         const state::NodePtr node = after_.node(end.node_id);
         if (node && node->has_drain_strategy())
-            return !node->drain_strategy().ignore_system_jobs() ||
-                   !end.job->type().starts_with("sys");
+            return !node->drain_strategy().ignore_system_jobs() || !runs_on_every_node(*end.job);
         const auto deployment = after_.latest_deployment(key_);
-        if (!final_job_ || !deployment || deployment->status() != "running") return false;
+        if (!final_job_ || !deployment ||
+            status_of(*deployment) != schema::DeploymentStatus::running)
+            return false;
         const std::string group{end.body.task_group()};
         for (const schema::DeploymentState& one : deployment->task_groups()) {
             if (one.group() == group && (one.desired_canaries() == 0 || one.promoted()))

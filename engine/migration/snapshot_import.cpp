@@ -17,6 +17,7 @@
 #include "engine/schema/node_pool.pb.h"
 #include "engine/schema/objects/csi_rules.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/schema/quota.pb.h"
 #include "engine/schema/scaling.pb.h"
@@ -39,7 +40,7 @@ bool complete(const google::protobuf::Message& /*row*/, const Json& /*record*/) 
 
 bool complete(schema::Evaluation& row, const Json& /*record*/) {
     row.clear_class_eligibility();  // Drover computes other classes
-    row.set_escaped_computed_class(row.status() == "blocked");
+    row.set_escaped_computed_class(status_of(row) == schema::EvaluationStatus::blocked);
     return row.type() != "_core";
 }
 

@@ -1,6 +1,7 @@
 #include "engine/regions/coordinator.hpp"
 
 #include "engine/scheduler/reconcile/deployment.hpp"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::regions {
 namespace {
@@ -61,7 +62,7 @@ void Coordinator::poll(const std::string& region, const schema::RegionRollouts& 
 
 void Coordinator::advance(const Watch& watch) {
     const state::DeploymentPtr deployment = context_.view->deployment(watch.deployment);
-    if (!deployment || !scheduler::is_active(*deployment) || writing_.contains(watch.deployment))
+    if (!deployment || !schema::is_active(*deployment) || writing_.contains(watch.deployment))
         return;
     std::optional<schema::DeploymentStatusUpdate> update;
     if (const state::JobPtr job = deployed_job(*context_.view, *deployment)) {

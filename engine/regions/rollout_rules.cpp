@@ -5,6 +5,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/scheduler/reconcile/deployment.hpp"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::regions {
 namespace {
@@ -66,8 +67,9 @@ Decision decide(const schema::Job& job, const schema::Deployment& deployment,
         if (peer.state == State::FAILED && spreads)
             return {"failed", "Failed because of a failure in region " + drover::quoted(peer.name)};
     }
-    if (deployment.status() == "pending") return decide_pending(job, deployment, peers);
-    if (deployment.status() == "blocked") return decide_blocked(peers);
+    if (status_of(deployment) == schema::DeploymentStatus::pending)
+        return decide_pending(job, deployment, peers);
+    if (status_of(deployment) == schema::DeploymentStatus::blocked) return decide_blocked(peers);
     return {deployment.status(), deployment.status_description()};
 }
 

@@ -15,9 +15,11 @@
 #include "engine/scheduler/system/system_plan.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/objects/surge.hpp"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/rules/follow_up.hpp"
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/scheduler_configuration.hpp"
 
@@ -118,9 +120,8 @@ ReconcileInputs Run::reconcile_inputs() {
 void Run::note_awaited_clients(ReconcileInputs& inputs) const {
     for (const auto& row : inputs.allocations) {
         if (!state::needs_fence(*row)) continue;
-        const auto follow_up = view_.evaluation(state::to_uuid(row->body.followup_eval_id()));
-        if (follow_up && follow_up->triggered_by() != "alloc-failure") continue;
-        const bool waits = follow_up != nullptr && follow_up->status() == "pending" &&
+        const auto follow_up = state::pending_follow_up(view_, *row);
+        const bool waits = follow_up && follow_up->triggered_by() == "alloc-failure" &&
                            follow_up->id() != evaluation_.id() &&
                            WallTime{follow_up->wait_until()} > inputs_.wall;
         if (waits) inputs.awaited.emplace(row->body.task_group());

@@ -5,8 +5,10 @@
 #include "engine/scheduler/feasible/group_shape.hpp"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/state/rules/children.hpp"
+#include "engine/state/rules/follow_up.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/placement_order.hpp"
@@ -219,12 +221,12 @@ private:
     }
 
     // A group places nothing until the node of a lost allocation has had the time to stop it.
+    // Unlike the scheduler, a view has no clock, so the wait lasts until the follow-up has run.
     [[nodiscard]] bool awaits_fence(std::string_view group) const {
         const auto lost = unfenced_.find(group);
         if (lost == unfenced_.end() || is_on_all_nodes_) return false;
-        const state::EvaluationPtr follow_up =
-            view_.evaluation(state::to_uuid(lost->second->body.followup_eval_id()));
-        return follow_up && follow_up->status() == "pending" && follow_up->wait_until() != 0;
+        const auto follow_up = state::pending_follow_up(view_, *lost->second);
+        return follow_up && follow_up->wait_until() != 0;
     }
 
     void examine_deployment() {
@@ -274,7 +276,7 @@ private:
         bool is_blocked = false, is_queued = false;
         WallTime queued_at{};
         for (const auto& one : view_.waiting_evaluations_of(key_)) {
-            if (one->status() == "blocked") {
+            if (status_of(*one) == schema::EvaluationStatus::blocked) {
                 is_blocked = true;
                 blocked_at_ = WallTime{one->create_time()};
                 blocked_index_ = one->create_index();
@@ -286,14 +288,16 @@ private:
         }
         if (is_queued) result_.causes.add(scheduler_cause(view_, *job_, queued_at));
         // A system job that matches no node has no blocked evaluation.
-        const bool is_nowhere = job_->type() == "system" && !is_queued && has_nothing();
+        const bool is_nowhere =
+            type_of(*job_) == schema::JobType::system && !is_queued && has_nothing();
         if (is_blocked || is_nowhere) examine_placement(is_blocked);
     }
 
     void examine_placement(bool is_blocked) {
         // An older blocked evaluation is cancelled after the newer one was written.
         const auto* const failed = latest_evaluation([](const auto& one) {
-            return !one.failed_tg_allocs().empty() && one.status() != "canceled";
+            return !one.failed_tg_allocs().empty() &&
+                   status_of(one) != schema::EvaluationStatus::canceled;
         });
         int explained = 0;
         const auto explain = [&](const schema::TaskGroup& group, const schema::AllocMetric* metrics,
@@ -412,9 +416,10 @@ private:
         }
         for (const auto& [name, row] : unfenced_) examine_fence(name, *row);
         if (missing == 0 || !result_.causes.empty()) return;
-        const auto* const last =
-            latest_evaluation([](const auto& one) { return one.status() != "pending"; });
-        const bool has_failed = last != nullptr && last->status() == "failed";
+        const auto* const last = latest_evaluation(
+            [](const auto& one) { return status_of(one) != schema::EvaluationStatus::pending; });
+        const bool has_failed =
+            last != nullptr && status_of(*last) == schema::EvaluationStatus::failed;
         // Finished work may have been collected or have an earlier version, so it is not missing.
         if (is_finite_ && !has_failed) return;
         Cause cause = has_failed ? make_cause(Cause::FAILING, Cause::SCHEDULER,
@@ -436,8 +441,8 @@ private:
     const Amounts amounts_;
     QuotaShortages own_quotas_{view_};
     QuotaShortages& quotas_;
-    const bool is_on_all_nodes_ = job_->type().starts_with("sys");
-    const bool is_finite_ = job_->type().ends_with("batch");
+    const bool is_on_all_nodes_ = runs_on_every_node(*job_);
+    const bool is_finite_ = runs_to_completion(*job_);
     Diagnosis result_;
     std::vector<const state::AllocationRow*> failures_;         // without a replacement
     std::map<std::string_view, scheduler::GroupShape> shapes_;  // by group
@@ -462,7 +467,7 @@ Diagnosis diagnose_children(const state::StateView& view, const schema::Job& job
     sum.children = std::ssize(children);
     sum.last_run = latest->submit_time();
     std::erase_if(children, [&](const auto& one) {
-        return one->status() == "dead" && (one != latest || job.stop());
+        return status_of(*one) == schema::JobState::dead && (one != latest || job.stop());
     });
     for (const state::JobPtr& child : children) {
         Diagnosis one =
@@ -483,7 +488,7 @@ std::string_view state_of(const schema::Job& job, const Diagnosis& diagnosis) {
     }
     if (job.stop()) return "stopped";
     if (diagnosis.running > 0) return "running";
-    return job.type().ends_with("batch") && !is_parent(job) ? "complete" : "idle";
+    return runs_to_completion(job) && !is_parent(job) ? "complete" : "idle";
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "engine/cron/schedule.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/state/rules/children.hpp"
 #include "engine/views/kinds.hpp"
@@ -31,8 +32,8 @@ std::int64_t next_run(const Context& context, const schema::Job& job) {
 // What a caller who may only list jobs learns of a job's state.
 std::string_view listed_state(const schema::Job& job) {
     if (job.stop()) return "stopped";
-    if (job.status() == "dead") return "complete";
-    return job.status() == "running" ? "running" : "waiting";
+    if (status_of(job) == schema::JobState::dead) return "complete";
+    return status_of(job) == schema::JobState::running ? "running" : "waiting";
 }
 
 void add_addresses(const state::StateView& view, const state::JobKey& key, schema::JobView& out) {
@@ -75,7 +76,7 @@ std::vector<state::JobKey> named_with_children(const state::StateView& view, con
         const state::JobPtr job = view.job(parent);
         if (!job || !is_parent(*job)) continue;
         for (const state::JobPtr& child : state::children_of(view.tables(), parent)) {
-            if (child->status() != "dead") keys.push_back(state::key_of(*child));
+            if (status_of(*child) != schema::JobState::dead) keys.push_back(state::key_of(*child));
         }
     }
     return keys;

@@ -6,6 +6,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/views/jobs.hpp"
 #include "engine/views/kinds.hpp"
 #include "engine/views/window.hpp"
@@ -54,7 +55,7 @@ std::map<Uuid, state::Usage> visible_usage(Context& context) {
 
 std::string_view NodeLoad::state() const {
     if (facts->ready) return "ready";
-    if (facts->node->status() != "ready") return facts->node->status();
+    if (status_of(*facts->node) != schema::NodeStatus::ready) return facts->node->status();
     return facts->node->has_drain_strategy() ? "draining" : "ineligible";
 }
 

@@ -1,5 +1,6 @@
 // The overview: what needs attention, what is changing, and how full the cluster is.
 #include "engine/schema/json.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/views/causes/words.hpp"
 #include "engine/views/jobs.hpp"
 #include "engine/views/kinds.hpp"
@@ -42,7 +43,7 @@ void summarise_jobs(Context& context, CauseSet& problems, schema::Overview& out)
         Diagnosis diagnosis = troubled < shown_problems_max ? reader.full_diagnosis(job)
                                                             : reader.quick_diagnosis(job);
         ++counts[diagnosis.state];
-        if (!job->type().ends_with("batch")) {
+        if (!runs_to_completion(*job)) {
             out.set_serving(out.serving() + std::min(diagnosis.serving, diagnosis.desired));
             out.set_desired(out.desired() + diagnosis.desired);
         }
@@ -68,7 +69,7 @@ void summarise_nodes(Context& context, CauseSet& problems, schema::Overview& out
     for (const NodeLoad& load : node_loads(context)) {
         const std::string_view state = load.state();
         ++counts[state];
-        if (state == "down" || state == "disconnected") {
+        if (schema::is_away(*load)) {
             unreachable.try_emplace(state, (*load).name());
             continue;
         }

@@ -1,6 +1,7 @@
 #include "engine/views/timeline.hpp"
 
 #include "engine/schema/evaluation.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/views/causes/allocation_causes.hpp"
 #include "engine/views/causes/words.hpp"
 
@@ -24,18 +25,21 @@ TimelineEvent timeline_event(std::int64_t time, const char* source, std::string_
 
 TimelineEvent evaluation_event(const schema::Evaluation& one) {
     const bool has_unplaced = !one.failed_tg_allocs().empty();
-    std::string text = one.status() == "complete" ? "Scheduled" : "Scheduling is " + one.status();
-    if (one.status() == "failed") text = "Scheduling failed";
+    std::string text = status_of(one) == schema::EvaluationStatus::complete
+                           ? "Scheduled"
+                           : "Scheduling is " + one.status();
+    if (status_of(one) == schema::EvaluationStatus::failed) text = "Scheduling failed";
     if (has_unplaced) text = "Not everything was placed";
     return timeline_event(one.create_time(), "evaluation", text + " (" + one.triggered_by() + ')',
-                          one.id(), has_unplaced || one.status() == "failed");
+                          one.id(),
+                          has_unplaced || status_of(one) == schema::EvaluationStatus::failed);
 }
 
 // Each healthy allocation of a deployment causes an evaluation.
 bool is_routine(const schema::Evaluation& one) {
-    return one.status() == "canceled" ||
-           (one.triggered_by() == "deployment-watcher" && one.status() == "complete" &&
-            one.failed_tg_allocs().empty());
+    return status_of(one) == schema::EvaluationStatus::canceled ||
+           (one.triggered_by() == "deployment-watcher" &&
+            status_of(one) == schema::EvaluationStatus::complete && one.failed_tg_allocs().empty());
 }
 
 void add_task_events(const state::AllocationRow& row, std::vector<TimelineEvent>& events) {
@@ -82,7 +86,7 @@ std::vector<TimelineEvent> job_timeline(const state::StateView& view, const sche
         if (one->job_create_index() == job.create_index())
             events.push_back(timeline_event(one->modify_time(), "deployment",
                                             one->status_description(), one->id(),
-                                            one->status() == "failed"));
+                                            status_of(*one) == schema::DeploymentStatus::failed));
     }
     const auto modify_index = [](const state::AllocationRow* row) {
         return row->body.modify_index();

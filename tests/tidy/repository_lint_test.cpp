@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/schema/status_values.hpp"
 #include "tests/tidy/layers.hpp"
 
 namespace drover {
@@ -231,6 +232,51 @@ TEST(Lint, the_engine_names_no_clock_and_no_chance) {
             for (const auto& word : forbidden) {
                 EXPECT_EQ(text.find(word), std::string::npos) << place(file, i) << ": " << word;
             }
+        }
+    }
+}
+
+template <class... Enums>
+std::set<std::string> literals_of() {
+    std::set<std::string> literals;
+    const auto add = [&](const auto& texts) {
+        for (const std::string text : texts) literals.insert('"' + text + '"');
+    };
+    (add(schema::stored_texts<Enums>), ...);
+    return literals;
+}
+
+// `text` has no blanks, so that it does not matter where the formatter breaks a line.
+bool compares_with(const std::string& text, const std::string& literal) {
+    const std::vector<std::string> forms{"==" + literal, "!=" + literal,
+                                         literal + "==", literal + "!="};
+    return std::ranges::any_of(
+        forms, [&](const auto& form) { return text.find(form) != std::string::npos; });
+}
+
+// A misspelt literal compiles and equals nothing. The files of release 0.2.0 keep their literals.
+TEST(Lint, the_engine_compares_no_status_or_job_type_with_a_literal) {
+    using namespace schema;
+    const auto literals = literals_of<DesiredStatus, ClientStatus, TaskStatus, NodeStatus,
+                                      Eligibility, EvaluationStatus, DeploymentStatus, JobState,
+                                      JobType, HostVolumeStatus, MoveStatus>();
+    const std::string accessors = "engine/schema/objects/statuses.hpp";
+    const auto released = read_lines(root() / "tests/tidy/unlinted.txt");
+    for (const auto& file : code()) {
+        if (!file.path.starts_with("engine/") || file.path == accessors) continue;
+        if (std::ranges::count(released, file.path) != 0) continue;
+        std::string open_operator;  // with which the previous line ends
+        for (std::size_t i = 0; i < file.lines.size(); ++i) {
+            std::string text = open_operator + file.lines[i].substr(0, file.lines[i].find("//"));
+            std::erase(text, ' ');
+            open_operator = text.ends_with("==") || text.ends_with("!=") ? "==" : "";
+            if (text.find('"') == std::string::npos) continue;
+            const auto is_compared = [&](const auto& one) { return compares_with(text, one); };
+            const bool tests_part_of_type =
+                text.find("type().starts_with(\"sys") != std::string::npos ||
+                text.find("type().ends_with(\"batch") != std::string::npos;
+            EXPECT_FALSE(tests_part_of_type || std::ranges::any_of(literals, is_compared))
+                << place(file, i) << " compares with a literal; use " << accessors;
         }
     }
 }

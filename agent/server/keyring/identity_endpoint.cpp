@@ -14,6 +14,7 @@
 #include "engine/control/keys/key_policy.hpp"
 #include "engine/identity/workload.hpp"
 #include "engine/schema/json/json_members.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::secrets {
@@ -99,7 +100,7 @@ Result<void> IdentityEndpoint::check_token(const schema::Request& call) {
     request.mutable_query()->set_allocation(verified->workload().allocation_id());
     const auto found = requests_.as_server(std::move(request));
     if (!found && found.error().code != Errc::not_found) return tl::unexpected{found.error()};
-    if (!found || identity::has_ended_on_node((*found)->allocation())) return refuse();
+    if (!found || is_terminal(client_status_of((*found)->allocation()))) return refuse();
     return {};
 }
 
@@ -147,7 +148,7 @@ Result<JsonValue> IdentityEndpoint::for_workload(const schema::Node& node,
     if (!answer) return tl::unexpected{answer.error()};
     const schema::Allocation& allocation = (*answer)->allocation();
     if (allocation.node_id() != node.id()) return only_for_its_node();
-    if (identity::has_ended_on_node(allocation))
+    if (is_terminal(client_status_of(allocation)))
         return fail(Errc::permission_denied, "Permission denied: the allocation has ended");
     return identity::claims_for_workload(issuer(), identity_defaults(config_), node, allocation,
                                          payload);

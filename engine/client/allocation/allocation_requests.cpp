@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/client/task/task_events.hpp"
+#include "engine/schema/status_values.hpp"
 
 namespace drover::client {
 namespace {
@@ -39,7 +40,7 @@ Result<void> restart_tasks(AllocationRunner& runner, const RestartAsked& request
                                         "\" is not running; a restart of all tasks (-all-tasks) "
                                         "also starts those that have ended");
     }
-    if (request.all_tasks && runner.client_status() == "failed") {
+    if (request.all_tasks && runner.client_status() == stored_text(schema::ClientStatus::failed)) {
         return fail(Errc::conflict, "allocation " + runner.assignment().id().text() +
                                         " has failed for good; `alloc stop` replaces it");
     }

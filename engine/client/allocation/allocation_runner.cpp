@@ -10,6 +10,7 @@
 #include "engine/client/task/task_events.hpp"
 #include "engine/schema/objects/allocation_ends.hpp"
 #include "engine/schema/objects/disconnect.hpp"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::client {
 namespace {
@@ -71,11 +72,12 @@ void AllocationRunner::recover(Turn& turn) {
 
 bool AllocationRunner::servers_reached(const std::string& client_status, Turn& turn) {
     // A server that holds the allocation for ended may have replaced it: what was lost stays down.
-    const bool goes_on = !is_terminal_client_status(client_status);
+    const schema::StoredEnum<schema::ClientStatus> status{client_status};
+    const bool goes_on = !is_terminal(status);
     bool changed = server_wait_.servers_reached();
     // This agent told the servers that the allocation had ended, and could not write that to its
     // own disk. The replacement may run by now.
-    const bool was_over = client_status == "failed" || client_status == "complete";
+    const bool was_over = is_final(status);
     if (was_over && !is_forgotten_end_ && !tasks_.all_dead()) {
         SOMETIMES("client.end_forgotten_by_disk");
         is_forgotten_end_ = changed = true;
@@ -116,7 +118,7 @@ void AllocationRunner::update(Assignment assignment, Turn& turn) {
         health_ = {};
     }
     save(turn);
-    const bool ended = is_terminal_client_status(assignment_.allocation()->client_status());
+    const bool ended = is_terminal(client_status_of(*assignment_.allocation()));
     if (assignment_.must_stop() || ended) shutdown_.request(assignment_, turn.now);
 }
 

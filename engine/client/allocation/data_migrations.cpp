@@ -7,6 +7,7 @@
 #include "engine/client/instants.hpp"
 #include "engine/client/records/assignment.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::client {
 namespace {
@@ -19,14 +20,16 @@ bool is(const schema::Response& response, Errc code) {
 }
 
 // A failed allocation may still be cleaning up, so all of its tasks must be dead too.
-bool has_ended(const schema::Allocation& allocation) {
-    return is_terminal_client_status(allocation.client_status()) &&
-           std::ranges::all_of(allocation.task_states(),
-                               [](const auto& task) { return task.state() == "dead"; });
+bool has_stopped_writing(const schema::Allocation& allocation) {
+    return is_terminal(client_status_of(allocation)) &&
+           std::ranges::all_of(allocation.task_states(), [](const auto& task) {
+               return status_of(task) == schema::TaskStatus::dead;
+           });
 }
 
-bool is_out_of_reach(const std::string& client_status) {
-    return client_status == "lost" || client_status == "unknown";
+bool is_out_of_reach(const schema::Allocation& allocation) {
+    return client_status_of(allocation)
+        .is_any_of(schema::ClientStatus::lost, schema::ClientStatus::unknown);
 }
 
 std::string mebibytes(std::uint64_t bytes) { return std::to_string(bytes >> 20U) + " MiB"; }
@@ -146,11 +149,10 @@ void DataMigrations::on_allocation_response(Move& move, const schema::Response& 
                                             Turn& turn) {
     if (!response.has_allocation()) return give_up(move, "it has been removed", turn);
     const schema::Allocation& previous = response.allocation();
-    if (is_out_of_reach(previous.client_status()))
-        return give_up(move, "its node does not answer", turn);
+    if (is_out_of_reach(previous)) return give_up(move, "its node does not answer", turn);
     if (previous.node_id() == turn.config.node->id())
         return give_up(move, "they are no longer on this node", turn);
-    if (has_ended(previous)) {
+    if (has_stopped_writing(previous)) {
         SOMETIMES("client.migration_source_ended");
         move.node = Uuid::from_raw(previous.node_id());
         return move.node ? rest(move, Duration{}, turn)
@@ -165,8 +167,7 @@ void DataMigrations::on_allocation_response(Move& move, const schema::Response& 
 }
 
 void DataMigrations::on_node_response(Move& move, const schema::Response& response, Turn& turn) {
-    const std::string& status = response.node().status();
-    if (!response.has_node() || status == "down" || status == "disconnected")
+    if (!response.has_node() || is_away(response.node()))
         return give_up(move, "its node does not answer", turn);
     move.phase = Phase::fetching;
     move.progress_interval = first_progress_interval;

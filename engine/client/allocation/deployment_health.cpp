@@ -2,13 +2,15 @@
 
 #include <utility>
 
+#include "engine/schema/status_values.hpp"
+
 namespace drover::client {
 namespace {
 
 // Returns nullopt if nobody waits for the health of such an allocation.
 std::optional<HealthRules> health_rules(const Assignment& assignment) {
     const auto& group = assignment.group();
-    const bool service = assignment.job()->type() == "service";
+    const bool service = assignment.job()->type() == stored_text(schema::JobType::service);
     if (!assignment.allocation()->deployment_id().empty()) {
         if (assignment.runs_to_completion() || !group.has_update()) return std::nullopt;
         if (group.update().health_check() == "manual") return std::nullopt;

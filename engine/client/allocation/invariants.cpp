@@ -1,5 +1,6 @@
 // The invariants of an allocation runner. See base/invariant.hpp.
 #include "engine/client/allocation/allocation_runner.hpp"
+#include "engine/schema/status_values.hpp"
 
 namespace drover::client {
 
@@ -10,12 +11,13 @@ BrokenInvariant AllocationRunner::broken_invariant() const {
     const bool has_process = tasks_.any(&TaskRunner::is_running);
     if (has_process && !setup_.may_have_files()) return "a task runs without a directory";
     if (has_process && setup_.is_network_released()) return "a task runs without its network";
-    if (client_status_ == "complete" && !tasks_.all_dead())
+    const schema::StoredEnum<schema::ClientStatus> status{client_status_};
+    if (status == schema::ClientStatus::complete && !tasks_.all_dead())
         return "it is complete before its tasks";
     // A quarantined allocation has lost its stored status.
-    if (client_status_ == "pending" && has_process && !is_quarantined())
+    if (status == schema::ClientStatus::pending && has_process && !is_quarantined())
         return "it is pending while a task runs";
-    if (tasks_.all_dead() && client_status_ != "complete" && client_status_ != "failed")
+    if (tasks_.all_dead() && !is_final(status))
         return "it is " + client_status_ + " after its last task has ended";
     if (is_removed() && !shutdown_.is_requested()) return "it is removed, but not stopped";
     if (gone()) return "its runner has outlived its removal";

@@ -2,6 +2,7 @@
 
 #include "engine/base/sometimes.hpp"
 #include "engine/client/task/task_events.hpp"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::client {
 
@@ -41,7 +42,7 @@ TaskRunner* TaskSet::find(const std::string& name) {
 
 bool TaskSet::has_ended(const std::string& task) const {
     const auto found = tasks_.find(task);
-    return found == tasks_.end() || found->second.state().state() == "dead";
+    return found == tasks_.end() || status_of(found->second.state()) == schema::TaskStatus::dead;
 }
 
 std::int64_t TaskSet::finished_at() const {

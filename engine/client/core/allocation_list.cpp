@@ -5,6 +5,7 @@
 #include "engine/client/core/core.hpp"
 #include "engine/client/records/quarantine.hpp"
 #include "engine/schema/objects/disconnect.hpp"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::client {
 namespace {
@@ -50,7 +51,7 @@ private:
 bool is_changed(const schema::Allocation& allocation, const AllocationRunner& runner) {
     const Assignment& known = runner.assignment();
     return allocation.alloc_modify_index() != known.modify_index() ||
-           (allocation.desired_status() == "run") != known.wants_run();
+           (desired_status_of(allocation) == schema::DesiredStatus::run) != known.wants_run();
 }
 
 schema::Allocation report_on(const schema::Allocation& allocation, const char* client_status) {
@@ -161,18 +162,18 @@ void Client::Core::reconcile_list(const schema::AllocationList& list, Turn& turn
         AllocationRunner* const runner = runners_.find(id);
         if (runner == nullptr) continue;
         const CrashScope scope{*config_, id};
-        if (runner->is_removed() && !is_terminal_client_status(allocation->client_status()))
+        if (runner->is_removed() && !is_terminal(client_status_of(*allocation)))
             listed_.note_revived(id);
         reconcile_runner(*runner, *allocation, jobs, runners_, reports_, turn);
     }
     for (const auto& [id, allocation] : received) {
         if (runners_.contains(id) || listed_.is_refused(id)) continue;
-        if (allocation->client_status() == "lost") {
+        if (client_status_of(*allocation) == schema::ClientStatus::lost) {
             if (const auto report = absence_report(*allocation, jobs.of(*allocation)))
                 listed_.refuse(id, *report, reports_, turn.now);
         }
         // The servers know that this allocation has ended, and the node holds nothing of it.
-        if (is_terminal_client_status(allocation->client_status())) continue;
+        if (is_terminal(client_status_of(*allocation))) continue;
         if (listed_.was_collected(id)) {
             watch_.forget_index();  // the complete list shows whether it is wanted again
             continue;
@@ -212,7 +213,8 @@ void Client::Core::add(const Uuid& id, const schema::Allocation& allocation, Sha
     if (const auto result = finished_.report_for(allocation, job, turn.wall))
         return listed_.refuse(id, *result, reports_, turn.now);
     const std::string problem = disk_.problem(journal_);
-    if (!problem.empty() && allocation.desired_status() == "run") return refuse(problem);
+    if (!problem.empty() && desired_status_of(allocation) == schema::DesiredStatus::run)
+        return refuse(problem);
     if (const auto crashed = quarantine::crash_reason(*config_, id)) {
         records::StoredAllocation original;
         *original.record.mutable_allocation() = allocation;

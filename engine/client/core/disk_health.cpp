@@ -5,6 +5,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/base/text.hpp"
 #include "engine/client/task/task_events.hpp"
+#include "engine/schema/status_values.hpp"
 
 namespace drover::client {
 namespace {
@@ -78,7 +79,7 @@ void DiskHealth::publish(RunnerTable& runners, Turn& turn) {
                                          "; the node takes no new allocations until there "
                                          "is space again, and running tasks go on");
         for (auto& [id, runner] : runners) {
-            if (runner.client_status() != "running") continue;
+            if (runner.client_status() != stored_text(schema::ClientStatus::running)) continue;
             runner.tasks().note_all(events::disk_full(), turn);
             runners.touch(id);
         }

@@ -6,6 +6,7 @@
 #include "engine/client/allocation/allocation_runner.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/objects/failure.hpp"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::client {
 namespace {
@@ -21,12 +22,15 @@ bool must_be_repeated(const schema::Response& response) {
 
 // The replacement may still wait for capacity, or for a reschedule delay.
 bool may_get_replacement(const schema::Allocation& ended) {
-    if (ended.desired_status() == "run")
-        return ended.client_status() != "complete" || ended.job().type() == "service";
+    if (desired_status_of(ended) == schema::DesiredStatus::run)
+        return client_status_of(ended) != schema::ClientStatus::complete ||
+               type_of(ended.job()) == schema::JobType::service;
     // This node's report has overwritten the status "lost", but the history keeps it.
     const auto& history = ended.alloc_states();
-    const bool was_lost = !history.empty() && history.rbegin()->value() == "lost";
-    return was_lost || ended.desired_status() == "evict" || ended.desired_transition().migrate();
+    const bool was_lost =
+        !history.empty() && client_status_of(*history.rbegin()) == schema::ClientStatus::lost;
+    return was_lost || desired_status_of(ended) == schema::DesiredStatus::evict ||
+           ended.desired_transition().migrate();
 }
 
 // An allocation's directory is built once its migration is over.
@@ -40,7 +44,8 @@ bool has_directory(const schema::TaskState& task) {
 std::optional<bool> replacement_awaits_data(const schema::Response& response) {
     if (must_be_repeated(response)) return std::nullopt;
     const schema::Allocation& replacement = response.allocation();
-    return replacement.desired_status() == "run" && replacement.client_status() == "pending" &&
+    return desired_status_of(replacement) == schema::DesiredStatus::run &&
+           client_status_of(replacement) == schema::ClientStatus::pending &&
            std::ranges::none_of(replacement.task_states(), has_directory);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/schema/objects/allocation_ends.hpp"
+#include "engine/schema/status_values.hpp"
 
 namespace drover::client {
 
@@ -23,7 +24,7 @@ void FinishedWork::store(schema::ClientAgentRecord& record) const {
 
 void FinishedWork::remember(const AllocationRunner& removed) {
     if (!removed.assignment().runs_to_completion()) return;
-    const bool failed = removed.client_status() == "failed";
+    const bool failed = removed.client_status() == stored_text(schema::ClientStatus::failed);
     const bool was_stopped = failed ? removed.is_orphaned()
                                     : schema::has_interrupted_task(removed.report().task_states());
     if (was_stopped) return;

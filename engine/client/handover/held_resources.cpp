@@ -2,6 +2,7 @@
 
 #include "engine/base/sometimes.hpp"
 #include "engine/client/cleanups.hpp"
+#include "engine/schema/status_values.hpp"
 
 namespace drover::client {
 namespace {
@@ -13,9 +14,9 @@ std::string name_unit(const schema::Allocation& allocation) {
 schema::NameUse name_use_of(const Assignment& assignment, bool allow_overlap) {
     const schema::Allocation& allocation = *assignment.allocation();
     // The canary of a system job replaces the allocation on its node.
-    const bool is_extra =
-        !allocation.surge_for().empty() ||
-        (allocation.deployment_status().canary() && assignment.job()->type() == "service");
+    const bool is_extra = !allocation.surge_for().empty() ||
+                          (allocation.deployment_status().canary() &&
+                           assignment.job()->type() == stored_text(schema::JobType::service));
     return schema::name_use(assignment.group(), is_extra,
                             {allocation.job_create_index(), allocation.job_version()},
                             allow_overlap);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/client/instants.hpp"
+#include "engine/schema/status_values.hpp"
 
 namespace drover::client {
 
@@ -13,8 +14,9 @@ MachineShutdown::MachineShutdown(const records::Stored& stored, Duration kill_ti
                 .value_or(schema::TaskGroup{});
         const Phase phase = std::ranges::any_of(group.tasks(), &schema::Task::has_csi_plugin_config)
                                 ? Phase::csi_plugins
-                            : allocation.job->type() == "system" ? Phase::system_jobs
-                                                                 : Phase::jobs;
+                            : allocation.job->type() == stored_text(schema::JobType::system)
+                                ? Phase::system_jobs
+                                : Phase::jobs;
         for (const schema::Task& task : group.tasks()) {
             const auto found = allocation.tasks.find(task.name());
             if (found == allocation.tasks.end()) continue;

@@ -5,6 +5,7 @@
 #include "engine/base/duration.hpp"
 #include "engine/client/handover/data_handovers.hpp"
 #include "engine/schema/objects/failure.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/request.pb.h"
 
 namespace drover::client {
@@ -15,9 +16,10 @@ constexpr Duration drain_start_timeout = std::chrono::seconds{10};  // longer th
 constexpr Duration drain_deadline_grace = std::chrono::seconds{5};
 
 bool is_stopping(const schema::Allocation& allocation) {
-    const std::string& status = allocation.client_status();
-    return (status == "running" || status == "pending") &&
-           (allocation.desired_status() != "run" || allocation.desired_transition().migrate());
+    using enum schema::ClientStatus;
+    return client_status_of(allocation).is_any_of(running, pending) &&
+           (desired_status_of(allocation) != schema::DesiredStatus::run ||
+            allocation.desired_transition().migrate());
 }
 
 std::vector<Uuid> replacements_with_data(const schema::AllocationList& list) {

@@ -1,5 +1,7 @@
 #include "engine/client/handover/takeover.hpp"
 
+#include "engine/schema/objects/statuses.hpp"
+
 namespace drover::client {
 namespace {
 
@@ -33,7 +35,8 @@ bool Takeover::begin_list(const schema::AllocationList& list) {
 }
 
 bool Takeover::withholds(const Uuid& id, const schema::Allocation& allocation) {
-    if (!awaits_release() || allocation.client_status() == "pending") return false;
+    if (!awaits_release() || client_status_of(allocation) == schema::ClientStatus::pending)
+        return false;
     missing_.insert(id);
     return true;
 }

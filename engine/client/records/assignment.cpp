@@ -123,8 +123,4 @@ bool Assignment::runs_to_completion() const {
     return job_->type() == "batch" || job_->type() == "sysbatch";
 }
 
-bool is_terminal_client_status(const std::string& status) {
-    return status == "complete" || status == "failed" || status == "lost";
-}
-
 }  // namespace drover::client

@@ -84,7 +84,4 @@ private:
     mutable std::shared_ptr<const schema::TaskGroup> group_;
 };
 
-// Whether the status says that the allocation has come to its end.
-[[nodiscard]] bool is_terminal_client_status(const std::string& status);
-
 }  // namespace drover::client

@@ -6,7 +6,7 @@
 #include <array>
 #include <string_view>
 
-namespace drover::schema {
+namespace drover::client {
 
 // These providers attach a disk through the hypervisor, so a detach takes it from a running
 // machine. Nodes report the result, so a later release may extend the list without a feature level.
@@ -17,4 +17,4 @@ namespace drover::schema {
     return std::ranges::find(providers, provider) != providers.end();
 }
 
-}  // namespace drover::schema
+}  // namespace drover::client

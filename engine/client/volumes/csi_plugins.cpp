@@ -4,8 +4,8 @@
 
 #include "engine/client/csi_paths.hpp"
 #include "engine/client/instants.hpp"
-#include "engine/schema/csi_protocol.pb.h"
 #include "engine/client/volumes/csi_fencing.hpp"
+#include "engine/schema/csi_protocol.pb.h"
 
 namespace drover::client {
 namespace {
@@ -97,9 +97,8 @@ GrpcStatus CsiPlugins::Plugin::read(const CsiCallEnded& ended) {
     if (stage == Stage::controller_abilities) {
         schema::CsiControllerInfo& controller = *info.mutable_controller_info();
         read_abilities(abilities, controller);
-        controller.set_detach_fences(
-            controller.supports_attach_detach() &&
-            detach_fences.value_or(schema::is_known_to_fence(info.provider())));
+        controller.set_detach_fences(controller.supports_attach_detach() &&
+                                     detach_fences.value_or(is_known_to_fence(info.provider())));
     }
     if (stage == Stage::node_abilities) read_abilities(abilities, *info.mutable_node_info());
     if (stage != Stage::services) return {};

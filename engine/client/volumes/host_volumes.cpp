@@ -6,6 +6,7 @@
 #include "engine/base/text.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::client {
 namespace {
@@ -45,7 +46,7 @@ bool HostVolumes::Volume::needs_report() const {
     if (!row || row->operation().id() != handled_operation || reported_index == row->modify_index())
         return false;
     if (!row->operation().is_done()) return !is_restored;
-    return outcome.is_ready() != (row->state() == "ready") ||
+    return outcome.is_ready() != (status_of(*row) == schema::HostVolumeStatus::ready) ||
            (!outcome.is_ready() && reported_index == 0);
 }
 

@@ -6,6 +6,7 @@
 #include "engine/control/evaluations/future.hpp"
 #include "engine/control/evaluations/lanes.hpp"
 #include "engine/schema/evaluation.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::control {
 
@@ -45,7 +46,7 @@ BrokenInvariant Broker::broken_invariant() const {
 BrokenInvariant BlockedEvaluations::broken_invariant(const state::StateView& applied) const {
     for (const auto& [id, blocked] : blocked_) {
         const EvaluationPtr stored = applied.evaluation(id);
-        if (!stored || stored->status() != "blocked")
+        if (!stored || status_of(*stored) != schema::EvaluationStatus::blocked)
             return "evaluation " + id.text() + " is blocked in the leader, but not in the state";
         if (awaiting_.contains(id) || by_quota_.has_reservation(id))
             return "capacity is reserved for an evaluation that is blocked";

@@ -8,6 +8,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/disruptions/moves.hpp"
 
 namespace drover::control {
@@ -81,7 +82,7 @@ schema::Evaluation out_of_attempts(const schema::Evaluation& evaluation, const M
 }  // namespace
 
 bool worth_planning(const state::EvaluationPtr& evaluation) {
-    return evaluation && (evaluation->status() == "pending" || evaluation->status() == "blocked");
+    return evaluation && is_waiting(*evaluation);
 }
 
 std::uint32_t Lanes::attempts_max(const schema::Evaluation& evaluation) const {

@@ -14,6 +14,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rules/report_order.hpp"
 
 namespace drover::control {
@@ -148,7 +149,7 @@ void keep_status(const state::StateView& view, schema::Plan& plan) {
     if (!plan.has_deployment()) return;
     const auto stored = view.deployment(state::to_uuid(plan.deployment().id()));
     if (!stored && plan.deployment().create_index() == 0) return;
-    if (!stored || !scheduler::is_active(*stored)) return plan.clear_deployment();
+    if (!stored || !schema::is_active(*stored)) return plan.clear_deployment();
     plan.mutable_deployment()->set_status(stored->status());
     plan.mutable_deployment()->set_status_description(stored->status_description());
 }

@@ -2,6 +2,7 @@
 
 #include "engine/control/evaluations/removal_check.hpp"
 #include "engine/schema/objects/placement_batch.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/quotas/plan_ledger.hpp"
 #include "engine/state/rules/group_index.hpp"
 
@@ -11,7 +12,7 @@ namespace {
 void book_stops(state::PlanLedger& ledger, const state::StateView& view, const schema::Plan& plan) {
     for (const schema::NodeAllocations& node : plan.placements()) {
         for (const schema::Allocation& one : node.allocations()) {
-            if (one.client_status() != "unknown") continue;
+            if (client_status_of(one) != schema::ClientStatus::unknown) continue;
             if (const auto row = view.allocation(state::to_uuid(one.id())))
                 ledger.mark_unknown(*row);
         }
@@ -19,7 +20,7 @@ void book_stops(state::PlanLedger& ledger, const state::StateView& view, const s
     for (const schema::NodeAllocations& node : plan.stops()) {
         for (const schema::Allocation& one : node.allocations()) {
             if (const auto row = view.allocation(state::to_uuid(one.id())))
-                ledger.stop(*row, one.client_status() == "lost");
+                ledger.stop(*row, client_status_of(one) == schema::ClientStatus::lost);
         }
     }
 }

@@ -5,6 +5,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::control {
 namespace {
@@ -14,7 +15,7 @@ namespace {
 bool is_outdated(const state::StateView& view, const schema::Plan& plan,
                  const schema::Allocation& planned) {
     if (const state::AllocationPtr row = view.allocation(state::to_uuid(planned.id())))
-        return row->server_terminal() && planned.desired_status() == "run";
+        return row->server_terminal() && desired_status_of(planned) == schema::DesiredStatus::run;
     if (planned.create_index() != 0) return true;
     const std::string& id = planned.deployment_id();
     return !id.empty() && id != plan.deployment().id() && !view.deployment(state::to_uuid(id));

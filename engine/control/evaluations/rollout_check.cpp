@@ -9,6 +9,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/scheduler/reconcile/reconcile.hpp"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/disruptions/disruption_budget.hpp"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -60,7 +61,7 @@ bool keeps_new_failure(const state::StateView& view, const PlannedStops& stops,
     std::optional<state::JobKey> job;
     for (const Uuid& id : stops.surplus) {
         const state::AllocationPtr row = view.allocation(id);
-        if (!row || row->terminal() || row->job->type() != "service") continue;
+        if (!row || row->terminal() || type_of(*row->job) != schema::JobType::service) continue;
         groups.insert(row->body.task_group());
         job = state::job_of(*row);
     }
@@ -80,13 +81,14 @@ bool moves_new_failure(const state::StateView& view, const PlannedStops& stops,
         const state::AllocationPtr row = view.allocation(id);
         return row && row->client_status == state::ClientStatus::failed &&
                !row->server_terminal() && row->body.modify_index() > planned_at &&
-               row->job->type() == "service";
+               type_of(*row->job) == schema::JobType::service;
     });
 }
 
 bool was_halted(const state::DeploymentPtr& deployment, std::uint64_t planned_at) {
     return deployment && deployment->modify_index() > planned_at &&
-           (deployment->status() == "paused" || deployment->status() == "failed");
+           (status_of(*deployment) == schema::DeploymentStatus::paused ||
+            status_of(*deployment) == schema::DeploymentStatus::failed);
 }
 
 // A promotion releases only the canaries that exist, so this one would stay a canary.

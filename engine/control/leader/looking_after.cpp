@@ -6,6 +6,7 @@
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::control {
 
@@ -28,7 +29,8 @@ bool Leader::looks_after(const schema::Node& node) const {
     const Uuid id = state::to_uuid(node.id());
     const bool expires = std::any_of(expiring_.begin(), expiring_.end(),
                                      [&](const auto& one) { return one.second == id; });
-    const bool heard = node.status() == "down" || heartbeats_.watches(id) || expires;
+    const bool heard =
+        status_of(node) == schema::NodeStatus::down || heartbeats_.watches(id) || expires;
     return heard && (!node.has_drain_strategy() || drainer_.watches(id));
 }
 

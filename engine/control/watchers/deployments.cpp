@@ -17,6 +17,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/disruptions/budget_waits.hpp"
 #include "engine/state/rules/future_times.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -45,12 +46,6 @@ RowsByGroup by_group(const Rows& rows) {
 constexpr Duration rest_between_looks = std::chrono::seconds{1};
 // The end of a wait for room, or the correction of a clock, changes no row of the deployment.
 constexpr Duration poll_interval = std::chrono::seconds{5};
-
-bool is_active(const schema::Deployment& deployment) {
-    const std::string& status = deployment.status();
-    return status == "running" || status == "paused" || status == "pending" ||
-           status == "initializing" || status == "blocked" || status == "unblocking";
-}
 
 bool is_healthy(const state::AllocationRow& row) { return row.body.deployment_status().healthy(); }
 

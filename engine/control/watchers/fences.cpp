@@ -8,6 +8,7 @@
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/csi.hpp"
+#include "engine/state/rules/follow_up.hpp"
 #include "engine/state/rules/holding.hpp"
 
 namespace drover::control {
@@ -19,10 +20,10 @@ void end_scheduler_delays(const state::StateView& view, const Mint& mint,
     std::set<state::JobKey> jobs;
     for (const auto& fenced : fence.allocations().transitions()) {
         const state::AllocationPtr row = view.allocation(state::to_uuid(fenced.allocation_id()));
-        const auto delayed = view.evaluation(state::to_uuid(row->body.followup_eval_id()));
+        const auto delayed = state::pending_follow_up(view, *row);
         const state::JobPtr job = view.job(state::job_of(*row));
-        if (job && delayed && delayed->status() == "pending" &&
-            delayed->wait_until() > mint.wall.value() && jobs.insert(state::job_of(*row)).second)
+        if (job && delayed && delayed->wait_until() > mint.wall.value() &&
+            jobs.insert(state::job_of(*row)).second)
             *fence.mutable_allocations()->add_evaluations() =
                 new_evaluation(mint, *job, "node-update");
     }

@@ -20,6 +20,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/csi.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -39,11 +40,6 @@ constexpr Duration restoration_age = std::chrono::hours{1};  // since its last p
 // A forced collection has no age, and also takes what a wrong clock has dated in the future.
 bool is_old(std::int64_t time_ns, Duration age, WallTime wall) {
     return age == Duration::zero() || WallTime{time_ns} + age <= wall;
-}
-
-bool is_terminal(const schema::Evaluation& evaluation) {
-    return evaluation.status() == "complete" || evaluation.status() == "failed" ||
-           evaluation.status() == "canceled";
 }
 
 bool job_is_over(const schema::Job* job) {
@@ -178,7 +174,7 @@ private:
     }
 
     bool may_be_forgotten_with_job(const schema::Evaluation& one, const schema::Job& job) {
-        if (!is_terminal(one) || !is_old(one.modify_time(), ages_.job, wall_)) return false;
+        if (!has_ended(one) || !is_old(one.modify_time(), ages_.job, wall_)) return false;
         const auto rows = view_.allocations_by_evaluation(state::to_uuid(one.id()));
         count(rows.size());
         return std::all_of(rows.begin(), rows.end(), [&](const auto& row) {
@@ -191,7 +187,7 @@ private:
         const bool runs_once = evaluation.type() == "batch" || evaluation.type() == "sysbatch";
         const bool batch = runs_once && job;
         const Duration age = batch ? ages_.batch_evaluation : ages_.evaluation;
-        if (!is_terminal(evaluation) || !is_old(evaluation.modify_time(), age, wall_)) return;
+        if (!has_ended(evaluation) || !is_old(evaluation.modify_time(), age, wall_)) return;
         // A batch job's results say that it has run: they stay while the job could be looked at
         // again.
         const bool may_run_again = batch && !(job->status() == "dead" && job->stop());
@@ -258,9 +254,8 @@ private:
     }
 
     void deployment(const schema::Deployment& deployment) {
-        const std::string& status = deployment.status();
-        const bool over = status == "failed" || status == "successful" || status == "cancelled";
-        if (!over || !is_old(deployment.modify_time(), ages_.deployment, wall_)) return;
+        if (!has_ended(deployment) || !is_old(deployment.modify_time(), ages_.deployment, wall_))
+            return;
         if (halts_its_job(deployment)) return;
         const auto rows = view_.allocations_by_deployment(state::to_uuid(deployment.id()));
         count(rows.size());

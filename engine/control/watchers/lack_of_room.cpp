@@ -4,6 +4,7 @@
 
 #include "engine/base/saturating.hpp"
 #include "engine/control/watchers/rollback.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/state/rules/future_times.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -17,8 +18,9 @@ bool has_unplaced_work(const state::StateView& view, const state::JobKey& job) {
     return summary &&
            std::ranges::any_of(summary->summary(),
                                [](auto& group) { return group.queued() > 0; }) &&
-           std::ranges::any_of(view.waiting_evaluations_of(job),
-                               [](const auto& one) { return one->status() == "blocked"; });
+           std::ranges::any_of(view.waiting_evaluations_of(job), [](const auto& one) {
+               return status_of(*one) == schema::EvaluationStatus::blocked;
+           });
 }
 
 bool is_unproven(const state::AllocationPtr& row) {
@@ -62,7 +64,7 @@ RoomVerdict judge_lack_of_room(const state::StateView& view, const schema::Job& 
                                const schema::Deployment& deployment, Members members,
                                bool auto_reverts) {
     // The other regions act on the failure of a multiregion deployment.
-    if (job.type() != "service" || job.version() != deployment.job_version() ||
+    if (type_of(job) != schema::JobType::service || job.version() != deployment.job_version() ||
         deployment.is_multiregion() || !has_unplaced_work(view, state::key_of(job)) ||
         std::ranges::any_of(members, is_unproven))
         return RoomVerdict::fails;

@@ -6,6 +6,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/rebalance/movable.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/disruptions/moves.hpp"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/holding.hpp"
@@ -15,12 +16,14 @@ namespace {
 
 constexpr Duration rebalance_interval = std::chrono::seconds{1};
 
-struct MoveStatus {
+struct MoveProgress {
     std::string status, description{};
+
+    [[nodiscard]] bool is(schema::MoveStatus value) const { return status == stored_text(value); }
 };
 
 // The status of a move whose replacement exists.
-MoveStatus status_by_health(const state::AllocationRow& replacement, const schema::Move& move) {
+MoveProgress status_by_health(const state::AllocationRow& replacement, const schema::Move& move) {
     const schema::AllocDeploymentStatus health = replacement.body.deployment_status();
     if (health.healthy() && !state::is_surge(replacement)) {
         if (replacement.node_id.raw() == move.to_node_id()) return {"complete"};
@@ -67,7 +70,7 @@ public:
     void note_quota_use(const schema::Move& move) {
         const state::AllocationPtr row = view_.allocation(state::to_uuid(move.id()));
         if (!row || state::quota_of(view_.tables(), move.namespace_()) == nullptr) return;
-        const bool is_moving = move.status() == "moving";
+        const bool is_moving = status_of(move) == schema::MoveStatus::moving;
         if (is_moving || (row->terminal() && state::may_still_run(view_.tables(), *row)))
             busy_quotas_.insert(quota_of(move));
         if (is_moving && !row->terminal() && !state_of(*row).surges.contains(row->id))
@@ -76,22 +79,22 @@ public:
 
     // Moves must come in their order.
     void advance(const schema::Move& move) {
+        using enum schema::MoveStatus;
         const state::JobKey key{move.namespace_(), move.job_id()};
-        MoveStatus next{move.status(), move.status_description()};
+        MoveProgress next{move.status(), move.status_description()};
         if (state::is_open(move)) {
             const state::AllocationPtr row = view_.allocation(state::to_uuid(move.id()));
             if (!row || !view_.job(key))
                 next = {"skipped", "the allocation is gone"};
             else
-                next = move.status() == "moving" ? follow(move, *row) : start(move, row);
-            const bool is_called_off = next.status == "failed" || next.status == "skipped";
-            if (move.status() == "moving" && is_called_off && row && !row->terminal())
+                next = status_of(move) == moving ? follow(move, *row) : start(move, row);
+            const bool is_called_off = next.is(failed) || next.is(skipped);
+            if (status_of(move) == moving && is_called_off && row && !row->terminal())
                 mark(*row, "");
         }
-        if (next.status == "failed") failed_.insert(key);
-        if (next.status == "pending") waiting_.insert(key);
-        if (next.status == "pending" || next.status == "moving")
-            being_left_.insert(move.from_node_id());
+        if (next.is(failed)) failed_.insert(key);
+        if (next.is(pending)) waiting_.insert(key);
+        if (next.is(pending) || next.is(moving)) being_left_.insert(move.from_node_id());
         if (next.status == move.status() && next.description == move.status_description()) return;
         schema::Move& changed = *change_.add_moves() = move;
         changed.set_status(next.status);
@@ -139,7 +142,7 @@ private:
         return *one.mutable_transition();
     }
 
-    MoveStatus follow(const schema::Move& move, const state::AllocationRow& row) {
+    MoveProgress follow(const schema::Move& move, const state::AllocationRow& row) {
         if (const auto next = view_.allocation(state::to_uuid(row.body.next_allocation())))
             return status_by_health(*next, move);
         const auto& surges = state_of(row).surges;
@@ -147,14 +150,15 @@ private:
             return status_by_health(*surge->second, move);
         for (const state::EvaluationPtr& one : view_.waiting_evaluations_of(state::job_of(row))) {
             // A delayed evaluation is for another allocation, and may be hours away.
-            if (one->status() != "pending" || one->wait_until() != 0) continue;
+            if (status_of(*one) != schema::EvaluationStatus::pending || one->wait_until() != 0)
+                continue;
             arriving_[move.to_node_id()] += row.usage;
             return {"moving"};
         }
         return {"failed", placement_failure(view_, row)};
     }
 
-    MoveStatus start(const schema::Move& move, const state::AllocationPtr& row) {
+    MoveProgress start(const schema::Move& move, const state::AllocationPtr& row) {
         const state::JobKey key = state::job_of(*row);
         if (failed_.contains(key)) return {"skipped", "an earlier move of the job has failed"};
         // An earlier move may free the room, a port or a distinct value that this one needs.

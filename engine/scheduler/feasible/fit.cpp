@@ -8,17 +8,13 @@
 #include "engine/scheduler/feasible/volume_binding.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::scheduler {
 namespace {
 
 using Allocations = std::vector<const schema::Allocation*>;
-
-bool client_terminal(const schema::Allocation& allocation) {
-    const std::string& status = allocation.client_status();
-    return status == "complete" || status == "failed" || status == "lost";
-}
 
 // What a plan does to one node.
 struct Part {
@@ -96,7 +92,7 @@ bool all_stored(const state::StateView& view, const Uuid& node_id, const Allocat
     return std::all_of(arriving.begin(), arriving.end(), [&](const schema::Allocation* allocation) {
         const auto stored = view.allocation(state::to_uuid(allocation->id()));
         return stored != nullptr && stored->node_id == node_id &&
-               (!stored->terminal() || client_terminal(*allocation));
+               (!stored->terminal() || is_terminal(client_status_of(*allocation)));
     });
 }
 
@@ -131,7 +127,7 @@ bool ports_fit(const state::StateView& view, const schema::Node& node, const std
         fit = ports.add(row->body) && fit;
     }
     for (const auto* allocation : arriving) {
-        if (client_terminal(*allocation)) continue;
+        if (is_terminal(client_status_of(*allocation))) continue;
         fit = ports.add(allocation->allocated_resources()) && fit;
     }
     for (const auto* resources : batched.with_ports) fit = ports.add(*resources) && fit;
@@ -158,7 +154,7 @@ const char* unit_misfit(const state::StateView& view, const schema::Node& node,
         free = units.add(row->body.allocated_resources()) && free;
     }
     for (const auto* allocation : arriving) {
-        if (client_terminal(*allocation)) continue;
+        if (is_terminal(client_status_of(*allocation))) continue;
         const auto& resources = allocation->allocated_resources();
         free = units.add(resources) && free;
         const auto stored = view.allocation(state::to_uuid(allocation->id()));
@@ -199,7 +195,7 @@ std::string misfit(const state::StateView& view, const schema::Node& node,
     bool devices_asked = false;
     bool cores_asked = false;
     for (const auto* allocation : arriving) {
-        if (client_terminal(*allocation)) continue;
+        if (is_terminal(client_status_of(*allocation))) continue;
         used += state::usage_of(*allocation);
         ports_asked = ports_asked || holds_ports(allocation->allocated_resources());
         devices_asked = devices_asked || holds_devices(allocation->allocated_resources());

@@ -4,6 +4,7 @@
 
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/host_volumes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rules/csi.hpp"
 #include "engine/state/rules/host_volumes.hpp"
 
@@ -32,7 +33,7 @@ Result<schema::VolumeBinding> binding_for(const schema::HostVolume& volume,
                               "lacks the capability " + access + " with " + attachment);
     if (access == reader_mode && !request.read_only())
         return volume_refusal(Errc::not_found, volume, "needs read_only with " + access);
-    if (volume.state() != "ready")
+    if (status_of(volume) != schema::HostVolumeStatus::ready)
         return volume_refusal(Errc::conflict, volume, "is " + volume.state());
     schema::VolumeBinding binding;
     binding.set_request(request.name());
@@ -67,7 +68,8 @@ const char* binding_misfit(const state::StateView& view, const Uuid& node,
                            const schema::VolumeBinding& binding, const HeldVolumes& held) {
     if (!binding.has_csi()) {
         const auto volume = view.find<state::HostVolumes>(state::to_uuid(binding.volume_id()));
-        if (!volume || volume->state() != "ready") return "host volume is not ready";
+        if (!volume || status_of(*volume) != schema::HostVolumeStatus::ready)
+            return "host volume is not ready";
         return held.excludes(binding) ? "host volume has another writer" : nullptr;
     }
     const auto volume =

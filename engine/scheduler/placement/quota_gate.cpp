@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/sometimes.hpp"
+#include "engine/schema/status_values.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -24,11 +25,13 @@ state::NewAllocation allocation_for(const QuotaGate::Request& request,
 }  // namespace
 
 void QuotaGate::stop(const Stop& stop) {
-    if (ledger_.is_limited()) ledger_.stop(*stop.allocation, stop.client_status == "lost");
+    if (ledger_.is_limited())
+        ledger_.stop(*stop.allocation,
+                     stop.client_status == stored_text(schema::ClientStatus::lost));
 }
 
 void QuotaGate::note(const Note& note) {
-    if (ledger_.is_limited() && note.client_status == "unknown")
+    if (ledger_.is_limited() && note.client_status == stored_text(schema::ClientStatus::unknown))
         ledger_.mark_unknown(*note.allocation);
 }
 

@@ -10,6 +10,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rules/host_volumes.hpp"
 
 namespace drover::scheduler {
@@ -23,7 +24,7 @@ std::string objection_to_volume(const state::NodeFacts& facts, const schema::Hos
                                 const std::vector<Condition>& conditions) {
     const schema::Node& node = *facts.node;
     const bool is_named = !volume.node_id().empty();
-    if (node.status() != "ready") return "the status is " + node.status();
+    if (status_of(node) != schema::NodeStatus::ready) return "the status is " + node.status();
     if (!is_named && !facts.ready) return "scheduling is disabled";
     if (!volume.node_pool().empty() && volume.node_pool() != "all" &&
         volume.node_pool() != node.node_pool())

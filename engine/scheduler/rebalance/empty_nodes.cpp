@@ -3,6 +3,7 @@
 
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/rebalance/layout.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rows.hpp"
 
 namespace drover::scheduler {
@@ -11,9 +12,8 @@ namespace {
 // Returns all but the system jobs, the largest first.
 std::vector<Layout::Instance*> workload_of(const Layout::Node& node) {
     std::vector<Layout::Instance*> workload = node.residents;
-    std::erase_if(workload, [](const auto* one) {
-        return one->row && one->row->job->type().starts_with("sys");
-    });
+    std::erase_if(workload,
+                  [](const auto* one) { return one->row && runs_on_every_node(*one->row->job); });
     std::ranges::stable_sort(workload, std::greater{}, [](const auto* one) {
         return std::pair{one->at.usage.memory_mb, one->at.usage.cpu_mhz};
     });

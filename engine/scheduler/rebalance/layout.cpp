@@ -6,6 +6,7 @@
 #include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/feasible/ports.hpp"
 #include "engine/scheduler/rebalance/movable.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/disruptions/moves.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -57,7 +58,8 @@ Layout::Layout(const state::StateView& view, const schema::RebalanceQuery& query
 void Layout::add_allocation(const state::AllocationPtr& row, std::uint32_t node) {
     const schema::Job& job = *row->job;
     const state::JobKey key = state::key_of(job);
-    const bool is_modelled = job.type() == "service" || !view_.waiting_evaluations_of(key).empty();
+    const bool is_modelled =
+        type_of(job) == schema::JobType::service || !view_.waiting_evaluations_of(key).empty();
     Instance& added = instances_.emplace_back(
         Instance{row,
                  is_modelled ? group(view_.job(key), row->body.task_group()) : nullptr,
@@ -68,7 +70,7 @@ void Layout::add_allocation(const state::AllocationPtr& row, std::uint32_t node)
     const bool is_chosen = (scope_.namespace_ == "*" || scope_.namespace_ == key.namespace_) &&
                            (query_.job_id().empty() || query_.job_id() == key.id) &&
                            scope_.may_read(key.namespace_);
-    if (!is_chosen || job.type().starts_with("sys")) return;
+    if (!is_chosen || runs_on_every_node(job)) return;
     if (const char* const reason = reason_to_stay(view_, *row)) {
         ++staying_[reason];
     } else if (const std::string obstacle = quotas_.obstacle(*row); !obstacle.empty()) {

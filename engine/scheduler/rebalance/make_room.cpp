@@ -3,6 +3,7 @@
 #include <set>
 
 #include "engine/scheduler/rebalance/layout.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rows.hpp"
 
 namespace drover::scheduler {
@@ -113,8 +114,8 @@ void make_room_for_blocked(Layout& layout, const state::StateView& view,
                            const RebalanceScope& scope) {
     std::vector<state::EvaluationPtr> blocked;
     for (const state::EvaluationPtr& one : view.tables().derived.waiting_by_job.all()) {
-        if (one->status() == "blocked" && one->quota_limit_reached().empty() &&
-            scope.may_read(one->namespace_()))
+        if (status_of(*one) == schema::EvaluationStatus::blocked &&
+            one->quota_limit_reached().empty() && scope.may_read(one->namespace_()))
             blocked.push_back(one);
     }
     std::ranges::stable_sort(blocked, {}, [](const auto& one) {
@@ -131,7 +132,7 @@ void make_room_for_blocked(Layout& layout, const state::StateView& view,
             Layout::Group* const group =
                 summary.queued() > 0 ? layout.group(job, summary.group()) : nullptr;
             if (group == nullptr) continue;
-            const bool is_per_node = job->type().starts_with("sys");
+            const bool is_per_node = runs_on_every_node(*job);
             RoomMaker maker{layout, *group, is_per_node ? evaluation->node_id() : ""};
             // The next allocation may need other volumes.
             std::int32_t waiting =

@@ -1,6 +1,7 @@
 #include "engine/scheduler/rebalance/movable.hpp"
 
 #include "engine/schema/objects/csi_rules.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/quotas/claims.hpp"
 #include "engine/state/rows.hpp"
@@ -27,7 +28,8 @@ bool is_only_instance(const state::StateView& view, const state::AllocationRow& 
 
 const char* reason_to_stay(const state::StateView& view, const state::AllocationRow& row) {
     const schema::TaskGroup* const group = state::indexed_group(row.job, row.body.task_group());
-    if (row.job->type() != "service" || group == nullptr) return "the job is no service";
+    if (type_of(*row.job) != schema::JobType::service || group == nullptr)
+        return "the job is no service";
     const schema::MigrateStrategy& migrate = group->migrate();
     if (migrate.has_rebalance() && !migrate.rebalance())
         return "the group has migrate.rebalance = false";
@@ -42,7 +44,7 @@ const char* reason_to_stay(const state::StateView& view, const state::Allocation
         !state::owned(view.tables().derived.active_deployments, key).empty())
         return "the job's rollout is not complete";
     const state::NodePtr node = view.node(row.node_id);
-    if (!node || node->status() != "ready" || node->has_drain_strategy())
+    if (!node || status_of(*node) != schema::NodeStatus::ready || node->has_drain_strategy())
         return "the node is down or draining";
     if (!state::is_worth_keeping(row) || state::is_surge(row) ||
         row.body.deployment_status().canary())

@@ -1,6 +1,7 @@
 #include "engine/scheduler/rebalance/rebalance.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "engine/base/quoted.hpp"
 #include "engine/scheduler/rebalance/layout.hpp"
@@ -12,8 +13,9 @@ namespace drover::scheduler {
 Result<schema::Rebalance> plan_rebalance(const state::StateView& view,
                                          const schema::RebalanceQuery& query,
                                          const RebalanceScope& scope) {
+    constexpr std::array known_goals{"blocked", "preferences", "empty"};
     for (const std::string& goal : query.goals()) {
-        if (goal != "blocked" && goal != "preferences" && goal != "empty")
+        if (std::count(known_goals.begin(), known_goals.end(), goal) == 0)
             return fail(Errc::invalid_argument,
                         "goal " + drover::quoted(goal) +
                             " is not known; write blocked, preferences or empty");

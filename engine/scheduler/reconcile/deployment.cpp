@@ -6,12 +6,6 @@
 
 namespace drover::scheduler {
 
-bool is_active(const schema::Deployment& deployment) {
-    const std::string& status = deployment.status();
-    return status == "running" || status == "paused" || status == "blocked" ||
-           status == "unblocking" || status == "initializing" || status == "pending";
-}
-
 bool has_update(const schema::TaskGroup& group) {
     return group.has_update() && group.update().max_parallel() > 0;
 }

@@ -9,6 +9,7 @@
 #include "engine/base/time.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/entry.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/types.hpp"
 
 namespace drover::schema {
@@ -28,7 +29,6 @@ inline constexpr const char* failed_for_lack_of_room =
            deployment.status_description() == failed_for_lack_of_room;
 }
 
-[[nodiscard]] bool is_active(const schema::Deployment& deployment);
 // No update block, or one that lets nothing be replaced: no deployments.
 [[nodiscard]] bool has_update(const schema::TaskGroup& group);
 [[nodiscard]] bool awaits_promotion(const schema::DeploymentState& state);

@@ -12,6 +12,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/objects/placement_scores.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rules/placement_order.hpp"
 
 namespace drover::scheduler {
@@ -210,7 +211,7 @@ std::size_t count_names(const std::vector<state::AllocationPtr>& rows) {
     std::set<std::pair<std::string_view, Uuid>> names;
     for (const auto& row : rows) {
         // A system job's allocations have the same name on every node.
-        const bool is_per_node = row->job && row->job->type() == "system";
+        const bool is_per_node = row->job && type_of(*row->job) == schema::JobType::system;
         names.emplace(row->body.name(), is_per_node ? row->node_id : Uuid{});
     }
     return names.size();

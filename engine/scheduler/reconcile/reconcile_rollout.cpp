@@ -8,6 +8,7 @@
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::scheduler {
 
@@ -43,7 +44,8 @@ void GroupRun::place_what_a_halted_deployment_allows(std::vector<Placement> plac
 void GroupRun::choose_versions(bool is_halted) {
     const auto& current = job_.result.current;
     const auto& latest = job_.inputs.deployment;
-    const bool is_rolled_out = latest && latest->status() == "successful" &&
+    const bool is_rolled_out = latest &&
+                               status_of(*latest) == schema::DeploymentStatus::successful &&
                                latest->job_version() == job_.inputs.job->version() &&
                                latest->job_create_index() == job_.inputs.job->create_index();
     const bool is_paced = has_update(group_) && (current ? is_active(*current) : !is_rolled_out);

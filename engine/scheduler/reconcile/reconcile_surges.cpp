@@ -5,6 +5,7 @@
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/purged_job.hpp"
 
@@ -17,15 +18,14 @@ enum class SurgeFate : std::uint8_t { goes_on, takes_over, stops };
 
 bool is_reachable(const ReconcileInputs& inputs, const state::AllocationRow& row) {
     const auto node = inputs.tainted.find(row.node_id);
-    return node == inputs.tainted.end() || (node->second && node->second->status() != "down" &&
-                                            node->second->status() != "disconnected");
+    return node == inputs.tainted.end() || (node->second && !is_away(*node->second));
 }
 
 bool is_step_of_rollout(const ReconcileInputs& inputs, const state::AllocationRow& surge) {
     const state::DeploymentPtr& deployment = inputs.deployment;
     return surge.body.job_version() == inputs.job->version() &&
            !(deployment && deployment->job_version() == inputs.job->version() &&
-             deployment->status() == "failed");
+             status_of(*deployment) == schema::DeploymentStatus::failed);
 }
 
 // `old` is null if it was collected.

@@ -4,6 +4,7 @@
 
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::schema {
 
@@ -24,7 +25,9 @@ std::int64_t reserved_bytes(const HostVolume& volume) {
     return std::max(volume.capacity_bytes(), volume.requested_capacity_min_bytes());
 }
 
-bool has_failed(const HostVolume& volume) { return volume.state() == "failed"; }
+bool has_failed(const HostVolume& volume) {
+    return status_of(volume) == schema::HostVolumeStatus::failed;
+}
 
 bool is_being_deleted(const HostVolume& volume) {
     return volume.operation().kind() == HostVolumeOperation::DELETE &&

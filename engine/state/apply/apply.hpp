@@ -160,7 +160,6 @@ void upsert_deployment(Context& context, schema::Deployment row);
 bool count_in_deployment(Context& context, const AllocationRow& now, const AllocationRow* before);
 // So many new ones like this, none of them a canary.
 void count_placed_in_deployment(Context& context, const AllocationRow& like, std::size_t count);
-[[nodiscard]] bool deployment_terminal(const schema::Deployment& row);
 
 // A restore changes nothing on the nodes. This adds to the restored tables what the nodes may still
 // hold, as far as the tables `before` the restore know it.

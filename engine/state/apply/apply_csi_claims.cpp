@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "engine/base/sometimes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/apply/apply_csi.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/holding.hpp"
@@ -160,7 +161,7 @@ public:
 private:
     [[nodiscard]] bool is_down(const Uuid& id) const {
         const NodePtr node = context_.node(id);
-        return !node || node->status() == "down";
+        return !node || status_of(*node) == schema::NodeStatus::down;
     }
 
     const CsiController& controller() {

@@ -3,6 +3,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -179,7 +180,7 @@ Result<void> check(const Context& context, const schema::DeploymentChange& body)
         return fail(Errc::not_found,
                     "deployment " + to_uuid(body.deployment_id()).text() + " not found");
     }
-    if (deployment_terminal(*row)) {
+    if (has_ended(*row)) {
         return fail(Errc::conflict, "deployment " + to_uuid(body.deployment_id()).text() +
                                         " has terminal status \"" + row->status() + "\"");
     }
@@ -195,10 +196,6 @@ void mark_stable(Context& context, const std::string& raw_id) {
 }
 
 }  // namespace
-
-bool deployment_terminal(const schema::Deployment& row) {
-    return row.status() == "failed" || row.status() == "successful" || row.status() == "cancelled";
-}
 
 bool count_in_deployment(Context& context, const AllocationRow& now, const AllocationRow* before) {
     if (now.body.deployment_id().empty()) return false;
@@ -287,7 +284,7 @@ Result<void> check_deployment_status(const Context& context,
             job->version() != row->job_version())
             return fail(Errc::conflict, name + " or its job has changed in the meantime");
     }
-    if (!deployment_terminal(*row)) return {};
+    if (!has_ended(*row)) return {};
     return fail(Errc::conflict, name + " has terminal status \"" + row->status() + "\"");
 }
 

@@ -6,6 +6,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::state {
 namespace {
@@ -24,7 +25,8 @@ struct EndedHold {
 void postpone_deployments(Context& context, EndedHold hold) {
     std::vector<Uuid> running;
     for (const auto& row : context.tables().of<Deployments>().all()) {
-        if (row->status() == "running") running.push_back(to_uuid(row->id()));
+        if (status_of(*row) == schema::DeploymentStatus::running)
+            running.push_back(to_uuid(row->id()));
     }
     for (const Uuid& id : running) {
         SOMETIMES("state.release_postpones_deployment");

@@ -4,6 +4,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/apply/apply_csi.hpp"
 #include "engine/state/quotas/ledger.hpp"
@@ -65,8 +66,7 @@ VolumeOperation& begin_operation(schema::HostVolume& volume, const schema::HostV
 }
 
 bool can_run_plugins(const NodePtr& node) {
-    return node && (node->status() == "ready" || node->status() == "initializing") &&
-           schema::supports_dynamic_volumes(*node);
+    return node && is_present(*node) && schema::supports_dynamic_volumes(*node);
 }
 
 Result<schema::HostVolume> unused_volume(const Context& context, const std::string& id) {

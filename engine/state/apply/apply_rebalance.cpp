@@ -1,6 +1,7 @@
 // Starts, advances and cancels a rebalance.
 #include <array>
 
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/disruptions/moves.hpp"
 
@@ -16,12 +17,14 @@ void put_move(Context& context, schema::Move move) {
 // A surge can still be called off. An allocation that was told to migrate goes on to its target.
 void cancel_move(Context& context, schema::Move move) {
     const AllocationPtr row = context.allocation(to_uuid(move.id()));
-    if (move.status() == "moving" && row && !row->body.desired_transition().migrate()) {
+    if (status_of(move) == schema::MoveStatus::moving && row &&
+        !row->body.desired_transition().migrate()) {
         schema::DesiredTransition withdrawn;
         withdrawn.set_move_to("");
         merge_transition(context, row->id, withdrawn);
     }
-    move.set_status_description(move.status() == "moving" ? "it had already begun" : "");
+    move.set_status_description(
+        status_of(move) == schema::MoveStatus::moving ? "it had already begun" : "");
     move.set_status("cancelled");
     put_move(context, std::move(move));
 }

@@ -6,6 +6,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/schema/objects/services.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/rules/catalog.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -65,7 +66,7 @@ std::vector<InstanceKey> instance_keys(const Context& context, const Uuid& alloc
 void register_services(Context& context, const AllocationRow& row,
                        const schema::ServiceReport& report) {
     const NodePtr node = context.node(row.node_id);
-    if (!node || node->status() == "down" || node->status() == "disconnected") return;
+    if (!node || schema::is_away(*node)) return;
     if (!may_offer_services(row)) return;
     const std::string prefix = schema::instance_id_prefix(row.id);
     std::map<InstanceKey, Instance> offered;

@@ -7,6 +7,7 @@
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/node_work.hpp"
 #include "engine/state/quotas/claims.hpp"
@@ -218,7 +219,7 @@ void index_placed_together(Derived& derived, const Rows& rows, std::uint64_t ind
 void index_evaluation(Derived& derived, const EvaluationPtr& row) {
     Uuid id = to_uuid(row->id());
     derived.evaluations_by_job.put({job_of(*row), id}, row);
-    if (row->status() == "pending" || row->status() == "blocked")
+    if (is_waiting(*row))
         derived.waiting_by_job.put({job_of(*row), id}, row);
     else
         derived.waiting_by_job.erase({job_of(*row), id});
@@ -233,7 +234,7 @@ void unindex_evaluation(Derived& derived, const schema::Evaluation& row) {
 void index_deployment(Derived& derived, const DeploymentPtr& row) {
     const Uuid id = to_uuid(row->id());
     derived.deployments_by_job.put({job_of(*row), row->create_index(), id}, row);
-    if (deployment_terminal(*row))
+    if (has_ended(*row))
         derived.active_deployments.erase({job_of(*row), id});
     else
         derived.active_deployments.put({job_of(*row), id}, Present{});

@@ -13,6 +13,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/services.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/disruptions/disruption_budget.hpp"
 #include "engine/state/features.hpp"
@@ -31,7 +32,8 @@ bool can_restart(const AllocationRow& row) {
 // For jobs other than services, nodes track health only during a deployment.
 bool has_proven_itself(const AllocationRow& row) {
     if (row.body.deployment_status().healthy()) return true;
-    const bool is_judged = row.job->type() == "service" || !row.body.deployment_id().empty();
+    const bool is_judged =
+        type_of(*row.job) == schema::JobType::service || !row.body.deployment_id().empty();
     return !is_judged && (row.client_status == ClientStatus::running ||
                           row.client_status == ClientStatus::complete);
 }

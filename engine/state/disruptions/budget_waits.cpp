@@ -7,6 +7,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/disruptions/disruption_budget.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/view.hpp"
@@ -22,7 +23,7 @@ bool stops_nothing_before_promotion(const StateView& view, const schema::Job& jo
         const AllocationPtr row = view.allocation(to_uuid(id));
         return row && !row->terminal();
     };
-    return job.type() == "service" ||
+    return type_of(job) == schema::JobType::service ||
            std::ranges::count_if(group.placed_canaries(), is_live) >= group.desired_canaries();
 }
 
@@ -30,7 +31,9 @@ bool stops_nothing_before_promotion(const StateView& view, const schema::Job& jo
 
 UpdateWaits update_waits(const StateView& view, const JobPtr& job,
                          const schema::Deployment& deployment) {
-    if (deployment.status() != "running" || deployment.job_version() != job->version()) return {};
+    if (status_of(deployment) != schema::DeploymentStatus::running ||
+        deployment.job_version() != job->version())
+        return {};
     std::map<std::string_view, std::vector<const AllocationRow*>> outdated;
     std::uint64_t changed_at = 0;
     for (const AllocationPtr& row : view.allocations_of(key_of(*job))) {

@@ -6,6 +6,7 @@
 
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -36,10 +37,12 @@ DisruptionBudget::DisruptionBudget(const StateView& view, JobPtr job, Disruption
                                    const std::set<Uuid>& stopped)
     : job_{std::move(job)},
       kind_{kind},
-      is_system_{job_->type() == "system"},
+      is_system_{type_of(*job_) == schema::JobType::system},
       trusts_past_health_{kind == Disruption::restart && view.feature_level() < serving_level} {
     // At feature level 1, a system job has no deployments, and only its stagger paces an update.
-    if (is_system_ ? view.feature_level() < system_jobs_level : job_->type() != "service") return;
+    if (is_system_ ? view.feature_level() < system_jobs_level
+                   : type_of(*job_) != schema::JobType::service)
+        return;
     std::map<InstanceId, AllocationPtr> ended;  // the newest one of each instance
     for (const AllocationPtr& row : view.allocations_of(key_of(*job_))) {
         if (row->body.job_create_index() != job_->create_index() || is_surge(*row)) continue;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/rebalance.pb.h"
 #include "engine/state/tables.hpp"
 
@@ -12,7 +13,7 @@ namespace drover::state {
 inline constexpr std::uint32_t moves_max = 10'000;  // in one rebalance
 
 [[nodiscard]] inline bool is_open(const schema::Move& move) {
-    return move.status() == "pending" || move.status() == "moving";
+    return status_of(move).is_any_of(schema::MoveStatus::pending, schema::MoveStatus::moving);
 }
 
 [[nodiscard]] inline std::vector<Moves::Pointer> moves_in_order(const Tables& tables) {

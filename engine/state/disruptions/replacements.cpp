@@ -5,6 +5,7 @@
 #include "engine/base/saturating.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/placement_order.hpp"
@@ -51,7 +52,7 @@ bool has_attempt_left(const AllocationRow& row, const schema::ReschedulePolicy& 
 bool was_lost(const AllocationRow& row) {
     const auto states = row.body.alloc_states();
     return row.client_status == ClientStatus::lost ||
-           (!states.empty() && states.back().value() == "lost");
+           (!states.empty() && client_status_of(states.back()) == schema::ClientStatus::lost);
 }
 
 }  // namespace

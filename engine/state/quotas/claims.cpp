@@ -5,6 +5,7 @@
 
 #include "engine/schema/objects/disconnect.hpp"
 #include "engine/schema/objects/overlap.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/borrowed_view.hpp"
 #include "engine/state/disruptions/replacements.hpp"
 #include "engine/state/disruptions/surge.hpp"
@@ -36,18 +37,21 @@ Successor successor_of(const AllocationRow& row) {
     if (!row.body.next_allocation().empty() || is_surge(row)) return unrelated;
     const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
     if (group == nullptr) return unrelated;
-    const std::string& type = row.job->type();
-    if (type.starts_with("sys"))
-        return type == "system" && row.desired_status == DesiredStatus::evict ? due : unrelated;
+    const auto type = type_of(*row.job);
+    if (runs_on_every_node(*row.job))
+        return type == schema::JobType::system && row.desired_status == DesiredStatus::evict
+                   ? due
+                   : unrelated;
     const bool has_failed = row.client_status == ClientStatus::failed;
     const bool is_lost = row.client_status == ClientStatus::lost;
     if (!row.server_terminal()) {
-        if (!has_failed) return type != "batch" || is_lost ? due : never;
+        if (!has_failed) return type != schema::JobType::batch || is_lost ? due : never;
         if (may_be_rescheduled_once_more(row)) return rescheduled;
         return group->update().auto_revert() && !row.body.deployment_id().empty() ? by_revert
                                                                                   : never;
     }
-    if (type != "batch" || !row.body.desired_transition().migrate_disable_placement())
+    if (type != schema::JobType::batch ||
+        !row.body.desired_transition().migrate_disable_placement())
         return is_missed(row) ? due : unrelated;
     // A drain has stopped this batch work, and its end decides whether it runs again.
     const bool runs_again = !row.client_terminal() ||
@@ -69,7 +73,7 @@ bool has_reverted_job(const schema::Deployment& deployment) {
 bool is_left_by_deployment(const StateView& view, const AllocationRow& row) {
     if (row.body.deployment_id().empty() || row.body.deployment_status().healthy()) return false;
     const DeploymentPtr own = view.deployment(to_uuid(row.body.deployment_id()));
-    return !own || (own->status() == "failed" && !has_reverted_job(*own));
+    return !own || (status_of(*own) == schema::DeploymentStatus::failed && !has_reverted_job(*own));
 }
 
 // A revert replaces only what the deployment has placed, and not what it has updated in place.
@@ -80,7 +84,8 @@ bool awaits_revert(const StateView& view, const AllocationRow& row) {
         return false;
     return std::ranges::none_of(view.deployments_of(job_of(row)), [&](const DeploymentPtr& later) {
         return later->create_index() > own->create_index() &&
-               (later->status() == "failed" || later->status() == "successful");
+               status_of(*later).is_any_of(schema::DeploymentStatus::failed,
+                                           schema::DeploymentStatus::successful);
     });
 }
 
@@ -135,8 +140,7 @@ bool returns_to_node(const StateView& view, const schema::Job& job, const Alloca
 // The canary of a system job takes the place of the allocation on its node.
 InstanceRole role_of(const schema::Job& job, bool is_canary, bool is_surge) {
     if (is_surge) return InstanceRole::surge;
-    return is_canary && !job.type().starts_with("sys") ? InstanceRole::canary
-                                                       : InstanceRole::holder;
+    return is_canary && !runs_on_every_node(job) ? InstanceRole::canary : InstanceRole::holder;
 }
 
 InstanceRole role_of(const AllocationRow& row) {
@@ -166,7 +170,8 @@ Vacancy vacancy_of(const Tables& tables, const JobPtr& job, const AllocationRow&
     if ((successor == Successor::rescheduled && is_left_by_deployment(view, row)) ||
         (successor == Successor::by_revert && !awaits_revert(view, row)))
         return {.is_final = true};
-    if (row.job->type() == "system") return {.due_below = returns_to_node(view, *job, row) ? 1 : 0};
+    if (type_of(*row.job) == schema::JobType::system)
+        return {.due_below = returns_to_node(view, *job, row) ? 1 : 0};
     if (role_of(row) == InstanceRole::canary)
         return {.due_below = awaits_canaries(view, *job, row) ? 1 : 0};
     return {.due_below = lowest_count_since(view, job, row),

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "engine/base/sometimes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/borrowed_view.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -59,13 +60,13 @@ void JobAccount::read_unsettled(const JobKey& key) {
 }
 
 JobAccount::Key JobAccount::key_for(const AllocationRow& row) {
-    return {std::string{row.body.name()}, row.job->type().starts_with("sys") ? row.node_id : Uuid{},
+    return {std::string{row.body.name()}, runs_on_every_node(*row.job) ? row.node_id : Uuid{},
             role_of(row)};
 }
 
 JobAccount::Key JobAccount::key_for(const NewAllocation& allocation) {
     return {std::string{allocation.name},
-            allocation.job->type().starts_with("sys") ? allocation.node : Uuid{}, allocation.role};
+            runs_on_every_node(*allocation.job) ? allocation.node : Uuid{}, allocation.role};
 }
 
 JobAccount::Claim JobAccount::claim_for(const AllocationRow& row) const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/quotas/job_account.hpp"
 #include "engine/state/rows.hpp"
 
@@ -69,7 +70,8 @@ std::vector<EvaluationPtr> quota_queue(const StateView& view, const std::string&
         for (const EvaluationPtr& one :
              view.tables().derived.waiting_by_job.from({{name, ""}, Uuid{}})) {
             if (one->namespace_() != name) break;
-            if (one->status() == "blocked" && !one->quota_needs().empty()) queue.push_back(one);
+            if (status_of(*one) == schema::EvaluationStatus::blocked && !one->quota_needs().empty())
+                queue.push_back(one);
         }
     }
     std::ranges::stable_sort(queue, {}, [](const EvaluationPtr& one) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/features.hpp"
 
 namespace drover::state {
@@ -24,7 +25,8 @@ void count_expected_plugins(const StateView& view, const schema::Job& job,
                 allocations.push_back(row);
                 ++placed;
             }
-            const std::int32_t expected = job.type() == "service" ? group.count() : placed;
+            const std::int32_t expected =
+                type_of(job) == schema::JobType::service ? group.count() : placed;
             const std::string& type = task.csi_plugin_config().type();
             if (type != "controller") plugin.set_nodes_expected(plugin.nodes_expected() + expected);
             if (type != "node")
@@ -75,7 +77,7 @@ AttachmentsByNode::Range attachments_assigned_to(const Tables& tables, const Uui
 
 bool serves_csi(const Tables& tables, const Uuid& node) {
     const auto* const row = tables.of<Nodes>().find(node);
-    return row != nullptr && ((*row)->status() == "ready" || (*row)->status() == "initializing") &&
+    return row != nullptr && is_present(**row) &&
            !schema::attribute_of(**row, schema::csi_attribute).empty();
 }
 

@@ -5,6 +5,7 @@
 #include "engine/schema/canonical.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/disconnect.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/report_order.hpp"
 
@@ -14,15 +15,16 @@ namespace {
 // A node that has nothing of a lost allocation reports that in this way.
 bool has_only_dead_tasks(const AllocationRow& row) {
     const std::vector<schema::TaskState> tasks = row.body.task_states();
-    return !tasks.empty() &&
-           std::ranges::all_of(tasks, [](const auto& task) { return task.state() == "dead"; });
+    return !tasks.empty() && std::ranges::all_of(tasks, [](const auto& task) {
+        return status_of(task) == schema::TaskStatus::dead;
+    });
 }
 
 }  // namespace
 
 bool is_away(const Tables& tables, const Uuid& node) {
     const auto* const row = tables.of<Nodes>().find(node);
-    return row == nullptr || (*row)->status() == "down" || (*row)->status() == "disconnected";
+    return row == nullptr || schema::is_away(**row);
 }
 
 std::optional<Duration> time_to_stop_alone(const AllocationRow& row) {

@@ -5,6 +5,7 @@
 
 #include "engine/schema/objects/csi_rules.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/node_work.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/state/rules/holding.hpp"
@@ -112,7 +113,7 @@ BrokenInvariant audit_node_counters(const Tables& tables) {
 BrokenInvariant audit_nodes(const Tables& tables) {
     IndexAudit facts{"node_facts", tables.derived.node_facts};
     for (const NodePtr& node : tables.of<Nodes>().all()) {
-        if (node->has_drain_strategy() && node->scheduling_eligibility() == "eligible")
+        if (node->has_drain_strategy() && eligibility_of(*node) == schema::Eligibility::eligible)
             return node->name() + " is eligible while it drains";
         facts.expect_that(Nodes::key(*node), [&](const NodeFacts& kept) {
             return kept.node == node && kept.ready == ready_for_placement(*node) &&
@@ -143,7 +144,7 @@ BrokenInvariant audit_evaluations(const Tables& tables) {
     for (const EvaluationPtr& row : tables.of<Evaluations>().all()) {
         const OwnedKey<JobKey> key{ByJob::key(*row), ById::key(*row)};
         all.expect(key, row);
-        if (row->status() == "pending" || row->status() == "blocked") waiting.expect(key, row);
+        if (is_waiting(*row)) waiting.expect(key, row);
     }
     return first_broken(all, waiting);
 }
@@ -153,9 +154,7 @@ BrokenInvariant audit_deployments(const Tables& tables) {
     IndexAudit active{"active_deployments", tables.derived.active_deployments};
     for (const DeploymentPtr& row : tables.of<Deployments>().all()) {
         all.expect({ByJob::key(*row), row->create_index(), ById::key(*row)}, row);
-        const std::string& status = row->status();
-        if (status != "successful" && status != "failed" && status != "cancelled")
-            active.expect({ByJob::key(*row), ById::key(*row)});
+        if (!has_ended(*row)) active.expect({ByJob::key(*row), ById::key(*row)});
     }
     return first_broken(all, active);
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 
 namespace drover::state {
 
@@ -16,8 +17,8 @@ namespace drover::state {
 
 // True until the version's multiregion deployment has succeeded. Only services have one.
 [[nodiscard]] inline bool needs_multiregion_deployment(const schema::Job& job) {
-    return is_coordinated(job) && job.multiregion().regions_size() > 1 && job.type() == "service" &&
-           !job.stable() && !job.stop() &&
+    return is_coordinated(job) && job.multiregion().regions_size() > 1 &&
+           type_of(job) == schema::JobType::service && !job.stable() && !job.stop() &&
            std::ranges::any_of(job.task_groups(), [](const schema::TaskGroup& group) {
                return group.count() > 0 && group.update().max_parallel() > 0;
            });

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/saturating.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rules/catalog.hpp"
 #include "engine/state/rules/group_index.hpp"
 
@@ -39,12 +40,13 @@ bool lasting_tasks_run(const AllocationRow& row, const schema::TaskGroup& group)
     // These cases spare most rows the parsing of their task states.
     const auto mentions = [&](std::string_view text) { return row.body.task_states_contain(text); };
     if (!mentions("Killing") && !mentions("Pausing") &&
-        (group.tasks_size() == 1 || (!mentions("pending") && !mentions("dead"))))
+        (group.tasks_size() == 1 || (!mentions(stored_text(schema::TaskStatus::pending)) &&
+                                     !mentions(stored_text(schema::TaskStatus::dead)))))
         return true;
-    const bool is_finite = row.job->type().ends_with("batch");
+    const bool is_finite = runs_to_completion(*row.job);
     return std::ranges::all_of(lasting_tasks(row, group), [&](const schema::TaskState& task) {
-        if (task.state() == "running") return signalled_at(task) == 0;
-        return is_finite && task.state() == "dead" && !task.failed();
+        if (status_of(task) == schema::TaskStatus::running) return signalled_at(task) == 0;
+        return is_finite && status_of(task) == schema::TaskStatus::dead && !task.failed();
     });
 }
 
@@ -75,12 +77,12 @@ bool is_missing_from_catalog(const Tables& tables, const AllocationRow& row,
 
 // Returns when the task's latest process stopped working, or 0 if it works or never ran.
 std::int64_t ended_at(const schema::TaskState& task) {
-    if (task.state() == "running") return signalled_at(task);
+    if (status_of(task) == schema::TaskStatus::running) return signalled_at(task);
     const auto& events = task.events();
     const auto last = std::find_if(events.rbegin(), events.rend(),
                                    [](const auto& one) { return one.type() == "Terminated"; });
     if (last != events.rend()) return last->time();
-    return task.state() == "dead" ? task.finished_at() : task.last_restart();
+    return status_of(task) == schema::TaskStatus::dead ? task.finished_at() : task.last_restart();
 }
 
 }  // namespace
@@ -120,11 +122,12 @@ bool is_paused(const AllocationRow& row) {
 
 std::string remaining_poststop_task(const AllocationRow& row) {
     const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
-    if (group == nullptr || !row.body.task_states_contain("dead")) return {};
+    if (group == nullptr || !row.body.task_states_contain(stored_text(schema::TaskStatus::dead)))
+        return {};
     std::string remaining;
     for (const schema::TaskState& state : row.body.task_states()) {
         const auto task = std::ranges::find(group->tasks(), state.task(), &schema::Task::name);
-        if (state.state() == "dead" || task == group->tasks().end()) continue;
+        if (status_of(state) == schema::TaskStatus::dead || task == group->tasks().end()) continue;
         if (task->lifecycle().hook() != "poststop") return {};
         if (remaining.empty()) remaining = state.task();
     }
@@ -165,7 +168,9 @@ WallTime served_until(const AllocationRow& row) {
     }
     for (const schema::TaskState& task : tasks) end_at(ended_at(task));
     const std::vector<schema::AllocState> states = row.body.alloc_states();
-    if (!states.empty() && (states.back().value() == "lost" || states.back().value() == "unknown"))
+    if (!states.empty() &&
+        client_status_of(states.back())
+            .is_any_of(schema::ClientStatus::lost, schema::ClientStatus::unknown))
         end_at(states.back().time());
     return WallTime{until};
 }

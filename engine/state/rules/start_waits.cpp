@@ -6,6 +6,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/schema/objects/csi_rules.hpp"
 #include "engine/schema/objects/overlap.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/scheduler_configuration.hpp"
@@ -18,12 +19,13 @@ std::string fence_remedy(const Uuid& node) {
     return "; if it is off, run `drover node fence " + node.text() + "`";
 }
 
-bool has_one_name_per_node(const AllocationRow& row) { return row.job->type().starts_with("sys"); }
+bool has_one_name_per_node(const AllocationRow& row) { return runs_on_every_node(*row.job); }
 
 schema::NameUse name_use_of(const StateView& view, const AllocationRow& row) {
     const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
-    const bool is_extra = !row.body.surge_for().empty() ||
-                          (row.body.deployment_status().canary() && row.job->type() == "service");
+    const bool is_extra =
+        !row.body.surge_for().empty() ||
+        (row.body.deployment_status().canary() && type_of(*row.job) == schema::JobType::service);
     return schema::name_use(group != nullptr ? *group : schema::TaskGroup::default_instance(),
                             is_extra, {row.body.job_create_index(), row.body.job_version()},
                             allows_overlap_by_default(view));

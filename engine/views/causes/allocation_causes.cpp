@@ -7,6 +7,8 @@
 #include "engine/scheduler/reconcile/classify.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/evaluation.pb.h"
+#include "engine/schema/objects/statuses.hpp"
+#include "engine/state/rules/follow_up.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/serving.hpp"
@@ -77,22 +79,23 @@ std::optional<Cause> task_failure(const state::AllocationRow& row, const schema:
 bool is_halted_by_deployment(const state::StateView& view, const state::AllocationRow& row) {
     const state::DeploymentPtr deployment = view.latest_deployment(state::job_of(row));
     const state::JobPtr job = view.job(state::job_of(row));
-    return deployment && job && deployment->status() == "failed" &&
+    return deployment && job && status_of(*deployment) == schema::DeploymentStatus::failed &&
            deployment->job_version() == job->version() &&
            deployment->id() == row.body.deployment_id() && !row.body.deployment_status().healthy();
 }
 
 // The allocation of a system job is replaced only on its own node.
 bool is_on_closed_node(const state::StateView& view, const state::AllocationRow& row) {
-    if (!row.job->type().starts_with("sys")) return false;
+    if (!runs_on_every_node(*row.job)) return false;
     const state::NodePtr node = view.node(row.node_id);
-    return !node || node->status() != "ready" || node->scheduling_eligibility() != "eligible";
+    return !node || status_of(*node) != schema::NodeStatus::ready ||
+           eligibility_of(*node) != schema::Eligibility::eligible;
 }
 
 void add_reschedule_wait(Cause& cause, const state::StateView& view,
                          const state::AllocationRow& row) {
     // Batch work without a retry is over. A placement that has failed is a wait of its own.
-    const bool is_over = row.job->type().ends_with("batch") && cause.retry_at() == 0;
+    const bool is_over = runs_to_completion(*row.job) && cause.retry_at() == 0;
     const bool lacks_room = scheduler::last_reschedule_failed(row) && cause.retry_at() == 0;
     if (is_over || lacks_room || is_on_closed_node(view, row) || is_halted_by_deployment(view, row))
         return;
@@ -116,12 +119,12 @@ Cause of_failed(const state::StateView& view, const state::AllocationRow& row) {
     }
     const bool is_stopped = row.server_terminal() && !scheduler::failed_in_drain(row);
     if (!row.body.next_allocation().empty() || is_stopped) return *cause;
-    const auto follow_up = view.evaluation(state::to_uuid(row.body.followup_eval_id()));
+    const auto follow_up = state::pending_follow_up(view, row);
     if (is_halted_by_deployment(view, row)) {
         cause->mutable_text()->append(", and its deployment has failed");
     } else if (row.body.desired_transition().force_reschedule()) {
         // An operator has ended its delay, and has given it another attempt.
-    } else if (follow_up && follow_up->status() == "pending") {
+    } else if (follow_up) {
         cause->set_retry_at(follow_up->wait_until());
     } else if (const auto next = scheduler::next_reschedule(row); !next || !next->eligible) {
         cause->mutable_text()->append(", no retry is left");
@@ -213,7 +216,7 @@ std::optional<Cause> of_pending_task(const state::AllocationRow& row,
 
 std::optional<Cause> of_running_task(const state::AllocationRow& row,
                                      const schema::TaskState& task) {
-    if (task.state() == "running" && must_end_first(row, task.task()))
+    if (status_of(task) == schema::TaskStatus::running && must_end_first(row, task.task()))
         return make_cause(Cause::UPDATING, Cause::TASK_BLOCKED,
                           "the main tasks wait for this prestart task to end");
     if (task.events().empty() || row.body.restart_wish() == 0) return std::nullopt;
@@ -228,7 +231,7 @@ bool may_have_pending_task(const state::AllocationRow& row) {
     const bool has_one_task =
         row.job->task_groups_size() == 1 && row.job->task_groups(0).tasks_size() == 1;
     if (has_one_task && row.client_status == ClientStatus::running) return false;
-    return row.body.task_states_contain("pending");
+    return row.body.task_states_contain(stored_text(schema::TaskStatus::pending));
 }
 
 std::optional<Cause> of_holders(const state::StateView& view, const state::AllocationRow& row) {
@@ -254,9 +257,8 @@ Cause of_unknown(const state::StateView& view, const state::AllocationRow& row) 
     const Duration limit = scheduler::lost_after(row);
     std::int64_t until = limit > Duration{} ? saturating_add(since.value(), limit.count()) : 0;
     // With `replace`, the wait ends after the reschedule delay.
-    const auto follow_up = view.evaluation(state::to_uuid(row.body.followup_eval_id()));
-    if (follow_up && follow_up->status() == "pending" &&
-        (until == 0 || follow_up->wait_until() < until))
+    const auto follow_up = state::pending_follow_up(view, row);
+    if (follow_up && (until == 0 || follow_up->wait_until() < until))
         until = follow_up->wait_until();
     return make_cause(
         Cause::WAITING, Cause::NODE_DOWN,
@@ -272,8 +274,8 @@ std::optional<Cause> of_live(const state::AllocationRow& row) {
     if (row.body.restart_wish() == 0 && !may_have_pending_task(row)) return std::nullopt;
     std::optional<Cause> worst;
     for (const schema::TaskState& task : row.body.task_states()) {
-        auto cause =
-            task.state() == "pending" ? of_pending_task(row, task) : of_running_task(row, task);
+        auto cause = status_of(task) == schema::TaskStatus::pending ? of_pending_task(row, task)
+                                                                    : of_running_task(row, task);
         if (!cause || (worst && worst->severity() <= cause->severity())) continue;
         cause->set_task(task.task());
         *cause->mutable_wait() = task_wait(row, task, *cause);

@@ -7,6 +7,7 @@
 
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/csi_rules.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/rebalance.pb.h"
 #include "engine/state/disruptions/budget_waits.hpp"
 #include "engine/state/disruptions/disruption_budget.hpp"
@@ -73,11 +74,12 @@ void add_drain_causes(CauseSet& causes, const state::StateView& view, const stat
     for (const auto* const row : rows) {
         const schema::TaskGroup* const group = state::indexed_group(job, row->body.task_group());
         if (group == nullptr || schema::runs_csi_plugin(*group)) continue;
-        const bool is_paced = job->type() == "service" && group->migrate().max_parallel() > 0;
+        const bool is_paced =
+            type_of(*job) == schema::JobType::service && group->migrate().max_parallel() > 0;
         if ((is_paced && budget.allows(*row)) || !seen.emplace(row->node_id, group->name()).second)
             continue;
         const std::string name{row->body.name()};
-        if (job->type() == "batch") {
+        if (type_of(*job) == schema::JobType::batch) {
             causes.add_wait(drain_wait(view, *row, "waits for " + name + " to finish"));
             continue;
         }
@@ -161,7 +163,8 @@ void add_move_waits(CauseSet& causes, const state::StateView& view, const state:
     for (const auto* const row : rows) {
         if (row->terminal() || surged.contains(row->id)) continue;
         const auto move = view.find<state::Moves>(row->id);
-        if (move && move->status() == "pending" && !move->status_description().empty())
+        if (move && status_of(*move) == schema::MoveStatus::pending &&
+            !move->status_description().empty())
             causes.add_wait(turn_wait(*row, "the move", move->status_description(), 0));
         if (state::is_on_draining_node(view, *row) && state::moves_by_surge(view, job, *row))
             causes.add_wait(drain_wait(
@@ -173,13 +176,15 @@ void add_move_waits(CauseSet& causes, const state::StateView& view, const state:
 
 void add_budget_causes(CauseSet& causes, const state::StateView& view, const state::JobPtr& job,
                        std::span<const state::AllocationRow* const> rows) {
-    if (job->type() == "sysbatch" || (job->type() == "batch" && !causes.keeps_waits())) return;
+    if (type_of(*job) == schema::JobType::sysbatch ||
+        (type_of(*job) == schema::JobType::batch && !causes.keeps_waits()))
+        return;
     AllocationRows draining, restarting;
     for (const auto* const row : rows) {
         if (state::is_surge(*row) && !row->server_terminal()) causes.add(surge_cause(view, *row));
         if (row->terminal()) continue;
         if (row->body.restart_wish() != 0) restarting.push_back(row);
-        if (job->type() != "system" && state::is_on_draining_node(view, *row) &&
+        if (type_of(*job) != schema::JobType::system && state::is_on_draining_node(view, *row) &&
             !row->body.desired_transition().migrate() && !state::moves_by_surge(view, job, *row))
             draining.push_back(row);
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/scheduler/reconcile/deployment.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/views/waits/wait.hpp"
 
@@ -52,8 +53,9 @@ std::optional<Cause> deployment_cause(const state::StateView& view, const state:
     if (!deployment || deployment->job_create_index() != job->create_index() ||
         deployment->job_version() != job->version())
         return std::nullopt;
-    const std::string& status = deployment->status();
-    if (status == "successful" || status == "cancelled") return std::nullopt;
+    using enum schema::DeploymentStatus;
+    const auto status = status_of(*deployment);
+    if (status.is_any_of(successful, cancelled)) return std::nullopt;
     // A later deployment has completed the version, and was collected.
     if (scheduler::has_lacked_room(*deployment) && job->stable()) return std::nullopt;
     std::int64_t healthy = 0, desired = 0, canaries = 0;
@@ -80,7 +82,7 @@ std::optional<Cause> deployment_cause(const state::StateView& view, const state:
     if (scheduler::has_lacked_room(*deployment) &&
         !view.waiting_evaluations_of(state::key_of(*job)).empty())
         return make_cause(Cause::FAILING, Cause::DEPLOYMENT, failure);
-    if (status == "failed")
+    if (status == failed)
         return halted_deployment(*job, *deployment, Cause::FAILING, WaitKind::deployment, failure,
                                  remedies::leave_failed_version(view, *job));
     const auto waiting = [&](const std::string& text, const char* action, const char* effect,
@@ -88,12 +90,12 @@ std::optional<Cause> deployment_cause(const state::StateView& view, const state:
         return halted_deployment(*job, *deployment, Cause::WAITING, kind, text,
                                  remedies::on_deployment(*deployment, action, effect));
     };
-    if (status == "pending")
+    if (status == pending)
         return waiting(deployment->status_description(), "fail", "gives up the new version");
-    if (status == "blocked")
+    if (status == blocked)
         return waiting(deployment->status_description(), "unblock",
                        "completes it without the other regions");
-    if (status == "paused")
+    if (status == paused)
         return waiting("the deployment is paused with " + progress, "resume", "continues it");
     if (canaries > 0 && are_canaries_healthy && !promotes_itself)
         return waiting("waits for promotion; " + std::to_string(canaries) +

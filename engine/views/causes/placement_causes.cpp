@@ -11,6 +11,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/disk_problem.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/views/causes/words.hpp"
 #include "engine/views/waits/quota_shortage.hpp"
 
@@ -92,7 +93,7 @@ std::string node_sample(const state::StateView& view, const auto& text_of) {
     constexpr std::size_t shown_max = 5;
     std::set<std::string> texts;
     for (const state::NodeFacts& facts : view.node_facts().all()) {
-        if (facts.node->status() != "ready") continue;
+        if (status_of(*facts.node) != schema::NodeStatus::ready) continue;
         std::string text = text_of(*facts.node);
         if (text.empty() || texts.contains(text)) continue;
         if (texts.size() == shown_max) return listed(texts) + " and more";

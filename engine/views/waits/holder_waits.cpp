@@ -6,6 +6,7 @@
 #include "engine/base/saturating.hpp"
 #include "engine/schema/objects/csi_rules.hpp"
 #include "engine/schema/objects/disconnect.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/objects/task_events.hpp"
 #include "engine/state/rules/csi.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -123,11 +124,13 @@ const schema::TaskEvent& latest_progress(const schema::TaskState& task) {
 bool is_ending_by_itself(const state::AllocationRow& row) {
     if (!row.terminal()) return !state::remaining_poststop_task(row).empty();
     if (row.client_status != state::ClientStatus::failed) return false;
-    if (!row.body.task_states_contain("running") && !row.body.task_states_contain("pending"))
+    if (!row.body.task_states_contain(stored_text(schema::TaskStatus::running)) &&
+        !row.body.task_states_contain(stored_text(schema::TaskStatus::pending)))
         return false;
     return !stop_progress(row).poststop.empty() ||
-           std::ranges::any_of(row.body.task_states(),
-                               [](const auto& task) { return task.state() == "running"; });
+           std::ranges::any_of(row.body.task_states(), [](const auto& task) {
+               return status_of(task) == schema::TaskStatus::running;
+           });
 }
 
 Wait stop_wait(const state::AllocationRow& row) {

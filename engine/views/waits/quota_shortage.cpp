@@ -5,6 +5,7 @@
 
 #include "engine/scheduler/feasible/group_shape.hpp"
 #include "engine/scheduler/feasible/names.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/quotas/job_account.hpp"
 #include "engine/state/quotas/quota_jobs.hpp"
 #include "engine/state/rows.hpp"
@@ -111,7 +112,8 @@ private:
     }
 
     [[nodiscard]] bool awaits_canaries() const {
-        if (group_.update().canary() <= 0 || outdated_.empty() || job_->type() != "service")
+        if (group_.update().canary() <= 0 || outdated_.empty() ||
+            type_of(*job_) != schema::JobType::service)
             return false;
         const state::DeploymentPtr latest = view_.latest_deployment(state::key_of(*job_));
         if (!latest || latest->job_version() != job_->version()) return false;
@@ -122,7 +124,7 @@ private:
     // The largest come first, because a vacancy that keeps its room does not wait for the quota.
     [[nodiscard]] std::vector<Shares> vacancies() const {
         std::vector<Shares> growths;
-        if (job_->type().starts_with("sys")) {
+        if (runs_on_every_node(*job_)) {
             for (const state::NodeFacts& facts : view_.node_facts().all()) {
                 if (facts.ready && !nodes_.contains(state::to_uuid(facts.node->id())) &&
                     scheduler::in_reach(*job_, *facts.node))

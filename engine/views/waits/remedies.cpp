@@ -4,6 +4,7 @@
 #include <initializer_list>
 
 #include "engine/scheduler/reconcile/changes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -181,9 +182,9 @@ Remedy give_up_placements(const state::StateView& view, const schema::Job& job,
     const bool is_in_range = !group.has_scaling() || placed >= group.scaling().min();
     // A scaled job would go on to replace its outdated allocations, and lack room for that.
     const bool can_scale = is_in_range && !census.has_outdated && !(deploys && census.reverts);
-    if (job.type() != "service" || placed >= group.count() || !can_scale) {
+    if (type_of(job) != schema::JobType::service || placed >= group.count() || !can_scale) {
         // What serves should stay, so a version that has not proved itself goes first.
-        const bool can_revert = !job.stable() && !job.type().ends_with("batch") &&
+        const bool can_revert = !job.stable() && !runs_to_completion(job) &&
                                 !revert_needs_room(view, job, group.name());
         Remedy remedy = (can_revert ? revert_to_stable(view, job) : std::nullopt)
                             .value_or(Remedy{on_job("job stop", job), "stops the whole job"});

@@ -2,7 +2,7 @@
 // and once the world is well again the agent does what its servers want, and rests.
 #include <gtest/gtest.h>
 
-#include "engine/client/records/assignment.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "tests/engine/client/scripted_host.hpp"
 #include "tests/long_form.hpp"
 
@@ -59,7 +59,7 @@ public:
                 if (one.id == id) status = one.client_status;
             }
             if (status == "nowhere") {
-                EXPECT_TRUE(is_terminal_client_status(allocation.client_status()));
+                EXPECT_TRUE(is_terminal(client_status_of(allocation)));
                 continue;
             }
             EXPECT_EQ(host_.placed.at(id).client_status(), status) << "servers know the latest";

@@ -8,6 +8,7 @@
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 #include "tests/long_form.hpp"
 
@@ -325,7 +326,7 @@ private:
         return job;
     }
     [[nodiscard]] bool is_active() const {
-        return world_.deployment() != nullptr && scheduler::is_active(*world_.deployment());
+        return world_.deployment() != nullptr && schema::is_active(*world_.deployment());
     }
     void resume() { world_.change_deployment("running"); }
     [[nodiscard]] bool may_promote() const {

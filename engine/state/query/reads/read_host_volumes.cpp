@@ -2,6 +2,7 @@
 #include <array>
 
 #include "engine/schema/objects/host_volumes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/query/listing.hpp"
 #include "engine/state/query/read.hpp"
 #include "engine/state/rules/host_volumes.hpp"
@@ -81,7 +82,7 @@ std::span<const Read> host_volume_reads() { return host_volume_read_table; }
 
 void add_dynamic_volumes(const StateView& view, const AclFilter& filter, schema::Node& node) {
     for (const auto& volume : volumes_on(view.tables(), to_uuid(node.id()))) {
-        if (volume->state() != "ready" || !filter.sees(*volume) ||
+        if (status_of(*volume) != schema::HostVolumeStatus::ready || !filter.sees(*volume) ||
             std::ranges::count(node.host_volumes(), volume->name(),
                                &schema::HostVolumeInfo::name) != 0)
             continue;

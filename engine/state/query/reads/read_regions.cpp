@@ -1,6 +1,7 @@
 // The reads that other regions make: changed global objects, and the progress of rollouts.
 #include <array>
 
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/state/query/read.hpp"
 #include "engine/state/rules/global_rows.hpp"
 #include "engine/state/rules/rollouts.hpp"
@@ -50,19 +51,20 @@ IndexSource index_of_replication(const StateView& view, const ReadRequest& reque
     return {index};
 }
 
-RegionRollout::State rollout_state_of(const std::string& deployment_status) {
-    if (deployment_status == "pending") return RegionRollout::PENDING;
-    if (deployment_status == "blocked") return RegionRollout::DONE;
-    if (deployment_status == "successful") return RegionRollout::SUCCESSFUL;
-    if (deployment_status == "failed") return RegionRollout::FAILED;
-    return deployment_status == "cancelled" ? RegionRollout::CANCELLED : RegionRollout::RUNNING;
+RegionRollout::State rollout_state_of(const schema::Deployment& deployment) {
+    using enum schema::DeploymentStatus;
+    const auto status = status_of(deployment);
+    if (status == pending) return RegionRollout::PENDING;
+    if (status == blocked) return RegionRollout::DONE;
+    if (status == successful) return RegionRollout::SUCCESSFUL;
+    if (status == failed) return RegionRollout::FAILED;
+    return status == cancelled ? RegionRollout::CANCELLED : RegionRollout::RUNNING;
 }
 
 RegionRollout::State rollout_state(const StateView& view, const RegionRollout& rollout) {
     const JobKey key{rollout.namespace_(), rollout.job_id()};
     for (const DeploymentPtr& deployment : view.deployments_of(key)) {
-        if (deployment->rollout_id() == rollout.rollout_id())
-            return rollout_state_of(deployment->status());
+        if (deployment->rollout_id() == rollout.rollout_id()) return rollout_state_of(*deployment);
     }
     const JobPtr job = view.job(key);
     if (!job || job->version() < rollout.version()) return RegionRollout::ABSENT;
