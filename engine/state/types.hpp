@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "engine/base/uuid.hpp"
+#include "engine/schema/status_values.hpp"
 #include "engine/state/packed_allocation.hpp"
 
 namespace drover::schema {
@@ -75,8 +76,8 @@ struct Digest {
     [[nodiscard]] std::string text() const;  // 32 hex digits
 };
 
-enum class DesiredStatus : std::uint8_t { run, stop, evict };
-enum class ClientStatus : std::uint8_t { pending, running, complete, failed, lost, unknown };
+using schema::ClientStatus;
+using schema::DesiredStatus;
 
 // What an allocation takes from its node: the tasks that can run at the same time, together.
 struct Usage {
@@ -133,10 +134,7 @@ struct AllocationRow {
     // The servers want it stopped.
     [[nodiscard]] bool server_terminal() const { return desired_status != DesiredStatus::run; }
     // Its client has reported (or the servers have concluded) that it will not run again.
-    [[nodiscard]] bool client_terminal() const {
-        return client_status == ClientStatus::complete || client_status == ClientStatus::failed ||
-               client_status == ClientStatus::lost;
-    }
+    [[nodiscard]] bool client_terminal() const { return is_terminal(client_status); }
     [[nodiscard]] bool terminal() const { return server_terminal() || client_terminal(); }
 };
 using AllocationPtr = std::shared_ptr<const AllocationRow>;

@@ -15,11 +15,8 @@ namespace {
 using Stored = const state::AllocationRow*;
 
 std::string_view allocation_state(Stored row) {
-    // The order is that of ClientStatus.
-    constexpr std::array<std::string_view, 6> names{"pending", "running", "complete",
-                                                    "failed",  "lost",    "unknown"};
     if (row->server_terminal() && !row->client_terminal()) return "stopping";
-    return names.at(static_cast<std::size_t>(row->client_status));
+    return stored_text(row->client_status);
 }
 
 // "web.app[2]" comes before "web.app[10]".

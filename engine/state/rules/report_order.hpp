@@ -13,7 +13,7 @@ namespace drover::state {
 // Whether the node has reported the allocation's end. "lost" is only the servers' assumption, which
 // a node that reconnects may correct.
 [[nodiscard]] inline bool has_final_status(const AllocationRow& row) {
-    return row.client_status == ClientStatus::complete || row.client_status == ClientStatus::failed;
+    return is_final(row.client_status);
 }
 
 // Whether this report or a later one has already been applied. Nodes before 0.4.0 send no sequence
