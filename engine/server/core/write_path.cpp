@@ -4,6 +4,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/sometimes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/objects/work_budget.hpp"
 #include "engine/server/members/autopilot_answers.hpp"
 #include "engine/server/members/feature_level.hpp"
@@ -29,7 +30,7 @@ void heard_of_node(StepContext& step, control::Leader* leader, const schema::Req
         written.set_status(node->status());
         written.set_catalog_epoch(state::catalog_epoch(step.view().tables(), *node));
     }
-    if (leader != nullptr && node && node->status() != "down") {
+    if (leader != nullptr && node && status_of(*node) != schema::NodeStatus::down) {
         written.set_heartbeat_ttl_ns(leader->heard_of(*id, step.now).count());
     }
     const Group group = step.group();

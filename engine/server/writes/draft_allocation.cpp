@@ -12,6 +12,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/allocation_ends.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/objects/task_events.hpp"
 #include "engine/server/writes/draft.hpp"
 #include "engine/server/writes/writes.hpp"
@@ -24,11 +25,6 @@
 
 namespace drover::server {
 namespace {
-
-bool is_client_terminal(const schema::Allocation& update) {
-    return update.client_status() == "complete" || update.client_status() == "failed" ||
-           update.client_status() == "lost";
-}
 
 // Its client is back from where nobody could reach it. It may have had to start its tasks anew, and
 // says so first: only then can one be chosen between it and whoever stood in for it.
@@ -50,7 +46,7 @@ bool ends_later(const state::AllocationRow& row, const schema::Allocation& updat
 const char* trigger_of(const state::StateView& view, const state::AllocationRow& row,
                        const schema::Allocation& update, WallTime wall) {
     const bool returned = has_returned(row, update);
-    if (!is_client_terminal(update) && !returned) return nullptr;
+    if (!is_terminal(client_status_of(update)) && !returned) return nullptr;
     const state::JobPtr job = view.job(state::key_of(*row.job));
     if (!job) return "job-deregister";
     if (returned) return "reconnect";
@@ -128,7 +124,8 @@ bool has_older_events(const schema::Allocation& report,
 void keep_newer_tasks(schema::Allocation& report, const state::AllocationRow& row) {
     const bool is_assumed = row.client_status == state::ClientStatus::lost ||
                             row.client_status == state::ClientStatus::unknown;
-    if (is_assumed || (is_client_terminal(report) && !state::has_final_status(row))) return;
+    if (is_assumed || (is_terminal(client_status_of(report)) && !state::has_final_status(row)))
+        return;
     const std::vector<schema::TaskState> stored = row.body.task_states();
     if (!has_older_events(report, stored)) return;
     report.set_client_status(std::string{row.body.client_status()});
@@ -168,7 +165,7 @@ Result<std::optional<schema::Allocation>> checked_report(const DraftContext& con
                                                          const state::AllocationRow& row) {
     const bool stores_sequence = context.view.feature_level() >= state::report_order_level;
     const bool has_sequence = report.report_sequence() != 0;
-    const bool revives = state::has_final_status(row) && !is_client_terminal(report);
+    const bool revives = state::has_final_status(row) && !is_terminal(client_status_of(report));
     if ((has_sequence && revives) || (stores_sequence && state::is_overtaken(report, row))) {
         return fail(Errc::timed_out, "the report on allocation " + row.id.text() +
                                          " is outdated: the servers have a later one; pull the "

@@ -5,15 +5,11 @@
 #include "engine/control/watchers/rollback.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/server/writes/draft.hpp"
 
 namespace drover::server {
 namespace {
-
-bool is_over(const schema::Deployment& deployment) {
-    const std::string& status = deployment.status();
-    return status == "failed" || status == "successful" || status == "cancelled";
-}
 
 // Programs compare the whole text, as python-nomad's tests do.
 const char* too_late_for(schema::UpdateDeploymentRequest::Action action) {
@@ -104,7 +100,7 @@ Result<Draft> draft_update_deployment(const DraftContext& context) {
     const Uuid id = state::to_uuid(request.deployment_id());
     const state::DeploymentPtr deployment = context.view.deployment(id);
     if (!deployment) return fail(Errc::not_found, "deployment not found: " + id.text());
-    if (is_over(*deployment)) return fail(Errc::invalid_argument, too_late_for(request.action()));
+    if (has_ended(*deployment)) return fail(Errc::invalid_argument, too_late_for(request.action()));
     if (request.action() == schema::UpdateDeploymentRequest::UNBLOCK &&
         deployment->status() != "blocked") {
         return fail(Errc::invalid_argument,

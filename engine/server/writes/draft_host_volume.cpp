@@ -8,6 +8,7 @@
 #include "engine/scheduler/placement/volume_placement.hpp"
 #include "engine/schema/objects/csi_rules.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/server/writes/writes.hpp"
 #include "engine/state/rules/host_volumes.hpp"
 
@@ -74,8 +75,8 @@ void warn_of_csi_options(const schema::Job& job, std::vector<std::string>& warni
             schema::CsiUsage usage;
             usage.set_access_mode(one.access_mode());
             usage.set_writes(!one.read_only());
-            const bool runs_several =
-                group.count() > 1 || group.update().canary() > 0 || job.type() == "system";
+            const bool runs_several = group.count() > 1 || group.update().canary() > 0 ||
+                                      type_of(job) == schema::JobType::system;
             if (runs_several && !one.per_alloc() && schema::conflict(usage, usage, true))
                 found.insert(
                     "the access_mode of a CSI volume does not let all allocations of its group run "

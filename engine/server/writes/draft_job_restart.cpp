@@ -4,6 +4,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/server/writes/draft.hpp"
 #include "engine/state/rules/group_index.hpp"
 
@@ -15,7 +16,7 @@ bool predates_job_restarts(const schema::Node& node) { return schema::predates(n
 
 Result<void> check_restartable(const state::StateView& view, const schema::Job& job,
                                const schema::JobRestart& restart) {
-    if (job.type() != "service" && job.type() != "system") {
+    if (!type_of(job).is_any_of(schema::JobType::service, schema::JobType::system)) {
         return fail(Errc::invalid_argument,
                     "job " + quoted(job.id()) + " has the type " + job.type() +
                         "; only service and system jobs have rolling restarts");

@@ -3,6 +3,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/control/watchers/rollback.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/writes/draft.hpp"
 #include "engine/server/writes/writes.hpp"
@@ -51,12 +52,13 @@ Result<Draft> draft_advance_deployment(const DraftContext& context) {
     auto entry = entry_for(context);
     schema::DeploymentChange& change = *entry->mutable_change_deployment();
     *change.mutable_status() = update;
-    if (update.status() == "failed") {
+    const schema::StoredEnum<schema::DeploymentStatus> status{update.status()};
+    if (status == schema::DeploymentStatus::failed) {
         const bool rolls_back =
             std::ranges::any_of(deployment->task_groups(), &schema::DeploymentState::auto_revert);
         control::fill_failure(change, context.view, *deployment, update.description(), rolls_back,
                               context.mint);
-    } else if (update.status() == "running") {
+    } else if (status == schema::DeploymentStatus::running) {
         *change.mutable_evaluation() =
             control::deployment_evaluation(*deployment, *job, context.mint);
     }

@@ -7,6 +7,7 @@
 #include "engine/jobspec/bounds.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/server/writes/draft.hpp"
 #include "engine/server/writes/writes.hpp"
 #include "engine/state/features.hpp"
@@ -81,7 +82,7 @@ Result<void> check_no_deployment(const DraftContext& context, const schema::Job&
     const state::DeploymentPtr latest = context.view.latest_deployment(state::key_of(job));
     if (!latest || latest->job_create_index() != job.create_index()) return {};
     const std::string& status = latest->status();
-    if (status == "failed" || status == "successful" || status == "cancelled") return {};
+    if (has_ended(*latest)) return {};
     return fail(Errc::invalid_argument, "job scaling blocked due to active deployment " +
                                             state::to_uuid(latest->id()).text() + " (" + status +
                                             "); wait for its end, promote it or fail it");

@@ -6,6 +6,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/schema/objects/services.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/server/writes/draft.hpp"
 #include "engine/server/writes/writes.hpp"
 
@@ -50,7 +51,8 @@ Reach nodes_with(const state::StateView& view, const std::string& attribute) {
     for (const state::NodePtr& node : view.nodes()) {
         const bool has_it = std::ranges::find(node->attributes(), attribute,
                                               &schema::StringPair::key) != node->attributes().end();
-        reach = {reach.some || has_it, reach.all && (has_it || node->status() == "down")};
+        reach = {reach.some || has_it,
+                 reach.all && (has_it || status_of(*node) == schema::NodeStatus::down)};
         if (reach.some && !reach.all) break;
     }
     return reach;
