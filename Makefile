@@ -200,7 +200,7 @@ explore: build ## try every action and fault in each wait, then pairs: CASES for
 
 .PHONY: real
 real: build ## run every scenario that real agents can carry out, in network namespaces
-	$(SUDO) python3 -B tests/sim/tools/real/scenarios_test $(BUILD)/bin --all
+	$(SUDO) tests/sim/tools/real/scenarios_test $(BUILD)/bin --all
 
 .PHONY: compare
 compare: build deps-engines ## perform the same operations on the program NOMAD=path and on Drover, and list what differs
@@ -211,7 +211,7 @@ compare: build deps-engines ## perform the same operations on the program NOMAD=
 .PHONY: compare-downtime
 compare-downtime: deps ## only compare how long jobs are short under NOMAD=path and Drover (DOWNTIME="--help" lists options)
 	$(COMPILE) drover
-	$(SUDO) python3 -B tests/e2e/nomad/downtime/compare $(BUILD)/bin "$$(command -v $(NOMAD) || echo $(NOMAD))" $(DOWNTIME)
+	$(SUDO) tests/e2e/nomad/downtime/compare $(BUILD)/bin "$$(command -v $(NOMAD) || echo $(NOMAD))" $(DOWNTIME)
 
 .PHONY: mutants
 mutants: build ## plant known faults one after another, and time how soon a scenario finds each

@@ -1,19 +1,19 @@
 """Asks the built program what it does with an endpoint, a command, a key or a metric."""
-import http.client
 import json
 import os
 import re
 import socket
 import subprocess
-import tempfile
-import time
 from pathlib import Path
+from typing import Any, Callable
+
+import harness
 
 UNKNOWN_ID = "00000000-0000-4000-8000-000000000000"
 PATIENCE = 60  # seconds
 
 
-def reserve_ports(count):
+def reserve_ports(count: int) -> tuple[socket.socket, range]:
     """Returns a lock and unused ports, which no other test takes while the lock is open. See tests/agent/ports.cpp."""
     for first in range(10000, 20000, 16):
         lock = socket.socket(socket.AF_UNIX)
@@ -27,26 +27,23 @@ def reserve_ports(count):
     raise RuntimeError("no free ports between 10000 and 20000")
 
 
-def wait_for(look):
+def wait_for(read: Callable[[], Any]) -> Any:
     """The first true result, or the last false one."""
-    end = time.monotonic() + PATIENCE
-    while not (found := look()) and time.monotonic() < end:
-        time.sleep(0.1)
-    return found
+    return harness.poll(read, PATIENCE, 0.1)
 
 
 class Program:
-    def __init__(self, path, folder):
+    def __init__(self, path: str, folder: str | Path) -> None:
         self.path, self.folder = path, Path(folder)
         self.environment = {"PATH": os.environ["PATH"], "TMPDIR": str(folder)}
 
-    def run(self, *words):
+    def run(self, *words: str) -> tuple[int, str]:
         """The exit code and all output."""
         done = subprocess.run([self.path, *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,
                               stderr=subprocess.STDOUT, env=self.environment, cwd=self.folder, timeout=PATIENCE)
         return done.returncode, done.stdout
 
-    def commands(self, words=()):
+    def commands(self, words: tuple[str, ...] = ()) -> list[str]:
         """The names of all commands, as the help lists them."""
         text = self.run(*words, "-help")[1]
         if " <command> [options]" not in text.partition("\n")[0]:
@@ -57,9 +54,9 @@ class Program:
         nouns = re.findall(r"^  (\S+)", listed, re.M) + re.findall(r"[\w-]+", others.partition("\nRun ")[0])
         return [name for noun in nouns for name in self.commands((noun,))]
 
-    def validate(self, keys):
+    def validate(self, keys: dict[str, Any]) -> tuple[str, list[str]]:
         """Checks a configuration with these keys. Returns the error, if any, and the keys that are warned about."""
-        tree = {"data_dir": str(self.folder / "data"), "client": {"enabled": True, "servers": ["127.0.0.1"]}}
+        tree: dict[str, Any] = {"data_dir": str(self.folder / "data"), "client": {"enabled": True, "servers": ["127.0.0.1"]}}
         for name, value in keys.items():
             *blocks, last = (part.strip('"') for part in re.findall(r'"[^"]*"|[^.]+', name))
             place = tree
@@ -74,62 +71,53 @@ class Program:
         return error if code else "", [".".join(filter(None, parts)) for parts in warned]
 
 
-def is_within(key, names):
+def is_within(key: str, names: list[str]) -> bool:
     return any(key == name or key.startswith(name + ".") for name in names)
 
 
-class Agent:
+class Agent(harness.Agent):
     """A dev agent with access control, and with jobs that run, end and fail."""
 
-    def __init__(self, program):
+    def __init__(self, program: Program) -> None:
+        super().__init__("agent", program=Path(program.path), folder=program.folder)
         self.port_lock, (self.port, rpc, serf) = reserve_ports(3)
-        self.token = None
-        file = program.folder / "agent.json"
-        file.write_text(json.dumps({
+        self.url, self.flags, self.environment = f"http://127.0.0.1:{self.port}", ["-dev"], program.environment
+        self.config_file = program.folder / "agent.json"
+        self.config_file.write_text(json.dumps({
             "ports": {"http": self.port, "rpc": rpc, "serf": serf},
             "acl": {"enabled": True},
             "server": {"oidc_issuer": "http://127.0.0.1"},
             "client": {"options": {"driver.allowlist": "mock_driver,raw_exec"}},
             "telemetry": {"collection_interval": "200ms", "prometheus_metrics": True, "disable_hostname": True,
                           "publish_allocation_metrics": True, "publish_node_metrics": True}}))
-        self.log = tempfile.TemporaryFile("w+")
-        self.process = subprocess.Popen([program.path, "agent", "-dev", f"-config={file}"], env=program.environment,
-                                        stdin=subprocess.DEVNULL, stdout=self.log, stderr=self.log)
+        self.start()
 
-    def close(self):
+    def close(self) -> None:
         self.process.terminate()
         try:
             self.process.wait(PATIENCE)
         finally:
             self.process.kill()
-            self.log.close()
             self.port_lock.close()
 
-    def ask(self, method, path, body=None, reads_all=False):
+    def ask(self, method: str, path: str, body: Any = None, reads_all: bool = False) -> tuple[int, str]:
         """The status and the body. That of a success is read only on request, because it may never end."""
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE)
-        try:
-            connection.request(method, path, body and json.dumps(body),
-                               {"X-Nomad-Token": self.token} if self.token else {})
-            response = connection.getresponse()
-            has_end = reads_all or response.status != 200
-            return response.status, response.read().decode(errors="replace") if has_end else ""
-        finally:
-            connection.close()
+        with self.open(path, body, method) as response:
+            return response.status, response.read().decode(errors="replace") if reads_all or response.status != 200 else ""
 
-    def json(self, path, body=None, method=None, may_be_empty=False):
+    def json(self, path: str, body: Any = None, method: str = "", may_be_empty: bool = False) -> Any:
         try:
             status, text = self.ask(method or ("PUT" if body else "GET"), path, body, reads_all=True)
         except ConnectionError:
             if self.process.poll() is None:
                 return None
-            self.log.seek(0)
-            raise AssertionError("the agent has ended:\n" + self.log.read()) from None
+            raise AssertionError("the agent has ended:\n" + self.log()) from None
         return json.loads(text) if status == 200 and (text or not may_be_empty) else None
 
-    def work(self):
+    def work(self) -> None:
         self.token = wait_for(lambda: self.json("/v1/acl/bootstrap", method="PUT"))["SecretID"]
         wait_for(lambda: [node for node in self.json("/v1/nodes") if node["Status"] == "ready"])
+        config: Any
         for name, kind, config in (("web", "service", {"command": "/bin/sleep", "args": ["600"]}),
                                    ("done", "batch", {}), ("fails", "batch", {"exit_code": 1}),
                                    ("all", "system", {"run_for": "1h"})):
@@ -143,13 +131,13 @@ class Agent:
         self.names = {"job": "web", "alloc": allocation["ID"], "node": allocation["NodeID"], "profile": "cmdline",
                       "eval": allocation["EvalID"], "deployment": self.json("/v1/job/web/deployment")["ID"]}
 
-    def try_endpoint(self, method, path, query):
+    def try_endpoint(self, method: str, path: str, query: str) -> tuple[int, str]:
         """Reads name what exists. Writes name what does not, so that no row changes what another one finds."""
-        names = self.names if method == "GET" else {}
+        names: dict[str, str] = self.names if method == "GET" else {}
         path = re.sub(r":(\w+)", lambda found: names.get(found[1], UNKNOWN_ID), path)
         return self.ask(method, path + query, None if method == "GET" else {"ID": UNKNOWN_ID})
 
-    def metrics(self):
+    def metrics(self) -> set[str]:
         told = self.json("/v1/metrics")
         names = {one["Name"] for kind in ("Gauges", "Counters", "Samples") for one in told[kind] or []}
         # Prometheus keeps what JSON shows for one interval only.

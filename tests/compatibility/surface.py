@@ -4,6 +4,7 @@ Run this file as a program to regenerate the page."""
 import collections
 import itertools
 from pathlib import Path
+from typing import NamedTuple
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -11,7 +12,14 @@ PAGE = ROOT / "docs/reference/compatibility.md"
 STATES = ("works", "refused", "Enterprise")
 TITLES = {"endpoint": "Endpoints", "command": "Commands", "key": "Configuration keys", "metric": "Metrics"}
 
-Row = collections.namedtuple("Row", "kind name state probe note")
+
+class Row(NamedTuple):
+    kind: str
+    name: str
+    state: str
+    probe: str
+    note: str
+
 
 INTRODUCTION = """# Compatibility with Nomad
 
@@ -28,13 +36,13 @@ This page is generated from `tests/compatibility/surface.tsv`.
 """
 
 
-def rows(kind=None):
+def rows(kind: str | None = None) -> list[Row]:
     lines = (HERE / "surface.tsv").read_text().splitlines()[1:]
     found = [Row(*(line.split("\t") + [""] * 5)[:5]) for line in lines]
     return [row for row in found if kind in (None, row.kind)]
 
 
-def group_of(row):
+def group_of(row: Row) -> str:
     """Returns the row's group. Adjacent rows with the same group, state and note share a line of the page."""
     if row.kind == "endpoint":
         return "/".join(row.name.split()[1].split("/")[:4 if "/client/" in row.name else 3])
@@ -43,7 +51,7 @@ def group_of(row):
     return row.name.partition('"')[0].rpartition(".")[0]
 
 
-def page():
+def page() -> str:
     lines = [INTRODUCTION, "| | " + " | ".join(STATES) + " |", "|---|---|---|---|"]
     for kind, title in TITLES.items():
         counts = collections.Counter(row.state for row in rows(kind))

@@ -16,7 +16,7 @@ set_tests_properties(timeline_page_test timeline_page_test_long PROPERTIES SKIP_
 set_tests_properties(timeline_page_test_long PROPERTIES ENVIRONMENT DROVER_LONG_TESTS=1 LABELS long)
 foreach(name IN ITEMS recorder scenarios upgrade_plan what_if hard_questions predictions)
   add_test(NAME real_${name}_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/real/${name}_test $<TARGET_FILE_DIR:sim>)
-  set_tests_properties(real_${name}_test PROPERTIES SKIP_RETURN_CODE 77 COST 960 ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+  set_tests_properties(real_${name}_test PROPERTIES SKIP_RETURN_CODE 77 COST 960)
 endforeach()
 if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
   set_tests_properties(sim_test PROPERTIES TIMEOUT 7200)  # the swarms are slow under the sanitizers

@@ -4,7 +4,8 @@ import re
 import subprocess
 from typing import Callable
 
-from agents import Agent, Cluster, job, wait_for
+from clusters import Cluster, job
+from harness import Agent, wait_for
 from measurements import Figures, Load
 from production import large_job
 
@@ -24,34 +25,34 @@ def cost_of_operations(cluster: Cluster, wrapper: list[str], counter: Callable[[
         before = counter(server)
         for number in range(count):
             operation(number)
-        wait_for(lambda: server.call("evaluations?status=pending&per_page=1"), [])
+        wait_for(lambda: server.api("evaluations?status=pending&per_page=1"), [])
         figures[f"{row} ({unit})"] = (counter(server) - before) / count / items
 
     def run_allocations(number: int) -> None:
         body = job(f"running-{number}", 500, "mock_driver")
         body["Job"]["Type"] = "batch"  # a service would report its health during a later operation
         del body["Job"]["TaskGroups"][0]["Update"]
-        server.call("jobs", body)
+        server.api("jobs", body)
         index = 0
-        while (summary := server.call(f"job/running-{number}/summary?index={index}"))["Summary"]["main"]["Running"] < 500:
+        while (summary := server.api(f"job/running-{number}/summary?index={index}"))["Summary"]["main"]["Running"] < 500:
             index = summary["ModifyIndex"]
 
     node = cluster.start_nodes(1)[0]
     measure("Place an allocation and store its start", 2, run_allocations, 500)
-    server.call(f"node/{server.call('nodes')[0]['ID']}/eligibility", {"Eligibility": "ineligible"})
+    server.api(f"node/{server.api('nodes')[0]['ID']}/eligibility", {"Eligibility": "ineligible"})
     node.kill()
-    measure("Register and evaluate a job", 190, lambda number: server.call("jobs", job(f"job-{number}")))
-    measure("Read a job for the first time", 190, lambda number: server.call(f"job/job-{number}"))
-    measure("Change a job and list all", 50, lambda number: (server.call("jobs", job("job-0", version=number)), server.call("jobs")))
-    measure("Register and evaluate a job of 20 KB", 50, lambda number: server.call("jobs", large_job(f"large-{number}")))
-    measure("Write a variable", 200, lambda number: server.call(f"var/path-{number}", {"Items": {"key": "value"}}))
+    measure("Register and evaluate a job", 190, lambda number: server.api("jobs", job(f"job-{number}")))
+    measure("Read a job for the first time", 190, lambda number: server.api(f"job/job-{number}"))
+    measure("Change a job and list all", 50, lambda number: (server.api("jobs", job("job-0", version=number)), server.api("jobs")))
+    measure("Register and evaluate a job of 20 KB", 50, lambda number: server.api("jobs", large_job(f"large-{number}")))
+    measure("Write a variable", 200, lambda number: server.api(f"var/path-{number}", {"Items": {"key": "value"}}))
     return figures
 
 
 def allocated_bytes(cluster: Cluster, _: Load) -> Figures:
     """jemalloc prints a short report whenever the process has allocated another REPORT_BYTES. A larger block counts only once."""
     def counter(server: Agent) -> float:
-        return server.log.read_text().count("Begin jemalloc statistics") * REPORT_BYTES / 1024
+        return server.log().count("Begin jemalloc statistics") * REPORT_BYTES / 1024
 
     return cost_of_operations(cluster, ["env", f"MALLOC_CONF=stats_interval:{REPORT_BYTES},stats_interval_opts:gmdablxeh"], counter,
                               "KiB allocated")

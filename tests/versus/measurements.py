@@ -7,7 +7,8 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from agents import Agent, Cluster, job, wait_for
+from clusters import Cluster, job
+from harness import Agent, wait_for
 
 
 @dataclass
@@ -35,7 +36,7 @@ def registration(name: str) -> str:
 def idle(cluster: Cluster, _: Load) -> Figures:
     agent = cluster.start_dev_agent()
     time.sleep(12)
-    return {"Idle dev agent, resident (MiB)": agent.resident_mib()}
+    return {"Idle dev agent, resident (MiB)": agent.memory_mib()}
 
 
 def reads(cluster: Cluster, load: Load) -> Figures:
@@ -44,7 +45,7 @@ def reads(cluster: Cluster, load: Load) -> Figures:
 
 def read_jobs(server: Agent, load: Load) -> Figures:
     for number in range(200 * load.scale):
-        server.call("jobs", job(f"job-{number}"))
+        server.api("jobs", job(f"job-{number}"))
     change = registration("job-0").replace('"VERSION": "0"', '"VERSION": "@"')
     return {"GET /v1/job/ID, 16 connections (/s)":
             requests_per_second(server, 16, load.seconds, *(f"GET /v1/job/job-{number}" for number in range(200))),
@@ -65,13 +66,13 @@ def list_allocations(cluster: Cluster, load: Load) -> Figures:
     for number in range(count // 1000):
         pinned = job(f"job-{number}", 1000)
         pinned["Job"]["Constraints"] = [{"LTarget": "${node.unique.name}", "Operand": "=", "RTarget": nodes[number % len(nodes)].name}]
-        server.call("jobs", pinned)
+        server.api("jobs", pinned)
     times = []
     for added in range(1, 10):
-        server.call("jobs", job(f"added-{added}"))
+        server.api("jobs", job(f"added-{added}"))
         cluster.wait_for_allocations(Starting=count + added)
         times.append(float(subprocess.check_output(["curl", "-fsS", "-o/dev/null", "-w%{time_total}", f"{server.url}/v1/allocations"])))
-    assert len(server.call("allocations")) == count + len(times)
+    assert len(server.api("allocations")) == count + len(times)
     return {f"One list of {count:,} allocations (ms)": 1000 * statistics.median(times)}
 
 
@@ -90,11 +91,12 @@ def failover(cluster: Cluster, _: Load) -> Figures:
     leader = cluster.start_servers(3)
     time.sleep(2)
     follower = next(one for one in cluster.servers if one is not leader)
+    follower.timeout = 0.25
     began = time.monotonic()
     leader.kill()
     while True:
         try:
-            follower.call("var/failover", {"Items": {"a": "b"}}, timeout=0.25)
+            follower.api("var/failover", {"Items": {"a": "b"}})
             return {"kill -9 of the leader until the next write (ms)": 1000 * (time.monotonic() - began)}
         except OSError:
             assert time.monotonic() < began + 60, "no leader was elected"
@@ -108,22 +110,22 @@ def memory(cluster: Cluster, load: Load) -> Figures:
     server = cluster.start_servers(1, 'heartbeat_grace = "1h"')
     nodes = cluster.start_nodes(2 * load.scale)
     agents, count = [server, *nodes], 10_000 * load.scale
-    before = [one.resident_mib() for one in agents]
+    before = [one.memory_mib() for one in agents]
 
     def growth(when: str) -> Figures:
         time.sleep(15)
-        grown = [one.resident_mib() - first for one, first in zip(agents, before)]
+        grown = [one.memory_mib() - first for one, first in zip(agents, before)]
         return {f"Server's growth {when} (MiB)": grown[0], f"A node's growth {when} (MiB)": max(grown[1:])}
 
     def run_three_versions(first: int, complete: int) -> None:
         for version in range(3):
             for number in range(count // 1000):
-                server.call("jobs", job(f"job-{number}", 1000, "mock_driver", first + version))
+                server.api("jobs", job(f"job-{number}", 1000, "mock_driver", first + version))
             cluster.wait_for_allocations(Running=count, Starting=0, Complete=complete + count * version)
 
     def collect_garbage() -> None:
-        server.call("system/gc", {})
-        wait_for(lambda: server.call("allocations?per_page=1&filter=ClientStatus%3D%3Dcomplete"), [])
+        server.api("system/gc", {})
+        wait_for(lambda: server.api("allocations?per_page=1&filter=ClientStatus%3D%3Dcomplete"), [])
 
     run_three_versions(0, 0)
     figures = growth(f"after three versions of {count:,} allocations")

@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Callable
 
-from agents import Cluster, job
+from clusters import Cluster, job
 from measurements import Figures, Load, read_jobs, registration, requests_per_second
 
 
@@ -46,7 +46,7 @@ def secure(cluster: Cluster, load: Load) -> Figures:
 def large_jobs(cluster: Cluster, load: Load) -> Figures:
     server = cluster.start_servers(1)
     for number in range(200):
-        server.call("jobs", large_job(f"job-{number}"))
+        server.api("jobs", large_job(f"job-{number}"))
     return {"Jobs of 20 KB: GET /v1/job/ID, 16 connections (/s)":
             requests_per_second(server, 16, load.seconds, *(f"GET /v1/job/job-{number}" for number in range(200))),
             "Jobs of 20 KB: PUT /v1/jobs, 16 connections (/s)":
@@ -57,7 +57,7 @@ def watchers(cluster: Cluster, load: Load) -> Figures:
     """Each write changes one of 200 jobs, and wakes the blocking queries that watch it."""
     server = cluster.start_servers(1)
     for number in range(200):
-        server.call("jobs", job(f"job-{number}"))
+        server.api("jobs", job(f"job-{number}"))
     count = 1000 * load.scale
     command = ["wrk", "-t1", f"-c{count}", f"-d{load.seconds + 2}s", "--timeout=60s", "-s", str(Path(__file__).with_name("watch.lua"))]
     with subprocess.Popen([*command, server.url, "--", "200"], stdout=subprocess.PIPE, text=True) as watching:
@@ -77,11 +77,11 @@ def dispatches(cluster: Cluster, load: Load) -> Figures:
     parent["Job"] |= {"Type": "batch", "ParameterizedJob": {"Payload": "optional"}}
     del parent["Job"]["TaskGroups"][0]["Update"]
     parent["Job"]["TaskGroups"][0]["Tasks"][0]["Config"] = {"command": "/bin/true"}
-    server.call("jobs", parent)
+    server.api("jobs", parent)
     count = 100 * load.scale
     # Without prefixes, release 0.4.0 gives the dispatches of one millisecond the same ID.
-    seconds = seconds_for(count, lambda number: server.call("job/work/dispatch", {"IdPrefixTemplate": str(number)}),
-                          lambda: bool(server.call("job/work/summary")["Children"]["Dead"] == count))
+    seconds = seconds_for(count, lambda number: server.api("job/work/dispatch", {"IdPrefixTemplate": str(number)}),
+                          lambda: bool(server.api("job/work/summary")["Children"]["Dead"] == count))
     cluster.wait_for_allocations(Complete=count)
     return {"Dispatches that run to their end, on one node (/s)": count / seconds}
 
@@ -93,10 +93,10 @@ def host_volumes(cluster: Cluster, load: Load) -> Figures:
 
     def cost(first: int, count: int) -> float:
         def create(number: int) -> object:
-            return server.call("volume/host/create", {"Volume": {"Name": f"data-{first + number}", "PluginID": "mkdir"}})
+            return server.api("volume/host/create", {"Volume": {"Name": f"data-{first + number}", "PluginID": "mkdir"}})
 
         before = sum(one.cpu_seconds() for one in cluster.agents)
-        seconds_for(count, create, lambda: not server.call("volumes?type=host&filter=State!%3Dready"))
+        seconds_for(count, create, lambda: not server.api("volumes?type=host&filter=State!%3Dready"))
         return 1e6 * (sum(one.cpu_seconds() for one in cluster.agents) - before) / count
 
     return {"CPU time for each of a node's first 100 host volumes (µs)": cost(0, 100 * load.scale),

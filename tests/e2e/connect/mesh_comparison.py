@@ -4,7 +4,7 @@ import re
 from typing import Any
 
 from consul_recorder import pruned
-from mesh_hosts import Host
+from harness import Host
 
 
 def stored(host: Host, name: str) -> Any:

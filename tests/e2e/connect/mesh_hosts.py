@@ -1,14 +1,10 @@
 """Nodes with Consul, Docker and a stand-in for Envoy's image."""
 import shutil
-import sys
 from pathlib import Path
 
-FOLDER = Path(__file__).resolve().parent
-sys.path.append(str(FOLDER.parent / "migration"))
-from hosts import OPERATOR, Host, begin, case, fetch, shell, start_consul, wait_for
-from nomad_site import NODE, prepare_node
+from harness import CONTAINER_NODE, Host, prepare_node
 
-__all__ = ["FOLDER", "OPERATOR", "Host", "begin", "case", "fetch", "mesh_node", "shell", "start_consul", "wait_for"]
+FOLDER = Path(__file__).resolve().parent
 
 
 def mesh_node(name: str, entry_point: str, config: str = "", has_consul_in_image: bool = False) -> Host:
@@ -22,5 +18,5 @@ def mesh_node(name: str, entry_point: str, config: str = "", has_consul_in_image
     version = host.consul("agent/self")["xDS"]["SupportedProxies"]["envoy"][0]
     host.run(f"""tar -C /run/image -c . | docker import -c 'ENTRYPOINT ["/bin/sh", "/envoy"]' - docker.io/envoyproxy/envoy:v{version}
         mkdir /run/cni-plugins; cp {FOLDER}/consul-cni /run/cni-plugins""")
-    host.configure(NODE.replace("/usr/lib/cni", "/usr/lib/cni:/run/cni-plugins").replace("8000", "80000\nmemory_total_mb = 64000") + config)
+    host.configure(CONTAINER_NODE.replace("/usr/lib/cni", "/usr/lib/cni:/run/cni-plugins").replace("8000", "80000\nmemory_total_mb = 64000") + config)
     return host

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from federation import BIN, Federation, wait_for
+from harness import BIN, Federation, Site, wait_for
 
 HERE = Path(__file__).resolve().parent
 QUICK = 'update { min_healthy_time = "100ms" }\nmigrate { min_healthy_time = "100ms" }\n'
@@ -27,10 +27,8 @@ TRIO = "count = 3\n" + QUICK + NO_RETRY
 
 class Waits:
     def __init__(self, world: Federation) -> None:
-        self.server = world.add_servers("waits")
-        self.nodes = [world.add_node("waits") for _ in range(2)]
+        self.server = Site(world, "waits", nodes=2).server
         self.run = self.server.run
-        wait_for(lambda: [node["Status"] for node in self.server.api("nodes")], ["ready"] * 2)
 
     def shell(self, command: str, **settings: str) -> str:
         """Runs the command as an operator would paste it, but with nobody to answer a question."""

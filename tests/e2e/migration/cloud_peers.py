@@ -3,7 +3,7 @@ import functools
 import json
 import urllib.request
 
-from hosts import OPERATOR, background, fetch, start_vault, vault, wait_for
+from harness import OPERATOR, background, fetch, start_vault, vault, wait_for
 
 MOTO = f"http://{OPERATOR}:5000"
 

@@ -4,11 +4,11 @@ import threading
 import time
 from pathlib import Path
 
-from hosts import HERE, Host, fetch, wait_for
+from harness import SOURCE, Host, fetch, wait_for
 from nomad_site import NomadSite
 from workload import PORTS
 
-GUIDE: dict[str, str] = dict(re.findall(r"```sh (\w+)\n(.*?)\n```", (HERE.parents[2] / "docs/guides/moving-from-nomad.md").read_text(), re.S))
+GUIDE: dict[str, str] = dict(re.findall(r"```sh (\w+)\n(.*?)\n```", (SOURCE / "docs/guides/moving-from-nomad.md").read_text(), re.S))
 
 
 class Traffic(threading.Thread):

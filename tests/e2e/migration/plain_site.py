@@ -1,11 +1,8 @@
 """A plain Nomad cluster without Consul, Vault or Docker, of which a machine can run many."""
-import os
-import signal
-from pathlib import Path
+import json
 from typing import Any
 
-from hosts import Host, wait_for
-from nomad_site import NODE
+from harness import CONTAINER_NODE, Host, wait_for
 
 NOMAD = "nomad agent -config /etc/nomad.d"
 CONSUL = "consul {\nauto_advertise = false\nserver_auto_join = false\nclient_auto_join = false\n%s}\n"
@@ -18,7 +15,7 @@ class PlainSite:
         self.prefix, self.program = prefix, "nomad"
         self.servers = [Host(f"{prefix}server{i + 1}") for i in range(servers)]
         self.first, self.hosts = self.servers[0], list(self.servers)
-        self.peers = str([host.address for host in self.servers]).replace("'", '"')
+        self.peers = json.dumps([host.address for host in self.servers])
         for host in self.servers:
             host.configure(f"server {{\nenabled = true\nbootstrap_expect = {servers}\nserver_join {{\nretry_join = {self.peers}\nretry_interval = \"1s\"\n}}\n}}\n"
                            + (IDENTITIES if has_identities else CONSUL % "")
@@ -29,7 +26,7 @@ class PlainSite:
             self.add_node(name, "main")
 
     def node_block(self, places: str) -> str:
-        return NODE.replace("client {", f'client {{\nservers = {self.peers}\nmeta {{ places = "{places}" }}', 1).replace(",docker", "")
+        return CONTAINER_NODE.replace("client {", f'client {{\nservers = {self.peers}\nmeta {{ places = "{places}" }}', 1).replace(",docker", "")
 
     def add_node(self, name: str, places: str = "") -> None:
         self.hosts.append(host := Host(self.prefix + name))
@@ -42,13 +39,7 @@ class PlainSite:
         host = next(one for one in self.hosts if one.name == self.prefix + name)
         self.hosts.remove(host)
         host.stop("nomad", kills=True)
-        network = os.readlink(host.root.parent / "ns/net")
-        for process in Path("/proc").glob("[0-9]*"):
-            try:
-                if os.readlink(process / "ns/net") == network:
-                    os.kill(int(process.name), signal.SIGKILL)
-            except OSError:
-                pass  # it has ended
+        host.power_off()
 
     def cli(self, words: str, code: int = 0) -> str:
         return self.first.run(f"{self.program} {words}", code)

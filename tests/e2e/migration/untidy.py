@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Callable
 
-from hosts import wait_for
+from harness import wait_for
 from plain_site import PlainSite
 from workload import template
 

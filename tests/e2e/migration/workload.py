@@ -4,25 +4,12 @@ import shutil
 from pathlib import Path
 from typing import Any
 
-from hosts import HERE, IMAGE, wait_for
+from harness import COUNTER, SOURCE, task, wait_for
 from nomad_site import NomadSite
 
-COUNTER = "i=0; until [ -e /srv/shared/end-$NOMAD_JOB_NAME ]; do i=$((i+1)); echo $i; sleep 1; done; exit 7"
 PORTS = {"web": 8080, "api": 8081, "plain": 8082, "mapped": 8083}
 MOUNT = 'volume_mount {\nvolume = "data"\ndestination = "/data"\n}\n'
 MODES = 'access_mode = "single-node-writer"\nattachment_mode = "file-system"\n'
-
-
-def task(driver: str, script: str = COUNTER, more: str = "", name: str = "app", config: str = "") -> str:
-    config += f'\nimage = "{IMAGE}"' * (driver == "docker")
-    return f"""task "{name}" {{
-        driver = "{driver}"
-        kill_timeout = "1s"
-        config {{\ncommand = "/bin/sh"\nargs = ["-c", {json.dumps(script)}]\n{config}\n}}
-        env {{ RELEASE = "1" }}
-        resources {{\ncpu = 20\nmemory = 100\n}}
-        logs {{\nmax_files = 1\nmax_file_size = 1\n}}
-        {more}\n}}\n"""
 
 
 def job(name: str, group: str, type: str = "service", more: str = "") -> str:
@@ -78,7 +65,7 @@ def write_jobs(count: int) -> list[str]:
 
 
 def add_storage(site: NomadSite) -> list[str]:
-    plugins = shutil.copytree(HERE.parent / "plugins", "/srv/plugins")
+    plugins = shutil.copytree(SOURCE / "tests/e2e/plugins", "/srv/plugins")
     Path("storage").mkdir()
     paths = [*(f"{path}:{path}:ro" for path in ("/usr", "/lib", "/lib64", plugins)), "/srv/storage:/run/storage"]
     config = f'cap_add = ["sys_admin"]\nsecurity_opt = ["apparmor=unconfined"]\nnetwork_mode = "none"\nvolumes = {json.dumps(paths)}'

@@ -1,5 +1,5 @@
 foreach(name IN ITEMS like_nomad daily_use)
   add_test(NAME ${name}_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test $<TARGET_FILE_DIR:drover>)
-  set_tests_properties(${name}_test PROPERTIES SKIP_RETURN_CODE 77 COST 950 ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+  set_tests_properties(${name}_test PROPERTIES SKIP_RETURN_CODE 77 COST 950)
 endforeach()
-add_test(NAME downtime_verdict_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/downtime/verdict_test)
+add_test(NAME downtime_verdict_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/downtime/verdict_test)

@@ -2,7 +2,8 @@
 import json
 from typing import Any
 
-from observations import HERE, Observations, Site
+from harness import Site
+from observations import HERE, Observations
 
 SOURCES = (HERE / "exported.nomad.hcl").read_text().split("\n\n")[1:]
 

@@ -1,30 +1,22 @@
 """The cluster of a comparison, and the verdict on two sets of observations."""
-import os
 import re
 import subprocess
-import sys
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
+from harness import SOURCE, Federation, Site, keep_nomad_offline, start_engine
+
 HERE = Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "volumes"))
-from storage import BIN, Federation, Site, wait_for
-from comparison import keep_nomad_offline
-
-__all__ = ["BIN", "HERE", "IMAGE", "Observations", "Site", "job_of", "start_site", "task_of", "unlisted_differences", "wait_for"]
-
-IMAGE = "localhost/busybox:1"
 Observations = dict[str, str]
 
 
 def start_site(program: Path, drivers: list[str]) -> Site:
     world = Federation(drivers=",".join(drivers))
-    del os.environ["NOMAD_ADDR"]  # tasks would inherit it
     world.program = program
     keep_nomad_offline(world)
     if "docker" in drivers:
-        subprocess.run([HERE.parents[1] / "docs/stand-ins/with-engine", "docker", IMAGE], check=True)
+        start_engine("docker")
         world.config += '\nplugin "docker" {\nconfig {\ngc { image = false }\n}\n}\n'
     # Nomad gives the name "root" every capability, and fails on a machine that lacks one. The probe uses a second name for user 0.
     Path("passwd").write_text(Path("/etc/passwd").read_text() + "administrator:x:0:0::/root:/bin/sh\n")
@@ -54,7 +46,7 @@ def job_of(id: str, type: str, tasks: list[Any], **group: Any) -> Any:
 
 def unlisted_differences(theirs: Observations, ours: Observations) -> int:
     """A row of nomad.md lists a difference with a comment such as <!-- compare: exec as *: pid -->."""
-    patterns = re.findall(r"<!-- compare: (.+?) -->", (HERE.parents[2] / "docs/reference/nomad.md").read_text())
+    patterns = re.findall(r"<!-- compare: (.+?) -->", (SOURCE / "docs/reference/nomad.md").read_text())
     names = list(theirs | ours)
     different = [name for name in names if theirs.get(name) != ours.get(name)]
     unlisted = [name for name in different if not any(fnmatchcase(name, pattern) for pattern in patterns)]

@@ -3,7 +3,8 @@ import random
 import time
 from typing import Any
 
-from observations import Observations, Site, job_of, task_of
+from harness import Site
+from observations import Observations, job_of, task_of
 
 STEPS, JOBS_PER_ROUND = 9, 10
 QUICKLY = {"MaxParallel": 2, "MinHealthyTime": 10**8, "HealthCheck": "task_states"}

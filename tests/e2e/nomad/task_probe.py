@@ -3,7 +3,8 @@ import re
 from pathlib import Path
 from typing import Any
 
-from observations import IMAGE, Observations, Site, job_of, task_of, wait_for
+from harness import IMAGE, Site, wait_for
+from observations import Observations, job_of, task_of
 
 PROBE = (Path(__file__).resolve().parent / "probe.sh").read_text()
 UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"

@@ -3,7 +3,8 @@ import signal
 import subprocess
 from pathlib import Path
 
-from plugin_site import STORAGE, Federation, PluginSite, restart, wait_for
+from harness import Federation, wait_for
+from plugin_site import STORAGE, PluginSite
 
 INSERT = """/usr/bin/python3 -c "
 import sqlite3
@@ -50,7 +51,7 @@ def move_database(world: Federation, driver: str, plugin_driver: str) -> None:
     print("# A restart of the agents fails no task")
     first = site.running("db")
     for node in site.nodes:
-        restart(node)
+        node.restart()
     site.await_output(f"alloc exec {first['ID']} /bin/ls /data", "db\n")
     assert site.restarts("db") == 0
 
@@ -75,7 +76,7 @@ def move_database(world: Federation, driver: str, plugin_driver: str) -> None:
     assert site.claims("db") == ["held"] and site.stored("db")["attached"] == [first["NodeName"]]
 
     print("# It returns, and removes its mounts")
-    restart(lost)
+    lost.restart()
     site.release("db", "db")
     share_one_node(site, driver)
     read_block_device(site, driver)

@@ -1,18 +1,12 @@
 """A cluster with the test plugins, and jobs that use them."""
 import json
-import shutil
 import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
-HERE = Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "volumes"))
-from storage import BIN, ROOT, Agent, Federation, Response, Site, restart, skip, wait_for
+from harness import IMAGE, ROOT, Federation, Response, Site, skip, start_engine, wait_for
 
-__all__ = ["BIN", "HERE", "IMAGE", "ROOT", "STORAGE", "Agent", "Federation", "PluginSite", "Response", "install", "install_samples", "restart", "skip", "start_engine", "wait_for"]
-
-IMAGE, STORAGE = "localhost/busybox:1", Path("/run/storage")
+HERE, STORAGE = Path(__file__).resolve().parent, Path("/run/storage")
 WRITER = {"AccessMode": "single-node-writer", "AttachmentMode": "file-system"}
 HOST_PYTHON = [f"{path}:{path}:ro" for path in ("/usr", "/lib", "/lib64") if Path(path).exists()]
 
@@ -20,11 +14,8 @@ if subprocess.run(["/usr/bin/python3", "-c", "import grpc, msgpack"], stderr=sub
     skip("python3-grpcio or python3-msgpack is missing; run make test")
 
 
-def start_engine(world: Federation, engine: str) -> None:
-    if not all(map(shutil.which, ("dockerd", "podman", "busybox"))):
-        skip("Docker, Podman or BusyBox is missing; run make deps-engines")
-    subprocess.run("cp -a /etc/containers /run/etc && mount --bind /run/etc /etc/containers", shell=True, check=True)
-    subprocess.run([HERE.parents[1] / "docs/stand-ins/with-engine", engine, IMAGE], check=True)
+def use_engine(world: Federation, engine: str) -> None:
+    start_engine(engine)
     world.config += '\nplugin "docker" {\nconfig {\nallow_caps = ["all"]\nvolumes { enabled = true }\ngc { image = false }\n}\n}\n'
 
 

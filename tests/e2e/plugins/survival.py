@@ -4,7 +4,8 @@ import signal
 import subprocess
 from typing import Any
 
-from plugin_site import PluginSite, restart, wait_for
+from harness import wait_for
+from plugin_site import PluginSite
 
 COUNT = "i=0; while :; do echo $((i += 1)); sleep 0.1; done"
 
@@ -29,7 +30,7 @@ def survive_kills(site: PluginSite, job: str, pattern: str) -> None:
         if victim == "plugin":
             os.kill(pid, signal.SIGKILL)
         else:
-            restart(site.nodes[0])
+            site.nodes[0].restart()
         wait_for(lambda: [one != pid for one in processes(pattern)], [True])
         site.await_output(f"alloc exec {id} /bin/echo it works", "it works\n")
         wait_for(lambda: usage(site, job)["MemoryStats"]["RSS"] > 0 and len(counted()) > before + 20, True)

@@ -1,34 +1,23 @@
 """A server and nodes that run `raw_exec` tasks."""
-import sys
 from pathlib import Path
 from typing import Any
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "migration"))
-from hosts import OPERATOR, ROOT, Host, background, begin, case, fetch, shell, wait_for
-from workload import task
-
-__all__ = ["OPERATOR", "ROOT", "Host", "Site", "background", "begin", "case", "fetch", "shell", "task", "wait_for"]
-
-# Nomad would look for Consul and for cloud metadata.
-ALONE = "consul {\nauto_advertise = false\nserver_auto_join = false\nclient_auto_join = false\n}\n"
-NO_PROBES = 'options = { "fingerprint.denylist" = "consul,env_aws,env_gce,env_azure,env_digitalocean", "driver.allowlist" = "raw_exec" }'
+from harness import NO_CLOUDS, NO_CONSUL, Host, node_block, server_block
 
 
-class Site:
+class SmallSite:
     def __init__(self, datacenters: list[str], program: str = "drover", config: str = "") -> None:
         self.program = program
         self.server = Host(f"{program}-server")
         self.nodes = [Host(f"{program}-{number}") for number in range(len(datacenters))]
-        self.server.configure(f"{ALONE}{config}\nserver {{\nenabled = true\nbootstrap_expect = 1\n}}")
+        self.server.configure(f"{NO_CONSUL}{config}\n{server_block()}")
         for node, datacenter in zip(self.nodes, datacenters):
-            node.configure(f"""{ALONE}{config}\ndatacenter = "{datacenter}"
-                client {{\nenabled = true\nservers = ["{self.server.address}"]\nnetwork_interface = "eth0"\ncpu_total_compute = 8000\n{NO_PROBES}\n}}
-                plugin "raw_exec" {{\nconfig {{ enabled = true }}\n}}""")
+            node.configure(f'{NO_CONSUL}{config}\ndatacenter = "{datacenter}"\n' + node_block(self.server.address, "eth0", options=NO_CLOUDS))
         for host in [self.server, *self.nodes]:
             host.start(f"{program} agent -config /etc/nomad.d")
         if "acl" in config:
-            wait_for(lambda: self.server.api("acl/bootstrap", {"BootstrapSecret": ROOT}, "")["SecretID"], ROOT)
-        wait_for(lambda: [one["Status"] for one in self.server.api("nodes")], ["ready"] * len(self.nodes))
+            self.server.bootstrap()
+        self.server.await_nodes(len(self.nodes))
 
     def run(self, words: str, code: int = 0) -> str:
         return self.server.run(f"{self.program} {words}", code)

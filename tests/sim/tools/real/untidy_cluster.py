@@ -5,7 +5,8 @@ import random
 from pathlib import Path
 from typing import Any, Callable, NamedTuple
 
-from cluster import SECRET, Cluster, get, run, wait_for
+from cluster import SECRET, Cluster, get, run
+from harness import wait_for
 
 SECOND, DRAIN_SECONDS = 10**9, 30
 QUICKLY = {"MaxParallel": 1, "MinHealthyTime": SECOND // 2}

@@ -1,20 +1,15 @@
-"""Compares Drover's responses with those of a real Nomad."""
+"""Runs a real Nomad in a federation, and compares Drover's responses with its own."""
 import json
 import sys
 
-from federation import Federation, Response
+from .api import Response
+from .config import NO_CLOUDS, NO_CONSUL
+from .federation import Federation
 
 
 def keep_nomad_offline(world: Federation) -> None:
-    """By default, Nomad probes an update service, Consul and the metadata services of clouds."""
-    world.config += """
-        disable_update_check = true
-        consul {
-          auto_advertise = false
-          server_auto_join = false
-          client_auto_join = false
-        }"""
-    world.client_config = '"fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean,consul,vault"'
+    world.config += "\ndisable_update_check = true\n" + NO_CONSUL
+    world.client_config = NO_CLOUDS
 
 
 def shape(response: Response) -> set[str]:
