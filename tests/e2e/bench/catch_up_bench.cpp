@@ -13,7 +13,7 @@
 #include <future>
 #include <thread>
 
-#include "tests/e2e/harness/servers.hpp"
+#include "tests/e2e/bench/servers.hpp"
 #include "tests/e2e/harness/writers.hpp"
 
 namespace drover::agent::cluster {

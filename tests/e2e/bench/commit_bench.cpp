@@ -11,7 +11,7 @@
 
 #include <algorithm>
 
-#include "tests/e2e/harness/servers.hpp"
+#include "tests/e2e/bench/servers.hpp"
 #include "tests/e2e/harness/writers.hpp"
 #include "tests/io/raw_disk.hpp"
 

@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "tests/e2e/harness/fleet.hpp"
-#include "tests/e2e/harness/servers.hpp"
+#include "tests/e2e/bench/servers.hpp"
 
 namespace drover::agent::cluster {
 namespace {

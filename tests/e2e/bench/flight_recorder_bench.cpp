@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "io/recording/sealing.hpp"
-#include "tests/e2e/harness/servers.hpp"
+#include "tests/e2e/bench/servers.hpp"
 #include "tests/e2e/harness/writers.hpp"
 
 namespace drover::agent::cluster {

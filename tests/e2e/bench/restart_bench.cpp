@@ -7,7 +7,7 @@
 
 #include "engine/storage/layout.hpp"
 #include "io/store/store.hpp"
-#include "tests/e2e/harness/servers.hpp"
+#include "tests/e2e/bench/servers.hpp"
 #include "tests/e2e/harness/writers.hpp"
 
 namespace drover::agent::cluster {

@@ -12,7 +12,7 @@
 #include "io/http/web_socket_client.hpp"
 #include "tests/e2e/bench/fleet_jobs.hpp"
 #include "tests/e2e/harness/fleet.hpp"
-#include "tests/e2e/harness/servers.hpp"
+#include "tests/e2e/bench/servers.hpp"
 
 namespace drover::agent::cluster {
 namespace {

@@ -1,1 +1,2 @@
 drover_test(agent_cluster_test agent_cluster drover_replay)
+target_sources(agent_cluster_test PRIVATE changing_jobs.cpp faults.cpp)

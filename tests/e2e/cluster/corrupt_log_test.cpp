@@ -7,7 +7,7 @@
 #include "engine/storage/layout.hpp"
 #include "io/store/store.hpp"
 #include "tests/e2e/harness/cluster.hpp"
-#include "tests/e2e/harness/damage.hpp"
+#include "tests/e2e/cluster/damage.hpp"
 #include "tests/e2e/harness/lone_server.hpp"
 
 namespace drover::agent::cluster {

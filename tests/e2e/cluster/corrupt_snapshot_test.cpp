@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "tests/e2e/harness/damage.hpp"
+#include "tests/e2e/cluster/damage.hpp"
 #include "tests/e2e/harness/lone_server.hpp"
 
 namespace drover::agent::cluster {

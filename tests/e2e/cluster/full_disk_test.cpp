@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/e2e/harness/cluster.hpp"
-#include "tests/e2e/harness/damage.hpp"
+#include "tests/e2e/cluster/damage.hpp"
 #include "tests/e2e/harness/lone_server.hpp"
 #include "tests/e2e/harness/small_disk.hpp"
 

@@ -9,7 +9,7 @@ target_include_directories(agent_hosts PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(agent_hosts PRIVATE project_warnings)
 
 # Processes and clusters of the built program.
-add_library(agent_cluster STATIC api.cpp changing_jobs.cpp cluster.cpp faults.cpp fleet.cpp leader_gap.cpp machine.cpp
+add_library(agent_cluster STATIC api.cpp cluster.cpp fleet.cpp leader_gap.cpp machine.cpp
             process.cpp secured_cluster.cpp servers.cpp shop.cpp two_agents.cpp writers.cpp)
 target_link_libraries(agent_cluster PUBLIC agent_hosts test_ports io engine_schema PRIVATE project_warnings GTest::gtest)
 target_compile_definitions(agent_cluster PRIVATE DROVER_SHOP="${CMAKE_CURRENT_SOURCE_DIR}/shop"

@@ -1,4 +1,4 @@
-#include "tests/e2e/harness/servers.hpp"
+#include "tests/e2e/bench/servers.hpp"
 
 #include <stdlib.h>
 

@@ -12,7 +12,7 @@
 
 #include "io/http/gzip.hpp"
 #include "tests/e2e/harness/fleet.hpp"
-#include "tests/e2e/harness/servers.hpp"
+#include "tests/e2e/bench/servers.hpp"
 
 namespace drover::agent::cluster {
 namespace {

@@ -1,4 +1,4 @@
-#include "tests/e2e/harness/changing_jobs.hpp"
+#include "tests/e2e/cluster/changing_jobs.hpp"
 
 namespace drover::agent::cluster {
 namespace {

@@ -1,4 +1,4 @@
-#include "tests/e2e/harness/faults.hpp"
+#include "tests/e2e/cluster/faults.hpp"
 
 #include <gtest/gtest.h>
 
