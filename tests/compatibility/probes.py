@@ -71,7 +71,7 @@ class Program:
         return error if code else "", [".".join(filter(None, parts)) for parts in warned]
 
 
-def is_within(key: str, names: list[str]) -> bool:
+def is_within(key, names):
     return any(key == name or key.startswith(name + ".") for name in names)
 
 

@@ -4,7 +4,6 @@ Run this file as a program to regenerate the page."""
 import collections
 import itertools
 from pathlib import Path
-from typing import NamedTuple
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -12,14 +11,7 @@ PAGE = ROOT / "docs/reference/compatibility.md"
 STATES = ("works", "refused", "Enterprise")
 TITLES = {"endpoint": "Endpoints", "command": "Commands", "key": "Configuration keys", "metric": "Metrics"}
 
-
-class Row(NamedTuple):
-    kind: str
-    name: str
-    state: str
-    probe: str
-    note: str
-
+Row = collections.namedtuple("Row", "kind name state probe note")
 
 INTRODUCTION = """# Compatibility with Nomad
 
@@ -36,13 +28,13 @@ This page is generated from `tests/compatibility/surface.tsv`.
 """
 
 
-def rows(kind: str | None = None) -> list[Row]:
+def rows(kind=None):
     lines = (HERE / "surface.tsv").read_text().splitlines()[1:]
     found = [Row(*(line.split("\t") + [""] * 5)[:5]) for line in lines]
     return [row for row in found if kind in (None, row.kind)]
 
 
-def group_of(row: Row) -> str:
+def group_of(row):
     """Returns the row's group. Adjacent rows with the same group, state and note share a line of the page."""
     if row.kind == "endpoint":
         return "/".join(row.name.split()[1].split("/")[:4 if "/client/" in row.name else 3])
@@ -51,7 +43,7 @@ def group_of(row: Row) -> str:
     return row.name.partition('"')[0].rpartition(".")[0]
 
 
-def page() -> str:
+def page():
     lines = [INTRODUCTION, "| | " + " | ".join(STATES) + " |", "|---|---|---|---|"]
     for kind, title in TITLES.items():
         counts = collections.Counter(row.state for row in rows(kind))

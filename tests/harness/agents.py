@@ -70,3 +70,7 @@ class Agent(Api):
         print(f"$ {program.name} {words}\n{output}", end="", flush=True)
         assert process.returncode == code, f"exit code {process.returncode}"
         return output
+
+    def await_output(self, words: str, text: str) -> None:
+        """Repeats the command until it prints the text, whatever its exit code."""
+        wait_for(lambda: text in (output := self.spawn(words).communicate("")[0]) or output, True)

@@ -78,5 +78,8 @@ class Api:
     def await_nodes(self, count: int) -> None:
         wait_for(lambda: [node["Status"] for node in self.api("nodes")], ["ready"] * count)
 
+    def gauges(self, suffix: str, **labels: str) -> list[float]:
+        return [one["Value"] for one in self.api("metrics")["Gauges"] if one["Name"].endswith(suffix) and labels.items() <= (one["Labels"] or {}).items()]
+
     def members(self) -> dict[str, str]:
         return {one["Name"]: one["Status"] for one in self.api("agent/members")["Members"]}

@@ -69,9 +69,6 @@ class Waits:
         self.shell(wait["Command"])
         wait_for(lambda: [one for one in self.listed() if one["ID"] == wait["ID"]], [])
 
-    def gauge(self, name: str, **labels: str) -> list[float]:
-        return [one["Value"] for one in self.server.api("metrics")["Gauges"] if one["Name"].endswith(name) and labels.items() <= one["Labels"].items()]
-
 
 def predecessor(site: Waits) -> None:
     site.run(f"job run {site.file('next', QUICK + SLOW_STOP)}")
@@ -83,11 +80,11 @@ def predecessor(site: Waits) -> None:
     assert re.search(r"Serving += 0 of 1, down since \S+ \(\w+s\)", status) and status.count(wait["Reason"]) == 1
     assert command in site.run(f"alloc status {wait['AllocationID']}")
     assert "The job next has been down for" in site.shell("drover operator what-if -seeds 1 -lose-server waits1 || true")
-    wait_for(lambda: [site.gauge(name, job="next") for name in ("summary.serving", "summary.desired")], [[0], [1]])
-    assert site.gauge("down_since", job="next")[0] > 0 and site.gauge("waits", kind="predecessor")[0] > 0
+    wait_for(lambda: [site.server.gauges(name, job="next") for name in ("summary.serving", "summary.desired")], [[0], [1]])
+    assert site.server.gauges("down_since", job="next")[0] > 0 and site.server.gauges("waits", kind="predecessor")[0] > 0
     site.end("next", "predecessor")
     assert monitor.communicate()[0].count(command) <= 1 and monitor.returncode == 0  # the stop and the start each have one
-    wait_for(lambda: site.gauge("down_since", job="next"), [0])
+    wait_for(lambda: site.server.gauges("down_since", job="next"), [0])
 
 
 def stop_of_a_purged_job(site: Waits) -> None:

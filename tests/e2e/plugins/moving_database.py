@@ -52,7 +52,7 @@ def move_database(world: Federation, driver: str, plugin_driver: str) -> None:
     first = site.running("db")
     for node in site.nodes:
         node.restart()
-    site.await_output(f"alloc exec {first['ID']} /bin/ls /data", "db\n")
+    site.server.await_output(f"alloc exec {first['ID']} /bin/ls /data", "db\n")
     assert site.restarts("db") == 0
 
     print("# A what-if knows that the volume can move")

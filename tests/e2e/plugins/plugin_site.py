@@ -59,12 +59,6 @@ class PluginSite(Site):
     def claims(self, id: str) -> list[str]:
         return sorted(one["State"] for one in self.server.api(f"volume/csi/{id}").get("Claims", []))
 
-    def await_output(self, command: str, text: str) -> None:
-        def read() -> str:
-            output = self.server.spawn(command).communicate("")[0]
-            return text if text in output else output
-        wait_for(read, text)
-
     def restarts(self, job: str) -> int:
         return int(self.running(job)["TaskStates"]["app"]["Restarts"])
 

@@ -32,7 +32,7 @@ def survive_kills(site: PluginSite, job: str, pattern: str) -> None:
         else:
             site.nodes[0].restart()
         wait_for(lambda: [one != pid for one in processes(pattern)], [True])
-        site.await_output(f"alloc exec {id} /bin/echo it works", "it works\n")
+        site.server.await_output(f"alloc exec {id} /bin/echo it works", "it works\n")
         wait_for(lambda: usage(site, job)["MemoryStats"]["RSS"] > 0 and len(counted()) > before + 20, True)
     numbers = [int(line.split()[-1]) for line in counted()[:-1]]
     assert numbers == list(range(1, len(numbers) + 1)), "the log has a gap"
