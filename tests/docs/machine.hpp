@@ -2,12 +2,12 @@
 // Debian package of this build installed.
 #pragma once
 
-#include <sys/types.h>
-
 #include <chrono>
 #include <filesystem>
+#include <optional>
 #include <string>
 
+#include "tests/e2e/harness/process.hpp"
 #include "tests/e2e/harness/site.hpp"
 
 namespace drover::docs {
@@ -15,9 +15,6 @@ namespace drover::docs {
 class Machine {
 public:
     Machine(agent::hosts::Site& site, const std::string& name, const std::filesystem::path& folder);
-    ~Machine();
-    Machine(const Machine&) = delete;
-    Machine& operator=(const Machine&) = delete;
 
     // Writes a file on the machine. A relative path starts at the shell's working directory.
     void write(const std::string& path, const std::string& content);
@@ -42,7 +39,7 @@ private:
     std::filesystem::path folder_;  // mounted at /run/exchange on the machine
     agent::hosts::Host* host_;
     agent::hosts::Descriptor shell_;
-    pid_t pid_{-1};
+    std::optional<agent::cluster::Process> process_;
     unsigned typed_{0};
 };
 

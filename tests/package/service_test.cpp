@@ -11,7 +11,7 @@
 #include <cstddef>
 #include <cstring>
 
-#include "tests/e2e/harness/lone_server.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent::cluster {
@@ -61,13 +61,13 @@ TEST_P(Service, notifies_systemd_of_ready_reloading_and_stopping) {
     const NotifySocket manager{GetParam() ? "@" + path : path};
     LoneServer server{""};
     ASSERT_EQ(manager.next(), "READY=1");
-    EXPECT_TRUE(server.machine().api().get("/v1/agent/self")) << "it is not ready at all";
-    server.machine().ask_to_reload();
+    EXPECT_TRUE(server.api().get("/v1/agent/self")) << "it is not ready at all";
+    server.ask_to_reload();
     EXPECT_EQ(manager.next(), "RELOADING=1");
     EXPECT_EQ(manager.next(), "READY=1");
-    server.machine().ask_to_stop();
+    server.ask_to_stop();
     EXPECT_EQ(manager.next(), "STOPPING=1");
-    EXPECT_EQ(server.machine().wait_for_end(), 0);
+    EXPECT_EQ(server.wait_for_end(), 0);
 }
 
 INSTANTIATE_TEST_SUITE_P(Sockets, Service, testing::Bool(),
@@ -77,13 +77,12 @@ TEST(ServiceAlone, runs_even_if_the_notify_socket_is_missing) {
     ::setenv("NOTIFY_SOCKET", "/nowhere/notify", 1);
     LoneServer server{""};
     ::unsetenv("NOTIFY_SOCKET");
-    const auto log = [&] { return content_of(server.machine().log()); };
+    const auto log = [&] { return server.logged(); };
     EXPECT_TRUE(eventually([&] {
         return log().find("cannot notify the service manager: /nowhere/notify") !=
                std::string::npos;
     }));
-    EXPECT_TRUE(
-        eventually([&] { return server.machine().api().get("/v1/status/leader").has_value(); }));
+    EXPECT_TRUE(eventually([&] { return server.api().get("/v1/status/leader").has_value(); }));
 }
 
 }  // namespace

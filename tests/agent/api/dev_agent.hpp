@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <thread>
@@ -12,6 +13,7 @@
 #include "engine/schema/json_value.hpp"
 #include "io/http/http_client.hpp"
 #include "tests/agent/ports.hpp"
+#include "tests/agent/support.hpp"
 
 namespace drover::agent {
 
@@ -22,10 +24,12 @@ inline std::string text_at(const schema::JsonValue& json, const std::string& nam
 
 class DevAgent {
 public:
-    DevAgent() {
+    // `change` edits the configuration of a dev agent before the start.
+    explicit DevAgent(const std::function<void(Config&)>& change = {}) {
         configure_log(LogLevel::error, false);
         Config config = dev_config();
         config.ports = {ports_.at(0), ports_.at(1), ports_.at(2)};
+        if (change) change(config);
         auto started = Agent::start(std::move(config), [](const std::string& reason) {
             ADD_FAILURE() << "the agent halted: " << reason;
         });
@@ -33,13 +37,15 @@ public:
         agent_ = std::move(*started);
         io::HttpClientOptions options;
         options.address = "http://" + agent_->http_address();
-        options.silence_timeout = std::chrono::seconds{30};
+        options.silence_timeout = cluster::patience;
         client_ = std::move(*io::HttpClient::create(options));
     }
 
     io::HttpResponse send(const std::string& method, const std::string& target,
-                          const std::string& body = {}) {
-        auto response = client_->request(method, target, body);
+                          const std::string& body = {}, const std::string& token = {}) {
+        io::HttpFields headers;
+        if (!token.empty()) headers.emplace_back("X-Nomad-Token", token);
+        auto response = client_->request(method, target, body, headers);
         if (!response) throw std::runtime_error{target + ": " + response.error().message};
         return std::move(*response);
     }
@@ -53,14 +59,11 @@ public:
     // Asks until the answer is as wanted; false when it never is.
     template <class Wanted>
     bool await(const std::string& target, Wanted wanted) {
-        const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{30};
-        while (std::chrono::steady_clock::now() < end) {
+        return cluster::eventually([&] {
             const auto response = send("GET", target);
             const auto json = schema::parse_json(response.body);
-            if (response.status == 200 && json && wanted(*json)) return true;
-            std::this_thread::sleep_for(std::chrono::milliseconds{20});
-        }
-        return false;
+            return response.status == 200 && json && wanted(*json);
+        });
     }
     // Its node takes tasks.
     bool await_node() {
@@ -70,6 +73,7 @@ public:
         });
     }
     [[nodiscard]] std::string address() const { return agent_->http_address(); }
+    [[nodiscard]] const Config& config() const { return agent_->config(); }
 
 private:
     cluster::Ports ports_{3};

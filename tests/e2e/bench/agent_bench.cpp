@@ -3,7 +3,7 @@
 // looked for over HTTP every few milliseconds.
 #include <benchmark/benchmark.h>
 
-#include "tests/e2e/harness/dev_machine.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {

@@ -8,8 +8,8 @@
 #include <mutex>
 #include <thread>
 
-#include "tests/e2e/harness/fleet.hpp"
 #include "tests/e2e/bench/servers.hpp"
+#include "tests/e2e/harness/fleet.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -164,7 +164,7 @@ void api_load(benchmark::State& state) {
     Servers servers{1, "}\nlimits {\nhttp_max_conns_per_client = 0\n"};
     if (!servers.leader()) return state.SkipWithError("no server leads");
     const Machine& server = servers[0];
-    const Fleet fleet{servers.rpc(0), jobs / 2 + 1, Fleet::Duty::heartbeats};
+    const Fleet fleet{servers[0].rpc(), jobs / 2 + 1, Fleet::Duty::heartbeats};
     if (!fleet.wait_until_ready()) return state.SkipWithError("the nodes were not ready in time");
     const std::vector<std::string> paths = fill(server, jobs);
     if (paths.empty()) return state.SkipWithError("the allocations were not placed in time");

@@ -45,11 +45,11 @@ std::uintmax_t largest_snapshot(const fs::path& raft_directory) {
     return largest;
 }
 
-bool fill(const Servers& servers, std::size_t leader, std::uintmax_t bytes) {
+bool fill(Servers& servers, std::size_t leader, std::uintmax_t bytes) {
     // Twice as much is saved at the latest when it doubled.
     for (std::uintmax_t written = 0; written < 3 * bytes; written += nodes_at_once * node_bytes) {
         if (largest_snapshot(servers.raft_directory(leader)) >= bytes) return true;
-        Writers writers{servers.rpc(leader), nodes_at_once, node_bytes};
+        Writers writers{servers[leader].rpc(), nodes_at_once, node_bytes};
         if (writers.write_for(std::chrono::milliseconds{0}).refused > 0) return false;
     }
     return false;
@@ -74,7 +74,7 @@ bool caught_up(Machine& follower, Machine& leader) {
 }
 
 void measure(benchmark::State& state, Servers& servers, std::size_t leader, std::size_t follower) {
-    Writers writers{servers.rpc(leader), clients};
+    Writers writers{servers[leader].rpc(), clients};
     const double maximum = writers.write_for(std::chrono::seconds{5}).per_second();
     std::atomic<bool> over{false};
     const auto began = Clock::now();

@@ -9,7 +9,7 @@
 #include <sstream>
 
 #include "io/http/http_server.hpp"
-#include "tests/e2e/harness/dev_machine.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -54,7 +54,7 @@ void checks_of_allocations(benchmark::State& bench) {
     DevMachine agent{
         "client {\n memory_total_mb = 100000\n cpu_total_compute = 10000\n"
         "disk_total_mb = 100000\n disk_free_mb = 100000\n}\n"};
-    const auto file = agent.machine().directory() / "job.hcl";
+    const auto file = agent.directory() / "job.hcl";
     std::ofstream{file} << job_with_checks(static_cast<int>(bench.range(0)),
                                            target->address().substr(10));
     std::string output;
@@ -62,16 +62,15 @@ void checks_of_allocations(benchmark::State& bench) {
         const auto deployment = agent.api().get("/v1/job/checked/deployment");
         return deployment && text(*deployment, {"Status"}) == "successful";
     };
-    if (!agent.wait_until_ready() ||
-        agent.machine().command({"job", "run", "-detach", file}, output) != 0 ||
+    if (!agent.wait_until_ready() || agent.command({"job", "run", "-detach", file}, output) != 0 ||
         !eventually(is_healthy))
         return bench.SkipWithError(("the checks did not pass: " + output).c_str());
     pause_for(std::chrono::seconds{10});
     while (bench.KeepRunning()) {
         requests = 0;
-        const double before = cpu_seconds_of(agent.machine().pid());
+        const double before = cpu_seconds_of(agent.pid());
         pause_for(measured_time);
-        const double used = cpu_seconds_of(agent.machine().pid()) - before;
+        const double used = cpu_seconds_of(agent.pid()) - before;
         const auto seconds = static_cast<double>(measured_time.count());
         bench.counters["core%"] = 100 * used / seconds;
         bench.counters["http/s"] = requests / seconds;

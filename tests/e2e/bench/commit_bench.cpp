@@ -40,7 +40,7 @@ void replicated_commits(benchmark::State& state) {
     Servers servers{static_cast<std::size_t>(state.range(0))};
     const auto leader = servers.leader();
     if (!leader) return state.SkipWithError("no server leads");
-    Writers writers{servers.rpc(*leader), static_cast<std::size_t>(state.range(1))};
+    Writers writers{servers[*leader].rpc(), static_cast<std::size_t>(state.range(1))};
     // Until every node is known and everyone has found its pace.
     if (writers.write_for(std::chrono::seconds{1}).commits == 0)
         return state.SkipWithError("nothing was committed");

@@ -8,8 +8,8 @@
 #include <atomic>
 #include <thread>
 
-#include "tests/e2e/harness/fleet.hpp"
 #include "tests/e2e/bench/servers.hpp"
+#include "tests/e2e/harness/fleet.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -142,7 +142,7 @@ void run(benchmark::State& state, Fleet::Duty duty) {
     raise_open_files_limit();
     Servers servers{1};
     if (!servers.leader()) return state.SkipWithError("no server leads");
-    const Fleet fleet{servers.rpc(0), static_cast<std::size_t>(state.range(0)), duty};
+    const Fleet fleet{servers[0].rpc(), static_cast<std::size_t>(state.range(0)), duty};
     if (!fleet.wait_until_ready()) {
         const auto seen = fleet.seen();
         const std::string text = std::to_string(seen.ready) + " nodes were ready in time, and " +

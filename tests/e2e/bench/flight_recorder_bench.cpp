@@ -27,8 +27,8 @@ void flight_recorder(benchmark::State& state) {
     };
     std::vector<double> ratios;
     for (auto _ : state) {
-        const double without = rate(plain.rpc(*plain_leader));
-        ratios.push_back(rate(recorded.rpc(*recorded_leader)) / without);
+        const double without = rate(plain[*plain_leader].rpc());
+        ratios.push_back(rate(recorded[*recorded_leader].rpc()) / without);
         state.counters["plain_per_second"] = without;
     }
     std::ranges::sort(ratios);

@@ -61,7 +61,7 @@ void restart(benchmark::State& state) {
     for (auto _ : state) {
         Servers servers{1};
         if (!servers.leader()) return state.SkipWithError("no server leads");
-        if (Writers{servers.rpc(0), nodes}.write_for(std::chrono::milliseconds{0}).refused > 0)
+        if (Writers{servers[0].rpc(), nodes}.write_for(std::chrono::milliseconds{0}).refused > 0)
             return state.SkipWithError("writes were refused");
         if (servers[0].stop() != 0) return state.SkipWithError("the server did not stop in order");
         const std::uint64_t last = lengthen(servers.raft_directory(0) / "store",

@@ -28,13 +28,13 @@ bool send_once(io::HttpClient& client, std::size_t connection, std::uint64_t num
     return answer && answer->status == 200;
 }
 
-double rate_of(const SecuredCluster& agents, bool writes) {
+double rate_of(const cluster::Machine& server, bool writes) {
     static std::atomic<std::uint64_t> number{1};
     std::atomic<std::uint64_t> done{0};
     // Connect first, so that the handshakes are not measured.
     std::vector<std::unique_ptr<io::HttpClient>> clients(connections);
     for (auto& client : clients) {
-        client = agents.connect(0);
+        client = server.connect();
         (void)client->request("GET", "/v1/regions");
     }
     const auto until = cluster::Clock::now() + run_time;
@@ -54,16 +54,16 @@ double rate_of(const SecuredCluster& agents, bool writes) {
 bool prepare(SecuredCluster& agents, const SecurityOptions& security) {
     agents.run(0, security);
     if (security.acl) {
-        if (!cluster::eventually([&] { return agents.bootstrap(); })) return false;
-        (void)agents.send(
-            0, "POST", "/v1/acl/policy/jobs",
+        if (!cluster::eventually([&] { return agents.try_bootstrap(); })) return false;
+        (void)agents[0].send(
+            "POST", "/v1/acl/policy/jobs",
             R"({"Name": "jobs", "Rules": "namespace \"default\" { policy = \"write\" }"})");
         const auto made =
-            agents.send(0, "POST", "/v1/acl/token", R"({"Type": "client", "Policies": ["jobs"]})");
-        agents.token =
+            agents[0].send("POST", "/v1/acl/token", R"({"Type": "client", "Policies": ["jobs"]})");
+        agents[0].token =
             cluster::text(schema::parse_json(made.body).value_or(cluster::Json{}), {"SecretID"});
     }
-    return cluster::eventually([&] { return rate_of(agents, true) > 0; });
+    return cluster::eventually([&] { return rate_of(agents[0], true) > 0; });
 }
 
 double median_of(std::vector<double> values) {
@@ -81,8 +81,8 @@ void cost(benchmark::State& bench, const SecurityOptions& security, bool writes)
     while (bench.KeepRunning()) {
         // Alternate which server is measured first.
         const bool open_first = rates.size() % 2 == 0;
-        const double first = rate_of(open_first ? open : secured, writes);
-        const double second = rate_of(open_first ? secured : open, writes);
+        const double first = rate_of(open_first ? open[0] : secured[0], writes);
+        const double second = rate_of(open_first ? secured[0] : open[0], writes);
         rates.push_back(open_first ? first : second);
         ratios.push_back(open_first ? second / first : first / second);
     }

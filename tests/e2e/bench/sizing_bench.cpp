@@ -4,8 +4,8 @@
 #include <benchmark/benchmark.h>
 
 #include "tests/e2e/bench/fleet_jobs.hpp"
-#include "tests/e2e/harness/fleet.hpp"
 #include "tests/e2e/bench/servers.hpp"
+#include "tests/e2e/harness/fleet.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -14,8 +14,7 @@ constexpr std::size_t allocations_of_a_job = 100;
 constexpr double mib = 1 << 20;
 
 double memory_mib(const Machine& server, const std::string& field) {
-    const std::string status = content_of("/proc/" + std::to_string(server.pid()) + "/status");
-    return std::stod(status.substr(status.find(field) + field.size())) / 1024;
+    return static_cast<double>(server.memory_kib(field)) / 1024;
 }
 
 double size_mib(const std::filesystem::path& folder) {
@@ -52,14 +51,14 @@ void sizing(benchmark::State& state) {
     while (state.KeepRunning()) {
         Servers servers{1};
         if (!servers.leader()) return state.SkipWithError("no server leads");
-        const Fleet fleet{servers.rpc(0), static_cast<std::size_t>(state.range(0)),
+        const Fleet fleet{servers[0].rpc(), static_cast<std::size_t>(state.range(0)),
                           Fleet::Duty::allocations};
         if (!fleet.wait_until_ready() || !run_version(servers[0], fleet, jobs, 0))
             return state.SkipWithError("the first version did not run in time");
-        state.counters["running_MiB"] = memory_mib(servers[0], "VmRSS:");
+        state.counters["running_MiB"] = memory_mib(servers[0], "VmRSS");
         if (!run_version(servers[0], fleet, jobs, 1))
             return state.SkipWithError("the second version did not run in time");
-        state.counters["peak_MiB"] = memory_mib(servers[0], "VmHWM:");
+        state.counters["peak_MiB"] = memory_mib(servers[0], "VmHWM");
         state.counters["disk_MiB"] = size_mib(servers.raft_directory(0).parent_path());
     }
 }
@@ -110,7 +109,7 @@ const Machine* kill_leader(benchmark::State& state, Servers& servers, Fleet& fle
     const std::size_t leader = servers.leader().value();
     const Machine& survivor = servers[(leader + 1) % servers.size()];
     const std::uint64_t index = survivor.api().register_job(job("before", 0)).job_modify_index;
-    state.counters["running_MiB"] = memory_mib(servers[leader], "VmRSS:");
+    state.counters["running_MiB"] = memory_mib(servers[leader], "VmRSS");
     servers[leader].kill();
     fleet.count_heartbeats();
     const auto gap = seconds_until(
@@ -142,7 +141,7 @@ bool lose_third(benchmark::State& state, const Machine& leader, Fleet& fleet) {
     state.counters["then_replaced_s"] = replaced.value_or(0);
     state.counters["lost_allocations"] = static_cast<double>(allocations_that_are(leader, "Lost"));
     state.counters["leader_cpu_s"] = cpu_seconds(leader) - cpu_before;
-    state.counters["peak_MiB"] = memory_mib(leader, "VmHWM:");
+    state.counters["peak_MiB"] = memory_mib(leader, "VmHWM");
     return noticed && replaced;
 }
 
@@ -153,7 +152,7 @@ void fleet_failures(benchmark::State& state) {
                                "\nfailover_heartbeat_ttl = \"" +
                                std::to_string(300 / state.range(2)) + "s\"\n"};
         if (!servers.leader()) return state.SkipWithError("no server leads");
-        Fleet fleet{{servers.rpc(0), servers.rpc(1), servers.rpc(2)},
+        Fleet fleet{{servers[0].rpc(), servers[1].rpc(), servers[2].rpc()},
                     static_cast<std::size_t>(state.range(0)),
                     Fleet::Duty::allocations};
         const auto jobs = static_cast<std::size_t>(state.range(1)) / allocations_of_a_job;

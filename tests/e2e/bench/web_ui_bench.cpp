@@ -11,8 +11,8 @@
 
 #include "io/http/web_socket_client.hpp"
 #include "tests/e2e/bench/fleet_jobs.hpp"
-#include "tests/e2e/harness/fleet.hpp"
 #include "tests/e2e/bench/servers.hpp"
+#include "tests/e2e/harness/fleet.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -120,7 +120,8 @@ void web_ui(benchmark::State& state) {
     // These settings close the server block and open a limits block, which the harness then closes.
     Servers servers{1, "}\nlimits {\nhttp_max_conns_per_client = 0\n"};
     if (!servers.leader()) return state.SkipWithError("no server leads");
-    const Fleet fleet{servers.rpc(0), allocations / allocations_per_node, Fleet::Duty::allocations};
+    const Fleet fleet{servers[0].rpc(), allocations / allocations_per_node,
+                      Fleet::Duty::allocations};
     if (!fleet.wait_until_ready()) return state.SkipWithError("the nodes were not ready in time");
     Api api = servers[0].api();
     for (std::size_t i = 0; i < jobs; ++i) {

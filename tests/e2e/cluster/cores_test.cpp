@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "tests/e2e/harness/dev_machine.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -35,10 +35,10 @@ TEST(DevAgent, runs_a_task_on_the_core_that_it_has_to_itself) {
     if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
     DevMachine agent;
     ASSERT_TRUE(agent.wait_until_ready());
-    const auto file = agent.machine().directory() / "pinned.hcl";
+    const auto file = agent.directory() / "pinned.hcl";
     const auto run = [&](std::vector<std::string> arguments) {
         std::string output;
-        (void)agent.machine().command(std::move(arguments), output);
+        (void)agent.command(std::move(arguments), output);
         return output;
     };
     std::ofstream{file} << job_with(60'000);

@@ -6,9 +6,9 @@
 
 #include "engine/storage/layout.hpp"
 #include "io/store/store.hpp"
-#include "tests/e2e/harness/cluster.hpp"
 #include "tests/e2e/cluster/damage.hpp"
-#include "tests/e2e/harness/lone_server.hpp"
+#include "tests/e2e/harness/cluster.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -177,7 +177,7 @@ void expect_torn_ends_are_cut(Machine& machine, std::size_t jobs) {
 
 TEST(CorruptLog, what_was_acknowledged_is_there_or_the_server_says_why_it_does_not_start) {
     LoneServer server{""};
-    Machine& machine = server.machine();
+    Machine& machine = server;
     server.register_jobs(job_count);
     machine.kill();
     Patient patient{machine};

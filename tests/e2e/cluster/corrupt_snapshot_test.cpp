@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "tests/e2e/cluster/damage.hpp"
-#include "tests/e2e/harness/lone_server.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -41,8 +41,8 @@ bool is_settled(const Machine& machine, std::uint64_t trailing, std::uint64_t& a
 void fill_and_stop(LoneServer& server, std::uint64_t trailing) {
     server.register_jobs(job_count);
     std::uint64_t applied = 0;
-    ASSERT_TRUE(eventually([&] { return is_settled(server.machine(), trailing, applied); }));
-    ASSERT_EQ(server.machine().stop(), 0);
+    ASSERT_TRUE(eventually([&] { return is_settled(server, trailing, applied); }));
+    ASSERT_EQ(server.stop(), 0);
 }
 
 std::string settings(std::uint64_t trailing) {
@@ -53,39 +53,37 @@ std::string settings(std::uint64_t trailing) {
 TEST(CorruptSnapshot, an_older_one_and_the_log_stand_in_for_the_newest) {
     LoneServer server{settings(long_log)};
     fill_and_stop(server, long_log);
-    const auto files = snapshots_of(server.machine());
+    const auto files = snapshots_of(server);
     ASSERT_EQ(files.size(), 2U);
     damage(files[1]);
-    server.machine().start();
+    server.start();
     std::optional<Json> jobs;
     ASSERT_TRUE(eventually([&] {
-        jobs = server.machine().api().get("/v1/jobs?consistent");
+        jobs = server.api().get("/v1/jobs?consistent");
         return jobs.has_value();
     }));
     EXPECT_EQ(items(*jobs).size(), std::size_t{job_count});
-    expect_told(
-        content_of(server.machine().log()),
-        {files[1].string() + ": ", "is damaged", "starts from " + files[0].filename().string()});
+    expect_told(content_of(server.log()), {files[1].string() + ": ", "is damaged",
+                                           "starts from " + files[0].filename().string()});
     // It does not count among those that are kept: of the two that are sound none goes too early.
     EXPECT_TRUE(fs::exists(files[1].string() + ".damaged"));
 
-    ASSERT_EQ(server.machine().stop(), 0);
-    for (const auto& file : snapshots_of(server.machine())) damage(file);
-    expect_told(refusal_of(server.machine()),
-                {"no file can be loaded", files[0].string() + ": ", "is damaged",
-                 "it joins the others", "from a backup"});
+    ASSERT_EQ(server.stop(), 0);
+    for (const auto& file : snapshots_of(server)) damage(file);
+    expect_told(refusal_of(server), {"no file can be loaded", files[0].string() + ": ",
+                                     "is damaged", "it joins the others", "from a backup"});
 }
 
 TEST(CorruptSnapshot, an_older_one_is_refused_where_the_log_begins_after_it) {
     LoneServer server{settings(short_log)};
     fill_and_stop(server, short_log);
-    const auto files = snapshots_of(server.machine());
+    const auto files = snapshots_of(server);
     ASSERT_EQ(files.size(), 2U);
     damage(files[1]);
-    expect_told(refusal_of(server.machine()),
+    expect_told(refusal_of(server),
                 {files[1].string() + ": ", "is damaged", files[0].string() + ", ends with entry ",
                  "but the log begins after entry ", "it joins the others", "from a backup"});
-    EXPECT_EQ(snapshots_of(server.machine()), files) << "a refusal changes nothing";
+    EXPECT_EQ(snapshots_of(server), files) << "a refusal changes nothing";
 }
 
 }  // namespace

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "tests/e2e/harness/dev_machine.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -33,7 +33,7 @@ void write(const fs::path& file, const std::string& text) {
 TEST(DevAgent, takes_its_tasks_and_its_files_along_and_nothing_else) {
     if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
     DevMachine agent;
-    const fs::path data = agent.machine().directory() / "data";
+    const fs::path data = agent.directory() / "data";
     write(data / "server" / "raft" / "version", "3\n");
     ASSERT_TRUE(agent.wait_until_ready());
     ASSERT_EQ(agent.api().register_job(job("short-lived", 3)).fate, Written::Fate::done);
@@ -41,7 +41,7 @@ TEST(DevAgent, takes_its_tasks_and_its_files_along_and_nothing_else) {
     const auto pids = tasks_below(data);
     for (const pid_t pid : pids) EXPECT_EQ(::kill(pid, 0), 0) << pid;
 
-    EXPECT_EQ(agent.machine().stop(), 0);
+    EXPECT_EQ(agent.stop(), 0);
     for (const pid_t pid : pids)
         EXPECT_TRUE(eventually([&] { return ::kill(pid, 0) != 0; })) << pid << " still runs";
     EXPECT_EQ(content_of(data / "server" / "raft" / "version"), "3\n");

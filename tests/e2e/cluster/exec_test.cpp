@@ -3,17 +3,15 @@
 #include <gtest/gtest.h>
 #include <poll.h>
 #include <pty.h>
-#include <stdlib.h>
 #include <sys/ioctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
-#include <deque>
 #include <filesystem>
 #include <fstream>
 
-#include "tests/e2e/harness/machine.hpp"
+#include "tests/e2e/harness/cluster.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -38,11 +36,6 @@ job "web" {
     }
   }
 })";
-
-std::string client_blocks(const std::string& server) {
-    return "client {\n  enabled = true\n  servers = [\"" + server +
-           "\"]\n}\nplugin \"raw_exec\" {\n  config {\n    enabled = true\n  }\n}\n";
-}
 
 // Runs a command on a pseudo-terminal, as an interactive user would.
 class TerminalSession {
@@ -123,46 +116,24 @@ protected:
 
     struct Site {
         Site() {
-            const auto port = [this](int i) {
-                return static_cast<std::uint16_t>(ports.first() + i);
-            };
-            machines.emplace_back("server", root, port(0),
-                                  "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n");
-            for (const int i : {1, 2}) {
-                machines.emplace_back("node-" + std::to_string(i), root, port(3 * i),
-                                      client_blocks(machines.front().rpc()));
-            }
-            for (Machine& one : machines) one.start();
+            cluster.start();
             std::ofstream{root / "web.nomad.hcl"} << job_file;
             EXPECT_TRUE(eventually([&] {
                 std::string output;
-                return machines.front().command(
+                return cluster.server(0).command(
                            {"job", "run", "-detach", (root / "web.nomad.hcl").string()}, output) ==
                        0;
             }));
             EXPECT_TRUE(eventually([&] {
-                const auto all = machines.front().api().get("/v1/allocations");
+                const auto all = cluster.server(0).api().get("/v1/allocations");
                 if (!all || items(*all).empty()) return false;
                 allocation = text(items(*all).front(), {"ID"});
                 return text(items(*all).front(), {"ClientStatus"}) == "running";
             }));
         }
-        ~Site() {
-            machines.clear();
-            kill_all_that_mention(root.string());
-            std::error_code ignored;
-            fs::remove_all(root, ignored);
-        }
 
-        static fs::path make_root() {
-            std::string pattern =
-                (fs::temp_directory_path() / ("drover-exec-" + std::string(6, 'X'))).string();
-            return ::mkdtemp(pattern.data());
-        }
-
-        Ports ports{9};
-        fs::path root = make_root();
-        std::deque<Machine> machines;
+        Cluster cluster{OnLoopback{.clients = 2}};
+        const fs::path root = cluster.root();
         std::string allocation;
     };
 
@@ -187,36 +158,36 @@ protected:
 };
 
 TEST_F(AllocExec, works_through_every_agent_and_returns_the_exit_code) {
-    for (const Machine& machine : site_->machines) {
+    for (const Machine* machine : site_->cluster.machines()) {
         std::string output;
         EXPECT_EQ(
-            run_at(machine, {"web", "sh", "-c", "echo $COLOUR; echo err >&2; exit 7"}, output), 7)
-            << machine.name() << ": " << output;
-        EXPECT_EQ(output, "blue\nerr\n") << machine.name();
+            run_at(*machine, {"web", "sh", "-c", "echo $COLOUR; echo err >&2; exit 7"}, output), 7)
+            << machine->name() << ": " << output;
+        EXPECT_EQ(output, "blue\nerr\n") << machine->name();
     }
 }
 
 TEST_F(AllocExec, large_input_and_output_arrive_unchanged) {
-    for (const Machine& machine : site_->machines) {
+    for (const Machine* machine : site_->cluster.machines()) {
         const fs::path input = site_->root / "input", back = site_->root / "back";
         std::string output;
         ASSERT_EQ(run({"/bin/sh", "-c", "head -c 20000001 /dev/urandom > " + input.string()},
                       site_->root, output),
                   0);
         std::string command;
-        for (const auto& word : exec(machine, {"web", "cat"})) command += word + " ";
+        for (const auto& word : exec(*machine, {"web", "cat"})) command += word + " ";
         EXPECT_EQ(run({"/bin/sh", "-c",
                        command + "< " + input.string() + " > " + back.string() + " && cmp " +
                            input.string() + " " + back.string()},
                       site_->root, output),
                   0)
-            << machine.name() << ": " << output;
+            << machine->name() << ": " << output;
     }
 }
 
 TEST_F(AllocExec, uses_and_restores_the_callers_terminal) {
-    for (const Machine& machine : site_->machines) {
-        TerminalSession session{exec(machine, {"web", "sh"})};
+    for (const Machine* machine : site_->cluster.machines()) {
+        TerminalSession session{exec(*machine, {"web", "sh"})};
         session.type("stty size; tty\r");
         EXPECT_TRUE(session.sees("31 97")) << session.seen();
         EXPECT_TRUE(session.sees("/dev/pts/")) << session.seen();
@@ -231,20 +202,20 @@ TEST_F(AllocExec, uses_and_restores_the_callers_terminal) {
 }
 
 TEST_F(AllocExec, kills_the_command_when_the_caller_disconnects) {
-    for (const Machine& machine : site_->machines) {
+    for (const Machine* machine : site_->cluster.machines()) {
         {
-            TerminalSession session{exec(machine, {"web", "sleep", "4711"})};
+            TerminalSession session{exec(*machine, {"web", "sleep", "4711"})};
             ASSERT_TRUE(eventually([] { return processes_of("sleep 4711") == 1; }));
             session.type("~.");
             EXPECT_EQ(session.exit_code(), 1) << session.seen();
             EXPECT_TRUE(session.is_restored());
         }
-        EXPECT_TRUE(eventually([] { return processes_of("sleep 4711") == 0; })) << machine.name();
+        EXPECT_TRUE(eventually([] { return processes_of("sleep 4711") == 0; })) << machine->name();
         {
-            const Process killed{exec(machine, {"web", "sleep", "4711"}), site_->root / "killed"};
+            const Process killed{exec(*machine, {"web", "sleep", "4711"}), site_->root / "killed"};
             ASSERT_TRUE(eventually([] { return processes_of("sleep 4711") == 1; }));
         }
-        EXPECT_TRUE(eventually([] { return processes_of("sleep 4711") == 0; })) << machine.name();
+        EXPECT_TRUE(eventually([] { return processes_of("sleep 4711") == 0; })) << machine->name();
     }
 }
 
@@ -257,34 +228,35 @@ TEST_F(AllocExec, reports_an_unknown_command_or_task_in_one_line) {
          {Row{{"web", "no-such-thing"}, "the task has no command \"no-such-thing\""},
           Row{{"-task=other", "web", "true"}, "unknown task name \"other\""}}) {
         std::string output;
-        EXPECT_EQ(run_at(site_->machines.back(), row.arguments, output), 1);
+        EXPECT_EQ(run_at(site_->cluster.client(1), row.arguments, output), 1);
         EXPECT_NE(output.find(row.expected), std::string::npos) << output;
         EXPECT_EQ(std::count(output.begin(), output.end(), '\n'), 1) << output;
     }
 }
 
 TEST_F(AllocExec, lists_and_runs_job_actions) {
-    for (const Machine& machine : site_->machines) {
+    for (const Machine* machine : site_->cluster.machines()) {
         std::string output;
-        EXPECT_EQ(machine.command({"job", "action", "-job=web"}, output), 0);
+        EXPECT_EQ(machine->command({"job", "action", "-job=web"}, output), 0);
         EXPECT_NE(output.find("greet   web         server"), std::string::npos) << output;
         output.clear();
-        EXPECT_EQ(machine.command({"job", "action", "-job=web", "greet"}, output), 4);
+        EXPECT_EQ(machine->command({"job", "action", "-job=web", "greet"}, output), 4);
         EXPECT_EQ(output, "hello blue\n");
     }
 }
 
 TEST_F(AllocExec, every_agent_reports_resource_usage) {
     const auto allocation =
-        site_->machines.front().api().get("/v1/allocation/" + site_->allocation);
+        site_->cluster.server(0).api().get("/v1/allocation/" + site_->allocation);
     ASSERT_TRUE(allocation);
     const std::string node = text(*allocation, {"NodeID"});
-    for (const Machine& machine : site_->machines) {
-        const auto use = machine.api().get("/v1/client/allocation/" + site_->allocation + "/stats");
-        ASSERT_TRUE(use) << machine.name();
+    for (const Machine* machine : site_->cluster.machines()) {
+        const auto use =
+            machine->api().get("/v1/client/allocation/" + site_->allocation + "/stats");
+        ASSERT_TRUE(use) << machine->name();
         EXPECT_GT(number(*use, {"Tasks", "server", "ResourceUsage", "MemoryStats", "RSS"}), 0U);
-        const auto host = machine.api().get("/v1/client/stats?node_id=" + node);
-        ASSERT_TRUE(host) << machine.name();
+        const auto host = machine->api().get("/v1/client/stats?node_id=" + node);
+        ASSERT_TRUE(host) << machine->name();
         EXPECT_GT(number(*host, {"Memory", "Total"}), 0U);
     }
 }
@@ -293,11 +265,11 @@ TEST_F(AllocExec, every_agent_reports_resource_usage) {
 TEST_F(AllocExec, zz_ends_with_an_error_when_the_task_stops) {
     std::string output;
     Process follower{{DROVER_PROGRAM, "alloc", "logs", "-f", "-job",
-                      "-address=" + site_->machines[1].url(), "web"},
+                      "-address=" + site_->cluster.client(0).url(), "web"},
                      site_->root / "followed"};
-    TerminalSession session{exec(site_->machines.back(), {"web", "sleep", "4712"})};
+    TerminalSession session{exec(site_->cluster.client(1), {"web", "sleep", "4712"})};
     ASSERT_TRUE(eventually([] { return processes_of("sleep 4712") == 1; }));
-    ASSERT_EQ(site_->machines.front().command({"job", "stop", "-detach", "web"}, output), 0);
+    ASSERT_EQ(site_->cluster.server(0).command({"job", "stop", "-detach", "web"}, output), 0);
     EXPECT_EQ(session.exit_code(), 1);
     EXPECT_TRUE(session.sees("the task has ended, and the command with it")) << session.seen();
     EXPECT_TRUE(session.is_restored());

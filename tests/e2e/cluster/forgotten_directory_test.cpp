@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "tests/e2e/harness/lone_server.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -28,9 +28,8 @@ bool start_and_register(Machine& machine) {
 }
 
 TEST(ForgottenDirectory, IsRemovedWhenTheAgentRestarts) {
-    LoneServer agent{"}\nclient {\n  enabled = true\n"};
-    Machine& machine = agent.machine();
-    const fs::path allocations = machine.directory() / "data" / "alloc";
+    TestAgent machine{server_block() + client_block()};
+    const fs::path allocations = machine.data() / "alloc";
     const fs::path forgotten = allocations / "11111111-2222-3333-4444-555555555555";
     ASSERT_TRUE(eventually([&] { return registrations(machine) > 0; }));
     // The agent writes its state asynchronously, so an early kill could leave no state.
@@ -45,7 +44,7 @@ TEST(ForgottenDirectory, IsRemovedWhenTheAgentRestarts) {
     // keeps the directory.
     machine.kill();
     fs::create_directories(forgotten);
-    fs::remove_all(machine.directory() / "data" / "client" / "state");
+    fs::remove_all(machine.data() / "client" / "state");
     ASSERT_TRUE(start_and_register(machine));
     EXPECT_TRUE(fs::exists(forgotten));
 }

@@ -10,7 +10,7 @@
 #include "engine/schema/json_value.hpp"
 #include "engine/storage/layout.hpp"
 #include "io/store/store.hpp"
-#include "tests/e2e/harness/lone_server.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -146,7 +146,7 @@ const std::vector<Damage>& damages() {
 int fsck(const LoneServer& server, std::vector<std::string> arguments, std::string& output) {
     output.clear();
     arguments.insert(arguments.begin(), {"operator", "fsck"});
-    return server.machine().offline(std::move(arguments), output);
+    return server.offline(std::move(arguments), output);
 }
 
 bool tells(const Json& examined, const Damage& damage) {
@@ -159,7 +159,7 @@ bool tells(const Json& examined, const Damage& damage) {
 }
 
 void expect_found(const LoneServer& server, const Damage& damage, std::uint64_t last) {
-    const fs::path copy = server.machine().directory() / "copy";
+    const fs::path copy = server.directory() / "copy";
     fs::remove_all(copy);
     fs::copy(server.data(), copy, fs::copy_options::recursive);
     damage.cause(copy, last);
@@ -179,7 +179,7 @@ TEST(Fsck, what_a_real_server_left_is_clean_and_each_damage_is_found_with_its_pl
     EXPECT_NE(output.find("is in use by a running process; stop the server first"),
               std::string::npos)
         << output;
-    ASSERT_EQ(server.machine().stop(), 0);
+    ASSERT_EQ(server.stop(), 0);
 
     const auto before = contents(server.data());
     ASSERT_EQ(fsck(server, {"-json", server.data()}, output), 0) << output;

@@ -2,10 +2,10 @@
 // acknowledge, they stop and say why, and they come back with all that they acknowledged.
 #include <gtest/gtest.h>
 
-#include "tests/e2e/harness/cluster.hpp"
 #include "tests/e2e/cluster/damage.hpp"
-#include "tests/e2e/harness/lone_server.hpp"
+#include "tests/e2e/harness/cluster.hpp"
 #include "tests/e2e/harness/small_disk.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -68,22 +68,21 @@ TEST(FullDisk, a_server_that_cannot_write_stops_and_comes_back_with_all_that_it_
                       }};
     server.register_jobs(3);
     disk.fill(1 << 10);
-    const Told told = write_until_refused(server.machine(), "large-");
+    const Told told = write_until_refused(server, "large-");
     EXPECT_GT(told.done.size(), 2U);
-    EXPECT_EQ(server.machine().wait_for_end(), 1);
-    expect_told(content_of(server.machine().log()),
+    EXPECT_EQ(server.wait_for_end(), 1);
+    expect_told(content_of(server.log()),
                 {"writing the log failed", "/server/raft/store", "No space left on device",
                  "bytes are free", "make room on that file system", "stopped for good"});
 
     disk.fill(0);
-    expect_told(refusal_of(server.machine()), {"Error starting agent", "/server/raft/",
-                                               "No space left on device (", "bytes are free"});
+    expect_told(refusal_of(server), {"Error starting agent", "/server/raft/",
+                                     "No space left on device (", "bytes are free"});
 
     disk.free();
-    server.machine().start();
-    expect_all_of(told, server.machine());
-    EXPECT_EQ(server.machine().api().register_job(register_job("after", 1, 0)).fate,
-              Written::Fate::done);
+    server.start();
+    expect_all_of(told, server);
+    EXPECT_EQ(server.api().register_job(register_job("after", 1, 0)).fate, Written::Fate::done);
 }
 
 TEST(FullDisk, of_three_servers_the_other_two_go_on_and_the_third_catches_up) {
@@ -118,25 +117,23 @@ TEST(FullDisk, a_snapshot_that_finds_no_room_is_reported_and_tried_again_and_sto
                                      machine.directory().parent_path());
                       }};
     const auto told = [&] {
-        return content_of(server.machine().log()).find("saving the snapshot at index ") !=
-               std::string::npos;
+        return content_of(server.log()).find("saving the snapshot at index ") != std::string::npos;
     };
     server.register_jobs(40);
     ASSERT_TRUE(eventually(told));
-    expect_told(content_of(server.machine().log()),
+    expect_told(content_of(server.log()),
                 {"/server/raft/snapshots: there is no room for ", "of 65536 bytes are free",
                  "make room on that file system; it is tried again later"});
-    EXPECT_TRUE(fs::is_empty(raft_of(server.machine()) / "snapshots"));
-    EXPECT_TRUE(server.machine().runs());
+    EXPECT_TRUE(fs::is_empty(raft_of(server) / "snapshots"));
+    EXPECT_TRUE(server.runs());
 
     disk.resize(32 << 10);
     for (int i = 0; i < 20; ++i) {
-        ASSERT_EQ(
-            server.machine().api().register_job(register_job("b" + std::to_string(i), 1, 0)).fate,
-            Written::Fate::done);
+        ASSERT_EQ(server.api().register_job(register_job("b" + std::to_string(i), 1, 0)).fate,
+                  Written::Fate::done);
     }
-    EXPECT_TRUE(eventually(
-        [&] { return !files_in(raft_of(server.machine()) / "snapshots", ".snapshot").empty(); }));
+    EXPECT_TRUE(
+        eventually([&] { return !files_in(raft_of(server) / "snapshots", ".snapshot").empty(); }));
 }
 
 // The disk fails once and is well again: what it did with the bytes before is not known.
@@ -149,16 +146,16 @@ TEST(FailedSync, the_first_one_stops_the_server_though_the_disk_recovers) {
     ::unsetenv("LD_PRELOAD");
     server.register_jobs(3);
     std::ofstream{order} << "/server/raft/store/";
-    const Told told = write_until_refused(server.machine(), "large-");
+    const Told told = write_until_refused(server, "large-");
     EXPECT_TRUE(told.done.empty()) << "acknowledged without a sync";
-    EXPECT_EQ(server.machine().wait_for_end(), 1);
+    EXPECT_EQ(server.wait_for_end(), 1);
     EXPECT_FALSE(fs::exists(order)) << "no sync was failed";
     fs::remove(order);
-    expect_told(content_of(server.machine().log()),
+    expect_told(content_of(server.log()),
                 {"writing the log failed", "/server/raft/store", "Input/output error",
                  "check free space, permissions and the disk's health", "stopped for good"});
-    server.machine().start();
-    EXPECT_GE(ids(server.machine()).size(), 3U);
+    server.start();
+    EXPECT_GE(ids(server).size(), 3U);
 }
 
 }  // namespace

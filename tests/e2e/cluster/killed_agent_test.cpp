@@ -4,16 +4,12 @@
 
 #include "engine/schema/client_state.pb.h"
 #include "io/store/store.hpp"
-#include "tests/e2e/harness/lone_server.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr const char* with_a_client =
-    "}\nclient {\n  enabled = true\n}\nplugin \"raw_exec\" {\n  config {\n    enabled = true\n  "
-    "}\n";
 
 constexpr const char* job_file = R"(
 job "once" {
@@ -69,14 +65,8 @@ void forget_the_start(const std::string& data) {
     ASSERT_TRUE((*store)->write(std::move(batch)).has_value());
 }
 
-std::string content_of(const fs::path& path) {
-    std::ifstream file{path};
-    return {std::istreambuf_iterator<char>{file}, {}};
-}
-
 TEST(KilledAgent, ReattachesToATaskWhoseStartWasNotStored) {
-    LoneServer agent{with_a_client};
-    Machine& machine = agent.machine();
+    TestAgent machine{server_block() + client_block() + raw_exec_block};
     std::ofstream{machine.directory() / "once.nomad"} << job_file;
     std::string output;
     ASSERT_TRUE(eventually([&] {
@@ -89,12 +79,12 @@ TEST(KilledAgent, ReattachesToATaskWhoseStartWasNotStored) {
         return all && items(*all).size() == 1 ? items(*all).front() : Json{};
     };
     ASSERT_TRUE(eventually([&] { return text(allocation(), {"ClientStatus"}) == "running"; }));
-    const fs::path folder = fs::path{agent.data()} / "alloc" / text(allocation(), {"ID"});
+    const fs::path folder = machine.data() / "alloc" / text(allocation(), {"ID"});
     const fs::path log = folder / "alloc" / "logs" / "once.stdout.0";
     ASSERT_TRUE(eventually([&] { return content_of(log).ends_with("\n"); }));
     const std::string process = content_of(log);
     machine.kill();
-    forget_the_start(agent.data());
+    forget_the_start(machine.data());
     // Put a directory at the template's destination, so that preparing the task a second time would
     // fail.
     const fs::path destination = folder / "once" / "local" / "told";

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "tests/e2e/harness/dev_machine.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -68,7 +68,7 @@ protected:
     std::string run(std::vector<std::string> arguments, int code = 0) {
         std::string output, told;
         for (const auto& one : arguments) told += one + " ";
-        EXPECT_EQ(agent_.machine().command(std::move(arguments), output), code) << told << output;
+        EXPECT_EQ(agent_.command(std::move(arguments), output), code) << told << output;
         return output;
     }
     static void shows(const std::string& output, const std::string& part) {
@@ -81,9 +81,9 @@ protected:
 TEST_F(Commands, a_payload_reaches_its_task) {
     if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
     ASSERT_TRUE(agent_.wait_until_ready());
-    shows(run({"job", "run", write_file(agent_.machine(), "task.hcl", task_job)}),
+    shows(run({"job", "run", write_file(agent_, "task.hcl", task_job)}),
           "Job registration successful");
-    const std::string words = write_file(agent_.machine(), "words.txt", "good morning");
+    const std::string words = write_file(agent_, "words.txt", "good morning");
     shows(run({"job", "dispatch", "task", words}, 1), "Meta lacks what the job requires: \"who\"");
     shows(run({"job", "dispatch", "-meta", "who", "task", words}, 1), "is not key=value");
     shows(run({"job", "dispatch", "-meta", "who=she", "task", words + ".not"}, 1),
@@ -109,7 +109,7 @@ TEST_F(Commands, a_payload_reaches_its_task) {
 
 TEST_F(Commands, a_periodic_job_tells_its_times_and_a_version_its_tag) {
     ASSERT_TRUE(agent_.wait_until_ready());
-    const std::string file = write_file(agent_.machine(), "nightly.hcl", nightly_job);
+    const std::string file = write_file(agent_, "nightly.hcl", nightly_job);
     shows(run({"job", "plan", file}, 1), "next periodic launch would be at");
     shows(run({"job", "run", file}), "Approximate next launch time: ");
     shows(run({"job", "periodic", "force", "nightly"}), "Force periodic successful");

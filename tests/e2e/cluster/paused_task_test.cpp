@@ -1,13 +1,11 @@
 // Tests `alloc pause` and `disable_remote_exec` through each agent of a cluster: the task's own
 // node, the server (which forwards to that node), and another node (which forwards to the server).
 #include <gtest/gtest.h>
-#include <stdlib.h>
 
-#include <deque>
 #include <filesystem>
 #include <fstream>
 
-#include "tests/e2e/harness/machine.hpp"
+#include "tests/e2e/harness/cluster.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -35,37 +33,19 @@ job "web" {
 class PausedTasks : public testing::Test {
 protected:
     PausedTasks() {
-        const auto port = [this](int i) { return static_cast<std::uint16_t>(ports_.first() + i); };
-        machines_.emplace_back("server", root_, port(0),
-                               "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n");
-        for (const int i : {1, 2}) {
-            machines_.emplace_back(
-                "node-" + std::to_string(i), root_, port(3 * i),
-                "client {\n  enabled = true\n  disable_remote_exec = true\n  servers = [\"" +
-                    machines_.front().rpc() + "\"]\n}\n");
-        }
-        for (Machine& one : machines_) one.start();
-        const fs::path file = root_ / "web.nomad.hcl";
+        cluster_.start();
+        const fs::path file = cluster_.root() / "web.nomad.hcl";
         std::ofstream{file} << job_file;
         EXPECT_TRUE(eventually([&] {
             std::string output;
-            return machines_.front().command({"job", "run", "-detach", file.string()}, output) == 0;
+            return cluster_.server(0).command({"job", "run", "-detach", file.string()}, output) ==
+                   0;
         }));
         EXPECT_TRUE(reaches_state("running"));
     }
-    ~PausedTasks() override {
-        machines_.clear();
-        std::error_code ignored;
-        fs::remove_all(root_, ignored);
-    }
 
-    static fs::path make_root() {
-        std::string pattern =
-            (fs::temp_directory_path() / ("drover-told-" + std::string(6, 'X'))).string();
-        return ::mkdtemp(pattern.data());
-    }
     Json allocation() {
-        const auto all = machines_.front().api().get("/v1/allocations");
+        const auto all = cluster_.server(0).api().get("/v1/allocations");
         return all && !items(*all).empty() ? items(*all).front() : Json{};
     }
     bool reaches_state(const std::string& state) {
@@ -80,32 +60,30 @@ protected:
         return output;
     }
 
-    Ports ports_{9};
-    fs::path root_ = make_root();
-    std::deque<Machine> machines_;
+    Cluster cluster_{OnLoopback{.clients = 2, .in_client = "disable_remote_exec = true"}};
 };
 
 TEST_F(PausedTasks, are_paused_and_resumed_through_any_agent) {
-    for (const Machine& machine : machines_) {
-        command(machine, {"pause", "-job", "web", "server"}, 0);
-        EXPECT_EQ(command(machine, {"pause", "-status", "-job", "web", "server"}, 0),
+    for (const Machine* machine : cluster_.machines()) {
+        command(*machine, {"pause", "-job", "web", "server"}, 0);
+        EXPECT_EQ(command(*machine, {"pause", "-status", "-job", "web", "server"}, 0),
                   "Pause state: \"force_pause\"\n");
         EXPECT_TRUE(reaches_state("pending"));
-        command(machine, {"pause", "-state=scheduled", "-task=server", "-job", "web"}, 0);
-        EXPECT_EQ(command(machine, {"pause", "-status", "-job", "web", "server"}, 0),
+        command(*machine, {"pause", "-state=scheduled", "-task=server", "-job", "web"}, 0);
+        EXPECT_EQ(command(*machine, {"pause", "-status", "-job", "web", "server"}, 0),
                   "Pause state: \"\"\n");
         EXPECT_TRUE(reaches_state("running"));
     }
-    const Machine& any = machines_.back();
+    const Machine& any = cluster_.client(1);
     EXPECT_NE(command(any, {"pause", "-state=stop", "-job", "web"}, 1)
                   .find("-state must be pause, run or scheduled, not \"stop\""),
               std::string::npos);
     EXPECT_NE(command(any, {"pause", "-status", "-job", "web"}, 1).find("specify the task"),
               std::string::npos);
 
-    for (const Machine& machine : machines_) {
+    for (const Machine* machine : cluster_.machines()) {
         const std::string error_text = command(
-            machine, {"exec", "-address=" + machine.url(), "-task=server", "-job", "web", "true"},
+            *machine, {"exec", "-address=" + machine->url(), "-task=server", "-job", "web", "true"},
             1);
         EXPECT_NE(error_text.find("disable_remote_exec"), std::string::npos) << error_text;
     }

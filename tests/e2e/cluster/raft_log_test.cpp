@@ -6,7 +6,7 @@
 #include "engine/schema/json_value.hpp"
 #include "engine/storage/layout.hpp"
 #include "io/store/store.hpp"
-#include "tests/e2e/harness/lone_server.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -18,12 +18,12 @@ class RaftLog : public ::testing::Test {
 protected:
     RaftLog() {
         server_.register_jobs(3);
-        EXPECT_EQ(server_.machine().stop(), 0);
+        EXPECT_EQ(server_.stop(), 0);
     }
     int command(std::vector<std::string> words, std::string& output) {
         words.insert(words.begin(), {"operator", "raft"});
         words.push_back(server_.data());
-        return server_.machine().offline(std::move(words), output);
+        return server_.offline(std::move(words), output);
     }
     std::vector<Json> entries(int code) {
         std::string output;
@@ -102,11 +102,10 @@ TEST_F(RaftLog, tells_how_far_it_reaches) {
 
 TEST_F(RaftLog, is_not_read_while_the_server_runs_or_where_there_is_none) {
     std::string output;
-    EXPECT_EQ(server_.machine().offline({"operator", "raft", "logs", "/nowhere"}, output), 2);
+    EXPECT_EQ(server_.offline({"operator", "raft", "logs", "/nowhere"}, output), 2);
     EXPECT_NE(output.find("holds no server's data"), std::string::npos) << output;
-    server_.machine().start();
-    ASSERT_TRUE(
-        eventually([&] { return server_.machine().api().get("/v1/agent/self").has_value(); }));
+    server_.start();
+    ASSERT_TRUE(eventually([&] { return server_.api().get("/v1/agent/self").has_value(); }));
     output.clear();
     EXPECT_EQ(command({"logs"}, output), 2) << output;
 }

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include "tests/e2e/harness/lone_server.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -23,7 +23,7 @@ fs::path only_snapshot(const LoneServer& server) {
 int snapshot(const LoneServer& server, std::vector<std::string> arguments, std::string& output) {
     output.clear();
     arguments.insert(arguments.begin(), {"operator", "snapshot"});
-    return server.machine().offline(std::move(arguments), output);
+    return server.offline(std::move(arguments), output);
 }
 
 std::uint64_t records(const Json& inspected, const std::string& name) {
@@ -37,7 +37,7 @@ TEST(SnapshotInspect, shows_a_servers_snapshot_and_names_what_is_damaged_in_a_ba
     LoneServer server{"  raft_snapshot_threshold = 20\n  raft_trailing_logs = 8\n"};
     server.register_jobs(30);
     ASSERT_TRUE(eventually([&] { return !only_snapshot(server).empty(); }));
-    ASSERT_EQ(server.machine().stop(), 0);
+    ASSERT_EQ(server.stop(), 0);
     const fs::path file = only_snapshot(server);
     const std::string name = file.filename().string();
 
@@ -53,7 +53,7 @@ TEST(SnapshotInspect, shows_a_servers_snapshot_and_names_what_is_damaged_in_a_ba
     EXPECT_EQ(text(configuration.front(), {"ID"}),
               content_of(fs::path{server.data()} / "server/node-id").substr(0, 36));
     EXPECT_EQ(text(configuration.front(), {"Address"}),
-              "127.0.0.1:" + std::to_string(server.machine().http() + 1));
+              "127.0.0.1:" + std::to_string(server.http() + 1));
 
     ASSERT_EQ(snapshot(server, {"state", file}, output), 0) << output;
     const auto state = schema::parse_json(output);

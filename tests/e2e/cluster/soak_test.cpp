@@ -18,10 +18,10 @@
 
 #include "engine/base/prng.hpp"
 #include "sim/script/workloads/history.hpp"
-#include "tests/e2e/cluster/recordings.hpp"
 #include "tests/e2e/cluster/changing_jobs.hpp"
-#include "tests/e2e/harness/cluster.hpp"
 #include "tests/e2e/cluster/faults.hpp"
+#include "tests/e2e/cluster/recordings.hpp"
+#include "tests/e2e/harness/cluster.hpp"
 #include "tests/e2e/harness/leader_gap.hpp"
 #include "tests/long_form.hpp"
 

@@ -8,14 +8,14 @@
 #include <vector>
 
 #include "io/http/http_server.hpp"
-#include "tests/e2e/harness/dev_machine.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 #include "tests/io/waiting.hpp"
 
 namespace drover::agent::cluster {
 namespace {
 
 std::ptrdiff_t thread_count_of(DevMachine& agent) {
-    const auto folder = "/proc/" + std::to_string(agent.machine().pid()) + "/task";
+    const auto folder = "/proc/" + std::to_string(agent.pid()) + "/task";
     return std::distance(std::filesystem::directory_iterator{folder}, {});
 }
 
@@ -89,11 +89,11 @@ TEST(DevAgent, keeps_a_download_for_as_long_as_it_lives_and_no_longer) {
     const std::string url = "http://" + silent->address() + "/file";
     ASSERT_EQ(agent.api().register_job(job_with_download(1, url)).fate, Written::Fate::done);
     ASSERT_TRUE(requests.wait_for_count(1));
-    const pid_t getter = getter_of(agent.machine().pid());
+    const pid_t getter = getter_of(agent.pid());
     ASSERT_NE(getter, 0);
     pause_for(std::chrono::seconds{2});
     EXPECT_TRUE(is_getter(getter));
-    ::kill(agent.machine().pid(), SIGKILL);
+    ::kill(agent.pid(), SIGKILL);
     EXPECT_TRUE(eventually([&] { return !is_getter(getter); }));
 }
 

@@ -1,63 +1,27 @@
 #include "tests/e2e/harness/cluster.hpp"
 
 #include <gtest/gtest.h>
-#include <stdlib.h>
-#include <sys/stat.h>
 
 #include <algorithm>
-#include <iostream>
-#include <stdexcept>
 
 namespace drover::agent::cluster {
 namespace {
 
-namespace fs = std::filesystem;
-
-constexpr std::uint16_t ports_each = 3;
 constexpr std::size_t servers_max = 3, clients_max = 2;
-constexpr std::size_t log_bytes_shown = 6000;
-
-fs::path make_root() {
-    std::string pattern =
-        (fs::temp_directory_path() / ("drover-cluster-" + std::string(6, 'X'))).string();
-    if (::mkdtemp(pattern.data()) == nullptr) throw std::runtime_error{pattern};
-    ::chmod(pattern.c_str(), 0755);
-    return pattern;
-}
 
 std::string name_of(const char* kind, std::size_t i) { return kind + std::to_string(i + 1); }
 
-std::string list_of(const std::vector<std::string>& addresses) {
-    std::string list;
-    for (const auto& one : addresses) list += (list.empty() ? "\"" : ", \"") + one + "\"";
-    return "[" + list + "]";
-}
-
-std::string server_block(const std::vector<std::string>& join, const std::string& told) {
-    return "server {\n" + told +
-           "  enabled = true\n  bootstrap_expect = 3\n"
-           "  server_join {\n    retry_join = " +
-           list_of(join) + "\n  }\n}\n";
-}
-
-std::string client_blocks(const std::vector<std::string>& servers) {
-    return "client {\n  enabled = true\n  servers = " + list_of(servers) +
-           "\n  cpu_total_compute = 20000\n  memory_total_mb = 16000\n}\n"
-           "plugin \"raw_exec\" {\n  config {\n    enabled = true\n  }\n}\n";
-}
-
 }  // namespace
 
-Cluster::Cluster(const std::vector<std::string>& told, Place place) : root_{make_root()} {
+Cluster::Cluster(const std::vector<std::string>& told, Place place) {
     if (place == Place::hosts && hosts::Site::refusal().empty()) {
         place_on_hosts(told);
     } else {
-        place_on_loopback(told);
+        place_on_loopback(told, {servers_max, clients_max, "", fixed_resources});
     }
 }
 
-Cluster::Cluster(const AsTheyCome& machines)
-    : root_{make_root()}, site_{std::make_unique<hosts::Site>()} {
+Cluster::Cluster(const AsTheyCome& machines) : site_{std::make_unique<hosts::Site>()} {
     std::string first;
     for (std::size_t i = 0; i < machines.servers; ++i) {
         const hosts::Host& host = site_->add(name_of("server-", i), machines.hosts);
@@ -66,14 +30,16 @@ Cluster::Cluster(const AsTheyCome& machines)
         const std::size_t expected = alone ? machines.alone_expecting : machines.servers;
         std::vector<std::string> flags{"-server", "-bootstrap-expect=" + std::to_string(expected)};
         if (!alone) flags.push_back("-retry-join=" + first);
-        servers_.emplace_back(host, root_, machines.settings, std::move(flags));
+        servers_.emplace_back(host, root(), machines.settings, std::move(flags));
     }
     for (std::size_t i = 0; i < machines.clients; ++i) {
-        clients_.emplace_back(site_->add(name_of("client-", i), machines.hosts), root_,
+        clients_.emplace_back(site_->add(name_of("client-", i), machines.hosts), root(),
                               machines.settings,
                               std::vector<std::string>{"-client", "-servers=" + first});
     }
 }
+
+Cluster::Cluster(const OnLoopback& layout) { place_on_loopback({}, layout); }
 
 hosts::Host& Cluster::host_of(const Machine& machine) { return site_->host(machine.name()); }
 
@@ -87,50 +53,27 @@ void Cluster::place_on_hosts(const std::vector<std::string>& told) {
     }
     const std::string general = "log_level = \"DEBUG\"\n";
     for (std::size_t i = 0; i < servers_max; ++i) {
-        servers_.emplace_back(*hosts[i], root_,
-                              general + server_block(servers, i < told.size() ? told[i] : ""));
+        servers_.emplace_back(*hosts[i], root(),
+                              general + server_block(i < told.size() ? told[i] : "", servers));
     }
     for (std::size_t i = 0; i < clients_max; ++i) {
-        clients_.emplace_back(site_->add(name_of("client-", i)), root_,
-                              general + client_blocks(servers));
+        clients_.emplace_back(site_->add(name_of("client-", i)), root(),
+                              general + client_block(servers, fixed_resources) + raw_exec_block);
     }
 }
 
-void Cluster::place_on_loopback(const std::vector<std::string>& told) {
-    ports_.emplace(static_cast<std::uint16_t>((servers_max + clients_max) * ports_each));
-    const auto port = [this](std::size_t machine, std::size_t offset) {
-        return static_cast<std::uint16_t>(ports_->first() + machine * ports_each + offset);
-    };
+void Cluster::place_on_loopback(const std::vector<std::string>& told, const OnLoopback& layout) {
     std::vector<std::string> rpc, serf;
-    for (std::size_t i = 0; i < servers_max; ++i) {
-        rpc.push_back("127.0.0.1:" + std::to_string(port(i, 1)));
-        serf.push_back("127.0.0.1:" + std::to_string(port(i, 2)));
+    for (std::size_t i = 0; i < layout.servers; ++i) {
+        const Machine& server = servers_.emplace_back(name_of("server-", i), root());
+        rpc.push_back(server.rpc());
+        serf.push_back(server.serf());
     }
-    for (std::size_t i = 0; i < servers_max; ++i) {
-        servers_.emplace_back(name_of("server-", i), root_, port(i, 0),
-                              server_block(serf, i < told.size() ? told[i] : ""));
-    }
-    for (std::size_t i = 0; i < clients_max; ++i) {
-        clients_.emplace_back(name_of("client-", i), root_, port(servers_max + i, 0),
-                              client_blocks(rpc));
-    }
-}
-
-Cluster::~Cluster() {
-    for (Machine* machine : machines()) {
-        machine->kill();
-        if (!::testing::Test::HasFailure()) continue;
-        const std::string log = content_of(machine->log());
-        const std::size_t from = log.size() - std::min(log.size(), log_bytes_shown);
-        std::cout << "---- the end of what " << machine->name() << " logged\n"
-                  << log.substr(from) << "\n";
-    }
-    site_.reset();
-    if (ports_) kill_all_that_mention(root_.string());
-    std::error_code ignored;
-    for (int i = 0; i < 50 && fs::exists(root_, ignored); ++i) {
-        fs::remove_all(root_, ignored);  // a dying task may still write
-        if (fs::exists(root_, ignored)) pause_for(std::chrono::milliseconds{20});
+    for (std::size_t i = 0; i < layout.servers; ++i)
+        servers_[i].configure(server_block(i < told.size() ? told[i] : layout.in_server, serf));
+    for (std::size_t i = 0; i < layout.clients; ++i) {
+        clients_.emplace_back(layout.clients == 1 ? "client" : name_of("client-", i), root(),
+                              client_block(rpc, layout.in_client) + raw_exec_block);
     }
 }
 

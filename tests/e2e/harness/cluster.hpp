@@ -38,18 +38,22 @@ struct AsTheyCome {
     std::size_t alone_expecting{0};
 };
 
+// Any number of agents on loopback. Their nodes have raw_exec, and a sole one is named "client".
+struct OnLoopback {
+    std::size_t servers{1}, clients{0};
+    std::string in_server{}, in_client{};  // settings for the blocks of these names
+};
+
 class Cluster {
 public:
     // What is told of the n-th server goes into its server block.
     explicit Cluster(const std::vector<std::string>& told = {}, Place place = Place::hosts);
     // Only where hosts can be made.
     explicit Cluster(const AsTheyCome& machines);
-    // Shows what the agents logged if the test has failed.
-    ~Cluster();
-    Cluster(const Cluster&) = delete;
-    Cluster& operator=(const Cluster&) = delete;
+    explicit Cluster(const OnLoopback& layout);
 
     void start();
+    [[nodiscard]] const std::filesystem::path& root() const { return root_.path(); }
     [[nodiscard]] Machine& server(std::size_t i) { return servers_[i]; }
     [[nodiscard]] Machine& client(std::size_t i) { return clients_[i]; }
     [[nodiscard]] std::size_t server_count() const { return servers_.size(); }
@@ -79,11 +83,11 @@ public:
 
 private:
     void place_on_hosts(const std::vector<std::string>& told);
-    void place_on_loopback(const std::vector<std::string>& told);
+    void place_on_loopback(const std::vector<std::string>& told, const OnLoopback& layout);
 
-    std::filesystem::path root_;
+    // In this order, the agents end before their hosts, and those before their files.
+    ScratchFolder root_;
     std::unique_ptr<hosts::Site> site_;
-    std::optional<Ports> ports_;
     std::deque<Machine> servers_;
     std::deque<Machine> clients_;
 };

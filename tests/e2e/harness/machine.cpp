@@ -1,11 +1,14 @@
 #include "tests/e2e/harness/machine.hpp"
 
+#include <gtest/gtest.h>
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdlib>
 #include <fstream>
+#include <iostream>
 #include <stdexcept>
 #include <utility>
 
@@ -17,31 +20,20 @@ namespace fs = std::filesystem;
 
 constexpr std::uint16_t default_http_port = 4646;
 
-namespace {
-
-// The variable lets a benchmark measure the program of another release.
-const char* program() {
+std::string tested_program() {
     const char* const other = std::getenv("DROVER_PROGRAM");
     return other != nullptr ? other : DROVER_PROGRAM;
 }
 
-}  // namespace
-
-Machine::Machine(std::string name, const fs::path& root, std::uint16_t first_port,
-                 const std::string& settings, std::vector<std::string> flags)
+Machine::Machine(std::string name, const fs::path& root, const std::string& settings,
+                 std::vector<std::string> flags)
     : name_{std::move(name)},
       directory_{root / name_},
-      first_port_{first_port},
+      ports_{std::in_place, std::uint16_t{3}},
+      first_port_{ports_->first()},
       arguments_{"-config", (directory_ / "agent.hcl").string()} {
     fs::create_directories(directory_);
-    std::ofstream config{directory_ / "agent.hcl"};
-    config << "name      = \"" << name_ << "\"\n"
-           << "data_dir  = \"" << (directory_ / "data").string() << "\"\n"
-           << "bind_addr = \"127.0.0.1\"\n"
-           << "log_level = \"DEBUG\"\n"
-           << "ports {\n  http = " << first_port_ << "\n  rpc = " << first_port_ + 1
-           << "\n  serf = " << first_port_ + 2 << "\n}\n"
-           << settings;
+    configure(settings);
     arguments_.insert(arguments_.end(), flags.begin(), flags.end());
 }
 
@@ -60,7 +52,34 @@ Machine::Machine(const hosts::Host& host, const fs::path& root, const std::strin
     arguments_.insert(arguments_.end(), flags.begin(), flags.end());
 }
 
-std::string Machine::endpoint(std::uint16_t port) const {
+Machine::~Machine() {
+    kill();
+    if (!::testing::Test::HasFailure()) return;
+    constexpr std::size_t bytes_shown = 6000;
+    const std::string all = logged();
+    std::cout << "---- the end of what " << name_ << " logged\n"
+              << all.substr(all.size() - std::min(all.size(), bytes_shown)) << "\n";
+}
+
+void Machine::configure(const std::string& settings) const {
+    std::ofstream config{directory_ / "agent.hcl"};
+    config << "name      = \"" << name_ << "\"\n"
+           << "data_dir  = \"" << data().string() << "\"\n"
+           << "bind_addr = \"127.0.0.1\"\n"
+           << "log_level = \"DEBUG\"\n"
+           << "ports {\n  http = " << first_port_ << "\n  rpc = " << first_port_ + 1
+           << "\n  serf = " << first_port_ + 2 << "\n}\n"
+           << settings;
+}
+
+void Machine::amend(const std::string& settings) {
+    const fs::path file = directory_ / "amended.hcl";
+    if (!fs::exists(file)) arguments_.push_back("-config=" + file.string());
+    std::ofstream{file} << settings;
+}
+
+std::string Machine::endpoint(int offset) const {
+    const auto port = static_cast<std::uint16_t>(first_port_ + offset);
     return host_ == nullptr ? "127.0.0.1:" + std::to_string(port) : host_->endpoint(port);
 }
 
@@ -73,10 +92,41 @@ void Machine::record_flights(const std::string& public_pem) {
     arguments_.push_back("-config=" + (directory_ / "recorder.hcl").string());
 }
 
-void Machine::start() {
-    std::vector<std::string> command{program(), "agent"};
+void Machine::start(const std::string& program) {
+    std::vector<std::string> command{program, "agent"};
     command.insert(command.end(), arguments_.begin(), arguments_.end());
     process_ = std::make_unique<Process>(command, log(), host_);
+}
+
+void Machine::restart(const std::string& program) {
+    if (runs()) {
+        EXPECT_EQ(stop(), 0) << name_ << " does not stop in order";
+    }
+    start(program);
+}
+
+bool Machine::boot() {
+    if (runs() && stop() != 0) return false;
+    fs::remove(log());
+    start();
+    return eventually([&] { return !runs() || mentions(logged(), "agent started"); }) && runs();
+}
+
+bool Machine::await_log(const std::string& part) const {
+    return eventually([&] { return mentions(logged(), part); });
+}
+
+bool Machine::await_leader() const {
+    return eventually([&] { return !text(get("/v1/status/leader"), {}).empty(); });
+}
+
+bool Machine::wait_until_ready(std::size_t nodes) const {
+    const auto is_ready = [](const Json& node) { return text(node, {"Status"}) == "ready"; };
+    return eventually([&] {
+        const Json list = get("/v1/nodes");
+        return !list.is_null() &&
+               std::cmp_equal(std::ranges::count_if(items(list), is_ready), nodes);
+    });
 }
 
 void Machine::ask_to_stop() const { process_->signal(SIGTERM); }
@@ -91,14 +141,23 @@ std::optional<int> Machine::stop() {
     return wait_for_end();
 }
 
-int Machine::command(std::vector<std::string> arguments, std::string& output) const {
+int Machine::command(std::vector<std::string> arguments, std::string& output,
+                     const std::string& program) const {
     if (host_ == nullptr) arguments.push_back("-address=" + url());
-    return offline(std::move(arguments), output);
+    return offline(std::move(arguments), output, program);
 }
 
-int Machine::offline(std::vector<std::string> arguments, std::string& output) const {
-    arguments.insert(arguments.begin(), program());
+int Machine::offline(std::vector<std::string> arguments, std::string& output,
+                     const std::string& program) const {
+    arguments.insert(arguments.begin(), program);
     return run(arguments, directory_, output, host_);
+}
+
+std::string Machine::cli(std::vector<std::string> arguments, int code, int words) const {
+    arguments.insert(arguments.begin() + words, {"-address=" + url(), "-token=" + token});
+    std::string output;
+    EXPECT_EQ(offline(std::move(arguments), output), code) << output;
+    return output;
 }
 
 bool Machine::has_process(pid_t number) const {
@@ -107,5 +166,49 @@ bool Machine::has_process(pid_t number) const {
 }
 
 void Machine::kill() { process_.reset(); }
+
+std::size_t Machine::memory_kib(const std::string& field) const {
+    const std::string status = content_of("/proc/" + std::to_string(pid()) + "/status");
+    return std::stoul(status.substr(status.find(field + ":")).substr(field.size() + 1));
+}
+
+std::unique_ptr<io::HttpClient> Machine::connect(const std::string& as) const {
+    io::HttpClientOptions options;
+    options.address = url();
+    options.silence_timeout = patience;
+    if (https) options.https.files = *https;
+    if (const std::string& secret = as.empty() ? token : as; !secret.empty())
+        options.headers.emplace_back("X-Nomad-Token", secret);
+    auto client = io::HttpClient::create(std::move(options));
+    if (!client) throw std::runtime_error{client.error().message};
+    return std::move(*client);
+}
+
+io::HttpResponse Machine::send(const std::string& method, const std::string& target,
+                               const std::string& body, const std::string& as) const {
+    auto response = connect(as)->request(method, target, body);
+    return response ? std::move(*response) : io::HttpResponse{0, {}, {}};
+}
+
+Json Machine::get(const std::string& target) const {
+    const io::HttpResponse response = send("GET", target);
+    return response.status == 200 ? schema::parse_json(response.body).value_or(Json{}) : Json{};
+}
+
+Json Machine::json(const std::string& method, const std::string& target,
+                   const std::string& body) const {
+    const io::HttpResponse response = send(method, target, body);
+    EXPECT_EQ(response.status, 200U) << target << ": " << response.body;
+    return schema::parse_json(response.body).value_or(Json{});
+}
+
+bool Machine::try_bootstrap() {
+    const io::HttpResponse response = send("PUT", "/v1/acl/bootstrap");
+    if (response.status != 200) return false;
+    token = text(schema::parse_json(response.body).value(), {"SecretID"});
+    return true;
+}
+
+void Machine::bootstrap() { token = text(json("PUT", "/v1/acl/bootstrap"), {"SecretID"}); }
 
 }  // namespace drover::agent::cluster

@@ -20,7 +20,7 @@ namespace drover::agent::cluster {
 namespace fs = std::filesystem;
 
 Process::Process(const std::vector<std::string>& command, const fs::path& log,
-                 const hosts::Host* host) {
+                 const hosts::Host* host, int input) {
     // Everything that allocates comes before the fork: other threads may hold the heap's lock.
     std::vector<char*> arguments;
     for (const auto& one : command) arguments.push_back(const_cast<char*>(one.c_str()));
@@ -33,6 +33,7 @@ Process::Process(const std::vector<std::string>& command, const fs::path& log,
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (there != nullptr && !there->enter()) ::_exit(127);
     const int file = ::open(path.c_str(), O_CREAT | O_WRONLY | O_APPEND, 0644);
+    ::dup2(input, STDIN_FILENO);
     ::dup2(file, STDOUT_FILENO);
     ::dup2(file, STDERR_FILENO);
     ::close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);

@@ -21,9 +21,10 @@ namespace drover::agent::cluster {
 class Process {
 public:
     // Output goes to the end of `log`. Spawned from the main thread only: the kernel ties the
-    // child's life to the thread that made it. Runs on this machine where no host is given.
+    // child's life to the thread that made it. Runs on this machine where no host is given. Reads
+    // from the descriptor `input`.
     Process(const std::vector<std::string>& command, const std::filesystem::path& log,
-            const hosts::Host* host = nullptr);
+            const hosts::Host* host = nullptr, int input = 0);
     ~Process();
     Process(const Process&) = delete;
     Process& operator=(const Process&) = delete;

@@ -1,16 +1,11 @@
-// Runs servers and nodes as real processes on loopback. Each can be restarted with different
-// security settings or with the binary of another release.
+// A cluster on loopback whose members can be restarted with other security settings, or with the
+// program of another release.
 #pragma once
 
-#include <cstdint>
-#include <deque>
-#include <filesystem>
-#include <memory>
-#include <optional>
+#include <stdexcept>
 #include <string>
-#include <vector>
 
-#include "tests/e2e/harness/machine.hpp"
+#include "tests/e2e/harness/cluster.hpp"
 
 namespace drover::agent::closing {
 
@@ -22,47 +17,57 @@ struct SecurityOptions {
     std::string program{DROVER_PROGRAM};
 };
 
-class SecuredCluster {
+class SecuredCluster : public cluster::Cluster {
 public:
-    // Members are numbered with the servers first. The constructor starts no agent.
-    SecuredCluster(std::size_t servers, std::size_t nodes);
-    ~SecuredCluster();
-    SecuredCluster(const SecuredCluster&) = delete;
-    SecuredCluster& operator=(const SecuredCluster&) = delete;
+    // Starts no agent.
+    SecuredCluster(std::size_t servers, std::size_t nodes)
+        : Cluster{cluster::OnLoopback{.servers = servers,
+                                      .clients = nodes,
+                                      .in_client = std::string{cluster::fixed_resources} +
+                                                   cluster::without_container_runtimes}} {
+        const std::string script = R"(cd "$1" && "$0" tls ca create &&
+            for role in server client cli; do "$0" tls cert create -$role || exit 1; done)";
+        std::string output;
+        if (cluster::run({"/bin/sh", "-c", script, DROVER_PROGRAM, root()}, root(), output) != 0)
+            throw std::runtime_error{output};
+    }
+
+    // Members are numbered with the servers first.
+    [[nodiscard]] cluster::Machine& operator[](std::size_t member) {
+        return *machines().at(member);
+    }
 
     // Starts the member with these settings. A running member is first stopped gracefully.
-    void run(std::size_t member, const SecurityOptions& security);
+    void run(std::size_t member, const SecurityOptions& security) {
+        cluster::Machine& machine = (*this)[member];
+        std::string settings = "log_level = \"INFO\"\n";
+        if (security.acl) settings += cluster::acl_block;
+        if (security.audit) settings += "audit { enabled = true }\n";
+        machine.https.reset();
+        if (security.tls) {
+            machine.https = credentials("cli");
+            settings += cluster::tls_block(
+                credentials(member < server_count() ? "server" : "client"),
+                std::string{"http = true\nrpc = true\nverify_server_hostname = true\n"
+                            "verify_https_client = true\nrpc_upgrade_mode = "} +
+                    (security.accepts_plain ? "true\n" : "false\n"));
+        }
+        machine.amend(settings);
+        machine.restart(security.program);
+    }
 
-    // Returns an HTTP client that matches the member's current TLS settings and sends `token`.
-    [[nodiscard]] std::unique_ptr<io::HttpClient> connect(std::size_t member) const;
-    // Returns status 0 if the member does not respond.
-    [[nodiscard]] io::HttpResponse send(std::size_t member, const std::string& method,
-                                        const std::string& target, std::string body = {}) const;
-    // Returns null unless the status is 200.
-    [[nodiscard]] cluster::Json get(std::size_t member, const std::string& target) const;
-    // Bootstraps the ACL system and stores the management token in `token`. Returns false if the
-    // request fails.
-    [[nodiscard]] bool bootstrap();
-    // Runs the current CLI against a member that has TLS disabled, and returns the exit code.
-    [[nodiscard]] int command(std::size_t member, std::vector<std::string> words,
-                              std::string& output) const;
-    [[nodiscard]] std::string log_tails() const;
-
-    std::string token;
+    // Bootstraps the ACL system, and sends the management token to every member from then on.
+    [[nodiscard]] bool try_bootstrap() {
+        if (!server(0).try_bootstrap()) return false;
+        for (cluster::Machine* machine : machines()) machine->token = server(0).token;
+        return true;
+    }
 
 private:
-    struct Member {
-        cluster::Machine machine;
-        SecurityOptions security{};
-        std::unique_ptr<cluster::Process> process{};
-    };
-    [[nodiscard]] std::string settings(std::size_t member, const SecurityOptions& security) const;
-    void make_certificates() const;
-
-    std::size_t servers_;
-    std::filesystem::path root_;
-    cluster::Ports ports_;
-    std::deque<Member> members_;
+    [[nodiscard]] io::CredentialFiles credentials(const std::string& role) const {
+        const std::string own = root() / ("global-" + role + "-nomad");
+        return {root() / "nomad-agent-ca.pem", "", own + ".pem", own + "-key.pem"};
+    }
 };
 
 }  // namespace drover::agent::closing

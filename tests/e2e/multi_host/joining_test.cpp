@@ -54,7 +54,7 @@ TEST_F(Joining, a_failed_join_reports_the_reason) {
     // The servers keep contacting each other after the command, and both log the conflict.
     for (std::size_t i = 0; i < 2; ++i) {
         EXPECT_TRUE(eventually([&] {
-            return content_of(cluster.server(i).log()).find("belongs to another cluster") !=
+            return cluster.server(i).logged().find("belongs to another cluster") !=
                    std::string::npos;
         }));
     }

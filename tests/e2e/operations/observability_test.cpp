@@ -23,8 +23,7 @@ namespace {
 const std::string no_such_node = "11111111-1111-1111-1111-111111111111";
 
 std::string node_block(const std::string& settings = "") {
-    return "client {\n enabled = true\n meta { zone = \"a\" }\n" + settings +
-           "\n}\nplugin \"raw_exec\" {\n config { enabled = true }\n}\n";
+    return client_block({}, "meta { zone = \"a\" }\n" + settings) + raw_exec_block;
 }
 
 std::string status_and_body(const io::HttpResponse& response) {
@@ -35,18 +34,13 @@ std::string status_and_body(const io::HttpResponse& response) {
 bool streams(
     const TestAgent& agent, const std::string& target, const std::string& expected,
     const std::function<void()>& on_chunk = [] {}) {
-    io::HttpClientOptions options;
-    options.address = agent.machine.url();
-    options.silence_timeout = patience;
-    options.headers.emplace_back("X-Nomad-Token", agent.token);
     const auto deadline = Clock::now() + patience;
     std::string seen;
-    (void)(*io::HttpClient::create(options))
-        ->stream("GET", target, {}, [&](std::string_view chunk) {
-            seen += chunk;
-            on_chunk();
-            return !mentions(seen, expected) && Clock::now() < deadline;
-        });
+    (void)agent.connect()->stream("GET", target, {}, [&](std::string_view chunk) {
+        seen += chunk;
+        on_chunk();
+        return !mentions(seen, expected) && Clock::now() < deadline;
+    });
     return mentions(seen, expected);
 }
 
@@ -100,7 +94,8 @@ TEST(LoneServer, pushes_metrics_to_a_unix_socket_that_appears_late_and_is_recrea
         "server { enabled = true }\ntelemetry {\n collection_interval = \"50ms\"\n datadog_address "
         "= \"unix://" +
         path + "\"\n}\n"};
-    ASSERT_TRUE(eventually([&] { return mentions(agent.log(), "did not reach datadog_address"); }));
+    ASSERT_TRUE(
+        eventually([&] { return mentions(agent.logged(), "did not reach datadog_address"); }));
     for (int life = 0; life < 2; ++life) {
         drivers::UniqueFd sink;
         sink.reset(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
@@ -124,7 +119,7 @@ protected:
         socklen_t size = sizeof address;
         ASSERT_EQ(::bind(sink.get(), reinterpret_cast<sockaddr*>(&address), size), 0);
         ASSERT_EQ(::getsockname(sink.get(), reinterpret_cast<sockaddr*>(&address), &size), 0);
-        agent.emplace(one_server() + node_block() + R"(
+        agent.emplace(server_block() + node_block() + R"(
             enable_debug = true
             telemetry {
               prometheus_metrics         = true
@@ -191,8 +186,8 @@ TEST_F(WholeAgent, metadata_is_checked_and_outlasts_a_restart) {
     for (const std::string key : {"a b", "a..b", "a.", "1a", "*"})
         EXPECT_EQ(change("{\"" + key + "\":\"x\"}").status, 400U) << key;
     const auto changed = change(R"({"zone":null,"a.b-c":"x","never":null})");
-    ASSERT_EQ(agent->machine.stop(), 0);
-    agent->machine.start();
+    ASSERT_EQ(agent->stop(), 0);
+    agent->start();
     ASSERT_TRUE(agent->await_leader());
     EXPECT_EQ(agent->send("GET", "/v1/client/metadata").body, changed.body);
     const Json meta = agent->json("GET", "/v1/client/metadata");
@@ -240,10 +235,9 @@ TEST_F(WholeAgent, updates_its_scheduler_count_and_server_list) {
     EXPECT_EQ(put(0, R"("_core","system")").body, R"({"server_id":"one.global","num_schedulers":0,)"
                                                   R"("enabled_schedulers":["_core","system"]})");
     EXPECT_EQ(items(at(agent->json("GET", "/v1/agent/schedulers"), {"schedulers"})).size(), 1U);
-    EXPECT_EQ(
-        status_and_body(agent->send("PUT", "/v1/agent/servers?address=" + agent->machine.rpc())),
-        "200 ");
-    EXPECT_EQ(agent->send("GET", "/v1/agent/servers").body, "[\"" + agent->machine.rpc() + "\"]");
+    EXPECT_EQ(status_and_body(agent->send("PUT", "/v1/agent/servers?address=" + agent->rpc())),
+              "200 ");
+    EXPECT_EQ(agent->send("GET", "/v1/agent/servers").body, "[\"" + agent->rpc() + "\"]");
 }
 
 // Returns a job whose task ignores stop signals and runs until the file `release` exists.
@@ -274,7 +268,7 @@ protected:
         authority.emplace();
         const io::CredentialFiles files =
             authority->issue("server.global.nomad", {.dns_names = {"client.global.nomad"}});
-        agent.emplace(one_server("num_schedulers = 1") + node_block() +
+        agent.emplace(server_block("num_schedulers = 1") + node_block() +
                       "tls {\n rpc = true\n ca_file = \"" + files.ca_file + "\"\n cert_file = \"" +
                       files.certificate + "\"\n key_file = \"" + files.key + "\"\n}\n" + R"(
             telemetry {
@@ -408,10 +402,9 @@ protected:
                                    "server {\n enabled = true\n bootstrap_expect = 2\n";
         agents.emplace_back(server + "}\n", "first");
         agents.emplace_back(server + " retry_join = [\"127.0.0.1:" +
-                                std::to_string(agents[0].machine.http() + 2) + "\"]\n}\n",
+                                std::to_string(agents[0].http() + 2) + "\"]\n}\n",
                             "second");
-        agents.emplace_back(acl + node_block("servers = [\"" + agents[0].machine.rpc() + "\"]"),
-                            "node");
+        agents.emplace_back(acl + node_block("servers = [\"" + agents[0].rpc() + "\"]"), "node");
         ASSERT_TRUE(agents[0].await_leader());
         ASSERT_TRUE(eventually([] {
             const auto answer = agents[0].send("PUT", "/v1/acl/bootstrap");
@@ -444,10 +437,10 @@ TEST_F(ThreeAgents, every_agent_forwards_requests_to_every_other) {
             EXPECT_TRUE(streams(queried, "/v1/agent/monitor?plain=true&log_level=debug&" + target,
                                 "[DEBUG] monitor: "));
         }
-        const Json meta = queried.json(
-            "POST", "/v1/client/metadata",
-            R"({"NodeID":")" + node + R"(","Meta":{"by":")" + queried.machine.name() + "\"}}");
-        EXPECT_EQ(text(meta, {"Dynamic", "by"}), queried.machine.name());
+        const Json meta =
+            queried.json("POST", "/v1/client/metadata",
+                         R"({"NodeID":")" + node + R"(","Meta":{"by":")" + queried.name() + "\"}}");
+        EXPECT_EQ(text(meta, {"Dynamic", "by"}), queried.name());
         EXPECT_GT(number(queried.json("GET", "/v1/client/stats?node_id=" + node), {"Uptime"}), 0U);
         EXPECT_EQ(status_and_body(queried.send("PUT", "/v1/client/gc?node_id=" + node)), "200 ");
         for (const auto& [target, expected] : std::map<std::string, std::string>{
@@ -459,8 +452,7 @@ TEST_F(ThreeAgents, every_agent_forwards_requests_to_every_other) {
                  {"/v1/client/stats?node_id=" + no_such_node, "404 Unknown node " + no_such_node},
                  {"/v1/agent/monitor?server_id=leader&node_id=" + node,
                   "400 Cannot target node and server simultaneously"}})
-            EXPECT_EQ(status_and_body(queried.send("GET", target)), expected)
-                << queried.machine.name();
+            EXPECT_EQ(status_and_body(queried.send("GET", target)), expected) << queried.name();
     }
 }
 
@@ -494,12 +486,12 @@ TEST_F(ThreeAgents, an_idle_monitor_sends_heartbeats_and_ends_when_its_token_is_
 
 TEST_F(ThreeAgents, a_node_accepts_only_reachable_servers_and_a_stopped_node_has_no_path) {
     const std::string put = "/v1/agent/servers?address=";
-    const std::string no_server = "127.0.0.1:" + std::to_string(agents[2].machine.http() + 1);
+    const std::string no_server = "127.0.0.1:" + std::to_string(agents[2].http() + 1);
     EXPECT_TRUE(mentions(status_and_body(agents[2].send("PUT", put + no_server)),
                          "400 Server at address " + no_server + " failed ping"));
-    EXPECT_EQ(agents[2].send("PUT", put + agents[1].machine.rpc()).status, 200U);
-    EXPECT_TRUE(mentions(agents[2].send("GET", "/v1/agent/servers").body, agents[1].machine.rpc()));
-    EXPECT_EQ(agents[2].machine.stop(), 0);
+    EXPECT_EQ(agents[2].send("PUT", put + agents[1].rpc()).status, 200U);
+    EXPECT_TRUE(mentions(agents[2].send("GET", "/v1/agent/servers").body, agents[1].rpc()));
+    EXPECT_EQ(agents[2].stop(), 0);
     EXPECT_TRUE(eventually([] {
         return status_and_body(agents[0].send("GET", "/v1/agent/host?node_id=" + node)) ==
                "404 No path to node";

@@ -17,11 +17,8 @@ struct TwoAgents {
     }
 
     Ports dns{2};
-    TestAgent server{one_server() + common(dns.first()), "server"};
-    TestAgent node{common(dns.first() + 1) + "client {\n enabled = true\n servers = [\"" +
-                       server.machine.rpc() +
-                       "\"]\n}\nplugin \"raw_exec\" {\n config {\n enabled = true\n}\n}\n",
-                   "node"};
+    TestAgent server{server_block() + common(dns.first()), "server"};
+    TestAgent node{common(dns.first() + 1) + client_block({server.rpc()}) + raw_exec_block, "node"};
 };
 
 // The parts of the test job that vary between tests.
@@ -218,7 +215,7 @@ TEST_F(Services, run_a_script_in_their_task_and_kill_it_at_its_timeout) {
     EXPECT_TRUE(check_becomes("scripted", "failure", "timed out"));
     ASSERT_TRUE(eventually([&] { return !content_of(script + ".pids").empty(); }));
     const pid_t first = std::stoi(content_of(script + ".pids"));
-    EXPECT_TRUE(eventually([&] { return !agents_->node.machine.has_process(first); }));
+    EXPECT_TRUE(eventually([&] { return !agents_->node.has_process(first); }));
     server().cli({"job", "stop", "-detach", "scripted"});
 }
 
@@ -231,9 +228,9 @@ TEST_F(Services, stay_as_they_are_when_their_agent_is_killed_and_comes_back) {
                                 "X-Nomad-Index");
     };
     const std::string before = index();
-    agents_->node.machine.kill();
+    agents_->node.kill();
     probes_ = 0;
-    agents_->node.machine.start();
+    agents_->node.start();
     ASSERT_TRUE(eventually([&] { return probes_ >= 3; }));
     EXPECT_TRUE(check_becomes("steady", "success"));
     EXPECT_TRUE(resolves_to("steady.service.drover", "A 127.0.0.1"));

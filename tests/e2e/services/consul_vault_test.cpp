@@ -13,8 +13,7 @@ using external::header_in;
 class NodeAgent : public TestAgent {
 public:
     explicit NodeAgent(const std::string& blocks)
-        : TestAgent{one_server() + "client {\n enabled = true\n}\n" +
-                    "plugin \"raw_exec\" {\n config {\n enabled = true\n }\n}\n" + blocks} {
+        : TestAgent{server_block() + client_block() + raw_exec_block + blocks} {
         EXPECT_TRUE(await_leader());
     }
 
@@ -63,9 +62,9 @@ public:
         EXPECT_TRUE(eventually([&] { return !items(nodes = json("GET", "/v1/nodes")).empty(); }));
         return at(json("GET", "/v1/node/" + text(items(nodes).at(0), {"ID"})), {"Attributes"});
     }
-    void restart() {
-        machine.kill();
-        machine.start();
+    void crash_and_start() {
+        kill();
+        start();
         EXPECT_TRUE(await_leader());
     }
 };
@@ -152,7 +151,7 @@ TEST(Consul, AServiceIsRegisteredOnceCheckedByConsulRepairedAndRemoved) {
 
     consul.http.fail_with({{500, {}, "away"}});
     leave_service_behind(agent, consul);
-    agent.restart();
+    agent.crash_and_start();
     EXPECT_TRUE(is_requested_again(consul.http, "/v1/agent/services"));
     EXPECT_EQ(text(agent.attributes(), {"consul.datacenter"}), "east");
     consul.http.fail_with({});
@@ -171,7 +170,7 @@ TEST(Consul, AServiceIsRegisteredOnceCheckedByConsulRepairedAndRemoved) {
         return consul.http.with(
             [&] { return consul.services == foreign && consul.tokens.empty(); });
     }));
-    EXPECT_FALSE(mentions(agent.log(), "consul-secret"));
+    EXPECT_FALSE(mentions(agent.logged(), "consul-secret"));
 }
 
 TEST(Consul, ATemplateWaitsForItsKeyAndFollowsBlockingQueriesWhoseIndexGoesBack) {
@@ -261,7 +260,7 @@ TEST(Vault, ATaskWaitsForASealedVaultAndItsTokenIsRenewedReplacedAndRevoked) {
     EXPECT_TRUE(eventually([&] { return vault.http.with([&] { return vault.tokens.empty(); }); }));
     EXPECT_TRUE(
         eventually([&] { return text(agent.attributes(), {"vault.version"}) == "1.18.2"; }));
-    EXPECT_FALSE(mentions(agent.log(), "vault-secret"));
+    EXPECT_FALSE(mentions(agent.logged(), "vault-secret"));
 }
 
 TEST(Vault, SecretsReachTemplatesAndARestartedAgentKeepsTokenAndLease) {
@@ -295,7 +294,7 @@ TEST(Vault, SecretsReachTemplatesAndARestartedAgentKeepsTokenAndLease) {
     EXPECT_EQ(text(vault.http.with([&] { return vault.tokens.at("vault-secret-1"); }), {"aud"}),
               "vault.io");
 
-    agent.restart();
+    agent.crash_and_start();
     EXPECT_TRUE(is_requested_again(vault.http, "/v1/sys/leases/renew"));
     EXPECT_EQ(vault.http.with([&] { return vault.logins + vault.credentials; }), 2);
 
@@ -323,7 +322,7 @@ TEST(Vault, TasksThatWaitForItHoldNoThreadsAndCanBeStopped) {
     vault.http.fail_with({{503, {}, R"({"errors":["Vault is sealed"]})"}});
     NodeAgent agent{vault_at(vault)};
     const auto threads = [&] {
-        const auto tasks = "/proc/" + std::to_string(agent.machine.pid()) + "/task";
+        const auto tasks = "/proc/" + std::to_string(agent.pid()) + "/task";
         return std::distance(std::filesystem::directory_iterator{tasks}, {});
     };
     const auto all_have = [&](const std::string& part) {
@@ -362,7 +361,7 @@ TEST(Consul, AServiceInTheDefaultNamespaceIsRemovedThereThoughTheAgentHasAnother
     NodeAgent agent{"consul {\n auto_advertise = false\n namespace = \"team\"\n address = \"" +
                     consul.http.url() + "\"\n}\n"};
     leave_service_behind(agent, consul);
-    agent.restart();
+    agent.crash_and_start();
     const std::string removal = "/v1/agent/service/deregister/left";
     ASSERT_TRUE(eventually([&] { return !consul.http.seen(removal).empty(); }));
     const auto request = consul.http.seen(removal).at(0);

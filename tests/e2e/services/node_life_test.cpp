@@ -56,7 +56,7 @@ protected:
     static void expect_file(const Json& allocation, const std::string& path,
                             const std::string& content) {
         EXPECT_TRUE(eventually([&] { return agents_->file(allocation, path) == content; }))
-            << agents_->file(allocation, path) << content_of(agents_->node().log());
+            << agents_->file(allocation, path) << agents_->node().logged();
     }
     // Waits until the task has written its PID to the file `pid`, and returns that process.
     static drivers::ProcessId process_of(const Json& allocation) {
@@ -102,7 +102,7 @@ TEST_F(NodeLife, hanging_downloads_hold_no_threads_and_block_no_other_task) {
     agents_->put("/v1/client/allocation/" + text(other, {"ID"}) + "/signal",
                  Json::Object{{"Signal", "SIGHUP"}});
     expect_file(other, "got", "hup\n");
-    EXPECT_EQ(agents_->send("DELETE", "/v1/job/slow").status, 200U);
+    EXPECT_EQ(agents_->server().send("DELETE", "/v1/job/slow").status, 200U);
     EXPECT_TRUE(all_have("Killed"));
 }
 
@@ -136,7 +136,7 @@ TEST_F(NodeLife, events_hold_the_config_before_interpolation) {
     for (const Json& one : {with_event("direct", "/no/${secret.s.k}"),
                             with_event("through", "/no/${P}"), with_event("source", "local/${T}")})
         EXPECT_EQ(schema::print_json(one).find("hunter2"), std::string::npos);
-    EXPECT_EQ(content_of(agents_->node().log()).find("hunter2"), std::string::npos);
+    EXPECT_EQ(agents_->node().logged().find("hunter2"), std::string::npos);
 }
 
 // Release 0.2.0 records a running task as failed if it does not have the task's driver.
@@ -182,7 +182,7 @@ TEST_F(NodeLife, a_task_restarts_with_cached_values_after_an_agent_restart_witho
     const auto processes = {process_of(kept), process_of(forged)};
     const std::string file = "secrets/.drover-last-values", line = "s3cret s3cret s3cret\n";
     EXPECT_EQ(agents_->file(kept, file).find("s3cret"), std::string::npos);
-    if (content_of(agents_->node().log()).find("stored on disk") != std::string::npos)
+    if (agents_->node().logged().find("stored on disk") != std::string::npos)
         GTEST_SKIP() << "this machine cannot mount a tmpfs";
 
     agents_->server().kill();

@@ -83,10 +83,9 @@ TEST_F(WatchedTemplates, a_task_waits_for_its_variable_and_is_restarted_once_whe
     expect_file("wait", "starts", "11\n");
     set("wait", "2");
     expect_file("wait", "starts", "11\n22\n");
-    EXPECT_EQ(agents_->send("DELETE", "/v1/var/nomad/jobs/wait").status, 204U);
-    EXPECT_TRUE(eventually([] {
-        return content_of(agents_->node().log()).find("is unchanged") != std::string::npos;
-    }));
+    EXPECT_EQ(agents_->server().send("DELETE", "/v1/var/nomad/jobs/wait").status, 204U);
+    EXPECT_TRUE(eventually(
+        [] { return agents_->node().logged().find("is unchanged") != std::string::npos; }));
     agents_->put("/v1/client/allocation/" + text(first("wait"), {"ID"}) + "/restart",
                  Json::Object{});
     expect_file("wait", "starts", "11\n22\n22\n");
@@ -136,7 +135,7 @@ TEST_F(WatchedTemplates, variables_have_the_forms_of_consul_template) {
     expect_file("forms", "local/missing", "item|||4");
     expect_file("forms", "local/list", "forms/b=v< forms/c=w ");
     agents_->set_variable("forms/d", "k", "x");
-    EXPECT_EQ(agents_->send("DELETE", "/v1/var/forms/c").status, 204U);
+    EXPECT_EQ(agents_->server().send("DELETE", "/v1/var/forms/c").status, 204U);
     expect_file("forms", "local/list", "forms/b=v< forms/d=x ");
 }
 
@@ -161,7 +160,7 @@ TEST_F(WatchedTemplates, services_are_chosen_by_tag_health_and_key) {
             service("c", "check {\n type = \"tcp\"\n interval = \"1s\"\n timeout = \"1s\"\n}"),
         "true");
     expect_file("reader", "local/a", "2 3 2 1 api,api,[x y],true,1 x1y2 [x y]");
-    EXPECT_EQ(agents_->send("DELETE", "/v1/job/api").status, 200U);
+    EXPECT_EQ(agents_->server().send("DELETE", "/v1/job/api").status, 200U);
     expect_file("reader", "local/a", "0 0 0 0  ");
 }
 
@@ -231,7 +230,7 @@ TEST_F(WatchedTemplates, tasks_that_wait_hold_no_threads_and_can_be_stopped) {
     run("many", "resources {\n cpu = 1\n memory = 10\n}\n" + block(own("many")), "count = 60");
     ASSERT_TRUE(all_have([](const Json& one) { return has_event(one, "Missing"); }));
     EXPECT_TRUE(eventually([&] { return threads() < before + 20; }));
-    EXPECT_EQ(agents_->send("DELETE", "/v1/job/many").status, 200U);
+    EXPECT_EQ(agents_->server().send("DELETE", "/v1/job/many").status, 200U);
     EXPECT_TRUE(
         all_have([](const Json& one) { return text(one, {"ClientStatus"}) == "complete"; }));
 }
@@ -299,7 +298,7 @@ TEST_F(WatchedTemplates, a_deleted_secret_blocks_only_its_templates_and_the_next
     expect_file("gone", "starts", "1s\n");
     expect_event("gone", "Started");
     agents_->node().kill();
-    EXPECT_EQ(agents_->send("DELETE", "/v1/var/nomad/jobs/gone/g").status, 204U);
+    EXPECT_EQ(agents_->server().send("DELETE", "/v1/var/nomad/jobs/gone/g").status, 204U);
     set("gone", "2");
     agents_->node().start();
     expect_file("gone", "local/b", "2");
@@ -307,7 +306,7 @@ TEST_F(WatchedTemplates, a_deleted_secret_blocks_only_its_templates_and_the_next
     set("gone/g", "t");
     expect_file("gone", "local/a", "2t");
 
-    EXPECT_EQ(agents_->send("DELETE", "/v1/var/nomad/jobs/gone/g").status, 204U);
+    EXPECT_EQ(agents_->server().send("DELETE", "/v1/var/nomad/jobs/gone/g").status, 204U);
     agents_->put("/v1/client/allocation/" + text(first("gone"), {"ID"}) + "/restart",
                  Json::Object{});
     expect_event("gone", "Missing");
@@ -324,9 +323,10 @@ TEST_F(WatchedTemplates,
                         "service {\n provider = \"nomad\"\n name = \"site\"\n tags = [\"" +
                         tag + "=${DOMAIN},${secret.s.k}\"]\n}\n");
         EXPECT_TRUE(eventually([&] {
-            return agents_->send("GET", "/v1/service/site").body.find(tag + "=example.org,s3") !=
-                   std::string::npos;
-        })) << agents_->send("GET", "/v1/service/site").body;
+            return agents_->server()
+                       .send("GET", "/v1/service/site")
+                       .body.find(tag + "=example.org,s3") != std::string::npos;
+        })) << agents_->server().send("GET", "/v1/service/site").body;
     };
     site("before");
     agents_->node().kill();
@@ -351,8 +351,8 @@ TEST_F(WatchedTemplates, a_restarted_agent_disturbs_only_tasks_whose_templates_h
     agents_->server().kill();
     agents_->node().start();
     ASSERT_TRUE(eventually([] {
-        return content_of(agents_->node().log())
-                   .find("nomad/jobs/moved@default.global): no server") != std::string::npos;
+        return agents_->node().logged().find("nomad/jobs/moved@default.global): no server") !=
+               std::string::npos;
     }));
     agents_->server().start();
     expect_file("moved", "starts", "1\n2\n");

@@ -126,7 +126,7 @@ TEST_F(TaskFiles, an_artifact_is_fetched_once_however_often_its_task_starts) {
     expect_output("artifact", "from the server\n");
     const std::string id = cluster::text(allocation("artifact"), {"ID"});
     std::string output;
-    EXPECT_EQ(agent_->machine().command({"alloc", "restart", id}, output), 0) << output;
+    EXPECT_EQ(agent_->command({"alloc", "restart", id}, output), 0) << output;
     expect_output("artifact", "from the server\nfrom the server\n");
     EXPECT_EQ(requests_for("tool.sh"), 1U);
     expect_event("artifact", "Client is downloading artifacts");
@@ -198,8 +198,7 @@ TEST_F(TaskFiles, a_task_that_is_stopped_waits_for_no_download) {
     expect_event("stopped", "Client is downloading artifacts");
     expect_event("goes-on", "Client is downloading artifacts");
     std::string output;
-    EXPECT_EQ(agent_->machine().command({"job", "stop", "-detach", "stopped"}, output), 0)
-        << output;
+    EXPECT_EQ(agent_->command({"job", "stop", "-detach", "stopped"}, output), 0) << output;
     EXPECT_TRUE(eventually([&] {
         return cluster::text(allocation("stopped"), {"ClientStatus"}) == "complete";
     })) << events_of("stopped");

@@ -1,12 +1,10 @@
 // Tests ephemeral disk migration between two nodes, with a server and both nodes as real processes.
 #include <gtest/gtest.h>
-#include <stdlib.h>
 
-#include <deque>
 #include <fstream>
 #include <string>
 
-#include "tests/e2e/harness/machine.hpp"
+#include "tests/e2e/harness/cluster.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -43,31 +41,11 @@ EOT
 
 class Migration : public testing::Test {
 protected:
-    Migration() {
-        std::string pattern = fs::temp_directory_path() / ("drover-migrate-" + std::string(6, 'X'));
-        root_ = ::mkdtemp(pattern.data());
-        const auto port = [this](int i) { return static_cast<std::uint16_t>(ports_.first() + i); };
-        machines_.emplace_back("server", root_, port(0),
-                               "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n");
-        for (const int i : {1, 2}) {
-            machines_.emplace_back("node-" + std::to_string(i), root_, port(3 * i),
-                                   "client {\n  enabled = true\n  servers = [\"" +
-                                       machines_.front().rpc() +
-                                       "\"]\n}\nplugin \"raw_exec\" {\n  config {\n    enabled = "
-                                       "true\n  }\n}\n");
-        }
-        for (Machine& one : machines_) one.start();
-    }
-    ~Migration() override {
-        machines_.clear();
-        kill_all_that_mention(root_.string());
-        std::error_code ignored;
-        fs::remove_all(root_, ignored);
-    }
+    Migration() { cluster_.start(); }
 
     [[nodiscard]] int command(const std::vector<std::string>& arguments) {
         output_.clear();
-        return machines_.front().command(arguments, output_);
+        return cluster_.server(0).command(arguments, output_);
     }
     struct Location {
         std::string node, machine;
@@ -78,7 +56,7 @@ protected:
     Location await_start(const std::string& before = "") {
         Location location;
         EXPECT_TRUE(eventually([&] {
-            const auto all = machines_.front().api().get("/v1/allocations");
+            const auto all = cluster_.server(0).api().get("/v1/allocations");
             if (!all) return false;
             for (const Json& one : items(*all)) {
                 if (text(one, {"ClientStatus"}) != "running" || text(one, {"NodeID"}) == before ||
@@ -108,22 +86,17 @@ protected:
         EXPECT_EQ(content_of(location.folder / "db/local/starts"), starts);
         EXPECT_FALSE(fs::exists(location.folder / "alloc/arrived"));
     }
-    Machine& machine(const std::string& name) { return machines_.at(name == "node-1" ? 1 : 2); }
+    Machine& machine(const std::string& name) {
+        return cluster_.client(name == "client-1" ? 0 : 1);
+    }
     // Returns the peak resident memory of the machine's agent, in MiB.
     [[nodiscard]] std::uint64_t peak_of(const std::string& name) {
-        std::string kib;
-        (void)run(
-            {"/bin/sh", "-c",
-             "grep -h VmHWM /proc/$(pgrep -o -f '^[^ ]*drover agent -config " +
-                 (machine(name).directory() / "agent.hcl").string() + "')/status | tr -dc 0-9"},
-            root_, kib);
-        return kib.empty() ? 0 : std::stoull(kib) / 1024;
+        return machine(name).memory_kib("VmHWM") / 1024;
     }
 
     std::string output_;
-    fs::path root_;
-    Ports ports_{9};
-    std::deque<Machine> machines_;
+    Cluster cluster_{OnLoopback{.clients = 2}};
+    const fs::path root_ = cluster_.root();
 };
 
 TEST_F(Migration, data_follows_the_allocation_and_an_interrupted_migration_restarts) {
@@ -133,10 +106,10 @@ TEST_F(Migration, data_follows_the_allocation_and_an_interrupted_migration_resta
     })) << output_;
     const Location first = await_start();
     ASSERT_TRUE(eventually([&] {
-        const auto nodes = machines_.front().api().get("/v1/nodes");
+        const auto nodes = cluster_.server(0).api().get("/v1/nodes");
         return nodes && items(*nodes).size() == 2;
     }));
-    const std::string other = first.machine == "node-1" ? "node-2" : "node-1";
+    const std::string other = first.machine == "client-1" ? "client-2" : "client-1";
     const std::uint64_t sender = peak_of(first.machine), receiver = peak_of(other);
     ASSERT_GT(receiver, 0U);
     ASSERT_EQ(command({"node", "drain", "-enable", "-yes", "-detach", first.node}), 0) << output_;

@@ -2,7 +2,6 @@
 // contain jobs, which may contain secrets.
 #include <gtest/gtest.h>
 
-#include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -66,29 +65,16 @@ std::string replaced(std::string text, const std::string& what, const std::strin
 
 class PrivateFiles : public testing::Test {
 protected:
-    PrivateFiles() {
-        std::string pattern = fs::temp_directory_path() / ("drover-private-" + std::string(6, 'X'));
-        root_ = ::mkdtemp(pattern.data());
-        ::chmod(root_.c_str(), 0755);  // tasks of other users must be able to traverse it
-    }
     ~PrivateFiles() override {
         if (machine_) (void)machine_->stop();
-        kill_all_that_mention(root_.string());
-        std::error_code ignored;
-        fs::remove_all(root_, ignored);
     }
 
     void start(mode_t umask) {
         const mode_t before = ::umask(umask);
-        if (!machine_) machine_.emplace("one", root_, ports_.first(), settings);
+        if (!machine_) machine_.emplace("one", root_, settings);
         machine_->start();
         ::umask(before);
-        ASSERT_TRUE(eventually([&] {
-            Api api = machine_->api();
-            const auto nodes = api.get("/v1/nodes");
-            return nodes && !items(*nodes).empty() &&
-                   text(items(*nodes).front(), {"Status"}) == "ready";
-        }));
+        ASSERT_TRUE(machine_->wait_until_ready());
     }
     void run_job(const std::string& name, const std::string& text) {
         std::ofstream{root_ / name} << text;
@@ -126,8 +112,8 @@ protected:
         return found;
     }
 
-    fs::path root_;
-    Ports ports_{3};
+    const ScratchFolder folder_;
+    const fs::path root_ = folder_.path();
     std::optional<Machine> machine_;
 };
 

@@ -1,7 +1,7 @@
 // Tests that a node with `drain_on_shutdown` stops its tasks before its agent exits.
 #include <gtest/gtest.h>
 
-#include "tests/e2e/harness/dev_machine.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -11,12 +11,9 @@ class DrainOnShutdown : public testing::Test {
 protected:
     void start_node(const std::string& leaves, const std::string& drain) {
         ASSERT_TRUE(server_.wait_until_ready());
-        node_.emplace("node", server_.machine().directory(), ports_.first(),
-                      "leave_on_terminate = " + leaves + "\nclient {\n enabled = true\n" +
-                          " servers = [\"" + server_.machine().rpc() + "\"]\n" +
-                          " drain_on_shutdown {\n" + drain + "\n }\n}\n" +
-                          "plugin \"raw_exec\" {\n config {\n enabled = true\n }\n}\n");
-        node_->start();
+        node_.configure("leave_on_terminate = " + leaves + "\n" + raw_exec_block +
+                        client_block({server_.rpc()}, "drain_on_shutdown {\n" + drain + "\n}"));
+        node_.start();
         ASSERT_EQ(server_.api().register_job(job("web", 2)).fate, Written::Fate::done);
         ASSERT_TRUE(eventually([&] { return statuses() == "running running "; }));
     }
@@ -27,40 +24,39 @@ protected:
         return all;
     }
     void expect_log(const std::string& part) {
-        const std::string log = content_of(node_->log());
+        const std::string log = node_.logged();
         EXPECT_NE(log.find(part), std::string::npos) << log;
     }
 
     DevMachine server_{"client {\n memory_total_mb = 1\n}\n"};
-    Ports ports_{3};
-    std::optional<Machine> node_;
+    Machine node_{"node", server_.folder.path()};
 };
 
 TEST_F(DrainOnShutdown, tasks_that_cannot_move_stop_at_the_deadline) {
     ASSERT_NO_FATAL_FAILURE(start_node("true", "deadline = \"1s\""));
-    EXPECT_EQ(node_->stop(), 0);
+    EXPECT_EQ(node_.stop(), 0);
     EXPECT_EQ(statuses(), "complete complete ");
     expect_log("the drain has ended");
 }
 
 TEST_F(DrainOnShutdown, force_does_not_wait_for_the_deadline) {
     ASSERT_NO_FATAL_FAILURE(start_node("true", "force = true"));
-    EXPECT_EQ(node_->stop(), 0);
+    EXPECT_EQ(node_.stop(), 0);
     EXPECT_EQ(statuses(), "complete complete ");
 }
 
 TEST_F(DrainOnShutdown, an_agent_that_never_leaves_warns_and_keeps_its_tasks) {
     ASSERT_NO_FATAL_FAILURE(start_node("false", "force = true"));
-    EXPECT_EQ(node_->stop(), 0);
+    EXPECT_EQ(node_.stop(), 0);
     EXPECT_EQ(statuses(), "running running ");
     expect_log("client.drain_on_shutdown has no effect");
 }
 
 TEST_F(DrainOnShutdown, an_agent_without_servers_says_so_and_exits) {
     ASSERT_NO_FATAL_FAILURE(start_node("true", ""));
-    server_.machine().pause();
-    EXPECT_EQ(node_->stop(), 0);
-    server_.machine().resume();
+    server_.pause();
+    EXPECT_EQ(node_.stop(), 0);
+    server_.resume();
     expect_log("the drain did not start");
 }
 

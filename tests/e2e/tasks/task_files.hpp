@@ -7,7 +7,7 @@
 
 #include <fstream>
 
-#include "tests/e2e/harness/dev_machine.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent {
 
@@ -22,7 +22,7 @@ protected:
         if (::geteuid() != 0) return;
         agent_ = new cluster::DevMachine{
             "client {\n  host_volume \"data\" {\n    path = \"/srv\"\n  }\n}\n"};
-        served_ = agent_->machine().directory() / "served";
+        served_ = agent_->directory() / "served";
         fs::create_directory(served_);
         ports_ = new cluster::Ports{1};
         server_ = new cluster::Process{
@@ -45,7 +45,7 @@ protected:
     static void run(const std::string& id, const std::string& blocks, const std::string& script,
                     const std::string& type = "batch", const std::string& more = "",
                     const std::string& driver = "raw_exec") {
-        const fs::path file = agent_->machine().directory() / (id + ".nomad.hcl");
+        const fs::path file = agent_->directory() / (id + ".nomad.hcl");
         std::ofstream{file}
             << "job \"" << id << "\" {\n type = \"" << type
             << "\"\n group \"g\" {\n restart {\n attempts = 0\n mode = \"fail\"\n }\n"
@@ -56,8 +56,7 @@ protected:
             << script << "\nEOS\n ]\n }\n }\n"
             << more << " }\n}\n";
         std::string output;
-        EXPECT_EQ(agent_->machine().command({"job", "run", "-detach", file.string()}, output), 0)
-            << output;
+        EXPECT_EQ(agent_->command({"job", "run", "-detach", file.string()}, output), 0) << output;
     }
     static Json allocation(const std::string& id) {
         auto list = agent_->api().get("/v1/job/" + id + "/allocations");
@@ -67,8 +66,7 @@ protected:
     // subdirectory of data_dir.
     static fs::path directory_of(const std::string& allocation) {
         std::error_code error;
-        for (const auto& one :
-             fs::directory_iterator{agent_->machine().directory() / "data", error}) {
+        for (const auto& one : fs::directory_iterator{agent_->directory() / "data", error}) {
             const fs::path found = one.path() / "alloc" / allocation;
             if (fs::exists(found, error)) return found;
         }

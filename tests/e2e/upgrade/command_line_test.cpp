@@ -31,7 +31,7 @@ protected:
         for (const CliCase& one : table) {
             std::string command_line, output;
             for (const std::string& word : one.words) command_line += word + " ";
-            EXPECT_EQ(agents->servers().front().command(previous(), one.words, output), one.code)
+            EXPECT_EQ(agents->server(0).command(one.words, output, previous().path), one.code)
                 << command_line << "\n"
                 << output;
             EXPECT_NE(output.find(one.expected), std::string::npos) << command_line << "\n"
@@ -42,9 +42,7 @@ protected:
         const auto list = agents->get(path);
         return list && !items(*list).empty() ? text(items(*list).front(), {"ID"}) : "";
     }
-    std::string file(const std::string& name) {
-        return agents->servers().front().data().parent_path() / name;
-    }
+    std::string file(const std::string& name) { return agents->server(0).directory() / name; }
 
     std::optional<Agents> agents;
 };

@@ -34,7 +34,7 @@ std::string expect_success(Agents& agents, const Program& program, std::vector<s
     std::string command_line = program.release;
     for (const std::string& word : words) command_line += " " + word;
     std::string output;
-    EXPECT_EQ(agents.servers().front().command(program, std::move(words), output), 0)
+    EXPECT_EQ(agents.server(0).command(std::move(words), output, program.path), 0)
         << command_line << "\n"
         << output;
     return output;
@@ -42,7 +42,7 @@ std::string expect_success(Agents& agents, const Program& program, std::vector<s
 
 void populate(Agents& agents, const Program& program) {
     const auto file = [&](const std::string& name, const std::string& content) {
-        const auto path = agents.servers().front().data().parent_path() / name;
+        const auto path = agents.server(0).directory() / name;
         std::ofstream{path} << content;
         return path.string();
     };
@@ -69,7 +69,7 @@ void populate(Agents& agents, const Program& program) {
     };
     ASSERT_TRUE(eventually(settled));
     expect_success(agents, program, {"job", "scale", "-detach", "web", "3"});
-    ASSERT_TRUE(eventually([&] { return agents.job_runs("web", 3) && settled(); }));
+    ASSERT_TRUE(eventually([&] { return agents.runs("web", 3) && settled(); }));
     ASSERT_TRUE(eventually([&] {
         const auto jobs = agents.get("/v1/jobs?prefix=encode/");
         return jobs && cluster::items(*jobs).size() == 1 &&

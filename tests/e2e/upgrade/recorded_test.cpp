@@ -42,11 +42,10 @@ TEST(RecordedData, records_the_previous_release_on_request) {
     agents.run(previous());
     ASSERT_TRUE(eventually([&] { return agents.is_ready(); }));
     populate(agents, previous());
-    agents.client().stop();
-    const fs::path server = agents.servers().front().data();
-    const fs::path root = server.parent_path().parent_path();
+    EXPECT_EQ(agents.client(0).stop(), 0);
+    const fs::path& root = agents.root();
     std::ofstream{root / "contents.json"} << schema::print_json(contents(agents), true);
-    agents.servers().front().stop();
+    EXPECT_EQ(agents.server(0).stop(), 0);
     tar({"-C", root, "--exclude=LOG*", "--owner=0", "--group=0", "-czf", fs::absolute(file),
          "contents.json", "server-1/data", "client/data"},
         root);
@@ -56,17 +55,17 @@ class RecordedRelease : public testing::TestWithParam<fs::path> {};
 
 TEST_P(RecordedRelease, loads_completely_and_its_jobs_run_again) {
     Agents agents{1};
-    Agent& server = agents.servers().front();
-    const fs::path root = server.data().parent_path().parent_path();
+    Machine& server = agents.server(0);
+    const fs::path& root = agents.root();
     ASSERT_NO_FATAL_FAILURE(tar({"-C", root, "-xzf", GetParam()}, root));
     const auto then = schema::parse_json(cluster::content_of(root / "contents.json"));
     ASSERT_TRUE(then);
-    server.run(current());
+    server.restart(current().path);
     ASSERT_TRUE(eventually([&] { return server.api().get("/v1/jobs").has_value(); }));
     EXPECT_EQ(difference(*then, contents(agents)), "");
     if (::geteuid() != 0) return;  // raw_exec tasks need root
-    agents.client().run(current());
-    ASSERT_TRUE(eventually([&] { return agents.is_ready() && agents.job_runs("web", 3); }));
+    agents.client(0).restart(current().path);
+    ASSERT_TRUE(eventually([&] { return agents.is_ready() && agents.runs("web", 3); }));
 }
 
 // allows an empty set of recordings

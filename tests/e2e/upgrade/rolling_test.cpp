@@ -22,24 +22,24 @@ protected:
 
 TEST_F(RollingUpgrade, upgrades_and_downgrades_one_server_at_a_time_until_finalized) {
     Agents agents{3};
-    auto& servers = agents.servers();
     agents.run(previous());
     ASSERT_TRUE(eventually([&] { return agents.is_ready(); }));
     agents.write(cluster::job("web", 2));
-    ASSERT_TRUE(eventually([&] { return agents.job_runs("web", 2); }));
-    const auto tasks = tasks_of(agents, "web");
+    ASSERT_TRUE(eventually([&] { return agents.runs("web", 2); }));
+    const auto tasks = agents.tasks_of("web");
 
     std::size_t written = 0;
     const auto replace_all = [&](const Program& program) {
-        for (Agent& server : servers) {
+        for (std::size_t i = 0; i < agents.server_count(); ++i) {
+            Machine& server = agents.server(i);
             SCOPED_TRACE(server.name() + " goes to " + program.release);
-            server.run(program);
+            server.restart(program.path);
             agents.write(cluster::register_job("job-" + std::to_string(++written), 1, 0));
-            ASSERT_TRUE(eventually([&] { return agents.is_ready() && agents.agree(); }));
+            ASSERT_TRUE(eventually([&] { return agents.is_ready() && agents.agrees(); }));
         }
-        agents.client().run(program);
+        agents.client(0).restart(program.path);
         ASSERT_TRUE(eventually([&] { return agents.is_ready(); }));
-        EXPECT_EQ(tasks_of(agents, "web"), tasks);
+        EXPECT_EQ(agents.tasks_of("web"), tasks);
         for (std::size_t i = 1; i <= written; ++i) {
             EXPECT_TRUE(agents.get("/v1/job/job-" + std::to_string(i))) << i;
         }
@@ -56,15 +56,15 @@ TEST_F(RollingUpgrade, upgrades_and_downgrades_one_server_at_a_time_until_finali
     ASSERT_TRUE(level);
     EXPECT_EQ(number(*level, {"Level"}), state::newest_level);
 
-    Agent& late = servers.back();
-    late.run(previous());
+    Machine& late = agents.server(2);
+    late.restart(previous().path);
     ASSERT_TRUE(eventually([&] { return !late.runs(); })) << "it must not serve anything";
     const std::string needed = "needs feature level " + std::to_string(state::newest_level);
     EXPECT_NE(late.logged().find(needed), std::string::npos);
     EXPECT_NE(late.logged().find("start the release that it was upgraded to"), std::string::npos);
-    late.run(current());
-    EXPECT_TRUE(eventually([&] { return agents.is_ready() && agents.agree(); }));
-    EXPECT_EQ(tasks_of(agents, "web"), tasks);
+    late.restart(current().path);
+    EXPECT_TRUE(eventually([&] { return agents.is_ready() && agents.agrees(); }));
+    EXPECT_EQ(agents.tasks_of("web"), tasks);
 }
 
 }  // namespace

@@ -9,16 +9,6 @@
 
 namespace drover::agent {
 
-// Polls the condition until it holds. Returns false after the timeout.
-inline bool comes_true(const std::function<bool()>& condition) {
-    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{60};
-    while (!condition()) {
-        if (std::chrono::steady_clock::now() > end) return false;
-        std::this_thread::sleep_for(std::chrono::milliseconds{10});
-    }
-    return true;
-}
-
 struct AclAnswer {
     unsigned status{};
     std::string body;
@@ -33,23 +23,13 @@ struct AclAnswer {
 class AclAgent {
 public:
     // Waits only for a leader, like the harness of Nomad's API tests.
-    explicit AclAgent(const std::function<void(Config&)>& change = {}) {
-        configure_log(LogLevel::error, false);
-        Config config = dev_config();
-        config.client.enabled = false;
-        config.ports = {ports_.at(0), ports_.at(1), ports_.at(2)};
-        config.security.acl.enabled = true;
-        if (change) change(config);
-        auto started = Agent::start(std::move(config), [](const std::string& reason) {
-            ADD_FAILURE() << "the agent halted: " << reason;
-        });
-        if (!started) throw std::runtime_error{started.error().message};
-        agent_ = std::move(*started);
-        io::HttpClientOptions options;
-        options.address = address();
-        options.silence_timeout = std::chrono::seconds{60};
-        client_ = std::move(*io::HttpClient::create(options));
-        EXPECT_TRUE(comes_true([&] {
+    explicit AclAgent(const std::function<void(Config&)>& change = {})
+        : agent_{[&](Config& config) {
+              config.client.enabled = false;
+              config.security.acl.enabled = true;
+              if (change) change(config);
+          }} {
+        EXPECT_TRUE(cluster::eventually([&] {
             const AclAnswer leader = send_as("", "GET", "/v1/status/leader");
             return leader.status == 200 && leader.body != "\"\"";
         }));
@@ -57,13 +37,10 @@ public:
 
     AclAnswer send_as(const std::string& secret, const std::string& method,
                       const std::string& target, const std::string& body = {}) {
-        io::HttpFields headers;
-        if (!secret.empty()) headers.emplace_back("X-Nomad-Token", secret);
-        const auto response = client_->request(method, target, body, headers);
-        if (!response) throw std::runtime_error{target + ": " + response.error().message};
-        const std::string* const index = io::find_header(response->headers, "X-Nomad-Index");
-        return {response->status, response->body, index == nullptr ? "" : *index,
-                schema::parse_json(response->body).value_or(schema::JsonValue{})};
+        const io::HttpResponse response = agent_.send(method, target, body, secret);
+        const std::string* const index = io::find_header(response.headers, "X-Nomad-Index");
+        return {response.status, response.body, index == nullptr ? "" : *index,
+                schema::parse_json(response.body).value_or(schema::JsonValue{})};
     }
     // Sends a request with the management token from bootstrap().
     AclAnswer send(const std::string& method, const std::string& target,
@@ -89,13 +66,11 @@ public:
     }
 
     [[nodiscard]] const std::string& management() const { return management_; }
-    [[nodiscard]] std::string address() const { return "http://" + agent_->http_address(); }
-    [[nodiscard]] std::filesystem::path server_dir() const { return agent_->config().server_dir(); }
+    [[nodiscard]] std::string address() const { return "http://" + agent_.address(); }
+    [[nodiscard]] std::filesystem::path server_dir() const { return agent_.config().server_dir(); }
 
 private:
-    cluster::Ports ports_{3};
-    std::unique_ptr<Agent> agent_;
-    std::unique_ptr<io::HttpClient> client_;
+    DevAgent agent_;
     std::string management_;
 };
 

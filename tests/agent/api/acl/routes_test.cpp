@@ -247,7 +247,7 @@ TEST(AclTokens, a_token_is_refused_once_it_has_expired) {
     const AclAnswer made =
         agent.must("PUT", "/v1/acl/token", R"({"Type":"management","ExpirationTTL":"200ms"})");
     const auto ask = [&] { return agent.send_as(made.text("SecretID"), "GET", "/v1/jobs"); };
-    ASSERT_TRUE(comes_true([&] { return ask().status != 200; }));
+    ASSERT_TRUE(cluster::eventually([&] { return ask().status != 200; }));
     EXPECT_EQ(ask().line(), "403 Permission denied (ACL token expired)");
     EXPECT_EQ(agent.send("GET", "/v1/acl/token/" + made.text("AccessorID")).status, 200U);
 }

@@ -19,38 +19,26 @@ class LoginServer {
 public:
     static constexpr const char* root = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
 
-    explicit LoginServer(bool has_access_control = true) {
-        configure_log(LogLevel::error, false);
-        Config config = dev_config();
-        config.client.enabled = false;
-        config.security.acl.enabled = has_access_control;
-        config.ports = {ports_.at(0), ports_.at(1), ports_.at(2)};
-        agent_ = Agent::start(std::move(config), [](const std::string& reason) {
-                     ADD_FAILURE() << "the agent halted: " << reason;
-                 }).value();
-        io::HttpClientOptions options;
-        options.address = address();
-        client_ = io::HttpClient::create(options).value();
+    explicit LoginServer(bool has_access_control = true)
+        : agent_{[&](Config& config) {
+              config.client.enabled = false;
+              config.security.acl.enabled = has_access_control;
+          }} {
         if (!has_access_control) return;
         const JsonValue secret = JsonValue::Object{{"BootstrapSecret", root}};
-        for (int tries = 0; tries < 600; ++tries) {
-            if (put("bootstrap", secret, "").status == 200) break;
-            std::this_thread::sleep_for(std::chrono::milliseconds{50});
-        }
+        EXPECT_TRUE(
+            cluster::eventually([&] { return put("bootstrap", secret, "").status == 200; }));
         must_put("policy/read",
                  json_of(R"({"Name": "read", "Rules": "node { policy = \"read\" }"})"));
         must_put("role", json_of(R"({"Name": "ops", "Policies": [{"Name": "read"}]})"));
     }
 
-    [[nodiscard]] std::string address() const { return "http://" + agent_->http_address(); }
+    [[nodiscard]] std::string address() const { return "http://" + agent_.address(); }
 
     // `path` is relative to /v1/acl. Every response is checked not to contain the client secret.
     io::HttpResponse send(const std::string& method, const std::string& path,
                           const std::string& body = {}, const std::string& token = root) {
-        io::HttpFields headers;
-        if (!token.empty()) headers.emplace_back("X-Nomad-Token", token);
-        io::HttpResponse response =
-            client_->request(method, "/v1/acl/" + path, body, headers).value();
+        io::HttpResponse response = agent_.send(method, "/v1/acl/" + path, body, token);
         EXPECT_EQ(response.body.find(FakeOidcProvider::secret), std::string::npos) << path;
         return response;
     }
@@ -86,9 +74,7 @@ public:
     }
 
 private:
-    cluster::Ports ports_{3};
-    std::unique_ptr<Agent> agent_;
-    std::unique_ptr<io::HttpClient> client_;
+    DevAgent agent_;
 };
 
 inline JsonValue list_of(const std::string& one) { return JsonValue::Array(1, JsonValue{one}); }

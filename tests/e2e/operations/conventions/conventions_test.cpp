@@ -12,7 +12,7 @@
 
 #include "io/http/gzip.hpp"
 #include "tests/e2e/harness/fleet.hpp"
-#include "tests/e2e/bench/servers.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -88,18 +88,15 @@ private:
 class Conventions : public testing::Test {
 protected:
     void start(const std::string& settings = "") {
-        // The leading brace closes the server block, and the harness closes the limits block.
-        servers_.emplace(1, "}\n" + settings + "\nlimits {\n" + "http_max_conns_per_client = 0\n");
-        io::HttpClientOptions options;
-        options.address = (*servers_)[0].url();
-        options.silence_timeout = patience;
-        http_ = std::move(io::HttpClient::create(options).value());
+        server_.emplace(server_block() + settings + "\nlimits { http_max_conns_per_client = 0 }\n",
+                        "server-1");
+        http_ = server_->connect();
         ASSERT_TRUE(eventually([&] {
             const auto leader = http_->request("GET", "/v1/status/leader");
             return leader && leader->status == 200;
         }));
     }
-    [[nodiscard]] std::uint16_t port() { return (*servers_)[0].http(); }
+    [[nodiscard]] std::uint16_t port() { return server_->http(); }
 
     io::HttpResponse send(const std::string& method, const std::string& target,
                           const std::string& body = {}, io::HttpFields headers = {}) {
@@ -123,7 +120,7 @@ protected:
     std::string token_;
 
 private:
-    std::optional<Servers> servers_;
+    std::optional<TestAgent> server_;
     std::unique_ptr<io::HttpClient> http_;
 };
 

@@ -218,7 +218,7 @@ TEST(Log, the_file_of_an_agent_is_exported_whole) {
     for (int i = 0; i < 20'000; ++i) earlier += "line " + std::to_string(i) + "\n";
     const std::string file = folder.write("nomad.log", earlier);
     const cluster::TestAgent agent{"log_file = \"" + folder.path().string() + "/\"\n" +
-                                   cluster::one_server()};
+                                   cluster::server_block()};
     ASSERT_TRUE(agent.await_leader());
     const std::string target = "/v1/agent/monitor/export?on_disk=true&server_id=leader";
     const std::string plain = agent.send("GET", target + "&plain=true").body;
@@ -236,7 +236,7 @@ std::string submit(const cluster::TestAgent& agent, const std::string& id, int p
 }
 
 TEST(Keys, of_jobs_events_and_searches_take_effect) {
-    const cluster::TestAgent agent{cluster::one_server(R"(
+    const cluster::TestAgent agent{cluster::server_block(R"(
         job_default_priority = 60
         job_max_priority     = 200
         job_max_source_size  = "1KB"
@@ -246,7 +246,7 @@ TEST(Keys, of_jobs_events_and_searches_take_effect) {
           limit_results   = 2
         })")};
     const cluster::TestAgent bare{
-        cluster::one_server("enable_event_broker = false\nsearch { fuzzy_enabled = false }")};
+        cluster::server_block("enable_event_broker = false\nsearch { fuzzy_enabled = false }")};
     ASSERT_TRUE(agent.await_leader() && bare.await_leader());
     EXPECT_TRUE(says(submit(agent, "site-1"), "exceeds maximum of 1.0 kB"));
     EXPECT_EQ(cluster::number(agent.json("GET", "/v1/job/site-1"), {"Priority"}), 60U);
@@ -264,14 +264,12 @@ TEST(Keys, of_jobs_events_and_searches_take_effect) {
     EXPECT_TRUE(says(bare.send("POST", "/v1/search/fuzzy", search).body, "not enabled"));
 
     EXPECT_TRUE(says(bare.send("GET", "/v1/event/stream").body, "event broker not enabled"));
-    io::HttpClientOptions options;
-    options.address = agent.machine.url();
     std::string events;
-    (void)(*io::HttpClient::create(options))
-        ->stream("GET", "/v1/event/stream?index=1", {}, [&](std::string_view chunk) {
-            events += chunk;
-            return !cluster::mentions(events, "site-4");
-        });
+    (void)agent.connect()->stream("GET", "/v1/event/stream?index=1", {},
+                                  [&](std::string_view chunk) {
+                                      events += chunk;
+                                      return !cluster::mentions(events, "site-4");
+                                  });
     EXPECT_TRUE(says(events, "site-4"));
     EXPECT_FALSE(says(events, "site-1"));
 }
@@ -326,12 +324,6 @@ TEST_F(OneFederation, marks_a_silent_server_as_failed_and_later_removes_it) {
 
 // ---- tests with real agents
 
-io::HttpResponse send(const Machine& machine, const char* method, const std::string& target) {
-    io::HttpClientOptions options;
-    options.address = machine.url();
-    return io::HttpClient::create(options).value()->request(method, target).value();
-}
-
 // Fetches a list from the API and returns its strings, sorted. For a list of objects, `member`
 // selects the field to return.
 Names listed(const Machine& machine, const std::string& path, const char* list = nullptr,
@@ -353,17 +345,17 @@ TEST(Regions, global_means_the_own_region_until_a_region_of_that_name_has_joined
     Machine& west = rig.add_server("region = \"west\"");
     Machine& node = rig.add_node("region = \"west\"", west.rpc());
     Machine& global = rig.add_server("");
-    for (Machine* machine : {&west, &node, &global}) ASSERT_TRUE(Rig::start(*machine));
+    for (Machine* machine : {&west, &node, &global}) ASSERT_TRUE(machine->boot());
     const std::string jobs = "/v1/jobs?region=global";
-    ASSERT_TRUE(eventually([&] { return send(node, "GET", jobs).status == 200; }));
-    (void)send(west, "PUT", "/v1/agent/join?address=" + serf_of(global));
+    ASSERT_TRUE(eventually([&] { return node.send("GET", jobs).status == 200; }));
+    (void)west.send("PUT", "/v1/agent/join?address=" + global.serf());
     ASSERT_TRUE(lists_regions(node, {"global", "west"}));
     for (const Machine* machine : {&west, &node}) {
         EXPECT_TRUE(
-            says(send(*machine, "GET", "/v1/status/leader?region=global").body, global.rpc()));
+            says(machine->send("GET", "/v1/status/leader?region=global").body, global.rpc()));
     }
     EXPECT_TRUE(
-        says(send(node, "GET", "/v1/client/metadata?region=east").body, "No path to region"));
+        says(node.send("GET", "/v1/client/metadata?region=east").body, "No path to region"));
 }
 
 TEST(Regions, that_joined_list_each_other_everywhere_and_keep_their_own_clusters) {
@@ -372,13 +364,13 @@ TEST(Regions, that_joined_list_each_other_everywhere_and_keep_their_own_clusters
     Machine& second = rig.add_server("region = \"a\"", 2);
     Machine& other = rig.add_server("region = \"b\"\ndatacenter = \"far\"");
     Machine& node = rig.add_node("region = \"b\"", other.rpc());
-    for (Machine* machine : {&first, &second, &other, &node}) ASSERT_TRUE(Rig::start(*machine));
+    for (Machine* machine : {&first, &second, &other, &node}) ASSERT_TRUE(machine->boot());
     const auto peers_of = [](const Machine& one) { return listed(one, "/v1/status/peers"); };
     ASSERT_TRUE(
         eventually([&] { return peers_of(first).size() == 2 && !peers_of(other).empty(); }));
     EXPECT_EQ(listed(first, "/v1/regions"), Names{"a"});
 
-    EXPECT_TRUE(says(send(other, "PUT", "/v1/agent/join?address=" + serf_of(first)).body,
+    EXPECT_TRUE(says(other.send("PUT", "/v1/agent/join?address=" + first.serf()).body,
                      R"({"num_joined":1,"error":"","warning":""})"));
     for (const Machine* machine : {&first, &second, &other, &node})
         EXPECT_TRUE(lists_regions(*machine, {"a", "b"})) << machine->name();
@@ -388,19 +380,19 @@ TEST(Regions, that_joined_list_each_other_everywhere_and_keep_their_own_clusters
     };
     for (const Machine* server : {&first, &second, &other})
         EXPECT_TRUE(eventually([&] { return members_of(*server) == all; })) << server->name();
-    EXPECT_TRUE(says(send(first, "GET", "/v1/agent/members").body, R"("dc":"far")"));
+    EXPECT_TRUE(says(first.send("GET", "/v1/agent/members").body, R"("dc":"far")"));
     EXPECT_EQ(peers_of(first), (Names{first.rpc(), second.rpc()}));
     EXPECT_EQ(peers_of(other), Names{other.rpc()});
-    EXPECT_TRUE(says(send(first, "GET", "/v1/status/leader?region=b").body, other.rpc()));
+    EXPECT_TRUE(says(first.send("GET", "/v1/status/leader?region=b").body, other.rpc()));
 
     first.kill();
     second.kill();
-    ASSERT_TRUE(Rig::start(other));
+    ASSERT_TRUE(other.boot());
     EXPECT_EQ(members_of(other), all) << "they are remembered";
     EXPECT_EQ(listed(other, "/v1/regions"), Names{"b"});
     ASSERT_TRUE(eventually([&] { return !peers_of(other).empty(); }));
     for (const std::string name : {"agent-1.a", "agent-2.a", "nope"})
-        EXPECT_EQ(send(other, "PUT", "/v1/agent/force-leave?prune=true&node=" + name).status, 200U);
+        EXPECT_EQ(other.send("PUT", "/v1/agent/force-leave?prune=true&node=" + name).status, 200U);
     EXPECT_TRUE(eventually([&] { return members_of(other) == Names{"agent-3.b"}; }));
 }
 
@@ -412,8 +404,8 @@ TEST(Regions, join_by_retry_join_with_the_certificates_of_one_authority) {
     };
     Machine& east = rig.add_server(in_region("east"));
     Machine& west =
-        rig.add_server(in_region("west") + "server { retry_join = [\"" + serf_of(east) + "\"] }");
-    for (Machine* machine : {&east, &west}) ASSERT_TRUE(Rig::start(*machine));
+        rig.add_server(in_region("west") + "server { retry_join = [\"" + east.serf() + "\"] }");
+    for (Machine* machine : {&east, &west}) ASSERT_TRUE(machine->boot());
     for (const Machine* machine : {&east, &west}) {
         EXPECT_TRUE(lists_regions(*machine, {"east", "west"}));
         EXPECT_TRUE(eventually(
@@ -424,34 +416,34 @@ TEST(Regions, join_by_retry_join_with_the_certificates_of_one_authority) {
 TEST(Reload, applies_log_and_header_changes_warns_of_others_and_survives_a_bad_file) {
     Rig rig;
     Machine& server = rig.add_server("log_level = \"INFO\"\n");
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     const auto has_colour_header = [&] {
-        return std::ranges::any_of(send(server, "GET", "/v1/regions").headers,
+        return std::ranges::any_of(server.send("GET", "/v1/regions").headers,
                                    [](const auto& header) { return header.second == "blue"; });
     };
     EXPECT_FALSE(has_colour_header());
     const std::string file = rig.root() + "/own.log";
-    Rig::write_security_config(server, "log_file = \"" + file +
-                                           "\"\nhttp_api_response_headers { X-Colour = \"blue\" }\n"
-                                           "server { heartbeat_grace = \"11s\" }\n");
+    server.amend("log_file = \"" + file +
+                 "\"\nhttp_api_response_headers { X-Colour = \"blue\" }\n"
+                 "server { heartbeat_grace = \"11s\" }\n");
     server.ask_to_reload();
-    ASSERT_TRUE(logs(server, "the configuration is reloaded"));
+    ASSERT_TRUE(server.await_log("the configuration is reloaded"));
     EXPECT_TRUE(has_logged(server, "server.heartbeat_grace has changed; restart the agent"));
     EXPECT_FALSE(has_logged(server, "log_file has changed"));
     EXPECT_TRUE(has_colour_header());
 
-    Rig::write_security_config(server, "log_level = \"OFF\"\nbogus = 1\n");
-    EXPECT_EQ(send(server, "PUT", "/v1/agent/reload").status, 500U);
+    server.amend("log_level = \"OFF\"\nbogus = 1\n");
+    EXPECT_EQ(server.send("PUT", "/v1/agent/reload").status, 500U);
     EXPECT_TRUE(has_colour_header());
     EXPECT_TRUE(says(content_of(file), "bogus: unexpected key"));
     EXPECT_TRUE(says(content_of(file), "[DEBUG] http: request: method=GET path=/v1/regions"));
 
-    Rig::write_security_config(server, "log_level = \"OFF\"\n");
-    EXPECT_EQ(send(server, "GET", "/v1/agent/reload").status, 405U);
-    EXPECT_EQ(send(server, "PUT", "/v1/agent/reload").status, 200U);
-    const std::string before = content_of(server.log());
+    server.amend("log_level = \"OFF\"\n");
+    EXPECT_EQ(server.send("GET", "/v1/agent/reload").status, 405U);
+    EXPECT_EQ(server.send("PUT", "/v1/agent/reload").status, 200U);
+    const std::string before = server.logged();
     EXPECT_FALSE(has_colour_header());
-    EXPECT_EQ(content_of(server.log()), before);
+    EXPECT_EQ(server.logged(), before);
 }
 
 TEST(ServerFolder, holds_the_state_and_is_rejected_if_the_state_is_elsewhere) {
@@ -460,19 +452,19 @@ TEST(ServerFolder, holds_the_state_and_is_rejected_if_the_state_is_elsewhere) {
         return "server { data_dir = \"" + rig.root() + "/" + name + "\" }\n";
     };
     Machine& server = rig.add_server(in_folder("fast"));
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     EXPECT_TRUE(fs::exists(rig.root() + "/fast/raft/store"));
-    Rig::write_security_config(server, in_folder("faster"));
-    EXPECT_FALSE(Rig::start(server));
+    server.amend(in_folder("faster"));
+    EXPECT_FALSE(server.boot());
     EXPECT_TRUE(has_logged(server, "move the files from there"));
     const std::string id = content_of(rig.root() + "/fast/node-id");
     fs::rename(rig.root() + "/fast", rig.root() + "/faster");
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     EXPECT_EQ(content_of(server.directory() / "data/server/node-id"), id);
 
     server.kill();
     fs::rename(rig.root() + "/faster", rig.root() + "/unmounted");
-    EXPECT_FALSE(Rig::start(server));
+    EXPECT_FALSE(server.boot());
     EXPECT_TRUE(has_logged(server, "which is missing"));
 }
 
@@ -483,14 +475,14 @@ TEST(ServerFolder, leaves_state_in_the_default_folder_in_use_and_refuses_the_fol
     for (const char* name : {"/node-id", "/raft/raft.db"}) std::ofstream{nomads + name} << "x";
     const std::string key = "server { data_dir = \"" + nomads + "\" }\n";
     Machine& server = rig.add_server(key);
-    EXPECT_FALSE(Rig::start(server));
+    EXPECT_FALSE(server.boot());
     EXPECT_TRUE(has_logged(server, "it holds other files"));
 
-    Rig::write_security_config(server, "");
-    ASSERT_TRUE(Rig::start(server));
+    server.amend("");
+    ASSERT_TRUE(server.boot());
     const std::string id = content_of(server.directory() / "data/server/node-id");
-    Rig::write_security_config(server, key);
-    ASSERT_TRUE(Rig::start(server));
+    server.amend(key);
+    ASSERT_TRUE(server.boot());
     EXPECT_TRUE(has_logged(server, "server.data_dir has no effect while"));
     EXPECT_EQ(content_of(server.directory() / "data/server/node-id"), id);
     EXPECT_FALSE(fs::exists(nomads + "/raft/store"));
@@ -498,7 +490,6 @@ TEST(ServerFolder, leaves_state_in_the_default_folder_in_use_and_refuses_the_fol
 
 TEST(DevAgent, starts_and_registers_with_the_configuration_of_nomads_client_tests) {
     const io::TemporaryDirectory folder;
-    const cluster::Ports ports{3};
     const std::string file = (folder.path() / "nomad123456").string();
     std::ofstream{file} << R"({"disable_update_check":true,"log_level":"ERROR",
         "server":{"enabled":true,"bootstrap_expect":1,"raft_protocol":3},"vault":{"enabled":false},
@@ -506,14 +497,13 @@ TEST(DevAgent, starts_and_registers_with_the_configuration_of_nomads_client_test
         "client":{"enabled":false,"node_max_allocs":3,"default_ineligible":true,
           "nomad_service_discovery":false,
           "options":{"test.tighten_network_timeouts":"true","driver.allowlist":"raw_exec"}}})";
-    Machine dev{
-        "dev", folder.path(), ports.first(), "", {"-config", file, "-dev", "-network-speed=77"}};
+    Machine dev{"dev", folder.path(), "", {"-config", file, "-dev", "-network-speed=77"}};
     dev.start();
     ASSERT_TRUE(eventually([&] {
         return listed(dev, "/v1/nodes", nullptr, "Status") == Names{"ready"};
-    })) << content_of(dev.log());
+    })) << dev.logged();
     const std::string id = listed(dev, "/v1/nodes", nullptr, "ID").at(0);
-    const std::string node = send(dev, "GET", "/v1/node/" + id).body;
+    const std::string node = dev.send("GET", "/v1/node/" + id).body;
     for (const char* part : {R"("SchedulingEligibility":"ineligible")", R"("NodeMaxAllocs":3)",
                              R"("nomad.service_discovery":"false")", R"("MBits":77)"})
         EXPECT_TRUE(says(node, part));

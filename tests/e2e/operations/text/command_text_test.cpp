@@ -3,7 +3,7 @@
 
 #include <fstream>
 
-#include "tests/e2e/harness/lone_server.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -24,9 +24,8 @@ Printed run_cli(const Machine& machine, std::vector<std::string> words) {
 }
 
 TEST(CommandText, text_that_is_not_utf8_is_rejected_by_name_and_file_names_are_not) {
-    LoneServer lone{""};
-    lone.register_jobs(1);
-    const Machine& machine = lone.machine();
+    const LoneServer machine{""};
+    machine.register_jobs(1);
     const std::string file = (machine.directory() / "caf\xe9.txt").string();
     std::ofstream{file} << "secret\xe9";
     const std::vector<std::pair<std::vector<std::string>, std::string>> rejected{
@@ -47,9 +46,8 @@ TEST(CommandText, text_that_is_not_utf8_is_rejected_by_name_and_file_names_are_n
 }
 
 TEST(CommandText, control_characters_are_escaped_unless_raw_output_is_asked_for) {
-    LoneServer lone{""};
-    lone.register_jobs(1);
-    const Machine& machine = lone.machine();
+    const LoneServer machine{""};
+    machine.register_jobs(1);
     const std::string value = "a\x1b[2J\nb\u009b";
     const std::string escaped = R"(a\x1b[2J\nb\u009b)";
     const std::vector<std::vector<std::string>> escaping{

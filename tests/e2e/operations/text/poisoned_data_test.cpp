@@ -7,7 +7,7 @@
 #include "engine/server/snapshots/snapshot.hpp"
 #include "engine/storage/layout.hpp"
 #include "io/store/store.hpp"
-#include "tests/e2e/harness/lone_server.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -17,40 +17,22 @@ namespace fs = std::filesystem;
 class PoisonedData : public testing::Test {
 protected:
     void SetUp() override {
-        std::string pattern = (fs::temp_directory_path() / "drover-text-").string();
-        pattern.append(6, 'X');
-        ASSERT_NE(::mkdtemp(pattern.data()), nullptr);
-        root = pattern;
         std::string output;
         ASSERT_EQ(run({"/usr/bin/tar", "-C", root, "-xzf", DROVER_POISONED_DATA}, root, output), 0)
             << output;
     }
-    void TearDown() override {
-        if (root.empty()) return;
-        kill_all_that_mention(root.string());
-        std::error_code ignored;
-        fs::remove_all(root, ignored);
-    }
 
-    [[nodiscard]] Machine recorded_server() const {
-        return {"server", root, ports.first(),
-                "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n"};
-    }
-    [[nodiscard]] Machine recorded_node(const Machine& server) const {
-        return {"node", root, static_cast<std::uint16_t>(ports.first() + 3),
-                "client {\n  enabled = true\n  servers = [\"" + server.rpc() + "\"]\n}\n"};
-    }
     [[nodiscard]] std::string snapshot() const { return (root / "poisoned.snapshot").string(); }
 
-    fs::path root;
-    Ports ports{6};
+    const ScratchFolder folder;
+    const fs::path root = folder.path();
 };
 
 void expect_repaired_state(const Machine& server) {
     Api api = server.api();
     std::optional<Json> versions;
     ASSERT_TRUE(eventually([&] { return (versions = api.get("/v1/job/tagged/versions")); }))
-        << content_of(server.log());
+        << server.logged();
     const Json::Array& all = items(at(*versions, {"Versions"}));
     ASSERT_EQ(all.size(), 2U);
     EXPECT_EQ(text(all[0], {"VersionTag", "Name"}), "v\uFFFDE8");
@@ -89,7 +71,7 @@ TEST_F(PoisonedData, the_replayed_log_has_the_digest_of_the_leaders_snapshot) {
 }
 
 TEST_F(PoisonedData, fsck_and_inspect_name_the_records_that_need_repair) {
-    const Machine tools = recorded_server();
+    const Machine tools{"tools", root};
     std::string server, node, inspected;
     EXPECT_EQ(tools.offline({"operator", "fsck", root / "server/data"}, server), 1);
     for (const char* part : {"deregister_job.job_id is not valid UTF-8 (byte 0xE9 at offset 3)",
@@ -103,8 +85,8 @@ TEST_F(PoisonedData, fsck_and_inspect_name_the_records_that_need_repair) {
 }
 
 TEST_F(PoisonedData, the_server_and_the_node_open_and_run) {
-    Machine server = recorded_server();
-    Machine node = recorded_node(server);
+    Machine server{"server", root, server_block()};
+    Machine node{"node", root, client_block({server.rpc()})};
     server.start();
     ASSERT_NO_FATAL_FAILURE(expect_repaired_state(server));
     node.start();
@@ -113,7 +95,7 @@ TEST_F(PoisonedData, the_server_and_the_node_open_and_run) {
         const auto allocations = api.get("/v1/job/typo/allocations");
         return allocations && schema::print_json(*allocations).find("\uFFFDD") != std::string::npos;
     };
-    EXPECT_TRUE(eventually(reports_the_event)) << content_of(node.log());
+    EXPECT_TRUE(eventually(reports_the_event)) << node.logged();
     EXPECT_TRUE(node.runs());
     std::string output;
     EXPECT_EQ(server.command({"operator", "snapshot", "save", root / "new.snapshot"}, output), 0);
@@ -125,11 +107,11 @@ TEST_F(PoisonedData, the_snapshot_is_restored_and_survives_a_restart) {
     lone.register_jobs(1);
     std::string output;
     ASSERT_TRUE(eventually([&] {  // retry until the new cluster has set its feature level
-        return lone.machine().command({"operator", "snapshot", "restore", snapshot()}, output) == 0;
+        return lone.command({"operator", "snapshot", "restore", snapshot()}, output) == 0;
     })) << output;
-    ASSERT_EQ(lone.machine().stop(), 0);
-    lone.machine().start();
-    expect_repaired_state(lone.machine());
+    ASSERT_EQ(lone.stop(), 0);
+    lone.start();
+    expect_repaired_state(lone);
 }
 
 }  // namespace

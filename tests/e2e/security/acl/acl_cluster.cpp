@@ -1,7 +1,6 @@
 #include "tests/e2e/security/acl/acl_cluster.hpp"
 
 #include <gtest/gtest.h>
-#include <stdlib.h>
 
 #include <future>
 #include <stdexcept>
@@ -14,11 +13,6 @@ namespace drover::agent::cluster {
 namespace {
 
 constexpr const char* acl_on = "acl {\n enabled = true\n token_min_expiration_ttl = \"1ms\"\n}\n";
-constexpr const char* raw_exec_on = R"(
-plugin "raw_exec" {
-  config { enabled = true }
-}
-)";
 
 // The allowlist stops the nodes from probing for container runtimes.
 constexpr const char* only_raw_exec = "options = { \"driver.allowlist\" = \"raw_exec\" }\n";
@@ -41,25 +35,13 @@ Token token_in(const schema::Response& response) {
 
 }  // namespace
 
-std::filesystem::path make_test_directory() {
-    std::string pattern =
-        std::filesystem::temp_directory_path() / ("drover-guard-" + std::string(6, 'X'));
-    if (::mkdtemp(pattern.data()) == nullptr) throw std::runtime_error{pattern};
-    return pattern;
-}
-
 Json json_of(const io::HttpResponse& response) {
     return schema::parse_json(response.body).value_or(Json{});
 }
 
 io::HttpResponse send(const Machine& to, const std::string& token, const std::string& method,
                       const std::string& target, const std::string& body) {
-    io::HttpClientOptions options;
-    options.address = to.url();
-    options.silence_timeout = patience;
-    if (!token.empty()) options.headers.emplace_back("X-Nomad-Token", token);
-    auto response = io::HttpClient::create(options).value()->request(method, target, body);
-    return response ? std::move(*response) : io::HttpResponse{0, {}, response.error().message};
+    return to.send(method, target, body, token);
 }
 
 std::string foreign_identity(const std::string& allocation) {
@@ -72,18 +54,16 @@ std::string foreign_identity(const std::string& allocation) {
 }
 
 AclCluster::AclCluster(const Options& options) {
-    const std::string settings = raw_exec_on + options.for_all;
-    const std::string client = std::string{"client {\n enabled = true\n"} + only_raw_exec;
-    machines_.emplace_back("server", root_, ports_.first(),
-                           settings + acl_on +
-                               "server {\n enabled = true\n bootstrap_expect = 1\n}\n" +
-                               (options.server_runs_tasks ? client + "}\n" : ""),
+    const std::string settings = raw_exec_block + options.for_all;
+    machines_.emplace_back("server", root_.path(),
+                           settings + acl_on + server_block() +
+                               (options.server_runs_tasks ? client_block({}, only_raw_exec) : ""),
                            options.flags);
     for (std::size_t i = 1; i <= options.nodes; ++i) {
         machines_.emplace_back(
-            "node-" + std::to_string(i), root_, static_cast<std::uint16_t>(ports_.first() + 3 * i),
-            settings + (options.nodes_have_acl ? acl_on : "") + client + " servers = [\"" +
-                server().rpc() + "\"]\n" + options.for_client + "}\n",
+            "node-" + std::to_string(i), root_.path(),
+            settings + (options.nodes_have_acl ? acl_on : "") +
+                client_block({server().rpc()}, only_raw_exec + options.for_client),
             options.flags);
     }
     io::TransportOptions caller;
@@ -99,7 +79,7 @@ void AclCluster::bootstrap(std::size_t nodes) {
     schema::Response response;
     (void)eventually([&] { return !server().runs() || (response = ask(request)).has_acl(); });
     if (!response.has_acl())
-        throw std::runtime_error{response.failure().message() + content_of(server().log())};
+        throw std::runtime_error{response.failure().message() + server().logged()};
     management = token_in(response);
     for (std::size_t i = 1; i < machines_.size(); ++i) machines_[i].start();
     const bool are_ready = eventually([&] {
@@ -108,15 +88,7 @@ void AclCluster::bootstrap(std::size_t nodes) {
         for (const Json& one : items(list)) ready += text(one, {"Status"}) == "ready" ? 1U : 0U;
         return ready == nodes;
     });
-    if (!are_ready) throw std::runtime_error{content_of(machines_.back().log())};
-}
-
-AclCluster::~AclCluster() {
-    transport_.reset();
-    machines_.clear();
-    kill_all_that_mention(root_.string());
-    std::error_code ignored;
-    std::filesystem::remove_all(root_, ignored);
+    if (!are_ready) throw std::runtime_error{machines_.back().logged()};
 }
 
 AclCluster& AclCluster::shared() {

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <deque>
-#include <filesystem>
 #include <memory>
 #include <string>
 #include <vector>
@@ -14,7 +13,6 @@
 
 namespace drover::agent::cluster {
 
-[[nodiscard]] std::filesystem::path make_test_directory();
 // Returns null if the body is not JSON.
 [[nodiscard]] Json json_of(const io::HttpResponse& response);
 [[nodiscard]] io::HttpResponse send(const Machine& to, const std::string& token,
@@ -43,7 +41,6 @@ public:
     // Starts the cluster, bootstraps ACLs and waits for the nodes to become ready. Throws on
     // failure.
     explicit AclCluster(const Options& options);
-    ~AclCluster();
 
     // Returns a cluster of one server and one node, shared by tests that do not stop agents. It
     // runs the job "web", whose raw_exec task "main" prints "hello" and has the action "greet".
@@ -81,8 +78,7 @@ private:
     void bootstrap(std::size_t nodes);
     [[nodiscard]] schema::Response ask(schema::Request request);
 
-    std::filesystem::path root_ = make_test_directory();
-    Ports ports_{9};
+    ScratchFolder root_;
     std::deque<Machine> machines_;
     std::unique_ptr<io::Transport> transport_;
     Prng prng_{26};

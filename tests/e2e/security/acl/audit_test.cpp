@@ -123,8 +123,6 @@ TEST(Audit, entries_name_the_target_namespace_and_cover_early_rejections) {
 
 class AuditFiles : public testing::Test {
 protected:
-    ~AuditFiles() override { fs::remove_all(folder_); }
-
     Result<std::shared_ptr<AuditLog>> open() {
         settings_.path = file_;
         return AuditLog::open(settings_, "", [](const std::string&) {});
@@ -133,7 +131,8 @@ protected:
         return {fs::directory_iterator{folder_}, fs::directory_iterator{}};
     }
 
-    const fs::path folder_ = make_test_directory();
+    const ScratchFolder scratch_;
+    const fs::path folder_ = scratch_.path();
     const fs::path file_ = folder_ / "audit.log";
     AuditBlock settings_;
 };

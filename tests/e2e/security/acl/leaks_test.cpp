@@ -502,7 +502,7 @@ protected:
             cluster->server().ask_to_reload();
             ++reloads;
             EXPECT_TRUE(eventually([&] {
-                const std::string log = content_of(cluster->server().log());
+                const std::string log = cluster->server().logged();
                 std::size_t count = 0;
                 for (auto at = log.find("would not start"); at != std::string::npos;
                      at = log.find("would not start", at + 1))

@@ -307,7 +307,7 @@ TEST(Streams, a_node_without_access_control_follows_servers_that_have_it) {
     EXPECT_EQ(send(node, cluster.management.secret, "GET", "/v1/client/fs/ls/" + id).status, 200U);
     const Session session{node, reader.secret, exec_target(id, R"(["/bin/true"])")};
     EXPECT_EQ(session.answer.refusal.status, 403U);
-    EXPECT_PRED2(holds, content_of(node.log()), "Set acl.enabled = true here");
+    EXPECT_PRED2(holds, node.logged(), "Set acl.enabled = true here");
 }
 
 // Checks that the migration token sent to the source node authorizes only this migration.
@@ -395,7 +395,7 @@ TEST(Streams, nodes_drain_themselves_and_fetch_data_without_showing_their_secret
     Machine& holder = cluster.node(text(replacement, {"NodeName"}) == "node-1" ? 0 : 1);
     expect_scoped_migration_token(cluster, holder, replacement, first);
     EXPECT_EQ(holder.stop(), 0);
-    EXPECT_PRED2(holds, content_of(holder.log()), "the drain has ended");
+    EXPECT_PRED2(holds, holder.logged(), "the drain has ended");
 }
 
 }  // namespace

@@ -58,7 +58,7 @@ std::filesystem::path run_identified_task(const TestAgent& agent) {
 }
 
 TEST(WorkloadIdentity, ReadsItsOwnVariablesAndIsRenewedAlsoAfterARestart) {
-    TestAgent agent{one_server() + with_acl + with_client};
+    TestAgent agent{server_block() + with_acl + with_client};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
     for (const std::string job : {"web", "web2"})
@@ -76,10 +76,10 @@ TEST(WorkloadIdentity, ReadsItsOwnVariablesAndIsRenewedAlsoAfterARestart) {
     const std::string allocation = task.parent_path().filename();
     EXPECT_FALSE(mentions(agent.send("GET", "/v1/allocation/" + allocation).body, token));
 
-    agent.machine.kill();
+    agent.kill();
     const std::string before = content_of(task / "secrets/nomad_db.jwt");
     std::filesystem::remove(task / "local/told");
-    agent.machine.start();
+    agent.start();
     EXPECT_TRUE(eventually([&] { return content_of(task / "secrets/nomad_db.jwt") != before; }));
     EXPECT_TRUE(eventually([&] { return std::filesystem::exists(task / "local/told"); }));
     EXPECT_EQ(status_with(token), 200U);
@@ -93,11 +93,11 @@ TEST(WorkloadIdentity, ReadsItsOwnVariablesAndIsRenewedAlsoAfterARestart) {
     agent.json("DELETE", "/v1/job/web");
     EXPECT_TRUE(eventually([&] { return status_with(token) == 403; }));
     EXPECT_EQ(agent.send("DELETE", signer).status, 200U);
-    EXPECT_FALSE(mentions(agent.log(), token));
+    EXPECT_FALSE(mentions(agent.logged(), token));
 }
 
 TEST(WorkloadIdentity, IsVerifiedByThePublishedKeysWithoutAccessControl) {
-    const TestAgent agent{one_server("oidc_issuer = \"https://id.example.com\"") + with_client};
+    const TestAgent agent{server_block("oidc_issuer = \"https://id.example.com\"") + with_client};
     ASSERT_TRUE(agent.await_leader());
     const auto token = jwt::read(content_of(run_identified_task(agent) / "secrets/nomad_db.jwt"));
     ASSERT_TRUE(token);
@@ -117,12 +117,12 @@ TEST(WorkloadIdentity, IsVerifiedByThePublishedKeysWithoutAccessControl) {
 }
 
 TEST(NodeIdentity, AuthenticatesItsNodeFollowsThePoolsTtlAndIsReadThroughAServer) {
-    TestAgent server{one_server() + with_acl};
+    TestAgent server{server_block() + with_acl};
     ASSERT_TRUE(server.await_leader());
     server.bootstrap();
     server.json("PUT", "/v1/node/pools", R"({"Name":"brief","NodeIdentityTTL":"3s"})");
     TestAgent node{"client {\n enabled = true\n node_pool = \"brief\"\n servers = [\"" +
-                       server.machine.rpc() + "\"]\n}\n" + with_acl,
+                       server.rpc() + "\"]\n}\n" + with_acl,
                    "node"};
     ASSERT_TRUE(eventually([&] { return items(server.json("GET", "/v1/nodes")).size() == 1; }));
     const std::string id = text(items(server.json("GET", "/v1/nodes")).at(0), {"ID"});
@@ -133,9 +133,9 @@ TEST(NodeIdentity, AuthenticatesItsNodeFollowsThePoolsTtlAndIsReadThroughAServer
     EXPECT_EQ(number(identity, {"Claims", "exp"}) - number(identity, {"Claims", "iat"}), 3U);
 
     const auto held = [&] { return content_of(node.data() / "client/node_identity.jwt"); };
-    node.machine.kill();
+    node.kill();
     const std::string first = held();
-    node.machine.start();
+    node.start();
     EXPECT_TRUE(eventually([&] { return held() != first; }));
     EXPECT_TRUE(
         eventually([&] { return server.send("GET", "/v1/node/" + id, "", first).status == 403; }));
@@ -155,9 +155,9 @@ TEST(NodeIdentity, AuthenticatesItsNodeFollowsThePoolsTtlAndIsReadThroughAServer
 }
 
 TEST(NodeIdentity, KeepsItsRootKeyFromBeingCollected) {
-    const TestAgent agent{one_server("root_key_rotation_threshold = \"1s\"\n"
-                                     "root_key_gc_threshold = \"1s\"\n"
-                                     "root_key_gc_interval = \"1s\"") +
+    const TestAgent agent{server_block("root_key_rotation_threshold = \"1s\"\n"
+                                       "root_key_gc_threshold = \"1s\"\n"
+                                       "root_key_gc_interval = \"1s\"") +
                           with_client};
     ASSERT_TRUE(agent.await_leader());
     ASSERT_TRUE(eventually([&] { return agent.send("GET", "/v1/client/identity").status == 200; }));
@@ -225,7 +225,7 @@ std::uint64_t tmpfs_bytes_of(const std::filesystem::path& folder) {
 }
 
 TEST(TaskSecrets, UseTmpfsUnlessAlreadyOnDiskAndAreRemovedWithTheirAllocation) {
-    TestAgent agent{one_server() + with_client};
+    TestAgent agent{server_block() + with_client};
     const ScratchFolder probe;
     if (::mount("tmpfs", probe.path().c_str(), "tmpfs", 0, nullptr) != 0)
         GTEST_SKIP() << "it needs the right to mount";
@@ -266,8 +266,8 @@ TEST(TaskSecrets, UseTmpfsUnlessAlreadyOnDiskAndAreRemovedWithTheirAllocation) {
     ASSERT_TRUE(restart() && sees("of 0.2.0"));
     EXPECT_EQ(tmpfs_bytes_of(secrets), 0U);
 
-    agent.machine.kill();
-    agent.machine.start();
+    agent.kill();
+    agent.start();
     ASSERT_TRUE(agent.await_leader());
     agent.json("DELETE", "/v1/job/keep");
     EXPECT_TRUE(eventually([&] {
@@ -312,7 +312,8 @@ TEST(WorkloadIdentity, IsRefusedToAWrongSecretAndToAnotherNode) {
 }
 
 TEST(Introduction, LetsOnlyTheNamedNodeRegisterAndGrantsNothingElse) {
-    TestAgent server{one_server("client_introduction {\n enforcement = \"strict\"\n}") + with_acl};
+    TestAgent server{server_block("client_introduction {\n enforcement = \"strict\"\n}") +
+                     with_acl};
     ASSERT_TRUE(server.await_leader());
     server.bootstrap();
     const auto introduce = [&](const std::string& name) {
@@ -323,15 +324,14 @@ TEST(Introduction, LetsOnlyTheNamedNodeRegisterAndGrantsNothingElse) {
     EXPECT_EQ(server.send("GET", "/v1/nodes", "", foreign).status, 403U);
 
     TestAgent node{
-        "client {\n enabled = true\n servers = [\"" + server.machine.rpc() + "\"]\n}\n" + with_acl,
-        "new"};
+        "client {\n enabled = true\n servers = [\"" + server.rpc() + "\"]\n}\n" + with_acl, "new"};
     const auto restart_with = [&](const std::string& token) {
-        node.machine.kill();
-        std::filesystem::remove(node.machine.log());
+        node.kill();
+        std::filesystem::remove(node.log());
         std::ofstream{node.data() / "client/intro_token.jwt"} << token;
-        node.machine.start();
+        node.start();
     };
-    const auto is_refused = [&] { return mentions(node.log(), "introduction token"); };
+    const auto is_refused = [&] { return mentions(node.logged(), "introduction token"); };
     ASSERT_TRUE(eventually(is_refused));
     restart_with(other);
     ASSERT_TRUE(eventually(is_refused));

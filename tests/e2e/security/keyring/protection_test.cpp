@@ -16,11 +16,11 @@ constexpr const char* access_control = "acl {\n enabled = true\n}\n";
 // Restarts the agent. `change` takes the current configuration text and returns the new text.
 template <class Change>
 void restart_with(TestAgent& agent, Change change) {
-    ASSERT_EQ(agent.machine.stop(), 0);
-    const auto file = agent.machine.directory() / "agent.hcl";
+    ASSERT_EQ(agent.stop(), 0);
+    const auto file = agent.directory() / "agent.hcl";
     const std::string changed = change(content_of(file));
     std::ofstream{file} << changed;
-    agent.machine.start();
+    agent.start();
     ASSERT_TRUE(agent.await_leader());
 }
 
@@ -72,8 +72,8 @@ void put_method(const TestAgent& agent, const std::string& name, const std::stri
 }
 
 TEST(KeyFile, ReplacesTheKeysThatExistBeforeAnotherVariableIsSealed) {
-    TestAgent agent{one_server("supported_feature_level = 3")};
-    const TestAgent fresh{one_server()};
+    TestAgent agent{server_block("supported_feature_level = 3")};
+    const TestAgent fresh{server_block()};
     ASSERT_TRUE(agent.await_leader() && fresh.await_leader());
     ASSERT_TRUE(puts_password(agent, "under-inactive"));
     agent.json("PUT", keyring_rotate);
@@ -90,7 +90,7 @@ TEST(KeyFile, ReplacesTheKeysThatExistBeforeAnotherVariableIsSealed) {
     // Release 0.3.0 cannot rewrap a key, so at feature level 3 the variables are only re-encrypted
     // with the new key.
     EXPECT_TRUE(eventually([&] {
-        return mentions(agent.log(), "they are wrapped after") &&
+        return mentions(agent.logged(), "they are wrapped after") &&
                key_in_state(agent, "rekeying").empty() &&
                key_in_state(agent, "prepublished").empty();
     }));
@@ -112,8 +112,7 @@ TEST(KeyFile, IsNotUsedUntilEveryServerHasTheSameOne) {
     std::deque<TestAgent> servers;
     servers.emplace_back(three + "}\n", "one");
     const std::string joins =
-        three + " retry_join = [\"127.0.0.1:" + std::to_string(servers[0].machine.http() + 2) +
-        "\"]\n}\n";
+        three + " retry_join = [\"127.0.0.1:" + std::to_string(servers[0].http() + 2) + "\"]\n}\n";
     servers.emplace_back(joins, "two");
     servers.emplace_back(joins, "three");
     for (const TestAgent& server : servers) ASSERT_TRUE(server.await_leader());
@@ -123,8 +122,8 @@ TEST(KeyFile, IsNotUsedUntilEveryServerHasTheSameOne) {
     ASSERT_NO_FATAL_FAILURE(restart_with_key_file(servers[0]));
     ASSERT_NO_FATAL_FAILURE(restart_with_key_file(servers[1], 'B'));
     EXPECT_TRUE(eventually([&] {
-        return mentions(servers[0].log(), "three.global has no key_file") &&
-               mentions(servers[0].log(), "two.global has another key");
+        return mentions(servers[0].logged(), "three.global has no key_file") &&
+               mentions(servers[0].logged(), "two.global has another key");
     }));
     ASSERT_TRUE(eventually([&] { return puts_password(servers[0], "meanwhile"); }));
     EXPECT_TRUE(shows_password(servers[2], "meanwhile"));
@@ -142,7 +141,7 @@ TEST(KeyFile, IsNotUsedUntilEveryServerHasTheSameOne) {
 }
 
 TEST(AuthMethodSecrets, AreInNoFileAndFollowAFullRotationAlsoWithoutAccessControl) {
-    TestAgent agent{one_server() + access_control};
+    TestAgent agent{server_block() + access_control};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
     put_method(agent, "idp", client_secret);
@@ -157,13 +156,13 @@ TEST(AuthMethodSecrets, AreInNoFileAndFollowAFullRotationAlsoWithoutAccessContro
     agent.json("PUT", std::string{keyring_rotate} + "&full");
     EXPECT_TRUE(eventually([&] { return key_in_state(agent, "rekeying").empty(); }));
     agent.json("DELETE", first);
-    EXPECT_EQ(agent.machine.stop(), 0);
+    EXPECT_EQ(agent.stop(), 0);
     for (const auto& file : std::filesystem::recursive_directory_iterator{agent.folder.path()})
         EXPECT_FALSE(file.is_regular_file() && mentions(content_of(file), client_secret)) << file;
 }
 
 TEST(AuthMethodSecrets, StayUnencryptedUntilTheUpgradeIsFinalized) {
-    TestAgent agent{one_server("supported_feature_level = 3") + access_control};
+    TestAgent agent{server_block("supported_feature_level = 3") + access_control};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
     put_method(agent, "idp", client_secret);
@@ -180,7 +179,7 @@ TEST(AuthMethodSecrets, StayUnencryptedUntilTheUpgradeIsFinalized) {
 }
 
 TEST(SnapshotRedact, LeavesNoFieldThatIsMarkedAsSecret) {
-    TestAgent agent{one_server("supported_feature_level = 3") + access_control +
+    TestAgent agent{server_block("supported_feature_level = 3") + access_control +
                     "client {\n enabled = true\n}\n"};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
@@ -197,11 +196,11 @@ TEST(SnapshotRedact, LeavesNoFieldThatIsMarkedAsSecret) {
     const std::string saved = agent.folder.path() / "saved.snapshot";
     agent.cli({"operator", "snapshot", "save", "-redact", saved}, 0, 3);
     std::string output;
-    EXPECT_EQ(agent.machine.offline({"operator", "snapshot", "redact", file}, output), 0) << output;
+    EXPECT_EQ(agent.offline({"operator", "snapshot", "redact", file}, output), 0) << output;
     for (const std::string& redacted : {file, saved}) {
         for (const std::string& mark : marks)
             EXPECT_FALSE(mentions(content_of(redacted), mark)) << mark;
-        EXPECT_EQ(agent.machine.offline({"operator", "snapshot", "state", redacted}, output), 0);
+        EXPECT_EQ(agent.offline({"operator", "snapshot", "state", redacted}, output), 0);
         EXPECT_TRUE(mentions(output, "named-method"));
         EXPECT_NE(agent.send("PUT", "/v1/operator/snapshot", content_of(redacted)).status, 200U);
     }

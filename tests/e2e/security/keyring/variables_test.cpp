@@ -14,7 +14,7 @@ std::string item_at(const TestAgent& agent, const std::string& path) {
 }
 
 TEST(Variables, AreCheckedAndSetAndLockedAsNomadsClientsExpect) {
-    const TestAgent agent{one_server()};
+    const TestAgent agent{server_block()};
     ASSERT_TRUE(agent.await_leader());
     EXPECT_EQ(agent.send("PUT", "/v1/var/a/b", "{}").body,
               "variable missing required Items object");
@@ -60,7 +60,7 @@ TEST(Variables, AreCheckedAndSetAndLockedAsNomadsClientsExpect) {
 }
 
 TEST(Variables, GoThroughTheCommandLineAndItsFiles) {
-    const TestAgent agent{one_server()};
+    const TestAgent agent{server_block()};
     ASSERT_TRUE(agent.await_leader());
     const std::string odd = "a \"${b}\"\n<\\";
     agent.cli({"var", "put", "app/db", "odd key=" + odd, std::string{"k="} + marked});
@@ -92,16 +92,16 @@ TEST(Variables, GoThroughTheCommandLineAndItsFiles) {
 }
 
 TEST(Variables, AreInNoFileOrListAndComeBackFromASnapshotOnANewServer) {
-    TestAgent first{one_server()};
-    const TestAgent second{one_server()};
+    TestAgent first{server_block()};
+    const TestAgent second{server_block()};
     ASSERT_TRUE(first.await_leader() && second.await_leader());
     first.json("PUT", "/v1/var/planted", with_item(marked));
     const std::string snapshot = first.send("GET", "/v1/operator/snapshot").body;
     EXPECT_FALSE(mentions(snapshot, marked));
     EXPECT_FALSE(mentions(first.send("GET", "/v1/vars").body, marked));
-    EXPECT_EQ(first.machine.stop(), 0);
+    EXPECT_EQ(first.stop(), 0);
     std::string entries;
-    EXPECT_EQ(first.machine.offline({"operator", "raft", "logs", first.data()}, entries), 0);
+    EXPECT_EQ(first.offline({"operator", "raft", "logs", first.data()}, entries), 0);
     EXPECT_TRUE(mentions(entries, "planted"));
     EXPECT_FALSE(mentions(entries, marked) || mentions(entries, "Wrapped"));
     for (const auto& file : std::filesystem::recursive_directory_iterator{first.folder.path()})
@@ -119,7 +119,7 @@ TEST(Keyring, NamesTheKeyFileThatARestoreLacksAndDoesNotRotateWithAWrongOne) {
     const std::string original = keys.write("original", std::string(43, 'A') + "=\n");
     const std::string copy = keys.write("copy", std::string(42, 'B') + "A=\n");
     const auto wrapped_by = [](const std::string& file) {
-        return one_server() + "keyring \"aead\" {\n key_file = \"" + file + "\"\n}\n";
+        return server_block() + "keyring \"aead\" {\n key_file = \"" + file + "\"\n}\n";
     };
     const TestAgent first{wrapped_by(original)};
     const TestAgent second{wrapped_by(copy)};
@@ -143,7 +143,7 @@ TEST(Keyring, NamesTheKeyFileThatARestoreLacksAndDoesNotRotateWithAWrongOne) {
 }
 
 TEST(Keyring, RekeysVariablesSoThatTheOldKeyCanBeRemoved) {
-    const TestAgent agent{one_server()};
+    const TestAgent agent{server_block()};
     ASSERT_TRUE(agent.await_leader());
     const std::string old = text(items(agent.json("GET", keys_path)).at(0), {"KeyID"});
     const Json stored = agent.json("PUT", "/v1/var/a", with_item("1"));
@@ -161,18 +161,18 @@ TEST(Keyring, RekeysVariablesSoThatTheOldKeyCanBeRemoved) {
 
 TEST(Keyring, RotatesAndCollectsByItselfAndKeepsWhatVariablesNeed) {
     const TestAgent agent{
-        one_server("root_key_rotation_threshold = \"1s\"\n"
-                   "root_key_gc_threshold = \"1s\"\n"
-                   "root_key_gc_interval = \"1s\"")};
+        server_block("root_key_rotation_threshold = \"1s\"\n"
+                     "root_key_gc_threshold = \"1s\"\n"
+                     "root_key_gc_interval = \"1s\"")};
     ASSERT_TRUE(agent.await_leader());
     agent.json("PUT", "/v1/var/a", with_item("1"));
     EXPECT_TRUE(eventually(
-        [&] { return mentions(agent.log(), "was removed because it is no longer in use"); }));
+        [&] { return mentions(agent.logged(), "was removed because it is no longer in use"); }));
     EXPECT_EQ(item_at(agent, "a"), "1");
 }
 
 TEST(Keyring, NotesWhenAKeyThatIsOverdueBecomesActive) {
-    const TestAgent agent{one_server()};
+    const TestAgent agent{server_block()};
     ASSERT_TRUE(agent.await_leader());
     agent.json("PUT", "/v1/operator/keyring/rotate?algo=aes256-gcm-eddsa&publish_time=5");
     Json key;
@@ -187,8 +187,8 @@ TEST(Keyring, NotesWhenAKeyThatIsOverdueBecomesActive) {
 }
 
 TEST(Keyring, IsNotCreatedBelowItsFeatureLevelOrForAnAnonymousCaller) {
-    const TestAgent old{one_server("supported_feature_level = 2")};
-    TestAgent closed{one_server() + "acl {\n enabled = true\n}\n"};
+    const TestAgent old{server_block("supported_feature_level = 2")};
+    TestAgent closed{server_block() + "acl {\n enabled = true\n}\n"};
     ASSERT_TRUE(old.await_leader() && closed.await_leader());
     EXPECT_TRUE(mentions(old.send("PUT", "/v1/var/a", with_item("1")).body, "upgrade finalize"));
     EXPECT_TRUE(mentions(old.send("GET", keys_path).body, "upgrade finalize"));

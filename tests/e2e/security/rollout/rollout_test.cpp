@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <iostream>
 #include <set>
 
 #include "tests/e2e/harness/secured_cluster.hpp"
@@ -21,10 +20,6 @@ constexpr std::size_t nodes = 2;
 
 class SecurityRollout : public testing::Test {
 protected:
-    void TearDown() override {
-        if (HasFailure()) std::cout << agents.log_tails();
-    }
-
     void start(const SecurityOptions& security) {
         for (std::size_t i = 0; i < servers + nodes; ++i) agents.run(i, security);
         ASSERT_TRUE(eventually([&] { return put(0, cluster::job("web", 4)); }));
@@ -32,14 +27,14 @@ protected:
         tasks = running();
     }
 
-    bool put(std::size_t member, const Json& job) const {
-        return agents.send(member, "POST", "/v1/jobs", schema::print_json(job)).status == 200;
+    bool put(std::size_t member, const Json& job) {
+        return agents[member].send("POST", "/v1/jobs", schema::print_json(job)).status == 200;
     }
 
     // Returns the ID and task start time of each running allocation.
-    std::set<std::string> running(const std::string& job = "web") const {
+    std::set<std::string> running(const std::string& job = "web") {
         std::set<std::string> found;
-        const Json all = agents.get(0, "/v1/job/" + job + "/allocations");
+        const Json all = agents[0].get("/v1/job/" + job + "/allocations");
         for (const Json& one : items(all)) {
             if (text(one, {"ClientStatus"}) == "running")
                 found.insert(text(one, {"ID"}) + " " +
@@ -55,7 +50,7 @@ protected:
             const std::string id = "written-" + std::to_string(++writes);
             ASSERT_TRUE(eventually([&] {
                 return put(member, cluster::register_job(id, 1, 0)) ||
-                       agents.send(member, "GET", "/v1/job/" + id).status == 200;
+                       agents[member].send("GET", "/v1/job/" + id).status == 200;
             })) << id
                 << " through member " << member;
         }
@@ -68,23 +63,23 @@ protected:
         ASSERT_TRUE(eventually([&] { return put(0, cluster::job(job, 2)); }));
         EXPECT_TRUE(eventually([&] { return running(job).size() == 2; }));
         EXPECT_EQ(running(), tasks);
-        EXPECT_EQ(items(agents.get(0, "/v1/job/web/allocations")).size(), tasks.size());
+        EXPECT_EQ(items(agents[0].get("/v1/job/web/allocations")).size(), tasks.size());
         for (std::size_t i = 1; i <= writes; ++i)
-            EXPECT_EQ(agents.send(0, "GET", "/v1/job/written-" + std::to_string(i)).status, 200U)
+            EXPECT_EQ(agents[0].send("GET", "/v1/job/written-" + std::to_string(i)).status, 200U)
                 << i;
         for (const std::string& task : tasks) {
             const std::string logs = "/v1/client/fs/logs/" + task.substr(0, task.find(' ')) +
                                      "?task=main&type=stdout&plain=true";
-            EXPECT_TRUE(eventually([&] { return agents.send(1, "GET", logs).status == 200; }));
-            EXPECT_LE(std::ranges::count(agents.send(1, "GET", logs).body, '\n'), 1)
+            EXPECT_TRUE(eventually([&] { return agents[1].send("GET", logs).status == 200; }));
+            EXPECT_LE(std::ranges::count(agents[1].send("GET", logs).body, '\n'), 1)
                 << "it started again";
         }
     }
 
     unsigned status_without_token(std::size_t member) {
-        const std::string kept = std::exchange(agents.token, "");
-        const unsigned status = agents.send(member, "GET", "/v1/jobs").status;
-        agents.token = kept;
+        const std::string kept = std::exchange(agents[member].token, "");
+        const unsigned status = agents[member].send("GET", "/v1/jobs").status;
+        agents[member].token = kept;
         return status;
     }
 
@@ -102,9 +97,9 @@ TEST_F(SecurityRollout, acls_and_tls_are_enabled_and_disabled_without_restarting
     const SecurityOptions secured{.acl = true, .tls = true};
     for (std::size_t i = 0; i < servers; ++i) {
         agents.run(i, secured);
-        ASSERT_TRUE(eventually([&] { return agents.send(i, "GET", "/v1/jobs").status == 403; }));
+        ASSERT_TRUE(eventually([&] { return agents[i].send("GET", "/v1/jobs").status == 403; }));
     }
-    ASSERT_TRUE(eventually([&] { return agents.bootstrap(); }));
+    ASSERT_TRUE(eventually([&] { return agents.try_bootstrap(); }));
     expect_undisturbed();
     for (std::size_t i = 0; i < servers + nodes; ++i) EXPECT_EQ(status_without_token(i), 403U) << i;
 
@@ -125,27 +120,27 @@ TEST_F(SecurityRollout, an_unfinalized_upgrade_has_no_tokens_and_can_be_rolled_b
         for (std::size_t i = 0; i < servers; ++i) {
             agents.run(i, {.acl = true});
             ASSERT_TRUE(
-                eventually([&] { return agents.send(i, "GET", "/v1/jobs").status == 403; }));
+                eventually([&] { return agents[i].send("GET", "/v1/jobs").status == 403; }));
         }
     };
     ASSERT_NO_FATAL_FAILURE(upgrade());
     std::string output;
     EXPECT_TRUE(eventually([&] {
-        return agents.command(0, {"acl", "bootstrap"}, output) == 1 &&
+        return agents[0].command({"acl", "bootstrap"}, output) == 1 &&
                output.find("operator upgrade finalize") != std::string::npos;
     })) << output;
 
     for (std::size_t i = 0; i < servers; ++i) {
         agents.run(i, earlier);
-        ASSERT_TRUE(eventually([&] { return agents.send(i, "GET", "/v1/jobs").status == 200; }));
+        ASSERT_TRUE(eventually([&] { return agents[i].send("GET", "/v1/jobs").status == 200; }));
     }
     expect_undisturbed();
 
     ASSERT_NO_FATAL_FAILURE(upgrade());
     ASSERT_TRUE(eventually([&] {
-        return agents.command(0, {"operator", "upgrade", "finalize"}, output) == 0;
+        return agents[0].command({"operator", "upgrade", "finalize"}, output) == 0;
     })) << output;
-    ASSERT_TRUE(eventually([&] { return agents.bootstrap(); }));
+    ASSERT_TRUE(eventually([&] { return agents.try_bootstrap(); }));
     expect_undisturbed();  // the nodes still run release 0.2.0
 }
 

@@ -75,7 +75,7 @@ TEST(GossipKeys, servers_rotate_and_persist_their_key_and_reject_peers_without_i
         return eventually(
             [&]() -> bool { return says(keyring(one, "list", "-verbose").output, part); });
     };
-    ASSERT_TRUE(Rig::start(one) && Rig::start(two));
+    ASSERT_TRUE(one.boot() && two.boot());
     ASSERT_TRUE(eventually([&] { return one.api().get("/v1/jobs") && two.api().get("/v1/jobs"); }));
     ASSERT_TRUE(lists(first + "  2/2        2/2"));
 
@@ -88,17 +88,17 @@ TEST(GossipKeys, servers_rotate_and_persist_their_key_and_reject_peers_without_i
 
     ASSERT_EQ(two.stop(), 0);
     EXPECT_TRUE(says(keyring(one, "install", first).output, "no keyring was changed"));
-    ASSERT_TRUE(Rig::start(two));
+    ASSERT_TRUE(two.boot());
     EXPECT_TRUE(has_logged(two, "server.encrypt has no effect"));
     ASSERT_TRUE(lists(second + "  2/2        2/2"));
     EXPECT_FALSE(says(keyring(one, "list", "-json").output, first));
 
     Machine& plain = rig.add_server("", 2);
     Machine& outdated = rig.add_server(encrypting(first), 2);
-    ASSERT_TRUE(Rig::start(plain) && Rig::start(outdated));
-    EXPECT_TRUE(logs(one, "set server.encrypt to the same key on every server"));
-    EXPECT_TRUE(logs(one, "different gossip keys"));
-    EXPECT_TRUE(says(rig.type({"server", "join", serf_of(one), "-address=" + plain.url()}).output,
+    ASSERT_TRUE(plain.boot() && outdated.boot());
+    EXPECT_TRUE(one.await_log("set server.encrypt to the same key on every server"));
+    EXPECT_TRUE(one.await_log("different gossip keys"));
+    EXPECT_TRUE(says(rig.type({"server", "join", one.serf(), "-address=" + plain.url()}).output,
                      "only one side encrypts"));
     EXPECT_TRUE(says(keyring(plain, "list", "-json").output, "has no gossip keyring"));
     for (const Machine* const machine : {&one, &two, &outdated})
@@ -108,10 +108,9 @@ TEST(GossipKeys, servers_rotate_and_persist_their_key_and_reject_peers_without_i
 TEST(GossipKeys, a_request_to_an_unresponsive_server_does_not_block_statistics) {
     Rig rig;
     const std::string key = encrypting(generate_gossip_key());
-    Machine& one =
-        rig.add_server(key + "client {\nenabled = true\n" + without_container_runtimes + "}\n", 2);
+    Machine& one = rig.add_server(key + cluster::client_block({}, without_container_runtimes), 2);
     Machine& two = rig.add_server(key, 2);
-    ASSERT_TRUE(Rig::start(one) && Rig::start(two));
+    ASSERT_TRUE(one.boot() && two.boot());
     const auto list = [&] { return one.api(cluster::patience).get("/v1/agent/keyring/list"); };
     ASSERT_TRUE(eventually(
         [&] { return cluster::number(list().value_or(cluster::Json{}), {"NumNodes"}) == 2; }));
@@ -135,21 +134,21 @@ TEST(GossipKeys, a_replayed_handshake_authorizes_no_message_or_request) {
     Rig rig;
     const std::string key = generate_gossip_key();
     Machine& server = rig.add_server(encrypting(key));
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     const io::TemporaryDirectory folder;
     const std::string copied = keyring_in(folder, "keyring", key)->seal("", "handshake");
     const TestPeer peer{std::nullopt, "",
                         [&](io::TransportOptions& options) { options.self.proof = copied; }};
-    peer.transport->send(io::Address{serf_of(server)}, io::Lane::general, "in plain text");
-    EXPECT_TRUE(logs(server, "no gossip key of this server decrypts it"));
-    EXPECT_TRUE(says(peer.ask(serf_of(server)), "takes no requests"));
+    peer.transport->send(io::Address{server.serf()}, io::Lane::general, "in plain text");
+    EXPECT_TRUE(server.await_log("no gossip key of this server decrypts it"));
+    EXPECT_TRUE(says(peer.ask(server.serf()), "takes no requests"));
 }
 
 TEST(GossipKeys, the_keyring_needs_a_token_where_access_control_is_on) {
     Rig rig;
     const std::string key = generate_gossip_key();
     Machine& server = rig.add_server(encrypting(key) + "acl {\nenabled = true\n}\n");
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     EXPECT_TRUE(eventually([&]() -> bool {
         const auto typed =
             rig.type({"operator", "gossip", "keyring", "list", "-address=" + server.url()});

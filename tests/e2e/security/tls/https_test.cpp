@@ -62,7 +62,7 @@ TEST(Https, the_command_line_makes_certificates_and_names_the_remedy_for_each_re
         rig.add_server(tls_block({here + "nomad-agent-ca.pem", "", here + "global-server-nomad.pem",
                                   here + "global-server-nomad-key.pem"},
                                  strict_https + strict_rpc));
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     const auto list = [&](std::vector<std::string> flags,
                           const std::vector<std::string>& variables) {
         flags.insert(flags.begin(), {"namespace", "list", "-address=" + https_of(server)});
@@ -125,8 +125,8 @@ TEST(Https, sighup_renews_the_certificate_and_keeps_connections_and_refuses_a_ba
     const auto files = rig.authority.issue(server_name, {.valid = std::chrono::days{100}},
                                            io::wall_now() + -Duration{std::chrono::days{95}});
     Machine& server = rig.add_server(tls_block(files, "http = true\n" + strict_rpc));
-    ASSERT_TRUE(Rig::start(server));
-    EXPECT_TRUE(logs(server, files.certificate + " expires at"));
+    ASSERT_TRUE(server.boot());
+    EXPECT_TRUE(server.await_log(files.certificate + " expires at"));
     const auto client_for = [&](const std::string& name) {
         io::HttpClientOptions options;
         options.address = https_of(server);
@@ -140,14 +140,14 @@ TEST(Https, sighup_renews_the_certificate_and_keeps_connections_and_refuses_a_ba
     // connection stays open.
     rig.authority.issue(server_name, {.dns_names = {"first"}});
     server.ask_to_reload();
-    ASSERT_TRUE(logs(server, "new connections use the certificate"));
+    ASSERT_TRUE(server.await_log("new connections use the certificate"));
     const auto kept = client_for("first");
     ASSERT_TRUE(answers(kept));
 
     rig.authority.issue(server_name, {.dns_names = {"second"}});
-    Rig::write_security_config(server, tls_block(files, strict_https + strict_rpc));
+    server.amend(tls_block(files, strict_https + strict_rpc));
     server.ask_to_reload();
-    ASSERT_TRUE(logs(server, "tls.verify_https_client has changed; restart the agent"));
+    ASSERT_TRUE(server.await_log("tls.verify_https_client has changed; restart the agent"));
     EXPECT_TRUE(answers(client_for("second")));
     EXPECT_FALSE(answers(client_for("first")));
     EXPECT_TRUE(answers(kept));
@@ -156,7 +156,7 @@ TEST(Https, sighup_renews_the_certificate_and_keeps_connections_and_refuses_a_ba
     std::filesystem::rename(wrong.certificate, files.certificate);
     std::filesystem::rename(wrong.key, files.key);
     server.ask_to_reload();
-    ASSERT_TRUE(logs(server, "the earlier certificates stay in use"));
+    ASSERT_TRUE(server.await_log("the earlier certificates stay in use"));
     EXPECT_TRUE(answers(client_for("second")));
 }
 
@@ -165,7 +165,7 @@ TEST(ConnectionLimits, connections_beyond_the_per_address_limit_are_rejected) {
     Machine& server = rig.add_server(
         "limits {\nhttp_max_conns_per_client = 2\nrpc_max_conns_per_client = "
         "1\nrpc_handshake_timeout = \"0\"\n}\n");
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     std::deque<CountedConnection> held;
     for (int i = 0; i < 2; ++i) EXPECT_TRUE(says(held.emplace_back(server.http()).get(), "200 OK"));
     const std::string refusal = CountedConnection{server.http()}.read();
@@ -178,19 +178,19 @@ TEST(ConnectionLimits, connections_beyond_the_per_address_limit_are_rejected) {
 
     held.emplace_back(server.http() + 1);
     EXPECT_EQ(CountedConnection{server.http() + 1}.read(), "closed");
-    EXPECT_TRUE(logs(server, "limits.rpc_max_conns_per_client"));
+    EXPECT_TRUE(server.await_log("limits.rpc_max_conns_per_client"));
 }
 
 TEST(ConnectionLimits, apply_by_default) {
     Rig rig;
     Machine& server = rig.add_server("");
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     std::deque<CountedConnection> held;
     for (int i = 0; i < 100; ++i)
         ASSERT_TRUE(says(held.emplace_back(server.http()).get(), "200 OK"));
     EXPECT_TRUE(says(CountedConnection{server.http()}.read(), "HTTP/1.1 429"));
     for (int i = 0; i < 101; ++i) held.emplace_back(server.http() + 1);
-    EXPECT_TRUE(logs(server, "limits.rpc_max_conns_per_client"));
+    EXPECT_TRUE(server.await_log("limits.rpc_max_conns_per_client"));
 }
 
 TEST(ConnectionLimits, a_handshake_timeout_closes_the_connection) {
@@ -198,7 +198,7 @@ TEST(ConnectionLimits, a_handshake_timeout_closes_the_connection) {
     Machine& server = rig.add_server(
         tls_block(rig.authority.issue(server_name), strict_https + strict_rpc) +
         "limits {\nhttps_handshake_timeout = \"50ms\"\nrpc_handshake_timeout = \"50ms\"\n}\n");
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     for (int port = server.http(); port < server.http() + 3; ++port)
         EXPECT_EQ(CountedConnection{port}.read(), "closed") << port - server.http();
 }

@@ -82,13 +82,13 @@ TEST_F(BadCertificates, are_refused_at_every_port_of_server_and_node) {
     write_trusted_cas("");
     Machine& server = rig.add_server(tls_settings_for(server_name));
     Machine& node = rig.add_node(tls_settings_for(node_name), server.rpc());
-    ASSERT_TRUE(Rig::start(server) && Rig::start(node));
+    ASSERT_TRUE(server.boot() && node.boot());
     const auto ports_open_to = [&](const io::CredentialFiles& files) {
         std::string open;
         if (gets_an_answer(server, files)) open += "https ";
         if (gets_an_answer(node, files)) open += "node ";
         if (TestPeer{files}.ask(server.rpc()) == "answered") open += "rpc ";
-        if (says(TestPeer{files}.ask(serf_of(server)), "takes no requests")) open += "serf";
+        if (says(TestPeer{files}.ask(server.serf()), "takes no requests")) open += "serf";
         return open;
     };
     const std::string all = "https node rpc serf";
@@ -96,10 +96,10 @@ TEST_F(BadCertificates, are_refused_at_every_port_of_server_and_node) {
     write_trusted_cas(revocation_of(rig.authority, revoked));
     for (const Machine* agent : {&server, &node}) {
         agent->ask_to_reload();
-        ASSERT_TRUE(logs(*agent, "new connections use the certificate"));
+        ASSERT_TRUE(agent->await_log("new connections use the certificate"));
     }
     EXPECT_EQ(ports_open_to(revoked), "");
-    EXPECT_TRUE(logs(server, "the certificate of the other side is revoked"));
+    EXPECT_TRUE(server.await_log("the certificate of the other side is revoked"));
     EXPECT_EQ(ports_open_to(issue(rig.authority, "good")), all);
     EXPECT_EQ(ports_open_to({.ca_file = rig.authority.ca_file()}), "");
     EXPECT_EQ(ports_open_to(issue(foreign, "foreign")), "");
@@ -118,7 +118,7 @@ TEST_F(BadCertificates, get_nothing_from_a_node_that_dials_them) {
         TestPeer posing{files, "", [](io::TransportOptions& own) { own.listen = "127.0.0.1:0"; }};
         Machine& node = rig.add_node(tls_settings_for(node_name), posing.transport->address());
         node.start();
-        EXPECT_TRUE(logs(node, why));
+        EXPECT_TRUE(node.await_log(why));
         EXPECT_TRUE(posing.requests.values().empty() && posing.proofs.values().empty());
     }
 }
@@ -126,15 +126,15 @@ TEST_F(BadCertificates, get_nothing_from_a_node_that_dials_them) {
 TEST_F(BadCertificates, of_the_agent_itself_are_logged_and_do_not_replace_a_good_one) {
     write_trusted_cas("");
     Machine& server = rig.add_server(tls_settings_for(server_name));
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     EXPECT_FALSE(has_logged(server, "does not chain to a CA"));
     const io::CredentialFiles strange = foreign.issue(server_name);
     rig.authority.write(server_name + ".pem", cluster::content_of(strange.certificate));
     rig.authority.write(server_name + "-key.pem", cluster::content_of(strange.key));
     server.ask_to_reload();
-    EXPECT_TRUE(logs(server, "the earlier certificates stay in use: tls.cert_file"));
+    EXPECT_TRUE(server.await_log("the earlier certificates stay in use: tls.cert_file"));
     EXPECT_TRUE(gets_an_answer(server, revoked));
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     EXPECT_TRUE(has_logged(server, "does not chain to a CA in tls.ca_file"));
 }
 

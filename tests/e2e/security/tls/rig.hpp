@@ -5,8 +5,6 @@
 #include <gtest/gtest.h>
 
 #include <deque>
-#include <fstream>
-#include <iostream>
 
 #include "engine/schema/request.pb.h"
 #include "io/transport/transport.hpp"
@@ -18,73 +16,38 @@ namespace drover::agent::tls_setup {
 
 using cluster::eventually;
 using cluster::Machine;
+using cluster::tls_block;
+using cluster::without_container_runtimes;
 
 inline const std::string server_name = "server.global.nomad", node_name = "client.global.nomad";
 inline const std::string strict_rpc = "rpc = true\nverify_server_hostname = true\n";
-// This client setting stops the node from probing for container runtimes.
-inline const std::string without_container_runtimes =
-    "options = { \"driver.allowlist\" = \"raw_exec,mock_driver\" }\n";
 
 inline testing::AssertionResult says(const std::string& text, const std::string& part) {
     if (text.find(part) != std::string::npos) return testing::AssertionSuccess();
     return testing::AssertionFailure() << "\"" << part << "\" is not in: " << text;
 }
 inline bool has_logged(const Machine& machine, const std::string& part) {
-    return says(cluster::content_of(machine.log()), part);
-}
-inline bool logs(const Machine& machine, const std::string& part) {
-    return eventually([&] { return has_logged(machine, part); });
-}
-inline std::string serf_of(const Machine& machine) {
-    return "127.0.0.1:" + std::to_string(machine.http() + 2);
-}
-
-inline std::string tls_block(const io::CredentialFiles& files, const std::string& settings) {
-    return "tls {\nca_file = \"" + files.ca_file + "\"\ncert_file = \"" + files.certificate +
-           "\"\nkey_file = \"" + files.key + "\"\n" + settings + "}\n";
+    return cluster::mentions(machine.logged(), part);
 }
 
 class Rig {
 public:
-    Rig() = default;
-    ~Rig() {
-        for (Machine& machine : machines_) {
-            machine.kill();
-            if (testing::Test::HasFailure())
-                std::cerr << "---- " << machine.name() << "\n"
-                          << cluster::content_of(machine.log());
-        }
-        cluster::kill_all_that_mention(root());  // tasks outlive their agent
-    }
-    Rig(const Rig&) = delete;
-    Rig& operator=(const Rig&) = delete;
-
     [[nodiscard]] std::string root() const { return root_.path().string(); }
 
     // add_server() and add_node() do not start the agent. All servers join the first agent.
-    Machine& add_server(const std::string& protection, int expected = 1) {
-        const std::string first = "\"127.0.0.1:" + std::to_string(ports_.first() + 2) + "\"";
-        return add("server {\nenabled = true\nbootstrap_expect = " + std::to_string(expected) +
-                       (expected == 1 ? "" : "\nretry_join = [" + first + "]") + "\n}\n",
-                   protection);
+    // Machine::amend() replaces `security`.
+    Machine& add_server(const std::string& security, int expected = 1) {
+        Machine& server = add(security);
+        const std::string join = "\nretry_join = [\"" + machines_.front().serf() + "\"]";
+        server.configure("server {\nenabled = true\nbootstrap_expect = " +
+                         std::to_string(expected) + (expected == 1 ? "" : join) + "\n}\n");
+        return server;
     }
-    Machine& add_node(const std::string& protection, const std::string& server) {
-        return add("client {\nenabled = true\n" + without_container_runtimes + "servers = [\"" +
-                       server + "\"]\n}\nplugin \"raw_exec\" {\nconfig {\nenabled = true\n}\n}\n",
-                   protection);
-    }
-    // Writes the agent's security settings, which take effect at the next start or SIGHUP.
-    static void write_security_config(const Machine& machine, const std::string& protection) {
-        std::ofstream{machine.directory() / "protection.hcl"} << protection;
-    }
-    // Starts or restarts the agent with an empty log. Returns false if the agent does not come up.
-    [[nodiscard]] static bool start(Machine& machine) {
-        if (machine.runs() && machine.stop() != 0) return false;
-        std::filesystem::remove(machine.log());
-        machine.start();
-        return eventually(
-                   [&] { return !machine.runs() || has_logged(machine, "agent started"); }) &&
-               machine.runs();
+    Machine& add_node(const std::string& security, const std::string& server) {
+        Machine& node = add(security);
+        node.configure(cluster::client_block({server}, without_container_runtimes) +
+                       cluster::raw_exec_block);
+        return node;
     }
 
     struct CliResult {
@@ -106,17 +69,13 @@ public:
     const io::TestAuthority authority;
 
 private:
-    Machine& add(const std::string& role, const std::string& protection) {
-        const std::string name = "agent-" + std::to_string(machines_.size() + 1);
-        const auto port = static_cast<std::uint16_t>(ports_.first() + 3 * machines_.size());
-        const std::vector<std::string> flags{"-config", root() + "/" + name + "/protection.hcl"};
-        write_security_config(machines_.emplace_back(name, root_.path(), port, role, flags),
-                              protection);
+    Machine& add(const std::string& security) {
+        machines_.emplace_back("agent-" + std::to_string(machines_.size() + 1), root_.path())
+            .amend(security);
         return machines_.back();
     }
 
-    io::TemporaryDirectory root_;
-    cluster::Ports ports_{15};
+    cluster::ScratchFolder root_;
     std::deque<Machine> machines_;
 };
 

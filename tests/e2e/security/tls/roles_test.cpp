@@ -7,7 +7,7 @@ namespace {
 
 class TlsRoles : public testing::Test {
 protected:
-    void SetUp() override { ASSERT_TRUE(Rig::start(server)); }
+    void SetUp() override { ASSERT_TRUE(server.boot()); }
     [[nodiscard]] std::string answer_to(const std::optional<io::CredentialFiles>& files) const {
         return TestPeer{files}.ask(server.rpc());
     }
@@ -31,12 +31,12 @@ TEST_F(TlsRoles, only_a_valid_certificate_of_an_agent_of_this_region_gets_an_ans
     io::CredentialFiles strange = foreign.issue(server_name);
     strange.ca_file = rig.authority.ca_file();
     EXPECT_NE(answer_to(strange), "answered");
-    EXPECT_TRUE(logs(server, "signed by a CA that this side does not believe"));
+    EXPECT_TRUE(server.await_log("signed by a CA that this side does not believe"));
     const auto expired =
         rig.authority.issue("old", {.dns_names = {node_name}, .valid = std::chrono::days{1}},
                             io::wall_now() + -Duration{std::chrono::days{2}});
     EXPECT_NE(answer_to(expired), "answered");
-    EXPECT_TRUE(logs(server, "the certificate of the other side has expired"));
+    EXPECT_TRUE(server.await_log("the certificate of the other side has expired"));
 }
 
 TEST_F(TlsRoles, a_node_does_not_count_as_a_server) {
@@ -44,9 +44,9 @@ TEST_F(TlsRoles, a_node_does_not_count_as_a_server) {
     EXPECT_TRUE(
         says(TestPeer(of_node, own_address).ask(server.rpc()), "may not connect as a server"));
     EXPECT_EQ(TestPeer(of_server, own_address).ask(server.rpc()), "answered");
-    EXPECT_TRUE(says(TestPeer{of_node}.ask(serf_of(server)), "may not use the serf port"));
-    EXPECT_TRUE(says(TestPeer{std::nullopt}.ask(serf_of(server)), "encrypted connections only"));
-    EXPECT_TRUE(says(TestPeer{of_server}.ask(serf_of(server)), "takes no requests")) << "admitted";
+    EXPECT_TRUE(says(TestPeer{of_node}.ask(server.serf()), "may not use the serf port"));
+    EXPECT_TRUE(says(TestPeer{std::nullopt}.ask(server.serf()), "encrypted connections only"));
+    EXPECT_TRUE(says(TestPeer{of_server}.ask(server.serf()), "takes no requests")) << "admitted";
 }
 
 TEST_F(TlsRoles, a_node_sends_no_raft_message_on_either_lane) {
@@ -57,11 +57,11 @@ TEST_F(TlsRoles, a_node_sends_no_raft_message_on_either_lane) {
     EXPECT_TRUE(says(node.failures.values().front(), "may not connect as a server"));
     node.transport->send(io::Address{server.rpc()}, io::Lane::general, "\xff");
     EXPECT_EQ(node.ask(server.rpc()), "answered");
-    EXPECT_TRUE(logs(server, "may not send Raft messages"));
+    EXPECT_TRUE(server.await_log("may not send Raft messages"));
     EXPECT_FALSE(has_logged(server, reached_raft));
     const TestPeer other{of_server};
     other.transport->send(io::Address{server.rpc()}, io::Lane::raft, "\xff");
-    EXPECT_TRUE(logs(server, reached_raft));
+    EXPECT_TRUE(server.await_log(reached_raft));
 }
 
 TEST(TlsDialling, a_node_rejects_a_server_that_has_a_client_certificate) {
@@ -71,8 +71,8 @@ TEST(TlsDialling, a_node_rejects_a_server_that_has_a_client_certificate) {
     TestPeer posing{of_node, "", listens}, real{rig.authority.issue(server_name), "", listens};
     Machine& misled = rig.add_node(tls_block(of_node, strict_rpc), posing.transport->address());
     Machine& led = rig.add_node(tls_block(of_node, strict_rpc), real.transport->address());
-    ASSERT_TRUE(Rig::start(misled) && Rig::start(led));
-    EXPECT_TRUE(logs(misled, "may not answer as a server"));
+    ASSERT_TRUE(misled.boot() && led.boot());
+    EXPECT_TRUE(misled.await_log("may not answer as a server"));
     EXPECT_TRUE(real.requests.wait_for_count(1));
     EXPECT_TRUE(posing.requests.values().empty() && posing.proofs.values().empty())
         << "a handshake and a registration hold the node's secret";
@@ -85,7 +85,7 @@ TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
     const io::CredentialFiles of_node = rig.authority.issue(node_name);
     Machine& server = rig.add_server(acl + tls_block(rig.authority.issue(server_name), strict_rpc));
     Machine& node = rig.add_node(acl + tls_block(of_node, strict_rpc), server.rpc());
-    ASSERT_TRUE(Rig::start(server));
+    ASSERT_TRUE(server.boot());
     io::HttpClientOptions options;
     options.address = server.url();
     const auto http = std::move(*io::HttpClient::create(options));
@@ -95,7 +95,7 @@ TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
             schema::parse_json(http->request("POST", "/v1/acl/bootstrap").value().body);
         return made && !(token = cluster::text(*made, {"SecretID"})).empty();
     }));
-    ASSERT_TRUE(Rig::start(node));
+    ASSERT_TRUE(node.boot());
     const std::string id =
         cluster::content_of(node.directory() / "data/client/client-id").substr(0, 36);
     const auto reaches_node = [&] {
@@ -111,7 +111,7 @@ TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
                         own.self.proof = TestPeer::id;
                     }};
     ASSERT_EQ(posing.ask(server.rpc()), "answered");
-    EXPECT_TRUE(logs(server, "claims to be node " + id + " without its secret"));
+    EXPECT_TRUE(server.await_log("claims to be node " + id + " without its secret"));
     EXPECT_TRUE(reaches_node());
     ASSERT_EQ(node.stop(), 0);
     EXPECT_FALSE(reaches_node());
@@ -120,12 +120,12 @@ TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
 
 TEST(TlsNodes, a_node_that_is_a_server_too_is_reached_through_every_other_server) {
     Rig rig;
-    const std::string both = "acl {\nenabled = true\n}\nclient {\nenabled = true\n" +
-                             without_container_runtimes + "}\n" +
+    const std::string both = cluster::acl_block +
+                             cluster::client_block({}, without_container_runtimes) +
                              tls_block(rig.authority.issue(server_name), strict_rpc);
     Machine& one = rig.add_server(both, 2);
     Machine& two = rig.add_server(both, 2);
-    ASSERT_TRUE(Rig::start(one) && Rig::start(two));
+    ASSERT_TRUE(one.boot() && two.boot());
     const auto send = [](const Machine& to, const char* method, const std::string& target,
                          const std::string& token) {
         io::HttpClientOptions options;
@@ -148,7 +148,7 @@ TEST(TlsNodes, a_node_that_is_a_server_too_is_reached_through_every_other_server
         });
     };
     EXPECT_TRUE(reaches(one, two) && reaches(two, one));
-    ASSERT_TRUE(Rig::start(two));
+    ASSERT_TRUE(two.boot());
     EXPECT_TRUE(reaches(one, two) && reaches(two, one));
 }
 
@@ -156,8 +156,8 @@ TEST(TlsDialling, an_agent_does_not_start_with_the_certificate_of_another_role_o
     Rig rig;
     Machine& server = rig.add_server("");
     for (const std::string& name : {node_name, std::string{"server.east.nomad"}}) {
-        Rig::write_security_config(server, tls_block(rig.authority.issue(name), strict_rpc));
-        EXPECT_FALSE(Rig::start(server));
+        server.amend(tls_block(rig.authority.issue(name), strict_rpc));
+        EXPECT_FALSE(server.boot());
         EXPECT_TRUE(has_logged(server, "`drover tls cert create -server -region global`"));
     }
 }

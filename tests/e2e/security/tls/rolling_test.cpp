@@ -25,8 +25,8 @@ protected:
     void restart(const std::vector<Machine*>& machines, const std::string& protection) {
         for (Machine* const machine : machines) {
             if (HasFatalFailure()) return;
-            Rig::write_security_config(*machine, protection);
-            ASSERT_TRUE(Rig::start(*machine));
+            machine->amend(protection);
+            ASSERT_TRUE(machine->boot());
             expect_healthy();
         }
     }
@@ -50,12 +50,12 @@ protected:
 };
 
 TEST_F(TlsRolling, tls_is_enabled_and_disabled_while_a_task_runs) {
-    for (Machine* const server : servers) ASSERT_TRUE(Rig::start(*server));
+    for (Machine* const server : servers) ASSERT_TRUE(server->boot());
     ASSERT_TRUE(eventually([&] {
         return servers.front()->api().register_job(cluster::job("steady", 1)).fate ==
                cluster::Written::Fate::done;
     }));
-    ASSERT_TRUE(Rig::start(node));
+    ASSERT_TRUE(node.boot());
     std::string before;
     ASSERT_TRUE(eventually([&] { return !(before = running()).empty(); }));
     const io::CredentialFiles of_server = rig.authority.issue(server_name);

@@ -6,39 +6,25 @@
 #include <algorithm>
 #include <fstream>
 
-#include "tests/e2e/harness/lone_server.hpp"
 #include "tests/e2e/harness/small_disk.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
 
 namespace fs = std::filesystem;
 
-bool has(const std::string& text, const std::string& part) {
-    return text.find(part) != std::string::npos;
-}
-
 // Runs one server and one node as processes. Each task appends its PID to a file every time it
 // starts.
 class Survival : public testing::Test {
 protected:
     void start(const std::string& common = "") {
-        server.emplace("server", root, ports_.first(),
-                       common + "server {\n enabled = true\n bootstrap_expect = 1\n}\n");
-        node.emplace("node", root, static_cast<std::uint16_t>(ports_.first() + 3),
-                     common + "client {\n enabled = true\n servers = [\"" + server->rpc() +
-                         "\"]\n gc_disk_usage_threshold = 100\n}\n"
-                         "plugin \"raw_exec\" {\n config {\n enabled = true\n }\n}\n");
+        server.emplace("server", root, common + server_block());
+        node.emplace("node", root,
+                     common + raw_exec_block +
+                         client_block({server->rpc()}, "gc_disk_usage_threshold = 100"));
         server->start();
         node->start();
-    }
-    void TearDown() override {
-        if (HasFailure() && node) std::cerr << content_of(node->log());
-        node.reset();
-        server.reset();
-        kill_all_that_mention(root.string());
-        std::error_code ignored;
-        fs::remove_all(root, ignored);
     }
 
     // Runs a CLI command and returns its output, or an empty string if the command failed.
@@ -54,11 +40,8 @@ protected:
                 const std::string& part) const {
         return eventually([&] {
             pause_for(std::chrono::milliseconds{200});
-            return has(command(machine, words), part);
+            return mentions(command(machine, words), part);
         });
-    }
-    bool logs(const std::string& part) const {
-        return eventually([&] { return has(content_of(node->log()), part); });
     }
     bool has_metric(const std::string& name, std::uint64_t value) const {
         return eventually([&] {
@@ -126,21 +109,14 @@ protected:
     }
     void restore_after_loss(bool has_acl);
 
-    static fs::path make_root() {
-        std::string pattern =
-            fs::temp_directory_path() / ("drover-survival-" + std::string(6, 'X'));
-        return ::mkdtemp(pattern.data());
-    }
-    const fs::path root = make_root();
+    const ScratchFolder folder;
+    const fs::path root = folder.path();
     std::optional<Machine> server, node;
     std::string token;
-
-private:
-    Ports ports_{6};
 };
 
 void Survival::restore_after_loss(bool has_acl) {
-    start(has_acl ? "acl {\n enabled = true\n}\n" : "");
+    start(has_acl ? acl_block : "");
     if (has_acl) bootstrap();
     const std::string old_token = token;
     ASSERT_TRUE(succeeds({"var", "put", "-force", "nomad/jobs/kept", "a=b"}));
@@ -155,7 +131,7 @@ void Survival::restore_after_loss(bool has_acl) {
     const std::string later = run_job("later");
 
     lose_server();
-    ASSERT_TRUE(logs("the servers do not know this node's cluster"));
+    ASSERT_TRUE(node->await_log("the servers do not know this node's cluster"));
     EXPECT_FALSE(is_healthy());
     EXPECT_TRUE(has_metric("client.cluster_unknown", 1));
     node->kill();
@@ -167,7 +143,7 @@ void Survival::restore_after_loss(bool has_acl) {
     ASSERT_TRUE(succeeds({"operator", "snapshot", "restore", file}));
     token = old_token;
     EXPECT_TRUE(eventually([&] { return is_healthy() && !lives(later); }));
-    EXPECT_TRUE(logs("until `drover node gc` removes them"));
+    EXPECT_TRUE(node->await_log("until `drover node gc` removes them"));
     node->kill();
     node->start();
     EXPECT_TRUE(has_metric("client.allocations.orphaned", 1));
@@ -190,7 +166,7 @@ TEST_F(Survival, an_operator_can_abandon_the_old_cluster) {
     const std::string old = run_job("old");
     EXPECT_TRUE(command(*node, {"node", "abandon-cluster"}).empty());
     lose_server();
-    ASSERT_TRUE(logs("the servers do not know this node's cluster"));
+    ASSERT_TRUE(node->await_log("the servers do not know this node's cluster"));
     EXPECT_FALSE(command(*node, {"node", "abandon-cluster"}).empty());
     EXPECT_TRUE(eventually([&] { return is_healthy() && !lives(old); }));
     EXPECT_FALSE(run_job("new").empty());
@@ -258,8 +234,8 @@ TEST_F(Survival, a_node_whose_state_could_not_be_written_recovers_by_itself) {
     ASSERT_TRUE(eventually([&] { return is_healthy(); }));
     std::ofstream{root / "order"} << ".log";
     ASSERT_TRUE(succeeds({"job", "stop", "-detach", "stopped"}));
-    EXPECT_TRUE(logs("the agent cannot store its state"));
-    ASSERT_TRUE(logs("the agent can store its state again"));
+    EXPECT_TRUE(node->await_log("the agent cannot store its state"));
+    ASSERT_TRUE(node->await_log("the agent can store its state again"));
     EXPECT_FALSE(run_job("next").empty());
     EXPECT_TRUE(lives(kept));
     EXPECT_TRUE(eventually([&] { return !lives(stopped); }));
@@ -282,9 +258,9 @@ TEST_F(Survival, an_allocation_that_crashes_its_agent_twice_fails_alone) {
     }
     ASSERT_TRUE(prints(*server, {"job", "allocs", "bad"}, "failed"));
     const Json failed = items(*server->api().get("/v1/job/bad/allocations")).at(0);
-    EXPECT_TRUE(logs("allocation " + text(failed, {"ID"}) + " (bad.g[0]) has failed"));
+    EXPECT_TRUE(node->await_log("allocation " + text(failed, {"ID"}) + " (bad.g[0]) has failed"));
     const Json event = items(at(failed, {"TaskStates", "poison", "Events"})).back();
-    EXPECT_TRUE(has(text(event, {"DisplayMessage"}), "crashed twice"));
+    EXPECT_TRUE(mentions(text(event, {"DisplayMessage"}), "crashed twice"));
     EXPECT_FALSE(run_job("next").empty());
     EXPECT_TRUE(lives(kept));
     EXPECT_EQ(starts("kept"), kept);
@@ -293,17 +269,17 @@ TEST_F(Survival, an_allocation_that_crashes_its_agent_twice_fails_alone) {
 TEST(Region, a_server_rejects_the_data_of_another_region) {
     for (const char* const settings :
          {"", "raft_snapshot_threshold = 4\nraft_trailing_logs = 1\n"}) {
-        LoneServer lone{settings};
-        lone.register_jobs(12);
-        Machine& machine = lone.machine();
+        LoneServer machine{settings};
+        machine.register_jobs(12);
         ASSERT_EQ(machine.stop(), 0);
         const fs::path file = machine.directory() / "agent.hcl";
         const std::string before = content_of(file);
         std::ofstream{file} << before << "region = \"west\"\n";
         machine.start();
         EXPECT_EQ(machine.wait_for_end(), 1);
-        EXPECT_TRUE(has(content_of(machine.log()),
-                        R"(region is "west", but this server's data belongs to region "global")"));
+        EXPECT_TRUE(
+            mentions(machine.logged(),
+                     R"(region is "west", but this server's data belongs to region "global")"));
         std::ofstream{file} << before;
         machine.start();
         EXPECT_TRUE(eventually([&] { return machine.api().get("/v1/job/job-12").has_value(); }));
