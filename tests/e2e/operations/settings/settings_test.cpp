@@ -381,7 +381,8 @@ TEST(Regions, that_joined_list_each_other_everywhere_and_keep_their_own_clusters
     for (const Machine* server : {&first, &second, &other})
         EXPECT_TRUE(eventually([&] { return members_of(*server) == all; })) << server->name();
     EXPECT_TRUE(says(first.send("GET", "/v1/agent/members").body, R"("dc":"far")"));
-    EXPECT_EQ(peers_of(first), (Names{first.rpc(), second.rpc()}));
+    EXPECT_EQ(peers_of(first),
+              (Names{std::min(first.rpc(), second.rpc()), std::max(first.rpc(), second.rpc())}));
     EXPECT_EQ(peers_of(other), Names{other.rpc()});
     EXPECT_TRUE(says(first.send("GET", "/v1/status/leader?region=b").body, other.rpc()));
 
