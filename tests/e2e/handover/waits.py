@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from federation import BIN, Federation, wait_for
+from harness import BIN, Federation, Site, wait_for
 
 HERE = Path(__file__).resolve().parent
 QUICK = 'update { min_healthy_time = "100ms" }\nmigrate { min_healthy_time = "100ms" }\n'
@@ -27,10 +27,8 @@ TRIO = "count = 3\n" + QUICK + NO_RETRY
 
 class Waits:
     def __init__(self, world: Federation) -> None:
-        self.server = world.add_servers("waits")
-        self.nodes = [world.add_node("waits") for _ in range(2)]
+        self.server = Site(world, "waits", nodes=2).server
         self.run = self.server.run
-        wait_for(lambda: [node["Status"] for node in self.server.api("nodes")], ["ready"] * 2)
 
     def shell(self, command: str, **settings: str) -> str:
         """Runs the command as an operator would paste it, but with nobody to answer a question."""
@@ -71,9 +69,6 @@ class Waits:
         self.shell(wait["Command"])
         wait_for(lambda: [one for one in self.listed() if one["ID"] == wait["ID"]], [])
 
-    def gauge(self, name: str, **labels: str) -> list[float]:
-        return [one["Value"] for one in self.server.api("metrics")["Gauges"] if one["Name"].endswith(name) and labels.items() <= one["Labels"].items()]
-
 
 def predecessor(site: Waits) -> None:
     site.run(f"job run {site.file('next', QUICK + SLOW_STOP)}")
@@ -85,11 +80,11 @@ def predecessor(site: Waits) -> None:
     assert re.search(r"Serving += 0 of 1, down since \S+ \(\w+s\)", status) and status.count(wait["Reason"]) == 1
     assert command in site.run(f"alloc status {wait['AllocationID']}")
     assert "The job next has been down for" in site.shell("drover operator what-if -seeds 1 -lose-server waits1 || true")
-    wait_for(lambda: [site.gauge(name, job="next") for name in ("summary.serving", "summary.desired")], [[0], [1]])
-    assert site.gauge("down_since", job="next")[0] > 0 and site.gauge("waits", kind="predecessor")[0] > 0
+    wait_for(lambda: [site.server.gauges(name, job="next") for name in ("summary.serving", "summary.desired")], [[0], [1]])
+    assert site.server.gauges("down_since", job="next")[0] > 0 and site.server.gauges("waits", kind="predecessor")[0] > 0
     site.end("next", "predecessor")
     assert monitor.communicate()[0].count(command) <= 1 and monitor.returncode == 0  # the stop and the start each have one
-    wait_for(lambda: site.gauge("down_since", job="next"), [0])
+    wait_for(lambda: site.server.gauges("down_since", job="next"), [0])
 
 
 def stop_of_a_purged_job(site: Waits) -> None:
