@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "agent/cloud/http_loop.hpp"
+#include "io/curl/http_loop.hpp"
 #include "agent/config/addresses.hpp"
 #include "agent/config/consul_vault.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "agent/cloud/http_loop.hpp"
+#include "io/curl/http_loop.hpp"
 #include "agent/config/config.hpp"
 #include "engine/client/boundary.hpp"
 #include "engine/consul_vault/token.hpp"

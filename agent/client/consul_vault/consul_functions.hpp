@@ -2,7 +2,7 @@
 #pragma once
 
 #include "agent/client/templates/lookup.hpp"
-#include "agent/cloud/http_loop.hpp"
+#include "io/curl/http_loop.hpp"
 
 namespace drover::agent::external {
 

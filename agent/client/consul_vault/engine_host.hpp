@@ -12,7 +12,7 @@
 #include "agent/client/consul_vault/mesh_sockets.hpp"
 #include "agent/client/consul_vault/records.hpp"
 #include "agent/client/task_dir/hook.hpp"
-#include "agent/cloud/http_loop.hpp"
+#include "io/curl/http_loop.hpp"
 #include "agent/log/rate_limited.hpp"
 #include "agent/rpc/ask_server.hpp"
 #include "agent/streams/file_stream.hpp"

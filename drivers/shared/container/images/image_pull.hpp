@@ -11,7 +11,7 @@
 #include <stop_token>
 #include <string>
 
-#include "drivers/shared/container/runtime/http_loop.hpp"
+#include "drivers/shared/container/runtime/runtime_client.hpp"
 
 namespace drover::drivers {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "drivers/shared/container/runtime/http_loop.hpp"
+#include "drivers/shared/container/runtime/runtime_client.hpp"
 #include "drivers/shared/container/runtime/json.hpp"
 
 namespace drover::drivers {

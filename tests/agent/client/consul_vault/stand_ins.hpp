@@ -7,7 +7,7 @@
 #include <mutex>
 #include <set>
 
-#include "agent/cloud/http_loop.hpp"
+#include "io/curl/http_loop.hpp"
 #include "agent/crypto/jwt.hpp"
 #include "io/http/http_server.hpp"
 

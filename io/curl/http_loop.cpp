@@ -1,4 +1,4 @@
-#include "agent/cloud/http_loop.hpp"
+#include "io/curl/http_loop.hpp"
 
 #include <algorithm>
 #include <cctype>

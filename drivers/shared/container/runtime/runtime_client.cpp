@@ -1,4 +1,4 @@
-#include "drivers/shared/container/runtime/http_loop.hpp"
+#include "drivers/shared/container/runtime/runtime_client.hpp"
 
 #include <curl/curl.h>
 #include <unistd.h>
