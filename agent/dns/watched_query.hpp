@@ -41,7 +41,7 @@ private:
     std::optional<std::uint64_t> ticket_;
     io::Strand::Clock::time_point sent_at_;
     io::Strand::Timer timer_{};
-    int failures_{};
+    std::uint32_t failures_{};  // in a row
 };
 
 }  // namespace drover::agent::dns

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/backoff.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/node.pb.h"
@@ -25,10 +26,8 @@ Ticket Post::send(schema::Request request, Duration timeout, Turn& turn) {
 Duration retry_delay(Duration first, Duration bound, std::uint32_t failures, Prng& prng) {
     // Never without any delay: an agent must not spin, whatever its configuration.
     const Duration least = std::chrono::milliseconds{1};
-    Duration delay = std::max(first, least);
-    const Duration most = std::max(bound, delay);
-    for (std::uint32_t doubling = 1; doubling < failures && delay < most; ++doubling) delay *= 2;
-    delay = std::min(delay, most);
+    const Duration start = std::max(first, least);
+    const Duration delay = backoff_delay(start, std::max(bound, start), failures);
     return delay + prng.between(Duration{}, delay / 4);
 }
 

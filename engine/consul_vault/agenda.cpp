@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/backoff.hpp"
 #include "engine/consul_vault/parts.hpp"
 
 namespace drover::consul_vault {
@@ -67,9 +68,7 @@ void Turn::warn(std::string text) {
 }
 
 Duration pause_after(unsigned failures, Duration most) {
-    constexpr unsigned doublings_max = 16;
-    const Duration first = std::chrono::milliseconds{125};
-    return std::min(first * (1 << std::min(failures, doublings_max)), most);
+    return backoff_delay(std::chrono::milliseconds{125}, most, failures + 1);
 }
 
 }  // namespace drover::consul_vault

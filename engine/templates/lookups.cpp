@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "engine/base/backoff.hpp"
 #include "engine/client/instants.hpp"
 
 namespace drover::templates {
@@ -15,9 +16,7 @@ Duration backoff_after(std::uint32_t failures, const Retry& retry) {
     const Duration most = retry.max_backoff > Duration{}
                               ? std::min(retry.max_backoff, longest_lookup_pause)
                               : longest_lookup_pause;
-    Duration pause = std::min(retry.backoff, most);
-    for (std::uint32_t i = 1; i < failures && pause > Duration{} && pause < most; ++i) pause *= 2;
-    return std::min(pause, most);
+    return backoff_delay(retry.backoff, most, failures);
 }
 
 std::size_t memory_of(const schema::JsonValue& value) {

@@ -3,14 +3,15 @@
 
 #include <algorithm>
 
+#include "engine/base/backoff.hpp"
+
 namespace drover::agent::dns {
 namespace {
 
 using std::chrono::milliseconds;
 
 constexpr Duration blocking_time = std::chrono::minutes{5};
-constexpr int doublings_max = 5;
-constexpr Duration first_retry_pause = milliseconds{100};
+constexpr Duration first_retry_pause = milliseconds{100}, retry_pause_max = milliseconds{3200};
 
 // Returns the minimum time between two queries. It limits the load from data that changes
 // constantly, and grows with the size of the response.
@@ -29,7 +30,7 @@ WatchedQuery::WatchedQuery(std::shared_ptr<io::Strand> loop, const Servers& serv
       servers_{servers},
       request_{std::move(request)},
       on_answer_{std::move(on_answer)},
-      failures_{expects_failure ? 1 : 0} {
+      failures_{expects_failure ? 1U : 0U} {
     ask(0);
 }
 
@@ -61,8 +62,7 @@ void WatchedQuery::take(server::ResponsePtr response) {
     const bool is_blank =
         !latest_ && is_failing() && !response->known_leader() && response->index() <= 1;
     if (response->has_failure() || is_blank) {
-        const Duration pause = first_retry_pause * (1 << std::min(failures_, doublings_max));
-        failures_ = std::min(failures_, doublings_max) + 1;
+        const Duration pause = backoff_delay(first_retry_pause, retry_pause_max, ++failures_);
         // Restart from index 0, because a cluster that is restored from a snapshot may have lower
         // indexes.
         timer_ = loop_->after(pause, [this] { ask(0); });
