@@ -1,4 +1,4 @@
-// Digests, HMAC and random bytes, as OIDC and S3 need them. All functions return raw bytes.
+// Digests, HMAC and random bytes, from OpenSSL. All functions return raw bytes.
 #pragma once
 
 #include <openssl/evp.h>
@@ -19,19 +19,19 @@ inline std::string random_bytes(std::size_t count) {
     return bytes;
 }
 
-inline std::string sha256_of(std::string_view text) {
-    std::string sum(32, '\0');
-    ENSURE(EVP_Digest(text.data(), text.size(), jwt::writable_bytes(sum), nullptr, EVP_sha256(),
-                      nullptr) == 1);
-    return sum;
+// The result is empty if OpenSSL's configuration forbids the digest, as FIPS mode does for MD5.
+inline std::string digest_of(const EVP_MD* digest, std::string_view text) {
+    std::string sum(static_cast<std::size_t>(EVP_MD_get_size(digest)), '\0');
+    if (EVP_Digest(text.data(), text.size(), jwt::writable_bytes(sum), nullptr, digest, nullptr) ==
+        1)
+        return sum;
+    ERR_clear_error();  // see ErrorQueueGuard
+    return {};
 }
 
-// Is empty if OpenSSL's configuration forbids MD5.
-inline std::string md5_of(std::string_view text) {
-    std::string sum(16, '\0');
-    if (EVP_Digest(text.data(), text.size(), jwt::writable_bytes(sum), nullptr, EVP_md5(),
-                   nullptr) != 1)
-        sum.clear();
+inline std::string sha256_of(std::string_view text) {
+    std::string sum = digest_of(EVP_sha256(), text);
+    ENSURE(!sum.empty());
     return sum;
 }
 

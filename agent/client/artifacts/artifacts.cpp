@@ -6,7 +6,8 @@
 
 #include "agent/client/task_dir/put_tree.hpp"
 #include "agent/cloud/aws.hpp"
-#include "engine/hcl/functions/digest.hpp"
+#include "agent/crypto/digests.hpp"
+#include "agent/go_template/unicode.hpp"
 #include "io/os/file_status.hpp"
 
 namespace drover::agent {
@@ -35,14 +36,7 @@ SafePath notes_of(const drivers::AllocDir& directory, const std::string& task) {
 }
 
 std::string mark_of(const fetch::FetchRequest& order, const std::string& destination) {
-    const std::string sum = hcl::sha256(to_text(order) + "\n" + destination);
-    std::string text;
-    for (const char c : sum) {
-        constexpr std::string_view digits = "0123456789abcdef";
-        text += digits[static_cast<unsigned char>(c) >> 4U];
-        text += digits[static_cast<unsigned char>(c) & 15U];
-    }
-    return text + "\n";
+    return go_template::hex_text(login::sha256_of(to_text(order) + "\n" + destination)) + "\n";
 }
 
 // A job may use a local file as a source only if the file lies in its own allocation.

@@ -1,9 +1,6 @@
 #include "agent/client/consul_vault/records.hpp"
 
-#include <openssl/sha.h>
-
-#include <array>
-
+#include "agent/crypto/digests.hpp"
 #include "io/disk/durable_file.hpp"
 
 namespace drover::agent::external {
@@ -18,10 +15,9 @@ schema::JsonValue record_in(const std::filesystem::path& file) {
 
 std::filesystem::path Records::file_of(const std::string& key) const {
     constexpr std::string_view digits = "0123456789abcdef";
-    std::array<unsigned char, SHA256_DIGEST_LENGTH> hash{};
-    ::SHA256(reinterpret_cast<const unsigned char*>(key.data()), key.size(), hash.data());
     std::string name;
-    for (const unsigned char byte : hash) name += digits[byte % digits.size()];
+    for (const char byte : login::sha256_of(key))
+        name += digits[static_cast<unsigned char>(byte) % digits.size()];
     return folder_ / (name + ".json");
 }
 

@@ -2,8 +2,8 @@
 
 #include "agent/client/task_dir/safe_path.hpp"
 #include "agent/crypto/cipher.hpp"
+#include "agent/crypto/digests.hpp"
 #include "drivers/shared/os/record.hpp"
-#include "engine/hcl/functions/digest.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
 #include "io/os/process.hpp"
@@ -22,7 +22,8 @@ SafePath kept_place(const SavedValuesFile& file, const char* name) {
 }
 
 secrets::SecretBytes kept_key(const SavedValuesFile& file) {
-    return secrets::SecretBytes::copy_of(hcl::sha256("last values of tasks\n" + file.node_secret));
+    return secrets::SecretBytes::copy_of(
+        login::sha256_of("last values of tasks\n" + file.node_secret));
 }
 
 // This associated data binds a file to its task and its name, so that a copy elsewhere does not

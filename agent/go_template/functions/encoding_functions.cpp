@@ -1,17 +1,15 @@
 // Template functions for base64, base32 and hash digests.
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
 #include <zlib.h>
 
 #include <algorithm>
 #include <array>
 
+#include "agent/crypto/digests.hpp"
 #include "agent/go_template/budget.hpp"
 #include "agent/go_template/conversions.hpp"
 #include "agent/go_template/functions/groups.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/hcl/functions/digest.hpp"
 #include "engine/hcl/functions/text.hpp"
 
 namespace drover::agent::go_template {
@@ -77,9 +75,11 @@ JsonValue from_base32(Given all) {
     return out;
 }
 
-template <std::string (*Digest)(std::string_view)>
+template <const EVP_MD* (*algorithm)()>
 JsonValue digest(Given all) {
-    return hex_text(Digest(paid_for(text_in(all[0]))));
+    const std::string sum = login::digest_of(algorithm(), paid_for(text_in(all[0])));
+    if (sum.empty()) refuse("this machine's OpenSSL configuration forbids this digest");
+    return hex_text(sum);
 }
 
 JsonValue adler_sum(Given all) {
@@ -104,16 +104,16 @@ void add_encoding_functions(Functions& all) {
                     {"base64Decode", 1, 1, from_base64<false>},
                     {"base64URLEncode", 1, 1, to_base64<true>},
                     {"base64URLDecode", 1, 1, from_base64<true>},
-                    {"md5sum", 1, 1, digest<hcl::md5>},
-                    {"sha256Hex", 1, 1, digest<hcl::sha256>},
+                    {"md5sum", 1, 1, digest<EVP_md5>},
+                    {"sha256Hex", 1, 1, digest<EVP_sha256>},
                     {"hmacSHA256Hex", 2, 2,
                      [](Given a) -> JsonValue {
                          return hex_text(hmac_sha256(text_in(a[0]), text_in(a[1])));
                      }},
                     {"sprig_b32enc", 1, 1, to_base32},
                     {"sprig_b32dec", 1, 1, from_base32},
-                    {"sprig_sha1sum", 1, 1, digest<hcl::sha1>},
-                    {"sprig_sha512sum", 1, 1, digest<hcl::sha512>},
+                    {"sprig_sha1sum", 1, 1, digest<EVP_sha1>},
+                    {"sprig_sha512sum", 1, 1, digest<EVP_sha512>},
                     {"sprig_adler32sum", 1, 1, adler_sum},
                 });
 }

@@ -86,7 +86,7 @@ private:
         if (method == "PUT") {
             request->headers.emplace_back("Content-Type: application/octet-stream");
             // A bucket with Object Lock refuses an upload without a checksum.
-            if (const std::string sum = login::md5_of(body); !sum.empty())
+            if (const std::string sum = login::digest_of(EVP_md5(), body); !sum.empty())
                 request->headers.push_back("Content-MD5: " + base64_encoded(sum));
             request->body = body;
         }
