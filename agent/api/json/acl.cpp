@@ -3,10 +3,10 @@
 
 #include <utility>
 
+#include "agent/crypto/digests.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/hcl/functions/digest.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/body.hpp"
 #include "engine/schema/json/json_text.hpp"
@@ -44,7 +44,7 @@ JsonValue hashed_token(const schema::AclToken& token, bool shows_secret) {
 std::string acl_hash(const std::vector<std::string>& parts) {
     std::string all;
     for (const std::string& part : parts) all += std::to_string(part.size()) + ':' + part;
-    return base64_encoded(hcl::sha256(all));
+    return base64_encoded(login::sha256_of(all));
 }
 
 JsonValue token_json(const schema::AclToken& token) {

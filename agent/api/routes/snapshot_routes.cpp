@@ -4,9 +4,9 @@
 #include "agent/api/http/snapshot_restore.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "agent/crypto/digests.hpp"
 #include "agent/rpc/snapshot_calls.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/hcl/functions/digest.hpp"
 #include "engine/hcl/functions/text.hpp"
 
 namespace drover::agent {
@@ -17,7 +17,7 @@ void save(const ExchangePtr& exchange) {
     request->mutable_query()->mutable_snapshot();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
         const std::string& file = response.snapshot_file();
-        one.answer_file(file, {{"Digest", "sha-256=" + base64_encoded(hcl::sha256(file))}},
+        one.answer_file(file, {{"Digest", "sha-256=" + base64_encoded(login::sha256_of(file))}},
                         response);
     });
 }
