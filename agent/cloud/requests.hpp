@@ -4,7 +4,7 @@
 #include <map>
 
 #include "engine/base/result.hpp"
-#include "io/curl/curl_client.hpp"
+#include "io/curl/http_loop.hpp"
 
 namespace drover::agent::cloud {
 

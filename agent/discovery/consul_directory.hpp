@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "io/curl/http_loop.hpp"
+#include "agent/cloud/consul_vault_calls.hpp"
 #include "agent/config/addresses.hpp"
 #include "agent/config/consul_vault.hpp"
 

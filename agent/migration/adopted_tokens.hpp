@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "io/curl/http_loop.hpp"
+#include "agent/cloud/consul_vault_calls.hpp"
 #include "agent/config/config.hpp"
 #include "engine/client/boundary.hpp"
 #include "engine/consul_vault/token.hpp"

@@ -73,7 +73,7 @@ HttpServer::Impl::Impl(HttpServerOptions chosen, Handler given)
       seats{options.connections_per_address_max},
       handler{std::move(given)} {
     for (unsigned i = 0; i < std::max(1U, options.threads); ++i) {
-        loops.push_back(std::make_unique<HttpLoop>());
+        loops.push_back(std::make_unique<SessionThread>());
     }
     options.connections_max = std::min(options.connections_max, connections_affordable());
     listeners = std::make_shared<Listeners>(loops.front()->context);
@@ -103,7 +103,7 @@ Result<void> HttpServer::Impl::listen() {
 
 template <class Acceptor>
 void HttpServer::Impl::accept(const std::shared_ptr<Acceptor>& acceptor) {
-    HttpLoop& loop = *loops[next_loop++ % loops.size()];
+    SessionThread& loop = *loops[next_loop++ % loops.size()];
     const auto socket = std::make_shared<typename Acceptor::protocol_type::socket>(loop.context);
     acceptor->async_accept(*socket, [this, acceptor, &loop,
                                      socket](const boost::system::error_code& error) {
@@ -126,7 +126,7 @@ void HttpServer::Impl::accept(const std::shared_ptr<Acceptor>& acceptor) {
     });
 }
 
-void HttpServer::Impl::admit(HttpLoop& loop, HttpSocket socket, std::string remote,
+void HttpServer::Impl::admit(SessionThread& loop, HttpSocket socket, std::string remote,
                              const asio::ip::address& from) {
     if (loop.stopping) return;
     ConnectionLimit::Slot seat = seats.take(from);
@@ -177,7 +177,7 @@ namespace {
 
 // Its responses are sent right after it. Posting them would cost a poll of all sockets first.
 struct DeferredWork {
-    const HttpLoop* loop;
+    const SessionThread* loop;
     std::vector<std::pair<std::shared_ptr<HttpExchange>, HttpResponse>> responses;
 };
 thread_local DeferredWork* deferred_work = nullptr;

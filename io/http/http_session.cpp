@@ -86,7 +86,7 @@ std::string chunk_head(std::size_t size) {
 
 }  // namespace
 
-HttpSession::HttpSession(HttpServer::Impl& server, HttpLoop& loop, HttpSocket socket,
+HttpSession::HttpSession(HttpServer::Impl& server, SessionThread& loop, HttpSocket socket,
                          std::string remote, ConnectionLimit::Slot seat)
     : server_{server},
       loop_{loop},

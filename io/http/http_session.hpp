@@ -32,8 +32,8 @@ using HttpSocket = TlsSocket::Plain;
 class HttpSession;
 
 // One thread and the sessions on it.
-struct HttpLoop {
-    HttpLoop() : guard{context.get_executor()} {}
+struct SessionThread {
+    SessionThread() : guard{context.get_executor()} {}
     // One thread runs it, but it must not be told so: it would then let calls that this thread
     // posts be overtaken by later ones of other threads, and streamed bodies depend on their order.
     asio::io_context context;
@@ -50,7 +50,7 @@ struct HttpExchange {
     void post(std::function<void(HttpSession& session)> work) const;
 
     std::weak_ptr<HttpServer::Impl> server;
-    HttpLoop* loop{};  // the server's: valid while the server can be locked
+    SessionThread* loop{};  // the server's: valid while the server can be locked
     std::weak_ptr<HttpSession> session;
     std::uint64_t turn{};  // a session that has moved on ignores what comes late
     std::atomic<bool> answered = false;
@@ -92,8 +92,8 @@ struct HttpBody::State {
 
 class HttpSession : public std::enable_shared_from_this<HttpSession> {
 public:
-    HttpSession(HttpServer::Impl& server, HttpLoop& loop, HttpSocket socket, std::string remote,
-                ConnectionLimit::Slot seat);
+    HttpSession(HttpServer::Impl& server, SessionThread& loop, HttpSocket socket,
+                std::string remote, ConnectionLimit::Slot seat);
 
     // `is_surplus`: its address has too many connections, and it is only told so.
     void start(bool encrypted, bool is_surplus);
@@ -165,7 +165,7 @@ private:
     void release_exchange(bool tell);
 
     HttpServer::Impl& server_;
-    HttpLoop& loop_;
+    SessionThread& loop_;
     const ConnectionLimit::Slot seat_;
     TlsSocket socket_;
     const std::string remote_;
@@ -202,7 +202,7 @@ struct HttpServer::Impl : std::enable_shared_from_this<HttpServer::Impl> {
     [[nodiscard]] Result<void> listen();
     template <class Acceptor>
     void accept(const std::shared_ptr<Acceptor>& acceptor);
-    void admit(HttpLoop& loop, HttpSocket socket, std::string remote,
+    void admit(SessionThread& loop, HttpSocket socket, std::string remote,
                const asio::ip::address& from);
     void shut_down();
 
@@ -214,7 +214,7 @@ struct HttpServer::Impl : std::enable_shared_from_this<HttpServer::Impl> {
     Handler handler;
     std::string address;
     std::atomic<std::size_t> connection_count = 0;
-    std::vector<std::unique_ptr<HttpLoop>> loops;
+    std::vector<std::unique_ptr<SessionThread>> loops;
     std::size_t next_loop = 0;
     std::atomic<bool> stopping = false;
     struct Listeners;

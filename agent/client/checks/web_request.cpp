@@ -13,7 +13,6 @@
 #include "engine/base/quoted.hpp"
 #include "io/http/http.hpp"
 #include "io/net/address.hpp"
-#include "io/os/socket.hpp"
 
 namespace drover::agent {
 namespace {
@@ -45,102 +44,71 @@ std::string escaped_path(const std::string& path) {
     return escaped;
 }
 
-void append_line(WebRequest::List& list, const std::string& line) {
-    list.reset(::curl_slist_append(list.release(), line.c_str()));
-}
-
-std::size_t take_probe_header(char* bytes, std::size_t, std::size_t count, void* own) {
-    WebRequest& request = *static_cast<WebRequest*>(own);
-    request.is_answered = true;
-    std::string_view line{bytes, count};
+void take_probe_header(WebExchange& exchange, std::string_view line) {
+    exchange.is_answered = true;
     line = line.substr(0, std::min(line.find_first_of("\r\n"), probe_output_bytes_max));
     for (const auto& [name, value] :
-         {std::pair{std::string_view{"grpc-status: "}, &request.grpc_status},
-          std::pair{std::string_view{"grpc-message: "}, &request.grpc_message}}) {
+         {std::pair{std::string_view{"grpc-status: "}, &exchange.grpc_status},
+          std::pair{std::string_view{"grpc-message: "}, &exchange.grpc_message}}) {
         if (line.starts_with(name)) *value = line.substr(name.size());
     }
-    return count;
 }
 
-std::size_t take_probe_body(char* bytes, std::size_t, std::size_t count, void* own) {
-    WebRequest& request = *static_cast<WebRequest*>(own);
-    request.body.append(bytes, std::min(count, probe_output_bytes_max - request.body.size()));
-    request.body_bytes += count;
-    return request.body_bytes > body_bytes_read_max ? 0 : count;
+bool take_probe_body(WebExchange& exchange, std::string_view bytes) {
+    exchange.body += bytes.substr(0, probe_output_bytes_max - exchange.body.size());
+    exchange.body_bytes += bytes.size();
+    return exchange.body_bytes <= body_bytes_read_max;
 }
 
-int prepare_crowded_socket(void*, curl_socket_t socket, curlsocktype) {
-    os::skip_time_wait(static_cast<int>(socket));
-    return CURL_SOCKOPT_OK;
-}
-
-void set_common_options(WebRequest& request, const ProbeRequest& probe) {
-    CURL* const handle = request.handle;
-    ::curl_easy_setopt(handle, CURLOPT_PROXY, "");
-    ::curl_easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
-    ::curl_easy_setopt(handle, CURLOPT_QUICK_EXIT, 1L);  // cancelling does not wait for DNS
-    ::curl_easy_setopt(handle, CURLOPT_FRESH_CONNECT, 1L);
-    ::curl_easy_setopt(handle, CURLOPT_FORBID_REUSE, 1L);
-    ::curl_easy_setopt(handle, CURLOPT_PROTOCOLS_STR, "http,https");
-    ::curl_easy_setopt(handle, CURLOPT_PATH_AS_IS, 1L);
-    ::curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, request.error.data());
-    ::curl_easy_setopt(handle, CURLOPT_HEADERFUNCTION, take_probe_header);
-    ::curl_easy_setopt(handle, CURLOPT_HEADERDATA, &request);
-    ::curl_easy_setopt(handle, CURLOPT_WRITEFUNCTION, take_probe_body);
-    ::curl_easy_setopt(handle, CURLOPT_WRITEDATA, &request);
-    if (probe.is_crowded)
-        ::curl_easy_setopt(handle, CURLOPT_SOCKOPTFUNCTION, prepare_crowded_socket);
-    // libcurl caches the system's CA certificates between connections only if no CA directory is
-    // set.
-    ::curl_easy_setopt(handle, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-    if (probe.target->check.tls_skip_verify()) {
-        ::curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
-        ::curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
-    }
+// The request has no timeout, because the probe has a timer of its own.
+io::CurlRequest common_request(const ProbeRequest& probe, WebExchange& exchange) {
     static const std::string user_agent =
         "Nomad/" + std::string{claimed_version} + " Drover/" + std::string{release};
-    ::curl_easy_setopt(handle, CURLOPT_USERAGENT, user_agent.c_str());
+    return {
+        .user_agent = user_agent,
+        .is_path_literal = true,
+        .uses_proxy = false,
+        .redirects_to_http = true,
+        .connection = {.reuse = io::CurlRequest::Reuse::never,
+                       .sends_keepalives = false,
+                       .skips_time_wait = probe.is_crowded},
+        .tls = {.verifies = !probe.target->check.tls_skip_verify(),
+                .reads_system_ca_directory = false},
+        .on_header = [&exchange](std::string_view line) { take_probe_header(exchange, line); },
+        .on_body = [&exchange](
+                       int, std::string_view bytes) { return take_probe_body(exchange, bytes); }};
 }
 
 // libcurl takes the TLS server name from the URL. tls_server_name therefore goes into the URL, and
-// CURLOPT_CONNECT_TO routes the connection to the real target.
-Result<void> set_url(WebRequest& request, const client::CheckTarget& target, bool has_tls,
-                     const std::string& path) {
+// the connection is rerouted to the real target.
+Result<void> set_url(io::CurlRequest& request, WebExchange& exchange,
+                     const client::CheckTarget& target, bool has_tls, const std::string& path) {
     if (!is_host(target.address))
         return unsendable("address", target.address, "an IP address or a host name");
     const std::string scheme = has_tls ? "https://" : "http://";
     std::string authority = endpoint_of(target);
-    request.shown = scheme + authority + path.substr(0, path.find('?'));
+    exchange.shown = scheme + authority + path.substr(0, path.find('?'));
     if (const std::string& name = target.check.tls_server_name(); has_tls && !name.empty()) {
         if (!is_host(name)) return unsendable("tls_server_name", name, "a host name");
         authority = io::join_address(name, static_cast<std::uint16_t>(target.port));
-        append_line(request.route, authority + ":" + endpoint_of(target));
-        ::curl_easy_setopt(request.handle, CURLOPT_CONNECT_TO, request.route.get());
+        request.rerouted = authority;
+        request.connect_to = endpoint_of(target);
     }
-    ::curl_easy_setopt(request.handle, CURLOPT_URL, (scheme + authority + path).c_str());
+    request.url = scheme + authority + path;
     return {};
 }
 
-void set_body(CURL* handle, const std::string& body) {
-    ::curl_easy_setopt(handle, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
-    ::curl_easy_setopt(handle, CURLOPT_COPYPOSTFIELDS, body.data());
-}
-
-Result<void> set_method(CURL* handle, const schema::ServiceCheck& check) {
+Result<void> set_method(io::CurlRequest& request, const schema::ServiceCheck& check) {
     const std::string method = check.method().empty() ? "GET" : check.method();
     if (!is_http_token(method)) return unsendable("method", method, "a word such as GET or POST");
-    if (method == "HEAD") {
-        ::curl_easy_setopt(handle, CURLOPT_NOBODY, 1L);
-        return {};
-    }
-    const bool has_body = !check.body().empty() || method == "POST" || method == "PUT";
-    if (has_body) set_body(handle, check.body());
-    if (method != (has_body ? "POST" : "GET"))
-        ::curl_easy_setopt(handle, CURLOPT_CUSTOMREQUEST, method.c_str());
+    if (method != "HEAD" && (!check.body().empty() || method == "POST" || method == "PUT"))
+        request.body = check.body();
+    // The default method stays implicit, so that a redirect can turn a POST into a GET.
+    if (method != (request.body ? "POST" : "GET")) request.method = method;
     return {};
 }
 
-Result<void> set_headers(WebRequest& request, const client::CheckTarget& target) {
+Result<void> set_headers(io::CurlRequest& request, const client::CheckTarget& target) {
     const auto& written = target.check.header();
     for (const auto& header : written) {
         if (!is_http_token(header.key()))
@@ -148,20 +116,19 @@ Result<void> set_headers(WebRequest& request, const client::CheckTarget& target)
         for (const std::string& value : header.value()) {
             if (value.find_first_of(std::string_view{"\r\n\0", 3}) != std::string::npos)
                 return unsendable("header", header.key(), "its value on one line");
-            append_line(request.headers, header.key() + (value.empty() ? ";" : ": " + value));
+            request.headers.push_back(header.key() + (value.empty() ? ";" : ": " + value));
         }
     }
     const auto unless_written = [&](const std::string& name, const std::string& value) {
         if (std::ranges::none_of(written, [&](const auto& one) {
                 return ::strcasecmp(one.key().c_str(), name.c_str()) == 0;
             }))
-            append_line(request.headers, name + ":" + value);
+            request.headers.push_back(name + ":" + value);
     };
     unless_written("Connection", " close");
-    if (request.route) unless_written("Host", " " + endpoint_of(target));
+    if (!request.connect_to.empty()) unless_written("Host", " " + endpoint_of(target));
     // A header without a value stops libcurl from adding its default for that header.
     unless_written("Content-Type", "");
-    unless_written("Expect", "");
     return {};
 }
 
@@ -178,33 +145,30 @@ std::string health_request(const std::string& service) {
 
 }  // namespace
 
-Result<void> prepare_web_request(WebRequest& request, const ProbeRequest& probe) {
+Result<io::CurlRequest> web_request_for(const ProbeRequest& probe, WebExchange& exchange) {
     const client::CheckTarget& target = *probe.target;
     const schema::ServiceCheck& check = target.check;
-    CURL* const handle = request.handle;
-    set_common_options(request, probe);
+    io::CurlRequest request = common_request(probe, exchange);
     Result<void> made;
     if (check.type() == "tcp") {
-        ::curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, 1L);
-        made = set_url(request, target, false, "/");
+        request.connection.sends_no_request = true;
+        made = set_url(request, exchange, target, false, "/");
     } else if (check.type() == "grpc") {
-        ::curl_easy_setopt(handle, CURLOPT_HTTP_VERSION,
-                           long{check.grpc_use_tls() ? CURL_HTTP_VERSION_2TLS
-                                                     : CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE});
-        append_line(request.headers, "content-type: application/grpc");
-        append_line(request.headers, "te: trailers");
-        set_body(handle, health_request(check.grpc_service()));
-        made = set_url(request, target, check.grpc_use_tls(), "/grpc.health.v1.Health/Check");
+        const bool has_tls = check.grpc_use_tls();
+        request.connection.http_version =
+            has_tls ? CURL_HTTP_VERSION_2TLS : CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE;
+        request.headers = {"content-type: application/grpc", "te: trailers"};
+        request.body = health_request(check.grpc_service());
+        made = set_url(request, exchange, target, has_tls, "/grpc.health.v1.Health/Check");
     } else {
-        ::curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
-        ::curl_easy_setopt(handle, CURLOPT_FOLLOWLOCATION, 1L);
-        ::curl_easy_setopt(handle, CURLOPT_MAXREDIRS, redirects_max);
-        made = set_url(request, target, check.protocol() == "https", escaped_path(check.path()));
-        if (made) made = set_method(handle, check);
+        request.redirects_max = redirects_max;
+        made = set_url(request, exchange, target, check.protocol() == "https",
+                       escaped_path(check.path()));
+        if (made) made = set_method(request, check);
         if (made) made = set_headers(request, target);
     }
-    ::curl_easy_setopt(handle, CURLOPT_HTTPHEADER, request.headers.get());
-    return made;
+    if (!made) return tl::unexpected{made.error()};
+    return request;
 }
 
 }  // namespace drover::agent

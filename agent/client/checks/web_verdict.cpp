@@ -14,47 +14,41 @@ using Verdict = ProbeResult::Outcome;
 
 constexpr std::size_t grpc_frame_head_bytes = 5;
 
-long transfer_number(const WebRequest& request, CURLINFO what) {
-    long number = 0;
-    ::curl_easy_getinfo(request.handle, what, &number);
-    return number;
-}
-
 // A connection that closes without a response counts as refused. A container's port proxy accepts
 // connections and closes them if nothing listens in the container.
-bool was_turned_away(const WebRequest& request, CURLcode end) {
-    if (request.is_answered) return false;
+bool was_turned_away(const WebExchange& exchange, CURLcode end, std::string_view reason) {
+    if (exchange.is_answered) return false;
     if (end == CURLE_GOT_NOTHING || end == CURLE_RECV_ERROR || end == CURLE_SEND_ERROR) return true;
-    const std::string_view reason{request.error.data()};
     return end == CURLE_SSL_CONNECT_ERROR && (reason.find("reset by peer") != reason.npos ||
                                               reason.find("SSL_ERROR_SYSCALL") != reason.npos ||
                                               reason.find("unexpected eof") != reason.npos);
 }
 
-ProbeResult failed_transfer(const WebRequest& request, const client::CheckTarget& target,
-                            CURLcode end) {
-    const long error = transfer_number(request, CURLINFO_OS_ERRNO);
-    if (end == CURLE_COULDNT_CONNECT && error != 0 && !request.is_answered)
+ProbeResult failed_transfer(const io::CurlTransfer& transfer, const WebExchange& exchange,
+                            const client::CheckTarget& target, CURLcode end) {
+    const long error = transfer.socket_error();
+    if (end == CURLE_COULDNT_CONNECT && error != 0 && !exchange.is_answered)
         return failed_connection(target, os::errno_of_socket_error(error));
     if (end == CURLE_OPERATION_TIMEDOUT) {
         if (target.check.type() == "tcp") return failed_connection(target, ETIMEDOUT);
         return {Verdict::critical, 0, "context deadline exceeded: no answer within the timeout"};
     }
-    return {was_turned_away(request, end) ? Verdict::refused : Verdict::critical, 0,
-            request.error[0] != '\0' ? request.error.data() : ::curl_easy_strerror(end)};
+    const std::string reason = transfer.error_text(end);
+    return {was_turned_away(exchange, end, reason) ? Verdict::refused : Verdict::critical, 0,
+            reason};
 }
 
-ProbeResult result_of_http(const WebRequest& request, const client::CheckTarget& target,
-                           CURLcode end) {
-    const auto status = static_cast<int>(transfer_number(request, CURLINFO_RESPONSE_CODE));
+ProbeResult result_of_http(const io::CurlTransfer& transfer, const WebExchange& exchange,
+                           const client::CheckTarget& target, CURLcode end) {
+    const int status = transfer.status();
     // The status code decides the result even if reading the body fails. The exception is a
     // redirect whose target could not be fetched.
-    const bool is_final = status / 100 != 3 || end == CURLE_OK || request.body_bytes > 0;
+    const bool is_final = status / 100 != 3 || end == CURLE_OK || exchange.body_bytes > 0;
     if (status == 200) return {Verdict::passing, status, "nomad: http ok"};
     if (status > 200 && is_final)
-        return {status < 400 ? Verdict::passing : Verdict::critical, status, request.body};
-    ProbeResult result = failed_transfer(request, target, end);
-    result.output = "nomad: \"" + request.shown + "\": " + result.output;
+        return {status < 400 ? Verdict::passing : Verdict::critical, status, exchange.body};
+    ProbeResult result = failed_transfer(transfer, exchange, target, end);
+    result.output = "nomad: \"" + exchange.shown + "\": " + result.output;
     return result;
 }
 
@@ -72,21 +66,21 @@ std::string serving_status(const std::string& body) {
     return status < names.size() ? names[status] : std::to_string(status);
 }
 
-ProbeResult result_of_grpc(const WebRequest& request, const client::CheckTarget& target,
-                           CURLcode end) {
+ProbeResult result_of_grpc(const io::CurlTransfer& transfer, const WebExchange& exchange,
+                           const client::CheckTarget& target, CURLcode end) {
     ProbeResult result{Verdict::critical, 0, {}};
-    if (request.grpc_status == "0") {
-        const std::string status = serving_status(request.body);
+    if (exchange.grpc_status == "0") {
+        const std::string status = serving_status(exchange.body);
         if (status == "SERVING") return {Verdict::passing, 0, "nomad: grpc ok"};
         result.output = "the serving status is " + status;
-    } else if (!request.grpc_status.empty()) {
-        result.output =
-            "the call failed with code " + request.grpc_status + " (" + request.grpc_message + ")";
+    } else if (!exchange.grpc_status.empty()) {
+        result.output = "the call failed with code " + exchange.grpc_status + " (" +
+                        exchange.grpc_message + ")";
     } else if (end == CURLE_OK) {
-        result.output = "the answer is no gRPC; its HTTP status is " +
-                        std::to_string(transfer_number(request, CURLINFO_RESPONSE_CODE));
+        result.output =
+            "the answer is no gRPC; its HTTP status is " + std::to_string(transfer.status());
     } else {
-        result = failed_transfer(request, target, end);
+        result = failed_transfer(transfer, exchange, target, end);
     }
     result.output = "nomad: grpc " + endpoint_of(target) + ": " + result.output;
     return result;
@@ -94,11 +88,11 @@ ProbeResult result_of_grpc(const WebRequest& request, const client::CheckTarget&
 
 }  // namespace
 
-ProbeResult result_of_web_request(const WebRequest& request, const client::CheckTarget& target,
-                                  CURLcode end) {
-    if (target.check.type() == "grpc") return result_of_grpc(request, target, end);
-    if (target.check.type() != "tcp") return result_of_http(request, target, end);
-    if (end != CURLE_OK) return failed_transfer(request, target, end);
+ProbeResult result_of_web_request(const io::CurlTransfer& transfer, const WebExchange& exchange,
+                                  const client::CheckTarget& target, CURLcode end) {
+    if (target.check.type() == "grpc") return result_of_grpc(transfer, exchange, target, end);
+    if (target.check.type() != "tcp") return result_of_http(transfer, exchange, target, end);
+    if (end != CURLE_OK) return failed_transfer(transfer, exchange, target, end);
     return {Verdict::passing, 0, "nomad: tcp ok"};
 }
 

@@ -162,11 +162,12 @@ bool is_too_stale(const Answer& answer, Duration max_stale) {
 
 // Call this only on the HTTP loop's strand.
 void send_until_cancelled(const ConsulAccess& access, const Call& call,
-                          const std::stop_token& cancelled, const HttpLoop::OnAnswer& then) {
+                          const std::stop_token& cancelled, const OnAnswer& then) {
     // The response callback owns the stop callback, so both end with the request.
-    const auto on_cancel = std::make_shared<std::optional<std::stop_callback<HttpLoop::Work>>>();
-    const HttpLoop::Ticket ticket = access.loop->send(
-        access.cluster->endpoint, call, [then, on_cancel](const Answer& answer) { then(answer); });
+    const auto on_cancel = std::make_shared<std::optional<std::stop_callback<io::Strand::Task>>>();
+    const io::HttpLoop::Ticket ticket =
+        send_call(*access.loop, access.cluster->endpoint, call,
+                  [then, on_cancel](const Answer& answer) { then(answer); });
     on_cancel->emplace(cancelled, [access, ticket] {
         access.post([loop = access.loop, ticket] { loop->cancel(ticket); });
     });

@@ -2,13 +2,13 @@
 #pragma once
 
 #include "agent/client/templates/lookup.hpp"
-#include "io/curl/http_loop.hpp"
+#include "agent/cloud/consul_vault_calls.hpp"
 
 namespace drover::agent::external {
 
 struct ConsulAccess {
-    std::function<void(HttpLoop::Work)> post;
-    HttpLoop* loop;  // to be used only inside posted work
+    std::function<void(io::Strand::Task)> post;
+    io::HttpLoop* loop;  // to be used only inside posted work
     const ConsulCluster* cluster;
     std::string token, space;
     Duration wait;

@@ -39,9 +39,10 @@ ConsulVault::Variables ConsulVault::first_attributes() {
 }
 
 void ConsulVault::begin(Hooks hooks, std::set<std::string> allocations) {
-    host_->loop().post([&host = *host_, hooks = std::move(hooks), known = std::move(allocations)] {
-        host.begin({hooks.on_attributes, hooks.watch_end, hooks.act}, {known});
-    });
+    host_->strand().post(
+        [&host = *host_, hooks = std::move(hooks), known = std::move(allocations)] {
+            host.begin({hooks.on_attributes, hooks.watch_end, hooks.act}, {known});
+        });
 }
 
 void ConsulVault::leave() {
@@ -54,7 +55,7 @@ void ConsulVault::stop() { host_->loop().stop(); }
 void ConsulVault::announce(client::AnnounceServices services) { host_->post(std::move(services)); }
 
 void ConsulVault::ask_status(client::CheckTargetPtr target, OnResult then) {
-    host_->loop().post([&host = *host_, target = std::move(target), then = std::move(then)] {
+    host_->strand().post([&host = *host_, target = std::move(target), then = std::move(then)] {
         host.read_check({0, target}, then);
     });
 }

@@ -44,7 +44,7 @@ EngineHost::EngineHost(const Config& config, ExternalClusters clusters, const sc
     }
     consul_vault::Effects effects;
     engine_.start(io::now(), io::wall_now(), std::move(saved), effects);
-    loop_.post([this, effects = std::move(effects)] { finish_step(effects); });
+    strand().post([this, effects = std::move(effects)] { finish_step(effects); });
 }
 
 Records EngineHost::records_of(consul_vault::RecordKind kind) const {
@@ -78,7 +78,7 @@ consul_vault::Attributes EngineHost::attributes() const {
 }
 
 std::function<void(consul_vault::Input)> EngineHost::poster() {
-    return [this, post = loop_.poster()](consul_vault::Input input) {
+    return [this, post = strand().poster()](consul_vault::Input input) {
         post([this, input = std::move(input)] { step(input); });
     };
 }
@@ -95,7 +95,7 @@ void EngineHost::wait_until(Condition condition, Duration time_limit) {
         });
         step(consul_vault::TimePassed{});
     };
-    (void)loop_.await<bool>(add_waiter, time_limit);
+    (void)loop_.await<bool>(add_waiter, false, time_limit);
 }
 
 void EngineHost::begin(Hooks hooks, consul_vault::AllocationsRestored restored) {
@@ -138,9 +138,10 @@ void EngineHost::step(const consul_vault::Input& input) {
 void EngineHost::finish_step(consul_vault::Effects effects) {
     for (consul_vault::Effect& effect : effects) carry_out(effect);
     std::erase_if(waiters_, [](const auto& is_served) { return is_served(); });
-    loop_.cancel(std::exchange(wake_up_, 0));
+    strand().cancel(std::exchange(wake_up_, 0));
     if (const auto deadline = engine_.next_deadline())
-        wake_up_ = loop_.after(*deadline - io::now(), [this] { step(consul_vault::TimePassed{}); });
+        wake_up_ =
+            strand().after(*deadline - io::now(), [this] { step(consul_vault::TimePassed{}); });
 }
 
 void EngineHost::carry_out(consul_vault::Effect& effect) {
@@ -185,11 +186,11 @@ void EngineHost::carry_out(consul_vault::Effect& effect) {
 void EngineHost::send(consul_vault::Send effect) {
     Endpoint endpoint = *endpoint_of(effect.cluster);
     endpoint.timeout = std::min(endpoint.timeout, effect.timeout_max);
-    calls_[effect.id] =
-        loop_.send(endpoint, std::move(effect.call), [this, id = effect.id](const Answer& answer) {
-            calls_.erase(id);
-            step(consul_vault::Answered{id, answer});
-        });
+    calls_[effect.id] = send_call(loop_, endpoint, std::move(effect.call),
+                                  [this, id = effect.id](const Answer& answer) {
+                                      calls_.erase(id);
+                                      step(consul_vault::Answered{id, answer});
+                                  });
 }
 
 void EngineHost::sign(const consul_vault::SignIdentity& effect) {
@@ -203,7 +204,7 @@ void EngineHost::sign(const consul_vault::SignIdentity& effect) {
 }
 
 void EngineHost::watch_end(const consul_vault::WatchTaskEnd& effect) {
-    const auto on_end = [this, id = effect.id, post = loop_.poster()] {
+    const auto on_end = [this, id = effect.id, post = strand().poster()] {
         post([this, id] {
             end_watches_.erase(id);
             step(consul_vault::TaskEnded{id});

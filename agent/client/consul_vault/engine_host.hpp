@@ -12,7 +12,7 @@
 #include "agent/client/consul_vault/mesh_sockets.hpp"
 #include "agent/client/consul_vault/records.hpp"
 #include "agent/client/task_dir/hook.hpp"
-#include "io/curl/http_loop.hpp"
+#include "agent/cloud/consul_vault_calls.hpp"
 #include "agent/log/rate_limited.hpp"
 #include "agent/rpc/ask_server.hpp"
 #include "agent/streams/file_stream.hpp"
@@ -46,7 +46,8 @@ public:
 
     // ---- for any thread
 
-    [[nodiscard]] HttpLoop& loop() { return loop_; }
+    [[nodiscard]] io::HttpLoop& loop() { return loop_; }
+    [[nodiscard]] io::Strand& strand() { return loop_.strand(); }
     [[nodiscard]] const ExternalClusters& clusters() const { return clusters_; }
     [[nodiscard]] const consul_vault::Settings& settings() const { return engine_.settings(); }
     [[nodiscard]] const std::string& alloc_dir() const { return alloc_dir_; }
@@ -103,16 +104,16 @@ private:
     const AskServer ask_;
     const schema::Request signing_envelope_;
     RateLimitedLog warnings_{"client.external"};
-    HttpLoop loop_;
+    io::HttpLoop loop_;
     // Only the loop's strand changes the engine, so it reads it without the mutex.
     mutable std::mutex mutex_;
     consul_vault::Integrations engine_;
 
     // The members below are used only on the loop's strand.
     Hooks hooks_;
-    HttpLoop::Ticket wake_up_{};
+    io::Strand::Timer wake_up_{};
     consul_vault::RequestId last_request_{};
-    std::map<consul_vault::EffectId, HttpLoop::Ticket> calls_;
+    std::map<consul_vault::EffectId, io::HttpLoop::Ticket> calls_;
     std::map<consul_vault::EffectId, HasEnded> end_watches_;
     std::map<consul_vault::RequestId, Login> logins_;
     std::map<consul_vault::RequestId, OnSecret> secret_fetches_;

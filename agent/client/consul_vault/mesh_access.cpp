@@ -6,7 +6,7 @@
 #include "engine/base/text.hpp"
 #include "engine/client/task/interpolation.hpp"
 #include "engine/schema/objects/services.hpp"
-#include "io/curl/curl_client.hpp"
+#include "io/curl/curl_request.hpp"
 #include "io/disk/whole_file.hpp"
 
 namespace drover::agent::external {

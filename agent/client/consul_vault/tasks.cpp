@@ -83,8 +83,8 @@ void ConsulVault::log_in(const client::StartTask& start,
                          const std::stop_token& given_up, OnLoggedIn then) {
     consul_vault::LogIn request{0, name_of_task(start.key),
                                 consul_vault::token_needs_of(start, host_->settings())};
-    host_->loop().post([&host = *host_, request = std::move(request), given_up,
-                        on_progress = std::move(on_progress), then = std::move(then)] {
+    host_->strand().post([&host = *host_, request = std::move(request), given_up,
+                          on_progress = std::move(on_progress), then = std::move(then)] {
         host.log_in(request, given_up, on_progress, then);
     });
 }
@@ -135,7 +135,7 @@ void ConsulVault::add_sources(const client::TaskKey& key, const schema::Task& ta
     const consul_vault::TaskName name = name_of_task(key);
     if (task.has_vault()) {
         external::add_vault_sources(
-            {host_->loop().poster(), host_.get(), name, templates_.vault_retry}, sources);
+            {host_->strand().poster(), host_.get(), name, templates_.vault_retry}, sources);
     } else if (!clusters.vault.empty()) {
         refuse_functions({"secret", "secrets", "pkiCert"},
                          "needs a Vault token: give the task a vault block", sources);
@@ -144,7 +144,7 @@ void ConsulVault::add_sources(const client::TaskKey& key, const schema::Task& ta
     const auto token = host_->token_of(name, Product::consul);
     const auto cluster = clusters.consul.find(token ? token->cluster : "");
     if (cluster == clusters.consul.end()) return;  // an optional login may have been refused
-    const external::ConsulAccess access{host_->loop().poster(),
+    const external::ConsulAccess access{host_->strand().poster(),
                                         &host_->loop(),
                                         &cluster->second,
                                         token->secret.empty() && templates_.uses_agent_consul_token

@@ -8,7 +8,7 @@
 namespace drover::agent::external {
 
 struct VaultAccess {
-    std::function<void(HttpLoop::Work)> post;
+    std::function<void(io::Strand::Task)> post;
     EngineHost* host;  // to be used only inside posted work
     consul_vault::TaskName task;
     TemplateRetry retry;

@@ -1,6 +1,6 @@
 #include "agent/server/keyring/gateway_entries.hpp"
 
-#include "io/curl/http_loop.hpp"
+#include "agent/cloud/consul_vault_calls.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/consul_vault/consul_registration.hpp"
 #include "engine/schema/request.pb.h"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "io/curl/curl_client.hpp"
+#include "io/curl/http_loop.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent::login {

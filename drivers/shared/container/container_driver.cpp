@@ -147,12 +147,12 @@ ContainerDriver::ContainerDriver(std::string name, ContainerOptions options)
     if (!options_.dangling.enabled || !options_.remove_containers) return;
     // Delay the first sweep: containers of running tasks look dangling until the agent recovers
     // them.
-    runtime_.loop().after(std::max(options_.dangling.period, options_.dangling.grace),
-                          [this] { sweep(); });
+    runtime_.client().after(std::max(options_.dangling.period, options_.dangling.grace),
+                            [this] { sweep(); });
 }
 
 ContainerDriver::~ContainerDriver() {
-    runtime_.loop().stop();
+    runtime_.client().stop();
     reports_.stop();
 }
 
@@ -234,7 +234,7 @@ Result<std::optional<ConfigValue>> ContainerDriver::find_earlier(const std::stri
 Result<std::string> ContainerDriver::create(const std::string& name, const TaskSpec& spec,
                                             ContainerSpec& order) {
     // Since API 1.44 the MAC address is set on the endpoint, and API 1.52 rejects it here.
-    if (runtime_.loop().api_version() >= 44) order.body.erase("MacAddress");
+    if (runtime_.client().api_version() >= 44) order.body.erase("MacAddress");
     for (int tries = 1;; ++tries) {
         const auto created = runtime_.post("/containers/create?name=" + name, order.body);
         if (created) return text_in(*created, {"Id"});
@@ -430,7 +430,7 @@ Result<void> ContainerDriver::watch(const Task& task, const ContainerProcess& pr
         if (auto opened = logs->open(); !opened) return opened;
     }
     auto watch = std::make_shared<ContainerWatch>(
-        runtime_.loop(), task.container, wait_path(task.container), std::move(logs),
+        runtime_.client(), task.container, wait_path(task.container), std::move(logs),
         std::move(host), [this, cores = task.cores, on_exit = std::move(on_exit)](TaskExit exit) {
             reports_.post([cores, on_exit, exit = std::move(exit)] {
                 leave_core_partition(cores);

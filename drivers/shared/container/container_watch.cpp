@@ -42,9 +42,10 @@ TaskExit exit_of(const ConfigValue& container) {
     return exit;
 }
 
-ContainerWatch::ContainerWatch(HttpLoop& loop, const std::string& container, std::string wait_path,
-                               std::unique_ptr<LogCopier> logs, Host host, OnEnd on_end)
-    : loop_{loop},
+ContainerWatch::ContainerWatch(RuntimeClient& client, const std::string& container,
+                               std::string wait_path, std::unique_ptr<LogCopier> logs, Host host,
+                               OnEnd on_end)
+    : client_{client},
       path_{"/containers/" + container},
       wait_path_{std::move(wait_path)},
       logs_{std::move(logs)},
@@ -55,7 +56,7 @@ ContainerWatch::ContainerWatch(HttpLoop& loop, const std::string& container, std
 }
 
 void ContainerWatch::begin() {
-    loop_.post([self = shared_from_this()] {
+    client_.post([self = shared_from_this()] {
         self->wait();
         if (self->host_.cores) self->apply_cores();
         if (self->logs_) self->copy_output();
@@ -65,24 +66,24 @@ void ContainerWatch::begin() {
 void ContainerWatch::forget() {
     auto done = std::make_shared<std::promise<void>>();
     const auto forgotten = done->get_future();
-    loop_.post([self = shared_from_this(), done = std::move(done)] {
+    client_.post([self = shared_from_this(), done = std::move(done)] {
         self->over_ = true;
         self->logs_.reset();
-        self->loop_.cancel(self->output_request_);
+        self->client_.cancel(self->output_request_);
         done->set_value();
     });
     forgotten.wait();  // also returns if the loop stops
 }
 
 void ContainerWatch::ask(HttpRequest request, std::function<void(const Result<HttpReply>&)> then) {
-    loop_.start(std::move(request), {},
-                [self = shared_from_this(), then = std::move(then)](Result<HttpReply> reply) {
-                    if (!self->over_) then(reply);
-                });
+    client_.start(std::move(request), {},
+                  [self = shared_from_this(), then = std::move(then)](Result<HttpReply> reply) {
+                      if (!self->over_) then(reply);
+                  });
 }
 
 void ContainerWatch::later(Duration delay, Step step) {
-    loop_.after(delay, [self = shared_from_this(), step] {
+    client_.after(delay, [self = shared_from_this(), step] {
         if (!self->over_) (*self.*step)();
     });
 }
@@ -182,7 +183,7 @@ void ContainerWatch::read_output(bool follow, Step then, bool may_tail) {
     const bool is_tail = may_tail && !host_.follow_drops_lines && logs_->has_position();
     const std::string since = std::to_string(logs_->begin_stream(is_tail));
     const std::uint64_t stream = ++streams_;
-    output_request_ = loop_.start(
+    output_request_ = client_.start(
         {.path = host_.logs_api + path_ + "/logs?stdout=1&stderr=1&timestamps=1&since=" + since +
                  (is_tail ? "&tail=1000" : "") + (follow ? "&follow=1" : ""),
          .timeout = follow ? Duration{} : request_timeout},
@@ -191,7 +192,7 @@ void ContainerWatch::read_output(bool follow, Step then, bool may_tail) {
             const bool is_sound = !follow || self->can_follow();
             if (is_sound) self->logs_->receive(bytes);
             if (is_sound && !self->logs_->is_tail_too_short()) return;
-            self->loop_.cancel(self->output_request_);
+            self->client_.cancel(self->output_request_);
             self->end_output(follow, then);
         },
         [self = shared_from_this(), stream, follow, then](const Result<HttpReply>& reply) {
@@ -224,14 +225,14 @@ void ContainerWatch::output_ended() {
 void ContainerWatch::read_rest() {
     if (rest_is_read_) return;
     rest_is_read_ = true;
-    if (output_request_ != 0) loop_.cancel(output_request_);
+    if (output_request_ != 0) client_.cancel(output_request_);
     read_output(false, &ContainerWatch::report);
 }
 
 // ---- Stopping the container
 
 void ContainerWatch::stop(const std::string& signal, Duration timeout) {
-    loop_.post([self = shared_from_this(), signal, timeout] {
+    client_.post([self = shared_from_this(), signal, timeout] {
         if (self->over_) return;
         self->stop_signal_ = signal;
         signal.empty() ? self->find_signal() : self->send_signal();

@@ -31,7 +31,7 @@ public:
         std::string logs_api{};           // comes before the path of the logs
     };
 
-    ContainerWatch(HttpLoop& loop, const std::string& container, std::string wait_path,
+    ContainerWatch(RuntimeClient& client, const std::string& container, std::string wait_path,
                    std::unique_ptr<LogCopier> logs, Host host, OnEnd on_end);
 
     // Starts watching. begin() and stop() may be called from any thread.
@@ -65,7 +65,7 @@ private:
     void send_signal();
     void kill();
 
-    HttpLoop& loop_;
+    RuntimeClient& client_;
     std::string path_;
     const std::string wait_path_;  // API call that blocks until the container exits
     std::unique_ptr<LogCopier> logs_;

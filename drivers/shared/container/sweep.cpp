@@ -13,7 +13,7 @@ void ContainerDriver::serve_node(const std::string& id) {
 }
 
 void ContainerDriver::sweep_later() {
-    runtime_.loop().after(options_.dangling.period, [this] { sweep(); });
+    runtime_.client().after(options_.dangling.period, [this] { sweep(); });
 }
 
 void ContainerDriver::sweep() {
@@ -26,12 +26,12 @@ void ContainerDriver::sweep() {
     if (node.empty() || options_.dangling.dry_run) return;
     const ConfigValue::List labels{std::string{label_of_node} + "=" + node};
     const std::string filters = to_json(ConfigValue::Object{{"label", labels}});
-    runtime_.loop().start({.path = "/containers/json?all=1&filters=" + percent_encoded(filters),
-                           .timeout = runtime_.timeout()},
-                          {}, [this](const Result<HttpReply>& reply) {
-                              const auto containers = parse_reply(reply);
-                              if (containers) remove_dangling(*containers);
-                          });
+    runtime_.client().start({.path = "/containers/json?all=1&filters=" + percent_encoded(filters),
+                             .timeout = runtime_.timeout()},
+                            {}, [this](const Result<HttpReply>& reply) {
+                                const auto containers = parse_reply(reply);
+                                if (containers) remove_dangling(*containers);
+                            });
 }
 
 void ContainerDriver::remove_dangling(const ConfigValue& containers) {
@@ -41,10 +41,10 @@ void ContainerDriver::remove_dangling(const ConfigValue& containers) {
         const WallTime made{number_in(container, {"Created"}) * 1'000'000'000};
         if (watches_.contains(id) || helpers_.contains(id)) continue;
         if (wall_now() - made < options_.dangling.grace) continue;
-        runtime_.loop().start({.method = "DELETE",
-                               .path = "/containers/" + id + "?force=1&v=1",
-                               .timeout = runtime_.timeout()},
-                              {}, {});
+        runtime_.client().start({.method = "DELETE",
+                                 .path = "/containers/" + id + "?force=1&v=1",
+                                 .timeout = runtime_.timeout()},
+                                {}, {});
     }
 }
 

@@ -1,5 +1,4 @@
 // Downloads files over HTTP and HTTPS.
-#include <curl/curl.h>
 #include <zlib.h>
 
 #include <algorithm>
@@ -14,7 +13,7 @@
 #include "agent/client/artifacts/getter/url_text.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/client/task/s3_retries.hpp"
-#include "io/curl/curl_handle.hpp"
+#include "io/curl/curl_transfer.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -27,12 +26,10 @@ struct Sink {
     bool full{};  // the size limit was exceeded
 };
 
-std::size_t keep(char* data, std::size_t size, std::size_t count, void* to) {
-    Sink& sink = *static_cast<Sink*>(to);
-    const std::size_t bytes = size * count;
-    sink.left -= static_cast<std::int64_t>(bytes);
+bool keep(Sink& sink, std::string_view bytes) {
+    sink.left -= std::ssize(bytes);
     sink.full = sink.left < 0;
-    return sink.full ? 0 : std::fwrite(data, 1, bytes, sink.file);
+    return !sink.full && std::fwrite(bytes.data(), 1, bytes.size(), sink.file) == bytes.size();
 }
 
 std::string remedy_for(const Source& source, long status) {
@@ -48,25 +45,6 @@ std::string remedy_for(const Source& source, long status) {
     return status >= 500 ? "the server may answer again later" : "check the URL";
 }
 
-void ask(CURL* curl, const FetchRequest& request, const std::string& url, Sink& sink,
-         curl_slist* headers) {
-    ::curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
-    ::curl_easy_setopt(curl, CURLOPT_NOPROXY, hosts_without_proxy(url).c_str());
-    ::curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-    ::curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
-    ::curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 1L);
-    ::curl_easy_setopt(curl, CURLOPT_MAXREDIRS, 10L);
-    ::curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    ::curl_easy_setopt(curl, CURLOPT_USERAGENT, "drover");
-    ::curl_easy_setopt(curl, CURLOPT_TIMEOUT, static_cast<long>(request.seconds));
-    ::curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 30L);
-    ::curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
-    ::curl_easy_setopt(curl, CURLOPT_SSL_VERIFYPEER, request.insecure ? 0L : 1L);
-    ::curl_easy_setopt(curl, CURLOPT_SSL_VERIFYHOST, request.insecure ? 0L : 2L);
-    ::curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep);
-    ::curl_easy_setopt(curl, CURLOPT_WRITEDATA, &sink);
-}
-
 // Returns the job's S3 credentials, or else those that the operator passes through
 // set_environment_variables.
 std::optional<S3Access> credentials_for(const Source& source) {
@@ -80,8 +58,8 @@ std::optional<S3Access> credentials_for(const Source& source) {
     return access.key_id.empty() ? std::nullopt : std::optional{access};
 }
 
-curl_slist* headers_for(const FetchRequest& request, const std::optional<S3Access>& access,
-                        bool with_gzip) {
+std::vector<std::string> headers_for(const FetchRequest& request,
+                                     const std::optional<S3Access>& access, bool with_gzip) {
     auto headers = request.headers;
     for (const auto& [name, value] : headers) {
         if ((name + value).find_first_of(std::string_view{"\r\n\0", 3}) != std::string::npos)
@@ -94,18 +72,33 @@ curl_slist* headers_for(const FetchRequest& request, const std::optional<S3Acces
             "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
         if (!access->token.empty()) headers["x-amz-security-token"] = access->token;
     }
-    curl_slist* lines = nullptr;
+    std::vector<std::string> lines;
     // libcurl sends an empty header only if it is written as "Name;".
     for (const auto& [name, value] : headers)
-        lines = ::curl_slist_append(lines, (name + (value.empty() ? ";" : ": " + value)).c_str());
+        lines.push_back(name + (value.empty() ? ";" : ": " + value));
     return lines;
 }
 
-void sign(CURL* curl, const S3Access& access) {
-    ::curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, ("aws:amz:" + access.region + ":s3").c_str());
-    ::curl_easy_setopt(curl, CURLOPT_USERNAME, access.key_id.c_str());
-    ::curl_easy_setopt(curl, CURLOPT_PASSWORD, access.secret.c_str());
-    ::curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);  // a redirect would leak the token
+io::CurlRequest curl_request_for(const FetchRequest& request, const Source& source,
+                                 bool with_gzip) {
+    const auto access = credentials_for(source);
+    const std::string url = escaped_url(source.url);
+    io::CurlRequest curl{.url = url,
+                         .timeout = std::chrono::seconds{request.seconds},
+                         .headers = headers_for(request, access, with_gzip),
+                         .connect_timeout = std::chrono::seconds{30},
+                         .hosts_without_proxy = hosts_without_proxy(url),
+                         .redirects_max = 10,
+                         .redirects_to_http = true,
+                         .connection = {.http_version = CURL_HTTP_VERSION_NONE,
+                                        .sends_keepalives = false,
+                                        .abandons_dns_lookup = false},
+                         .tls = {.verifies = !request.insecure}};
+    if (!access) return curl;
+    curl.aws_scope = access->region + ":s3";
+    curl.user_and_password.emplace(access->key_id, access->secret);
+    curl.redirects_max = 0;  // a redirect would leak the token
+    return curl;
 }
 
 // As in Go's HTTP client, gzip is not offered if the job sets Accept-Encoding or Range. S3 sends
@@ -119,11 +112,9 @@ bool offers_gzip(const FetchRequest& request, const Source& source) {
 
 // The getter decodes gzip itself, because libcurl would reject encodings that Go ignores, such as
 // "Content-Encoding: UTF-8".
-bool is_gzip_encoded(CURL* curl) {
-    curl_header* header = nullptr;
-    return ::curl_easy_header(curl, "Content-Encoding", 0, CURLH_HEADER, -1, &header) ==
-               CURLHE_OK &&
-           lower_case(header->value) == "gzip";
+bool is_gzip_encoded(const io::CurlResponse& response) {
+    const auto header = response.headers.find("content-encoding");
+    return header != response.headers.end() && lower_case(header->second) == "gzip";
 }
 
 void check_stored(const FetchRequest& request, const Sink& sink) {
@@ -146,7 +137,7 @@ void decode_gzip(const FetchRequest& request, const std::string& path) {
     std::vector<char> chunk(1U << 16U);
     for (;;) {
         const int got = ::gzread(from.get(), chunk.data(), static_cast<unsigned>(chunk.size()));
-        if (got <= 0 || keep(chunk.data(), 1, static_cast<std::size_t>(got), &sink) == 0) break;
+        if (got <= 0 || !keep(sink, {chunk.data(), static_cast<std::size_t>(got)})) break;
     }
     check_stored(request, sink);
     int error = Z_OK;
@@ -156,29 +147,24 @@ void decode_gzip(const FetchRequest& request, const std::string& path) {
 
 void download_once(const FetchRequest& request, const Source& source, const std::string& to,
                    const std::function<bool()>& is_wanted) {
-    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl{io::new_curl_handle(),
-                                                                   ::curl_easy_cleanup};
     const OwnedFile file{std::fopen(to.c_str(), "wb"), std::fclose};
-    if (!curl || !file) give_up("the download could not begin: the disk may be full");
-    const auto access = credentials_for(source);
+    if (!file) give_up("the download could not begin: the disk may be full");
     const bool with_gzip = offers_gzip(request, source);
-    const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{
-        headers_for(request, access, with_gzip), ::curl_slist_free_all};
     Sink sink{file.get(), request.download_bytes_max};
-    ask(curl.get(), request, escaped_url(source.url), sink, headers.get());
-    if (access) sign(curl.get(), *access);
-    const CURLcode code = ::curl_easy_perform(curl.get());
-    long status = 0;
-    ::curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
+    io::CurlRequest curl = curl_request_for(request, source, with_gzip);
+    curl.on_body = [&sink](int, std::string_view bytes) { return keep(sink, bytes); };
+    io::CurlTransfer transfer{std::move(curl)};
+    const io::CurlResponse response = transfer.take_response(transfer.perform());
+    const int status = response.status;
     check_stored(request, sink);
-    if (code != CURLE_OK)
-        give_up(std::string{::curl_easy_strerror(code)} + "; check that " + source.shown() +
-                " can be reached from this node");
+    if (response.code != CURLE_OK)
+        give_up(std::string{::curl_easy_strerror(response.code)} + "; check that " +
+                source.shown() + " can be reached from this node");
     if (status != 200 && status != 206)
         throw Failure{"the server answered HTTP " + std::to_string(status) + "; " +
                           remedy_for(source, status),
                       true, status};
-    if (with_gzip && is_gzip_encoded(curl.get()) && !(is_wanted && is_wanted()))
+    if (with_gzip && is_gzip_encoded(response) && !(is_wanted && is_wanted()))
         decode_gzip(request, to);
 }
 
@@ -186,7 +172,7 @@ void download_once(const FetchRequest& request, const Source& source, const std:
 
 void download(const FetchRequest& request, const Source& source, const std::string& to,
               const std::function<bool()>& is_wanted) {
-    for (int failures = 1;; ++failures) {
+    for (std::uint32_t failures = 1;; ++failures) {
         try {
             return download_once(request, source, to, is_wanted);
         } catch (const Failure& failure) {

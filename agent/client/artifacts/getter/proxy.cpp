@@ -1,13 +1,11 @@
 #include "agent/client/artifacts/getter/proxy.hpp"
 
-#include <curl/curl.h>
-
 #include <algorithm>
 #include <cstdlib>
-#include <memory>
 #include <sstream>
 
 #include "agent/client/artifacts/getter/url_text.hpp"
+#include "io/curl/curl_request.hpp"
 #include "io/os/process.hpp"
 
 namespace drover::agent::fetch {
@@ -21,17 +19,6 @@ std::string variable_in_either_case(const std::string& capitals) {
     return {};
 }
 
-std::string port_of(const std::string& url) {
-    const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> parsed{::curl_url(),
-                                                                     ::curl_url_cleanup};
-    char* digits = nullptr;
-    if (!parsed || ::curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0) != CURLUE_OK ||
-        ::curl_url_get(parsed.get(), CURLUPART_PORT, &digits, CURLU_DEFAULT_PORT) != CURLUE_OK)
-        return {};
-    const std::unique_ptr<char, decltype(&curl_free)> owned{digits, ::curl_free};
-    return digits;
-}
-
 }  // namespace
 
 void prefer_capital_proxy_variables() {
@@ -42,7 +29,7 @@ void prefer_capital_proxy_variables() {
 }
 
 std::string hosts_without_proxy(const std::string& url) {
-    const std::string port = port_of(url);
+    const std::string port = io::Url::of(url).port;
     std::string hosts = "localhost,127.0.0.0/8,::1";
     std::string list = variable_in_either_case("NO_PROXY");
     std::ranges::replace(list, ',', ' ');

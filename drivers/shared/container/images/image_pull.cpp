@@ -41,7 +41,7 @@ void ImagePull::begin(const Route& route) {
     }
     if (!route.login.empty()) request.headers.push_back(route.login);
     const std::lock_guard lock{mutex_};
-    request_ = loop_.start(
+    request_ = client_.start(
         std::move(request),
         [self = shared_from_this()](std::string_view bytes) { self->receive(bytes); },
         [self = shared_from_this()](const Result<HttpReply>& reply) { self->end(reply); });
@@ -117,7 +117,7 @@ std::string ImagePull::progress() const {
 
 Error ImagePull::leave(const std::string& why) {
     if (waiting_ == 1) {
-        loop_.cancel(request_);
+        client_.cancel(request_);
         over_ = true;
     }
     return {Errc::timed_out, "cannot pull image " + image_ + ": " + why};

@@ -31,7 +31,8 @@ class ImagePull : public std::enable_shared_from_this<ImagePull> {
 public:
     using Progress = std::function<void(std::string)>;
 
-    ImagePull(HttpLoop& loop, std::string image) : loop_{loop}, image_{std::move(image)} {}
+    ImagePull(RuntimeClient& client, std::string image)
+        : client_{client}, image_{std::move(image)} {}
 
     struct Route {
         std::string login{};     // the X-Registry-Auth header
@@ -61,7 +62,7 @@ private:
     [[nodiscard]] std::string progress() const;
     [[nodiscard]] Error leave(const std::string& why);
 
-    HttpLoop& loop_;
+    RuntimeClient& client_;
     const std::string image_;
     mutable std::mutex mutex_;
     std::condition_variable changed_;

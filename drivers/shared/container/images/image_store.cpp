@@ -79,11 +79,11 @@ Result<void> ImageStore::pull_with_login(const ImageRequest& request, bool searc
 Result<void> ImageStore::load(const ImageRequest& request) {
     const auto file = open_beneath(request.archive_root, request.archive, O_RDONLY | O_NONBLOCK);
     if (!file) return fail(file.error().code, "load: " + file.error().message);
-    const auto loaded = runtime_.loop().call({.method = "POST",
-                                              .path = "/images/load?quiet=1",
-                                              .body_file = file->get(),
-                                              .timeout = load_timeout},
-                                             request.given_up);
+    const auto loaded = runtime_.client().call({.method = "POST",
+                                                .path = "/images/load?quiet=1",
+                                                .body_file = file->get(),
+                                                .timeout = load_timeout},
+                                               request.given_up);
     if (!loaded) return tl::unexpected{loaded.error()};
     // The response is a sequence of JSON objects, any of which may report an error.
     const auto has = [&](const char* key) { return loaded->body.find(key) != std::string::npos; };
@@ -124,7 +124,7 @@ Result<void> ImageStore::pull(const ImageRequest& request, const ImagePull::Rout
         const std::lock_guard lock{mutex_};
         auto& running = pulls_[key];
         if (!running || running->is_over()) {
-            running = std::make_shared<ImagePull>(runtime_.loop(), request.name);
+            running = std::make_shared<ImagePull>(runtime_.client(), request.name);
             is_first = true;
         }
         pull = running;
@@ -160,8 +160,8 @@ void ImageStore::release(const std::string& image) {
     const auto found = uses_.find(image);
     if (found == uses_.end() || --found->second.containers > 0 || !options_.clean) return;
     const std::uint64_t released = ++found->second.released;
-    runtime_.loop().after(options_.clean_after,
-                          [this, image, released] { clean(image, released); });
+    runtime_.client().after(options_.clean_after,
+                            [this, image, released] { clean(image, released); });
 }
 
 // Removes an unused image; runs on the loop's thread. An image that was built or tagged locally is
@@ -185,10 +185,10 @@ void ImageStore::clean(const std::string& image, std::uint64_t released) {
             if (fetched == fetched_.end() || fetched->second != text_in(*there, {"Id"})) return;
         }
         // The runtime rejects the removal while another container uses the image.
-        runtime_.loop().start({.method = "DELETE", .path = path, .timeout = runtime_.timeout()}, {},
-                              {});
+        runtime_.client().start({.method = "DELETE", .path = path, .timeout = runtime_.timeout()},
+                                {}, {});
     };
-    runtime_.loop().start({.path = path + "/json", .timeout = runtime_.timeout()}, {}, on_found);
+    runtime_.client().start({.path = path + "/json", .timeout = runtime_.timeout()}, {}, on_found);
 }
 
 }  // namespace drover::drivers

@@ -1,7 +1,5 @@
 #include "drivers/shared/container/runtime/runtime_address.hpp"
 
-#include <curl/curl.h>
-
 namespace drover::drivers {
 
 std::optional<RuntimeAddress> RuntimeAddress::parse(std::string_view text) {
@@ -28,22 +26,17 @@ std::string RuntimeAddress::no_answer(std::string_view why) const {
            " does not answer: " + std::string{why};
 }
 
-void RuntimeAddress::direct(void* handle, const std::string& path) const {
-    constexpr long connect_timeout_ms = 10'000;
+io::CurlRequest RuntimeAddress::request_for(const std::string& path) const {
     const std::string scheme = uses_tls() ? "https://" : "http://";
-    const std::string url = scheme + (host.empty() ? "engine" : host) + path;
-    ::curl_easy_setopt(handle, CURLOPT_URL, url.c_str());
-    if (host.empty()) ::curl_easy_setopt(handle, CURLOPT_UNIX_SOCKET_PATH, socket.c_str());
-    ::curl_easy_setopt(handle, CURLOPT_PROXY, "");  // ignore proxy variables in the environment
-    ::curl_easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
-    ::curl_easy_setopt(handle, CURLOPT_CONNECTTIMEOUT_MS, connect_timeout_ms);
-    ::curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
-    if (!authority.empty()) {
-        ::curl_easy_setopt(handle, CURLOPT_CAINFO, authority.c_str());
-        ::curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);  // do not trust the system's CAs
-    }
-    if (!certificate.empty()) ::curl_easy_setopt(handle, CURLOPT_SSLCERT, certificate.c_str());
-    if (!key.empty()) ::curl_easy_setopt(handle, CURLOPT_SSLKEY, key.c_str());
+    return {.url = scheme + (host.empty() ? "engine" : host) + path,
+            .user_agent = "",
+            .connect_timeout = std::chrono::seconds{10},
+            .unix_socket = host.empty() ? socket : "",
+            .uses_proxy = false,
+            .connection = {.reuse = io::CurlRequest::Reuse::always,
+                           .sends_keepalives = false,
+                           .abandons_dns_lookup = false},
+            .tls = {.ca_file = authority, .cert_file = certificate, .key_file = key}};
 }
 
 }  // namespace drover::drivers

@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "io/curl/curl_request.hpp"
+
 namespace drover::drivers {
 
 struct RuntimeAddress {
@@ -23,8 +25,8 @@ struct RuntimeAddress {
     friend bool operator==(const RuntimeAddress&, const RuntimeAddress&) = default;
     // Builds the error message for a runtime that does not respond.
     [[nodiscard]] std::string no_answer(std::string_view why) const;
-    // Configures a libcurl easy handle to request `path` from this runtime.
-    void direct(void* handle, const std::string& path) const;
+    // Returns a GET of `path` from this runtime, without a timeout.
+    [[nodiscard]] io::CurlRequest request_for(const std::string& path) const;
 };
 
 }  // namespace drover::drivers

@@ -43,20 +43,20 @@ Result<ConfigValue> parse_reply(const Result<HttpReply>& reply) {
 
 Result<ConfigValue> RuntimeApi::get(std::string path, std::optional<Duration> timeout) {
     return parse_reply(
-        loop_.call({.path = std::move(path), .timeout = timeout.value_or(timeout_)}));
+        client_.call({.path = std::move(path), .timeout = timeout.value_or(timeout_)}));
 }
 
 Result<ConfigValue> RuntimeApi::post(std::string path, const ConfigValue& body) {
     const bool empty = std::holds_alternative<std::monostate>(body.value);
-    return parse_reply(loop_.call({.method = "POST",
-                                   .path = std::move(path),
-                                   .body = empty ? std::string{} : to_json(body),
-                                   .timeout = timeout_}));
+    return parse_reply(client_.call({.method = "POST",
+                                     .path = std::move(path),
+                                     .body = empty ? std::string{} : to_json(body),
+                                     .timeout = timeout_}));
 }
 
 Result<ConfigValue> RuntimeApi::remove(std::string path) {
     return parse_reply(
-        loop_.call({.method = "DELETE", .path = std::move(path), .timeout = timeout_}));
+        client_.call({.method = "DELETE", .path = std::move(path), .timeout = timeout_}));
 }
 
 std::optional<WallTime> parse_time(std::string_view text) {

@@ -1,13 +1,13 @@
 // A client for the Docker Engine API, which Podman also implements. Callers omit the API version
-// from their paths, because HttpLoop negotiates and adds it.
+// from their paths, because RuntimeClient negotiates and adds it.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "drivers/shared/container/runtime/runtime_client.hpp"
 #include "drivers/shared/container/runtime/json.hpp"
+#include "drivers/shared/container/runtime/runtime_client.hpp"
 
 namespace drover::drivers {
 
@@ -16,20 +16,20 @@ public:
     static constexpr Duration default_timeout = std::chrono::seconds{120};
 
     explicit RuntimeApi(RuntimeAddress address, Duration timeout = default_timeout)
-        : timeout_{timeout}, loop_{std::move(address)} {}
+        : timeout_{timeout}, client_{std::move(address)} {}
 
     // These calls block, and must not be made on the loop's thread.
     [[nodiscard]] Result<ConfigValue> get(std::string path, std::optional<Duration> timeout = {});
     [[nodiscard]] Result<ConfigValue> post(std::string path, const ConfigValue& body = {});
     [[nodiscard]] Result<ConfigValue> remove(std::string path);
 
-    [[nodiscard]] HttpLoop& loop() { return loop_; }
+    [[nodiscard]] RuntimeClient& client() { return client_; }
     // Returns the timeout for ordinary calls, which wait for neither a task nor a pull.
     [[nodiscard]] Duration timeout() const { return timeout_; }
 
 private:
     Duration timeout_;
-    HttpLoop loop_;
+    RuntimeClient client_;
 };
 
 // Returns the parsed response body, or an error with the runtime's message.

@@ -15,7 +15,7 @@
 #include "drivers/shared/container/runtime/runtime_address.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
-#include "io/curl/curl_multi.hpp"
+#include "io/curl/http_loop.hpp"
 
 namespace drover::drivers {
 
@@ -33,17 +33,17 @@ struct HttpReply {
     std::string body;  // empty if the body was streamed to an OnData callback
 };
 
-class HttpLoop {
+class RuntimeClient {
 public:
     using OnData = std::function<void(std::string_view)>;
     // Receives a reply for any HTTP status, and an error only if the runtime did not respond.
     using OnEnd = std::function<void(Result<HttpReply>)>;
     using Task = std::function<void()>;
 
-    explicit HttpLoop(RuntimeAddress address);
-    ~HttpLoop();
-    HttpLoop(const HttpLoop&) = delete;
-    HttpLoop& operator=(const HttpLoop&) = delete;
+    explicit RuntimeClient(RuntimeAddress address) : address_{std::move(address)} {}
+    ~RuntimeClient() { stop(); }
+    RuntimeClient(const RuntimeClient&) = delete;
+    RuntimeClient& operator=(const RuntimeClient&) = delete;
 
     // Starts a request and returns its ID for cancel(). The callbacks run on the loop's strand and
     // must not block. `on_data` is optional and receives only the bodies of successful responses.
@@ -54,8 +54,8 @@ public:
     // the loop's strand.
     [[nodiscard]] Result<HttpReply> call(HttpRequest request, const std::stop_token& given_up = {});
     // Runs tasks on the loop's strand, in order.
-    void post(Task task) const { strand_.post(std::move(task)); }
-    void after(Duration delay, Task task) { strand_.after(delay, std::move(task)); }
+    void post(Task task) { loop_.strand().post(std::move(task)); }
+    void after(Duration delay, Task task) { loop_.strand().after(delay, std::move(task)); }
 
     // Drops all pending requests without calling their callbacks; blocked call()s return an error.
     // Must not be called on the loop's strand.
@@ -69,22 +69,20 @@ public:
     [[nodiscard]] std::string path_prefix() const;
 
 private:
-    struct Transfer;
+    struct Exchange;
+    using ExchangePtr = std::shared_ptr<Exchange>;
 
-    void begin(std::uint64_t number, std::unique_ptr<Transfer> transfer);
-    void send(std::uint64_t number, std::unique_ptr<Transfer> transfer);
+    void begin(const ExchangePtr& exchange);
     void negotiate(Duration timeout);
-    void end(std::uint64_t number, int code);
+    void send(const ExchangePtr& exchange);
+    void end(const ExchangePtr& exchange, const io::CurlResponse& response);
 
-    RuntimeAddress address_;
-    io::Strand strand_;
-    io::CurlMulti curl_{strand_};
-    std::map<std::uint64_t, std::unique_ptr<Transfer>> transfers_;  // strand only
-    // requests that wait for version negotiation
-    std::map<std::uint64_t, std::unique_ptr<Transfer>> unsent_;
-    bool is_negotiated_ = false;  // strand only
+    const RuntimeAddress address_;
+    io::HttpLoop loop_;
     std::atomic<int> api_version_{0};
-    std::atomic<std::uint64_t> next_number_{1};
+    // Only the strand uses these two members.
+    bool is_negotiated_ = false;
+    std::map<std::uint64_t, ExchangePtr> unsent_;  // they wait for the version, by ticket
 };
 
 }  // namespace drover::drivers

@@ -1,24 +1,20 @@
 #include "drivers/shared/container/runtime/runtime_connection.hpp"
 
-#include <curl/curl.h>
 #include <poll.h>
 #include <sys/socket.h>
 
 #include <array>
-
-#include "io/curl/curl_handle.hpp"
+#include <utility>
 
 namespace drover::drivers {
 
-RuntimeConnection::RuntimeConnection() : handle_{io::new_curl_handle(), &::curl_easy_cleanup} {}
-
 Result<void> RuntimeConnection::open(const RuntimeAddress& address) {
-    address.direct(handle_.get(), "/");
-    ::curl_easy_setopt(handle_.get(), CURLOPT_CONNECT_ONLY, 1L);
-    const CURLcode code = ::curl_easy_perform(handle_.get());
+    io::CurlRequest request = address.request_for("/");
+    request.connection.sends_no_request = true;
+    const CURLcode code = transfer_.emplace(std::move(request)).perform();
     if (code != CURLE_OK)
         return fail(Errc::overloaded, address.no_answer(::curl_easy_strerror(code)));
-    ::curl_easy_getinfo(handle_.get(), CURLINFO_ACTIVESOCKET, &socket_);
+    ::curl_easy_getinfo(transfer_->handle(), CURLINFO_ACTIVESOCKET, &socket_);
     return {};
 }
 
@@ -38,7 +34,7 @@ bool RuntimeConnection::send(std::string_view bytes) {
     while (!bytes.empty()) {
         std::size_t sent = 0;
         const auto call = [&] {
-            return ::curl_easy_send(handle_.get(), bytes.data(), bytes.size(), &sent);
+            return ::curl_easy_send(transfer_->handle(), bytes.data(), bytes.size(), &sent);
         };
         if (!when_ready(POLLOUT, call)) return false;
         bytes.remove_prefix(sent);
@@ -50,7 +46,7 @@ bool RuntimeConnection::receive(std::string& bytes) {
     std::array<char, 16384> part{};
     std::size_t got = 0;
     const auto call = [&] {
-        return ::curl_easy_recv(handle_.get(), part.data(), part.size(), &got);
+        return ::curl_easy_recv(transfer_->handle(), part.data(), part.size(), &got);
     };
     if (!when_ready(POLLIN, call) || got == 0) return false;
     bytes.append(part.data(), got);

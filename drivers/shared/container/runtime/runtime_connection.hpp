@@ -2,20 +2,19 @@
 // thread may send while another receives.
 #pragma once
 
-#include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "drivers/shared/container/runtime/runtime_address.hpp"
 #include "engine/base/result.hpp"
+#include "io/curl/curl_transfer.hpp"
 
 namespace drover::drivers {
 
 class RuntimeConnection {
 public:
-    RuntimeConnection();
-
     [[nodiscard]] Result<void> open(const RuntimeAddress& address);
     // Both calls block, and return false once the connection is closed. receive() appends to
     // `bytes`.
@@ -30,9 +29,9 @@ private:
     template <class Call>
     [[nodiscard]] bool when_ready(short event, Call call);
 
-    std::mutex mutex_;  // a libcurl handle is not thread-safe
-    std::unique_ptr<void, void (*)(void*)> handle_;
-    int socket_ = -1;  // owned by handle_
+    std::mutex mutex_;                          // a libcurl handle is not thread-safe
+    std::optional<io::CurlTransfer> transfer_;  // set by open()
+    int socket_ = -1;                           // owned by transfer_
 };
 
 }  // namespace drover::drivers

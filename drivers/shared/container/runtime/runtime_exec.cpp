@@ -52,10 +52,10 @@ Result<std::unique_ptr<ExecSession>> RuntimeExec::start(RuntimeApi& engine,
 
 // Sends the start request and reads the response headers. Everything after them is command output.
 Result<void> RuntimeExec::connect() {
-    if (auto opened = connection_.open(runtime_.loop().address()); !opened) return opened;
+    if (auto opened = connection_.open(runtime_.client().address()); !opened) return opened;
     const std::string body =
         to_json(ConfigValue::Object{{"Detach", false}, {"Tty", has_terminal_}});
-    const std::string request = "POST " + runtime_.loop().path_prefix() + path_ +
+    const std::string request = "POST " + runtime_.client().path_prefix() + path_ +
                                 "/start HTTP/1.1\r\nHost: engine\r\nConnection: Upgrade\r\n"
                                 "Upgrade: tcp\r\nContent-Type: application/json\r\n"
                                 "Content-Length: " +
@@ -131,7 +131,7 @@ void RuntimeExec::kill() {
     if (!state || !bool_in(*state, {"Running"})) return;
     const auto process = identify(static_cast<pid_t>(number_in(*state, {"Pid"})));
     if (!process) return;
-    const bool by_socket = runtime_.loop().address().host.empty();
+    const bool by_socket = runtime_.client().address().host.empty();
     if (by_socket || runs_in(text_in(*state, {"ContainerID"}), process->pid))
         signal_process(*process, SIGKILL);
 }

@@ -100,17 +100,15 @@ TEST(ConsulQueries, HaveADatacenterANamespaceAndAFilter) {
 Answer answer_from(const std::string& address, Product product = Product::vault,
                    const std::string& token = "the-token",
                    Duration timeout = std::chrono::minutes{1}) {
-    HttpLoop loop;
-    const Endpoint endpoint{.product = product, .address = address, .timeout = timeout};
-    return *loop.await<Answer>(
-        [&](const auto& then) { loop.send(endpoint, {"GET", "/v1/a", token}, then); });
+    return send_and_wait({.product = product, .address = address, .timeout = timeout},
+                         {"GET", "/v1/a", token});
 }
 
 void answer_well(const io::HttpRequest&, const io::HttpResponder& to) {
     to.respond({200, {}, "1"});
 }
 
-TEST(HttpLoop, DistinguishesRejectionsFromTransientErrorsAndMasksTheToken) {
+TEST(ConsulVaultCalls, DistinguishesRejectionsFromTransientErrorsAndMasksTheToken) {
     StandIn server{answer_well};
     for (const unsigned status : {403U, 404U, 429U, 500U, 503U}) {
         server.fail_with({{status, {}, R"({"errors":["bad\nthe-token"]})"}});
@@ -126,7 +124,7 @@ TEST(HttpLoop, DistinguishesRejectionsFromTransientErrorsAndMasksTheToken) {
         answer_from(server.url(), Product::vault, "a\r\nB: c").error.ends_with("character"));
 }
 
-TEST(HttpLoop, GivesUpOnASilentServerAndReachesAUnixSocket) {
+TEST(ConsulVaultCalls, GivesUpOnASilentServerAndReachesAUnixSocket) {
     std::vector<io::HttpResponder> unanswered;
     const StandIn silent{[&](const auto&, const auto& to) { unanswered.push_back(to); }};
     EXPECT_EQ(answer_from(silent.url(), Product::vault, "", std::chrono::milliseconds{100}).status,
@@ -137,7 +135,7 @@ TEST(HttpLoop, GivesUpOnASilentServerAndReachesAUnixSocket) {
     ::unlink(socket.c_str());
 }
 
-TEST(HttpLoop, ATokenFollowsARedirectOnlyToTheServerThatAStandbyNamesAsItsLeader) {
+TEST(ConsulVaultCalls, ATokenFollowsARedirectOnlyToTheServerThatAStandbyNamesAsItsLeader) {
     StandIn active{answer_well, "127.0.0.2:0"};
     std::string leader = "http://127.0.0.3:1";
     StandIn standby{[&](const auto& request, const auto& to) {

@@ -7,7 +7,7 @@
 #include <mutex>
 #include <set>
 
-#include "io/curl/http_loop.hpp"
+#include "agent/cloud/consul_vault_calls.hpp"
 #include "agent/crypto/jwt.hpp"
 #include "io/http/http_server.hpp"
 

@@ -110,7 +110,7 @@ TEST_F(ContainerLife, a_container_that_comes_late_is_replaced) {
     bool has_come = false;
     engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply&) {
         if (request.path != "/containers/create" || std::exchange(has_come, true)) return false;
-        HttpLoop killed{{.socket = socket}};
+        RuntimeClient killed{{.socket = socket}};
         const auto made = killed.call(
             {.method = "POST", .path = request.path + "?" + request.query, .body = request.body});
         EXPECT_TRUE(made && made->status == 201);

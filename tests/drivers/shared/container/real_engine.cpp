@@ -103,12 +103,12 @@ void RealRuntime::import_image() {
              "/bin/busybox && for a in $(busybox --list); do ln -s busybox " + root +
              "/bin/$a; done; tar -C " + root + " -cf " + archive + " .");
     const UniqueFd file{::open(archive.c_str(), O_RDONLY | O_CLOEXEC)};
-    HttpLoop loop{{.socket = socket()}};
-    const auto imported = loop.call({.method = "POST",
-                                     .path = "/images/create?fromSrc=-&repo=localhost%2Fbusy%3A1",
-                                     .body_file = file.get()});
+    RuntimeClient client{{.socket = socket()}};
+    const auto imported = client.call({.method = "POST",
+                                       .path = "/images/create?fromSrc=-&repo=localhost%2Fbusy%3A1",
+                                       .body_file = file.get()});
     // Verify the import, so that no test tries to pull the image from a registry.
-    const auto found = loop.call({.path = "/images/localhost%2Fbusy%3A1/json"});
+    const auto found = client.call({.path = "/images/localhost%2Fbusy%3A1/json"});
     if (!packed || !found || found->status != 200) {
         why_not_ = "the image cannot be made: " + (imported ? imported->body : "no answer");
     }
