@@ -7,16 +7,19 @@
 
 #include "agent/client/fingerprint/node.hpp"
 #include "agent/client/ignored_options.hpp"
-#include "agent/config/release.hpp"
-#include "agent/config/tls.hpp"
-#include "agent/daemon/agent_impl.hpp"
+#include "agent/daemon/backend.hpp"
 #include "agent/daemon/data_dir.hpp"
+#include "agent/daemon/debug.hpp"
+#include "agent/daemon/dns.hpp"
+#include "agent/daemon/http_port.hpp"
 #include "agent/daemon/server_dir.hpp"
 #include "agent/daemon/shutdown_drain.hpp"
+#include "agent/discovery/discovery_host.hpp"
 #include "agent/log/log.hpp"
 #include "agent/migration/takeover.hpp"
+#include "agent/server/migration_token.hpp"
+#include "agent/streams/node_request.hpp"
 #include "engine/base/text.hpp"
-#include "engine/schema/server.pb.h"
 #include "io/disk/durable_file.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/files/posix.hpp"
@@ -45,23 +48,64 @@ Result<std::string> make_dev_directory(const fs::path& parent) {
     return fail(Errc::internal, path + ": cannot be created; check that the folder is writable");
 }
 
-std::string told(const Addressing& addresses) {
-    return "HTTP at " + addresses.http.advertised + ", RPC at " + addresses.rpc.advertised +
-           ", serf at " + addresses.serf.advertised;
-}
-
-// reset() would clear the pointer first, while threads that the destructor joins still read it.
-template <class Part>
-void destroy_then_clear(std::unique_ptr<Part>& part) {
-    std::default_delete<Part>{}(part.get());
-    (void)part.release();  // NOLINT(bugprone-unused-return-value): it is deleted
-}
-
 }  // namespace
 
+// Starts the parts, connects them, and stops them. A part knows only those that are declared before
+// it, and reaches later ones through callbacks.
+struct Agent::Impl {
+    Impl(Config config, OnHalt halt, LoadConfig load_config)
+        : config_{std::move(config)},
+          settings{config_, std::move(load_config)},
+          on_halt{std::move(halt)} {}
+    ~Impl();
+
+    [[nodiscard]] Result<void> start();
+    [[nodiscard]] Result<void> prepare_directories();
+    [[nodiscard]] Result<void> choose_addresses() { return own_addresses.choose(); }
+    [[nodiscard]] Result<void> load_secrets() { return security.load(poller); }
+    [[nodiscard]] Result<void> open_server();
+    [[nodiscard]] Result<void> start_transport();
+    [[nodiscard]] Result<void> start_server();
+    [[nodiscard]] Result<void> start_client();
+    [[nodiscard]] Result<void> start_http();
+    [[nodiscard]] Result<void> start_dns();
+    [[nodiscard]] Result<void> limit_joining();
+    [[nodiscard]] Result<void> start_discovery();
+    void stop_parts();
+
+    [[nodiscard]] AgentBackend::Parts parts();
+    void addresses_changed(OwnAddresses::Change change);
+    void halt(const std::string& reason) const;
+
+    Config config_;  // as at startup; prepare_directories() completes it before a part reads it
+    LiveConfig settings;
+    OnHalt on_halt;
+    std::string dev_directory;  // a private temporary directory, removed at shutdown
+    Uuid node_id;
+    drivers::UniqueFd nomad_lock;  // keeps Nomad's client from starting beside this one
+    OwnAddresses own_addresses{config_};
+    Poller poller;  // log readers use the poller, and may outlive it
+    PortSecurity security{config_};
+    WorkQueues work;
+    std::unique_ptr<ServerHost> server;
+
+    // start_transport() creates these five together.
+    std::unique_ptr<RpcPort> rpc;
+    std::unique_ptr<SerfPort> serf;
+    std::unique_ptr<LocalClient> client;
+    std::unique_ptr<StreamRouter> streams;
+    std::unique_ptr<AgentBackend> backend;
+
+    std::unique_ptr<Inspector> inspector;
+    std::unique_ptr<HttpPort> http;
+    std::unique_ptr<dns::DnsServer> dns_server;
+    std::unique_ptr<io::Dialer> join_limit;
+    std::unique_ptr<DiscoveryHost> discovery;
+};
+
 Result<std::unique_ptr<Agent>> Agent::start(Config config, OnHalt on_halt, LoadConfig load_config) {
-    auto impl = std::make_unique<Impl>(std::move(config), std::move(on_halt));
-    impl->load_config = std::move(load_config);
+    auto impl =
+        std::make_unique<Impl>(std::move(config), std::move(on_halt), std::move(load_config));
     if (auto started = impl->start(); !started) return tl::unexpected{started.error()};
     return std::unique_ptr<Agent>{new Agent{std::move(impl)}};
 }
@@ -69,55 +113,60 @@ Result<std::unique_ptr<Agent>> Agent::start(Config config, OnHalt on_halt, LoadC
 Agent::Agent(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 Agent::~Agent() = default;
 
-const Config& Agent::config() const { return impl_->config(); }
-std::string Agent::http_address() const { return impl_->http_address(); }
-Addressing Agent::addressing() const { return impl_->addressing(); }
+const Config& Agent::config() const { return impl_->settings.current(); }
+std::string Agent::http_address() const {
+    const Addressing where = addressing();
+    const bool is_exact =
+        config().ports.http == 0 || where.http.listen.front().starts_with("unix://");
+    return is_exact ? impl_->http->address() : where.http.advertised;
+}
+Addressing Agent::addressing() const { return impl_->own_addresses.current(); }
 std::shared_ptr<const schema::Node> Agent::node() const {
-    return impl_->client ? impl_->client->node().complete_within(node_patience) : nullptr;
+    ClientHost* const client = impl_->client->host();
+    return client ? client->node().complete_within(node_patience) : nullptr;
 }
 
 void Agent::leave(Duration patience) {
-    if (const auto& drain = config().client.drain_on_shutdown; drain && impl_->client) {
-        if (const auto drained = drain_own_node(*impl_, impl_->client->node().id(), *drain);
+    ClientHost* const client = impl_->client->host();
+    if (const auto& drain = config().client.drain_on_shutdown; drain && client) {
+        if (const auto drained = drain_own_node(*impl_->backend, client->node().id(), *drain);
             !drained)
             log(LogLevel::warn, "client", drained.error().message + "; tasks may keep running");
     }
     if (impl_->server) impl_->server->leave(patience);
 }
 
-void Agent::reload() { (void)impl_->reload(); }
+void Agent::reload() { (void)impl_->backend->reload(); }
 
 Agent::Impl::~Impl() {
-    watch.reset();
+    if (backend) stop_parts();
+    if (dev_directory.empty()) return;
+    (void)drivers::remove_tree(dev_directory);  // it unmounts the secrets of tasks
+}
+
+// Work stops from the outside in: the sources of requests, the client, the server, and last the
+// transport, which they all use. A failed start ends here too, so the later parts may be missing.
+void Agent::Impl::stop_parts() {
+    own_addresses.stop_watching();
     join_limit.reset();
     discovery.reset();
     dns_server.reset();
-    if (logs) logs->close();  // streams of other agents use the inspector, the pools and the node
-    if (own_inspector) own_inspector->stop();
-    if (api) api->finish_streams();
-    if (client) client->task_sockets().serve_with(nullptr);
-    http.clear();
-    usage_sampling.reset();
-    measuring.stop();
-    serf_work.stop();
-    api.reset();
-    if (reverse_connections) reverse_connections->stop();
-    client.reset();
+    streams->close();
+    if (inspector) inspector->stop();
+    if (http) http->close();
+    client->stop_sampling();
+    work.stop();
+    http.reset();
+    rpc->close_reverse_connections();
+    client->stop();
     // A dev agent is the only server of its cluster: no other one could take over leadership.
     if (server && !config_.dev_mode) server->step_aside(hand_over_patience);
-    if (server) server->on_membership({});
-    if (server) server->regions().connect(nullptr);
-    join.reset();
-    // The transport's handlers use the server; the server's thread uses the transport.
+    serf->close();
     if (server) server->stop();
-    if (node_authenticator) node_authenticator->stop();
-    destroy_then_clear(transport);
-    node_authenticator.reset();
-    logs.reset();
-    link.reset();
+    rpc->close();
+    streams.reset();
+    rpc.reset();
     server.reset();
-    if (dev_directory.empty()) return;
-    (void)drivers::remove_tree(dev_directory);  // it unmounts the secrets of tasks
 }
 
 Result<void> Agent::Impl::start() {
@@ -126,12 +175,11 @@ Result<void> Agent::Impl::start() {
     using Part = Result<void> (Impl::*)();
     for (const Part part :
          {&Impl::prepare_directories, &Impl::choose_addresses, &Impl::load_secrets,
-          &Impl::describe_server, &Impl::start_transport, &Impl::start_server, &Impl::start_client,
-          &Impl::start_inspector, &Impl::start_http, &Impl::start_dns, &Impl::limit_joining,
-          &Impl::start_discovery}) {
+          &Impl::open_server, &Impl::start_transport, &Impl::start_server, &Impl::start_client,
+          &Impl::start_http, &Impl::start_dns, &Impl::limit_joining, &Impl::start_discovery}) {
         if (auto done = (this->*part)(); !done) return done;
     }
-    watch_interfaces();
+    own_addresses.watch([this](OwnAddresses::Change change) { addresses_changed(change); });
     return {};
 }
 
@@ -168,84 +216,122 @@ Result<void> Agent::Impl::prepare_directories() {
     return {};
 }
 
-// ---- the addresses of this machine
-
-Result<void> Agent::Impl::choose_addresses() {
-    if (auto read = io::read_interfaces()) {
-        interfaces = std::move(*read);
-    } else {
-        log(LogLevel::warn, "agent",
-            read.error().message + "; set bind_addr to an address that others can reach");
-    }
-    auto found = find_addresses(config_, interfaces, io::has_ipv6());
-    if (!found) return tl::unexpected{found.error()};
-    addressing_ = std::move(*found);
-    for (const auto& warning : addressing_.warnings) log(LogLevel::warn, "agent", warning);
-    for (const auto& warning : security_warnings(config_, addressing_))
-        log(LogLevel::warn, "agent", warning);
+Result<void> Agent::Impl::open_server() {
+    if (!config_.server.enabled) return {};
+    if (auto guarded = guard_raft_version(config_); !guarded) return guarded;
+    const auto identity = load_server_identity(config_.server_dir());
+    if (!identity) return tl::unexpected{identity.error()};
+    own_addresses.describe_server(identity->id, identity->raft_id);
+    auto opened = ServerHost::open(config_, own_addresses.self(), on_halt);
+    if (!opened) return tl::unexpected{opened.error()};
+    server = std::move(*opened);
+    serve_migration_token_checks(server->front_end());
     return {};
 }
 
-void Agent::Impl::watch_interfaces() {
-    auto started = io::InterfaceWatch::start(
-        interfaces, [this](const io::Interfaces& now) { interfaces_changed(now); });
-    if (started) {
-        watch = std::move(*started);
-    } else {
-        log(LogLevel::warn, "agent",
-            started.error().message + "; restart this agent when they change");
-    }
+AgentBackend::Parts Agent::Impl::parts() {
+    return {node_id,      settings, own_addresses, poller,  security, work,
+            server.get(), *rpc,     *serf,         *client, *streams};
 }
 
-Addressing Agent::Impl::addressing() const {
-    const std::lock_guard lock{address_mutex};
-    return addressing_;
+Result<void> Agent::Impl::start_transport() {
+    rpc = std::make_unique<RpcPort>(config_, node_id, server.get(), security);
+    serf = std::make_unique<SerfPort>(config_, server.get(), own_addresses, security);
+    client = std::make_unique<LocalClient>(config_, work);
+    streams = std::make_unique<StreamRouter>(node_id, poller, *rpc, *client);
+    backend = std::make_unique<AgentBackend>(parts());
+    streams->open(config_, backend->inspector);
+    return rpc->open(own_addresses, work, std::bind_front(&StreamRouter::serve, streams.get()));
 }
 
-server::ServerInfoPtr Agent::Impl::self() const {
-    const std::lock_guard lock{address_mutex};
-    return self_;
+Result<void> Agent::Impl::start_server() {
+    return serf->open(
+        {&rpc->transport(), std::bind_front(&StreamRouter::serve, streams.get()), on_halt});
 }
 
-void Agent::Impl::interfaces_changed(const io::Interfaces& now) {
-    const Addressing before = addressing();
-    auto settled = io::settled(interfaces, now);
-    if (!settled) {  // connections over what has gone are closed all the same
-        log(LogLevel::warn, "agent", "this machine has no address that others could reach now");
-        return transport->moved(server ? before.rpc.advertised : std::string{});
+// This step also prepares the HTTP API's backend, so it runs on an agent without a client too.
+Result<void> Agent::Impl::start_client() {
+    if (auto prepared = backend->prepare(); !prepared) return prepared;
+    if (!config_.client.enabled) return {};
+    auto open_data = [this](const Uuid& node, const Uuid& allocation, io::StreamHandlers handlers) {
+        return rpc->transport().open_stream(
+            rpc->route_to(node),
+            opening_for_migration(node, allocation, node_credential(config_, node_id)),
+            std::move(handlers));
+    };
+    return client->start(
+        own_addresses.current().http.advertised,
+        rpc->ask_for_client(std::bind_front(&AgentBackend::follow_servers, backend.get())),
+        std::move(open_data), poller);
+}
+
+Result<void> Agent::Impl::start_http() {
+    inspector = start_inspector(*backend, parts());
+    backend->inspector = inspector.get();  // from here on, other agents' streams reach the client
+    http = std::make_unique<HttpPort>(*backend, client->host());
+    return http->open(config_, own_addresses.current(), security);
+}
+
+Result<void> Agent::Impl::start_dns() {
+    if (!config_.dns.enabled) return {};
+    auto started =
+        start_dns_server(config_, own_addresses.interfaces(), node_id, server.get(), *rpc);
+    if (!started) return tl::unexpected{started.error()};
+    dns_server = std::move(*started);
+    return {};
+}
+
+// Implements retry_max: an agent that is not in a cluster yet gives up after that many rounds.
+Result<void> Agent::Impl::limit_joining() {
+    const JoinBlock& block = server ? config_.server.join : config_.client.join;
+    const Addressing where = own_addresses.current();
+    const auto& addresses = server ? where.retry_join : where.servers;
+    if (block.retry_max == 0 || addresses.empty() || !where.sources.empty() ||
+        (server && server->storage().has_state()))
+        return {};
+    auto dialer = io::Dialer::start(
+        security.dial_options(server ? AgentPort::serf : AgentPort::rpc),
+        {addresses, io::DialPlan::Until::one_answers, block.retry_interval, block.retry_max},
+        [this, rounds = block.retry_max](const io::DialResults& results) {
+            const auto met = io::any_answer(results);
+            if (met) return;
+            halt("retry_join: no server answered in " + std::to_string(rounds) +
+                 " rounds, as many as retry_max allows: " + met.error().message);
+        });
+    if (!dialer) return tl::unexpected{dialer.error()};
+    join_limit = std::move(*dialer);
+    return {};
+}
+
+Result<void> Agent::Impl::start_discovery() {
+    ServerLink* const link = rpc->link();
+    ClientHost* const host = client->host();
+    const auto use_servers = [this, link](const std::vector<std::string>& addresses) {
+        serf->greet(addresses);
+        if (link && !link->has_server()) link->turn_to(addresses);
+    };
+    std::function<Result<void>()> read_platform;
+    if (host && host->node().lacks_platform())
+        read_platform = [host] { return host->node().retry_platform(); };
+    discovery = std::make_unique<DiscoveryHost>(
+        config_,
+        DiscoveryHost::Agent{
+            [this] { return own_addresses.current(); },
+            [this, link] { return server ? server->peers().leader() != 0 : link->has_server(); },
+            use_servers, [this](const std::string& reason) { halt(reason); }, read_platform},
+        poller);
+    return {};
+}
+
+void Agent::Impl::addresses_changed(OwnAddresses::Change change) {
+    const Addressing where = own_addresses.current();
+    rpc->moved(where);
+    if (change == OwnAddresses::Change::none_left) return;
+    if (server && change == OwnAddresses::Change::moved) {
+        server->peers().moved(own_addresses.self());
+        serf->moved();
     }
-    interfaces = std::move(*settled);
-    auto found = find_addresses(config_, interfaces, io::has_ipv6());
-    if (!found) return log(LogLevel::warn, "agent", found.error().message);
-    if (found->rpc.listen != before.rpc.listen && server) {
-        log(LogLevel::warn, "agent",
-            "this agent is still listening at " + before.rpc.listen.front() +
-                ": restart it to listen at " + found->rpc.listen.front());
-    }
-    found->http.listen = before.http.listen;
-    found->rpc.listen = before.rpc.listen;
-    found->serf.listen = before.serf.listen;
-    {
-        const std::lock_guard lock{address_mutex};
-        addressing_ = *found;
-        if (self_) {
-            auto info = std::make_shared<schema::ServerInfo>(*self_);
-            info->set_address(found->rpc.advertised);
-            info->set_serf_address(found->serf.advertised);
-            info->set_http_address(found->http.advertised);
-            self_ = std::move(info);
-        }
-    }
-    const bool has_moved = told(*found) != told(before);
-    if (has_moved) {
-        log(LogLevel::info, "agent",
-            "the addresses of this machine have changed; the agent now advertises: " +
-                told(*found));
-    }
-    transport->moved(server ? found->rpc.advertised : std::string{});
-    if (server && has_moved) server->moved(self());
-    if (join && has_moved) join->moved(card());
-    if (client) client->node().moved(found->http.advertised);
+    if (ClientHost* const host = client->host()) host->node().moved(where.http.advertised);
 }
 
 }  // namespace drover::agent

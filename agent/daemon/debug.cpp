@@ -1,12 +1,12 @@
-// Implements the Inspector interface: statistics, metrics, and debug requests for this agent or
-// another one.
+#include "agent/daemon/debug.hpp"
 
 #include <algorithm>
 #include <future>
+#include <mutex>
+#include <optional>
 #include <thread>
 
 #include "agent/config/release.hpp"
-#include "agent/daemon/agent_impl.hpp"
 #include "agent/daemon/metrics_exporter.hpp"
 #include "agent/debug/host_data.hpp"
 #include "agent/debug/own_process.hpp"
@@ -68,7 +68,7 @@ JsonValue raft_stats(ServerHost& server, const Config& config) {
         {"last_contact", role == raft::Role::leader ? "0" : contact},
         {"num_peers", std::to_string(std::max<std::uint64_t>(raft.voters, 1) - 1)},
         {"protocol_version", std::to_string(config.server.raft_protocol)},
-        {"log_syncs", std::to_string(server.log_syncs())}};
+        {"log_syncs", std::to_string(server.storage().log_syncs())}};
 }
 
 // Returns the hosts of the endpoint's listen addresses, separated by spaces.
@@ -88,31 +88,75 @@ std::function<std::size_t()> counter_of_connections(const std::vector<std::strin
     return [addresses] { return own_connections_at(addresses); };
 }
 
-}  // namespace
+// The scheduling workers as the API shows them. The engine knows only their number, which is part
+// of the server's metadata.
+class SchedulerWorkers {
+public:
+    SchedulerWorkers(OwnAddresses& addresses, ServerHost& server)
+        : addresses_{addresses}, server_{server} {
+        name_workers(std::max(addresses.self()->schedulers(), 1U));
+    }
 
-struct Agent::Impl::Inspecting : Inspector {
-    explicit Inspecting(Impl& whole)
-        : agent{whole},
-          exporter{whole.config_,
-                   whole.poller,
-                   {whole.server.get(), whole.client.get(),
-                    counter_of_connections(whole.addressing().http.listen),
-                    whole.certificate ? whole.certificate->credentials() : nullptr,
-                    [this] { return ask_eligibility(); }}} {}
+    SchedulerPool describe() {
+        const std::lock_guard lock{mutex_};
+        const server::ServerInfoPtr self = addresses_.self();
+        const bool leads = server_.peers().leader() == self->raft_id();
+        const std::uint32_t count = std::max(self->schedulers(), leads ? 1U : 0U);
+        name_workers(count);
+        SchedulerPool pool{self->name(), self->schedulers(), types_, {}};
+        for (std::uint32_t i = 0; i < count; ++i) {
+            pool.workers.push_back(workers_[i]);
+            pool.workers.back().is_planning = server_.meter().is_planning(i);
+        }
+        return pool;
+    }
+
+    void set(std::uint32_t count, std::vector<std::string> types) {
+        const std::lock_guard lock{mutex_};
+        types_ = std::move(types);
+        name_workers(count);
+        addresses_.set_schedulers(count, std::bind_front(&Peers::moved, &server_.peers()));
+    }
+
+private:
+    void name_workers(std::uint32_t count) {
+        while (workers_.size() < count) workers_.push_back({mint_id(), io::wall_now(), false});
+    }
+
+    OwnAddresses& addresses_;
+    ServerHost& server_;
+    std::mutex mutex_;  // guards the members below, and is taken before the lock of `addresses_`
+    std::vector<std::string> types_ = all_scheduler_types();
+    std::vector<SchedulerPool::Worker> workers_;  // never shrinks, so a worker keeps its id
+};
+
+struct AgentInspector : Inspector {
+    AgentInspector(Backend& agent_backend, const AgentBackend::Parts& parts)
+        : backend{agent_backend},
+          agent{parts},
+          exporter{backend.config(),
+                   parts.poller,
+                   {parts.server, parts.client.host(),
+                    counter_of_connections(parts.addresses.current().http.listen),
+                    parts.security.credentials(), [this] { return ask_eligibility(); }}} {
+        if (parts.server != nullptr) scheduler_workers.emplace(parts.addresses, *parts.server);
+    }
+
+    [[nodiscard]] ClientHost* client() const { return agent.client.host(); }
 
     std::future<std::string> ask_eligibility() {
-        const auto node = agent.client->node().current();
+        const auto node = client()->node().current();
         const auto request = std::make_shared<schema::Request>();
         request->mutable_authentication()->set_node_id(node->id());
         request->mutable_authentication()->set_node_secret(node->secret_id());
-        request->set_request_id(agent.mint().raw());
-        request->set_region(agent.config_.region);
+        request->set_request_id(mint_id().raw());
+        request->set_region(backend.config().region);
         request->set_consistency(schema::STALE);
         request->set_timeout_ns(eligibility_timeout.count());
         request->mutable_query()->set_node(node->id());
         const auto promise = std::make_shared<std::promise<std::string>>();
         auto told = promise->get_future();
-        (void)agent.ask(request, [promise](const server::ResponsePtr& response) {
+        (void)backend.ask(request, [promise](const server::ResponsePtr& response) {
             promise->set_value(response->node().scheduling_eligibility());
         });
         return told;
@@ -122,14 +166,13 @@ struct Agent::Impl::Inspecting : Inspector {
 
     std::unique_ptr<FileStream> inspect(DebugRequest inspection, FileReceiver receiver) override {
         if (!inspection.region.empty()) {
-            return agent.read_in_region(inspection.region, opening_for(inspection),
-                                        std::move(receiver));
+            return agent.streams.read_in_region(inspection.region, opening_for(inspection),
+                                                std::move(receiver));
         }
         const auto begin = [&](FileReceiver watched) -> std::unique_ptr<FileStream> {
             const auto way = next_hop(inspection);
             if (way && *way) {
-                return open_remote_stream(agent.poller, *agent.transport, **way,
-                                          opening_for(inspection), std::move(watched));
+                return agent.streams.read_from(**way, opening_for(inspection), std::move(watched));
             }
             auto producer =
                 way ? producer_for(inspection) : Result<Producer>{tl::unexpected{way.error()}};
@@ -142,28 +185,28 @@ struct Agent::Impl::Inspecting : Inspector {
                 [slot = stream_slots, produce = std::move(*producer)] { return produce(); },
                 std::move(watched));
         };
-        return agent.logs->access().read(grant_for(inspection), std::move(receiver), begin);
+        return agent.streams.access().read(grant_for(inspection), std::move(receiver), begin);
     }
 
     Result<std::optional<io::Target>> next_hop(DebugRequest& inspection) override {
         using Way = std::optional<io::Target>;
         if (inspection.node) {
-            if (agent.config_.client.enabled && *inspection.node == agent.node_id) return Way{};
-            return Way{agent.route_to(*inspection.node)};
+            if (backend.config().client.enabled && *inspection.node == agent.node_id) return Way{};
+            return Way{agent.rpc.route_to(*inspection.node)};
         }
         if (inspection.server.empty()) return Way{};
-        if (!agent.server) return Way{io::Address{agent.link->current()}};
+        if (!agent.server) return Way{io::Address{agent.rpc.link()->current()}};
         const std::string named = inspection.server;
-        const std::uint64_t leader = agent.server->leader();
+        const std::uint64_t leader = agent.server->peers().leader();
         if (named == "leader" && leader == 0) return fail(Errc::no_leader, "No cluster leader");
         const auto is_meant = [&](const server::ServerInfoPtr& one) {
             if (named == "leader") return one->raft_id() == leader;
             return named == one->name() || named + "." + one->region() == one->name() ||
                    named == server_id_of(*one);
         };
-        if (is_meant(agent.self())) return Way{};
-        for (const server::ServerInfoPtr& one : agent.server->servers()) {
-            const auto address = agent.server->destination(one->raft_id());
+        if (is_meant(agent.addresses.self())) return Way{};
+        for (const server::ServerInfoPtr& one : agent.server->peers().servers()) {
+            const auto address = agent.server->peers().destination(one->raft_id());
             if (!address || !is_meant(one)) continue;
             inspection.server = server_id_of(*one);
             return Way{*address};
@@ -173,7 +216,7 @@ struct Agent::Impl::Inspecting : Inspector {
 
     Result<Producer> producer_for(const DebugRequest& debug_request) {
         using Kind = DebugRequest::Kind;
-        const Config& config = agent.config();
+        const Config& config = backend.config();
         if (stream_slots.use_count() > inspections_max) {
             return fail(
                 Errc::overloaded,
@@ -184,23 +227,23 @@ struct Agent::Impl::Inspecting : Inspector {
         if (debug_request.kind == Kind::log_file) return log_file_content(config);
         if (debug_request.kind == Kind::read_meta || debug_request.kind == Kind::change_meta)
             return in_background([this, debug_request] { return meta_after(debug_request); });
-        if (!agent.checks_access() && !config.enable_debug && !config.dev_mode)
+        if (!backend.checks_access() && !config.enable_debug && !config.dev_mode)
             return fail(Errc::permission_denied, needs_debug);
         if (debug_request.kind == Kind::profile)
             return profile_called(debug_request.subject, debug_request.seconds,
                                   debug_request.other_form);
-        const std::string id =
-            agent.server && !debug_request.node ? agent.self()->name() : agent.node_id.text();
+        const std::string id = agent.server && !debug_request.node ? agent.addresses.self()->name()
+                                                                   : agent.node_id.text();
         return in_background([id] { return Result<JsonValue>{host_data(id)}; });
     }
 
     Result<JsonValue> meta_after(const DebugRequest& debug_request) {
-        if (!agent.client) return fail(Errc::not_found, "No local Node and node_id not provided");
+        if (!client()) return fail(Errc::not_found, "No local Node and node_id not provided");
         if (debug_request.kind == DebugRequest::Kind::change_meta) {
-            const auto changed = agent.client->node().change_meta(debug_request.subject);
+            const auto changed = client()->node().change_meta(debug_request.subject);
             if (!changed) return tl::unexpected{changed.error()};
         }
-        return agent.client->node().meta().json();
+        return client()->node().meta().json();
     }
 
     // Runs work that may block on a disk in the worker pool. The agent stops that pool before its
@@ -209,7 +252,7 @@ struct Agent::Impl::Inspecting : Inspector {
         const auto task =
             std::make_shared<std::packaged_task<Result<JsonValue>()>>(std::move(work));
         const std::shared_future<Result<JsonValue>> result = task->get_future();
-        if (!agent.offer([task] { (*task)(); }))
+        if (!agent.work.offer([task] { (*task)(); }))
             return fail(Errc::overloaded,
                         "too many requests are queued on this agent; try again later");
         // The producer also owns the task, because a task that is dropped at shutdown would break
@@ -231,39 +274,40 @@ struct Agent::Impl::Inspecting : Inspector {
     void add_server_stats(JsonValue& stats) const {
         std::string leader;
         std::map<std::string, int> counts;
-        std::set<std::string> regions{agent.config_.region};
-        const AgentFacts facts = agent.facts();
+        std::set<std::string> regions{backend.config().region};
+        const AgentFacts facts = backend.facts();
         for (const Member& member : facts.members) {
             if (member.leader) leader = io::join_address(member.address, member.rpc_port);
             ++counts[member.status];
             if (!member.region.empty()) regions.insert(member.region);
         }
-        const bool leads = agent.server->leader() == agent.self()->raft_id();
-        stats.set(
-            "nomad",
-            JsonValue::Object{{"server", "true"},
-                              {"leader", truth_text(leads)},
-                              {"leader_addr", leader},
-                              {"bootstrap", truth_text(agent.config_.server.bootstrap_expect == 1)},
-                              {"known_regions", std::to_string(regions.size())}});
-        stats.set("raft", raft_stats(*agent.server, agent.config_));
+        const bool leads = agent.server->peers().leader() == agent.addresses.self()->raft_id();
+        stats.set("nomad",
+                  JsonValue::Object{
+                      {"server", "true"},
+                      {"leader", truth_text(leads)},
+                      {"leader_addr", leader},
+                      {"bootstrap", truth_text(backend.config().server.bootstrap_expect == 1)},
+                      {"known_regions", std::to_string(regions.size())}});
+        stats.set("raft", raft_stats(*agent.server, backend.config()));
         stats.set("serf",
-                  JsonValue::Object{{"members", std::to_string(facts.members.size())},
-                                    {"failed", std::to_string(counts["failed"])},
-                                    {"left", std::to_string(counts["left"])},
-                                    {"encrypted", truth_text(agent.gossip_keyring != nullptr)}});
+                  JsonValue::Object{
+                      {"members", std::to_string(facts.members.size())},
+                      {"failed", std::to_string(counts["failed"])},
+                      {"left", std::to_string(counts["left"])},
+                      {"encrypted", truth_text(agent.security.gossip_keyring() != nullptr)}});
     }
 
     JsonValue stats() const override {
         JsonValue stats = JsonValue::Object{{"runtime", runtime_stats()}};
         if (agent.server) add_server_stats(stats);
-        if (!agent.client) return stats;
+        if (!client()) return stats;
         std::string known;
         for (const std::string& address : servers()) known += (known.empty() ? "" : ",") + address;
-        const auto facts = agent.client->meter().facts();
+        const auto facts = client()->meter().facts();
         stats.set("client", JsonValue::Object{
                                 {"node_id", agent.node_id.text()},
-                                {"registered", truth_text(agent.client->registered())},
+                                {"registered", truth_text(client()->registered())},
                                 {"known_servers", known},
                                 {"num_allocations", std::to_string(facts.allocations)},
                                 {"last_heartbeat", duration_text(io::now() - facts.last_heartbeat)},
@@ -272,7 +316,7 @@ struct Agent::Impl::Inspecting : Inspector {
     }
 
     std::pair<Addresses, Addresses> addresses() const override {
-        const Addressing where = agent.addressing();
+        const Addressing where = agent.addresses.current();
         return {Addresses{hosts_of(where.http), hosts_of(where.rpc), hosts_of(where.serf)},
                 Addresses{where.http.advertised, where.rpc.advertised, where.serf.advertised}};
     }
@@ -281,10 +325,10 @@ struct Agent::Impl::Inspecting : Inspector {
 
     std::vector<std::string> servers() const override {
         std::set<std::string> addresses;
-        if (agent.link) addresses = agent.link->servers();
+        if (agent.rpc.link()) addresses = agent.rpc.link()->servers();
         if (agent.server) {
-            addresses.insert(agent.self()->address());
-            for (const auto& one : agent.server->servers()) {
+            addresses.insert(agent.addresses.self()->address());
+            for (const auto& one : agent.server->peers().servers()) {
                 if (one->departure() == schema::STAYS) addresses.insert(one->address());
             }
         }
@@ -295,8 +339,8 @@ struct Agent::Impl::Inspecting : Inspector {
     // A client that shares its agent with a server may use only the servers of that server's
     // cluster.
     [[nodiscard]] bool may_turn_to(const std::string& id) const {
-        if (!agent.server || id == server_id_of(*agent.self())) return true;
-        return std::ranges::any_of(agent.server->servers(),
+        if (!agent.server || id == server_id_of(*agent.addresses.self())) return true;
+        return std::ranges::any_of(agent.server->peers().servers(),
                                    [&](const auto& one) { return id == server_id_of(*one); });
     }
 
@@ -306,7 +350,7 @@ struct Agent::Impl::Inspecting : Inspector {
             if (!whole) return tl::unexpected{whole.error()};
             address = std::move(*whole);
         }
-        auto meetings = io::dial(agent.dial_options(AgentPort::rpc),
+        auto meetings = io::dial(agent.security.dial_options(AgentPort::rpc),
                                  {addresses, io::DialPlan::Until::all_are_known});
         if (!meetings) return tl::unexpected{meetings.error()};
         std::vector<std::string> reached;
@@ -319,61 +363,39 @@ struct Agent::Impl::Inspecting : Inspector {
                        " failed ping: " + meeting.failure;
         }
         if (reached.empty()) return fail(Errc::invalid_argument, reasons);
-        if (agent.link) agent.link->turn_to(reached);
+        if (agent.rpc.link()) agent.rpc.link()->turn_to(reached);
         return {};
     }
 
     void set_servers(std::vector<std::string> addresses,
                      std::function<void(Result<void>)> then) override {
-        if (agent.offer_serf_work([this, addresses, then] { then(turn_to(addresses)); })) return;
+        if (agent.work.offer_dialling([this, addresses, then] { then(turn_to(addresses)); }))
+            return;
         then(fail(Errc::overloaded, "this agent is already dialling servers; try again later"));
     }
 
     // ---- the server's scheduler workers
 
-    SchedulerPool schedulers() override {
-        const std::lock_guard lock{agent.address_mutex};
-        const server::ServerInfoPtr self = agent.self_;
-        const bool leads = agent.server->leader() == self->raft_id();
-        const std::uint32_t count = std::max(self->schedulers(), leads ? 1U : 0U);
-        name_workers(count);
-        SchedulerPool pool{self->name(), self->schedulers(), agent.scheduler_types, {}};
-        for (std::uint32_t i = 0; i < count; ++i) {
-            pool.workers.push_back(agent.scheduler_workers[i]);
-            pool.workers.back().is_planning = agent.server->meter().is_planning(i);
-        }
-        return pool;
-    }
+    SchedulerPool schedulers() override { return scheduler_workers->describe(); }
 
-    void set_schedulers(std::uint32_t count, std::vector<std::string> told) override {
-        const std::lock_guard lock{agent.address_mutex};
-        agent.scheduler_types = std::move(told);
-        name_workers(count);
-        auto self = std::make_shared<schema::ServerInfo>(*agent.self_);
-        self->set_schedulers(count);
-        agent.self_ = self;
-        agent.server->moved(std::move(self));
-    }
-
-    void name_workers(std::uint32_t count) {
-        auto& workers = agent.scheduler_workers;
-        while (workers.size() < count) workers.push_back({agent.mint(), io::wall_now(), false});
+    void set_schedulers(std::uint32_t count, std::vector<std::string> types) override {
+        scheduler_workers->set(count, std::move(types));
     }
 
     void stop() override { exporter.stop(); }
 
-    Impl& agent;
+    Backend& backend;
+    const AgentBackend::Parts agent;
+    std::optional<SchedulerWorkers> scheduler_workers;  // empty without a server
     metrics::Exporter exporter;
     // use_count() counts the debug streams.
     const std::shared_ptr<int> stream_slots = std::make_shared<int>();
 };
 
-Result<void> Agent::Impl::start_inspector() {
-    auto created = std::make_unique<Inspecting>(*this);
-    if (server) created->name_workers(std::max(config_.server.num_schedulers, 1U));
-    own_inspector = std::move(created);
-    inspector = own_inspector.get();
-    return {};
+}  // namespace
+
+std::unique_ptr<Inspector> start_inspector(Backend& backend, const AgentBackend::Parts& parts) {
+    return std::make_unique<AgentInspector>(backend, parts);
 }
 
 }  // namespace drover::agent

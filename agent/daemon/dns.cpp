@@ -1,8 +1,8 @@
-// Starts the agent's DNS server, and chooses the credentials with which it reads the service
-// catalogue.
+#include "agent/daemon/dns.hpp"
+
 #include <sstream>
 
-#include "agent/daemon/agent_impl.hpp"
+#include "agent/daemon/mint.hpp"
 #include "agent/log/log.hpp"
 #include "agent/streams/node_request.hpp"
 #include "engine/schema/request.pb.h"
@@ -32,32 +32,34 @@ Result<std::vector<io::Ip>> dns_addresses(const std::string& configured,
 
 }  // namespace
 
-Result<void> Agent::Impl::start_dns() {
-    if (!config_.dns.enabled) return {};
-    const auto addresses = dns_addresses(config_.dns.address, interfaces);
+Result<std::unique_ptr<dns::DnsServer>> start_dns_server(const Config& config,
+                                                         const io::Interfaces& interfaces,
+                                                         const Uuid& node_id, ServerHost* server,
+                                                         RpcPort& rpc) {
+    const auto addresses = dns_addresses(config.dns.address, interfaces);
     if (!addresses) return tl::unexpected{addresses.error()};
-    const Credential own = server ? Credential{} : node_credential(config_, node_id);
-    const auto ask_catalog = [this, own](schema::Request request, OnResponse on_response) {
-        request.set_request_id(mint().raw());
-        request.set_region(config_.region);
+    const Credential own = server ? Credential{} : node_credential(config, node_id);
+    const auto ask_catalog = [&config, server, &rpc, own](schema::Request request,
+                                                          OnResponse on_response) {
+        request.set_request_id(mint_id().raw());
+        request.set_region(config.region);
         if (server)
             return server->front_end().ask_as_server(std::move(request), std::move(on_response));
         request.mutable_authentication()->set_node_id(own.node_id);
         request.mutable_authentication()->set_node_secret(own.node_secret);
-        return ask(std::make_shared<const schema::Request>(std::move(request)),
-                   std::move(on_response));
+        return rpc.ask(std::make_shared<const schema::Request>(std::move(request)),
+                       std::move(on_response));
     };
-    auto started = dns::DnsServer::start(
-        config_.dns, *addresses, {ask_catalog, [this](RequestHandle handle) { abandon(handle); }});
+    auto started = dns::DnsServer::start(config.dns, *addresses,
+                                         {ask_catalog, std::bind_front(&RpcPort::abandon, &rpc)});
     if (!started) return tl::unexpected{started.error()};
-    dns_server = std::move(*started);
     for (const io::Ip& address : *addresses) {
         log(LogLevel::info, "dns",
-            "this agent answers SERVICE.service." + config_.dns.domain + " at " +
-                io::join_address(address.text(), config_.dns.port) +
+            "this agent answers SERVICE.service." + config.dns.domain + " at " +
+                io::join_address(address.text(), config.dns.port) +
                 (address.is_loopback() ? "" : ", to every client that reaches this port"));
     }
-    return {};
+    return started;
 }
 
 }  // namespace drover::agent

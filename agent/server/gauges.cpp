@@ -250,12 +250,12 @@ void gather_server(ServerHost& server, const Telemetry& telemetry, Report& to) {
     const server::ResponsePtr response = response_of(server, std::move(request));
     for (const auto& gauge : response->gauges().gauges())
         to.gauges.push_back({gauge.key(), gauge.value()});
-    if (server.running() && server.meter().leads()) {
+    if (server.engine().running() && server.meter().leads()) {
         gather_autopilot(server, to);
         gather_backups(server.backups(), to);
         gather_replication(*server.regions().status(), to);
-        const auto view =
-            await_engine<state::StateView>([&](auto then) { server.show_state(std::move(then)); });
+        const auto view = await_engine<state::StateView>(
+            [&](auto then) { server.engine().show_state(std::move(then)); });
         if (view) gather_state(*view, telemetry, to);
         if (view && !telemetry.disable_quota_utilization_metrics) gather_quotas(view->tables(), to);
     }

@@ -1,13 +1,11 @@
 #include "agent/server/server_host.hpp"
 
-#include <algorithm>
 #include <filesystem>
 #include <utility>
 
 #include "agent/config/telemetry.hpp"
 #include "agent/log/log.hpp"
 #include "agent/offline/peers_recovery.hpp"
-#include "agent/offline/read_disk.hpp"
 #include "agent/rpc/pending_response.hpp"
 #include "agent/server/keyring/identity_endpoint.hpp"
 #include "agent/server/keyring/key_work.hpp"
@@ -24,9 +22,7 @@
 #include "engine/schema/server.pb.h"
 #include "engine/schema/wire/decoding.hpp"
 #include "engine/server/raft_version.hpp"
-#include "engine/server/snapshots/snapshot.hpp"
 #include "engine/server/wire.hpp"
-#include "engine/storage/layout.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/id_file.hpp"
 #include "io/runtime/clock.hpp"
@@ -35,6 +31,12 @@
 
 namespace drover::agent {
 namespace {
+
+constexpr Duration stuck_after = std::chrono::seconds{10};
+
+std::string seconds_text(Duration time) {
+    return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(time).count()) + " s";
+}
 
 server::ResponsePtr failure(const schema::Request& request, Errc code, std::string message) {
     return schema::failed_response({code, std::move(message)}, request.request_id());
@@ -108,7 +110,8 @@ Result<std::unique_ptr<ServerHost>> ServerHost::open(const Config& config,
     if (!snapshots) return tl::unexpected{snapshots.error()};
     std::unique_ptr<ServerHost> host{new ServerHost{config, std::move(self), std::move(on_halt),
                                                     std::move(*store), std::move(*snapshots)}};
-    if (auto recovered = host->recover(); !recovered) return tl::unexpected{recovered.error()};
+    if (auto recovered = host->storage_.recover(raft_dir); !recovered)
+        return tl::unexpected{recovered.error()};
     return host;
 }
 
@@ -117,47 +120,39 @@ ServerHost::ServerHost(const Config& config, server::ServerInfoPtr self, OnHalt 
     : config_{config},
       on_halt_{std::move(on_halt)},
       meter_{{telemetry_of(config).in_memory_collection_interval}},
-      store_{std::move(store)},
-      snapshots_{std::move(snapshots)},
-      self_{std::move(self)},
-      raft_id_{self_->raft_id()},
-      book_{self_} {
-    // One is needed in any case: a leader plans, and every server answers `job plan`.
-    for (std::uint32_t i = 0; i < std::max(1U, config.server.num_schedulers); ++i) {
-        schedulers_.push_back(std::make_unique<SchedulingWorker>());
-    }
+      storage_{std::move(store), std::move(snapshots), engine_, meter_},
+      peers_{std::move(self), engine_} {}
+
+FrontEnd::Engine ServerHost::engine_for_front_end() {
+    return {[this](server::RequestPtr request, OnResponse on_response, io::Wake wake) {
+                return ask_engine(std::move(request), std::move(on_response), wake);
+            },
+            [this](std::uint64_t asked) { abandon_in_engine(asked); },
+            [this](std::uint64_t raft_id, server::RequestPtr request, OnResponse on_response) {
+                if (raft_id != peers_.own_raft_id())
+                    return peers_.ask(raft_id, request, std::move(on_response));
+                front_end_.ask(std::move(request), std::move(on_response));
+            },
+            [this](server::RequestPtr request, OnResponse on_response) {
+                regions().ask(std::move(request), regions::Origin::server, std::move(on_response));
+            }};
 }
 
+// Those that wait for the engine's responses stop while it still runs. The workers stop after it,
+// because its steps give them work.
 void ServerHost::stop() {
     logins_.reset();
-    backups_.stop();
+    side_engines_.backups().stop();
     front_end_.stop();
-    running_ = false;
-    if (engine_) engine_->stop();
+    engine_.stop();
     queries_.stop();
-    for (const auto& worker : schedulers_) worker->thread.stop();
-    snapshotting_.stop();
+    planners_.stop();
+    storage_.stop();
 }
 
 ServerHost::~ServerHost() {
     stop();
-    store_.reset();  // tells its last completions; the engine no longer listens
-}
-
-Result<void> ServerHost::recover() {
-    const std::filesystem::path raft_dir = config_.server_dir() + "/raft";
-    auto found = offline::read_disk(raft_dir, *store_, snapshots_);
-    if (!found) return tl::unexpected{found.error()};
-    for (const auto& note : found->notes) log(LogLevel::warn, "server.raft", note);
-    if (!found->repair.empty()) {
-        if (auto repaired = store_->write(std::move(found->repair)); !repaired) return repaired;
-    }
-    durable_ = std::move(found->durable);
-    damaged_ = std::move(found->damaged);
-    auto mark = io::MarkFile::open(offline::mark_path(raft_dir));
-    if (!mark) return tl::unexpected{mark.error()};
-    mark_ = std::move(*mark);
-    return {};
+    storage_.close();  // tells its last completions; the engine no longer listens
 }
 
 namespace {
@@ -180,12 +175,11 @@ std::shared_ptr<const schema::SchedulerConfiguration> first_configuration(
     return first;
 }
 
-}  // namespace
-
-server::Config ServerHost::engine_config(std::vector<server::ServerInfoPtr> bootstrap) const {
+server::Config engine_config(const Config& config, server::ServerInfoPtr self,
+                             std::vector<server::ServerInfoPtr> bootstrap) {
     server::Config engine;
-    const ServerBlock& told = config_.server;
-    engine.self = self();
+    const ServerBlock& told = config.server;
+    engine.self = std::move(self);
     engine.bootstrap = std::move(bootstrap);
     // An election timeout of one second times the multiplier.
     engine.raft.tick = std::chrono::milliseconds{100} * told.raft_multiplier;
@@ -206,7 +200,7 @@ server::Config ServerHost::engine_config(std::vector<server::ServerInfoPtr> boot
     engine.control.autopilot = told.autopilot;
     engine.job_bounds = {told.job_default_priority, told.job_max_priority,
                          static_cast<std::size_t>(told.job_max_source_size),
-                         secrets::identity_defaults(config_)};
+                         secrets::identity_defaults(config)};
     engine.has_event_stream = told.enable_event_broker;
     engine.event_buffer_size = told.event_buffer_size;
     engine.control.zones = io::time_zones();
@@ -216,50 +210,41 @@ server::Config ServerHost::engine_config(std::vector<server::ServerInfoPtr> boot
     engine.job_max_count = told.job_max_count;
     engine.tracked_job_versions = told.job_tracked_versions;
     engine.finalize_upgrades = told.finalize_upgrades;
-    engine.acl = config_.security.acl;
+    engine.acl = config.security.acl;
     return engine;
 }
 
+}  // namespace
+
 Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
                                io::Transport& transport) {
-    learn([&](membership::AddressBook& book, Instant now) {
-        transport_ = &transport;
-        for (const auto& peer : bootstrap) book.configured(now, peer);
-    });
+    peers_.start(transport, bootstrap);
     const auto seed = io::entropy_seed();
     if (!seed) return tl::unexpected{seed.error()};
-    server::Config engine_told = engine_config(std::move(bootstrap));
-    engine_told.interrupted_evaluations = plan_markers_.open(config_.server_dir() + "/planning");
+    server::Config engine_told = engine_config(config_, peers_.self(), std::move(bootstrap));
+    engine_told.interrupted_evaluations =
+        planners_.open_markers(config_.server_dir() + "/planning");
     auto engine = start_recorded(
-        config_, io::recording::ServerStart{engine_told, std::move(durable_), io::now(), *seed});
+        config_, io::recording::ServerStart{engine_told, storage_.take_state(), io::now(), *seed});
     if (!engine) return tl::unexpected{engine.error()};
-    for (const io::SnapshotFile& file : damaged_) {
-        if (auto aside = io::SnapshotFiles::set_aside(file); !aside) {
-            log(LogLevel::warn, "server.raft", aside.error().message);
-        }
-    }
-    engine_ = std::make_unique<Engine>(
-        Engines{std::move(*engine), control::KeyRotator{secrets::key_rules_of(config_.security)},
-                regions::Gateway{{config_.region, config_.server.authoritative_region,
-                                  config_.security.replication_token, config_.security.acl.enabled},
-                                 io::now(),
-                                 *seed},
-                config_.snapshot_schedule.is_enabled()
-                    ? std::optional{control::SnapshotSchedule{backups_.rules()}}
-                    : std::nullopt},
-        [this](Engines& engines, std::vector<server::Effect>& effects) {
-            perform(engines.server, effects);
-            carry_out_key_effects(engines);
-            carry_out_backup_effects(engines);
-            carry_out_gateway_effects(engines);
+    storage_.set_aside_damaged_snapshots();
+    engine_.start(
+        ServerEngines{
+            std::move(*engine), control::KeyRotator{secrets::key_rules_of(config_.security)},
+            regions::Gateway{{config_.region, config_.server.authoritative_region,
+                              config_.security.replication_token, config_.security.acl.enabled},
+                             io::now(),
+                             *seed},
+            config_.snapshot_schedule.is_enabled()
+                ? std::optional{control::SnapshotSchedule{backups().rules()}}
+                : std::nullopt},
+        [this](ServerEngines& engines, std::vector<server::Effect>& effects) {
+            perform(engines, effects);
         });
-    has_engine_ = true;
-    running_ = true;
-    engine_->start();
-    engine_->deliver(server::TimePassed{});
-    regions_.deliver_members();
-    if (const auto now = self(); now != engine_told.self) moved(now);  // in the meantime
-    serve_snapshot_schedule();
+    regions().deliver_members();
+    if (const auto now = peers_.self(); now != engine_told.self)
+        peers_.moved(now);  // in the meantime
+    side_engines_.serve_snapshot_schedule(peers_);
     logins_ = Logins::start(front_end_, config_);
     return {};
 }
@@ -269,8 +254,8 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
 std::uint64_t ServerHost::ask(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
     if (!regions::needs_gateway(*request, config_.region))
         return front_end_.ask(std::move(request), std::move(on_response), wake);
-    if (running_)
-        return regions_.ask(std::move(request), regions::Origin::user, std::move(on_response));
+    if (engine_.running())
+        return regions().ask(std::move(request), regions::Origin::user, std::move(on_response));
     on_response(failure(*request, Errc::no_leader, "No cluster leader"));
     return 0;
 }
@@ -279,45 +264,38 @@ std::uint64_t ServerHost::ask_from_region(const std::string& bytes, OnResponse o
     auto request = std::make_shared<schema::Request>();
     if (!schema::parse_repairing(bytes, *request)) {
         on_response(failure({}, Errc::invalid_argument, "the request cannot be decoded"));
-    } else if (!running_) {
+    } else if (!engine_.running()) {
         on_response(failure(*request, Errc::no_leader, "No cluster leader"));
     } else {
-        return regions_.ask(std::move(request), regions::Origin::region, std::move(on_response));
+        return regions().ask(std::move(request), regions::Origin::region, std::move(on_response));
     }
     return 0;
 }
 
 void ServerHost::abandon(std::uint64_t asked) {
-    if (!regions_.abandon(asked)) front_end_.abandon(asked);
+    if (!regions().abandon(asked)) front_end_.abandon(asked);
 }
 
 std::uint64_t ServerHost::ask_engine(server::RequestPtr request, OnResponse on_response,
                                      io::Wake wake) {
     if (answer_members_query(*request, on_response)) return 0;
-    if (!running_) {
+    if (!engine_.running()) {
         on_response(failure(*request, Errc::no_leader, "No cluster leader"));
         return 0;
     }
     const Instant now = io::now();
-    metrics::Series* const timer = meter_.received(*request, now);
-    std::uint64_t ticket = 0;
-    {
-        const std::lock_guard lock{mutex_};
-        ticket = next_ticket_++;
-        asked_.emplace(ticket,
-                       RequestHandle{std::move(on_response), timer, now, !request->has_query()});
-        if (!request->has_query()) ++open_writes_;
-    }
+    const server::Ticket ticket = requests_.add(
+        {std::move(on_response), meter_.received(*request, now), now, !request->has_query()});
     const std::size_t bytes = request->ByteSizeLong();
-    if (!engine_->offer(server::RequestReceived{server::Ticket{ticket}, request}, bytes, wake)) {
-        respond(server::Ticket{ticket},
-                failure(*request, Errc::overloaded, "the server's queue is full; try again later"));
+    if (!engine_.thread().offer(server::RequestReceived{ticket, request}, bytes, wake)) {
+        requests_.respond(ticket, failure(*request, Errc::overloaded,
+                                          "the server's queue is full; try again later"));
     }
-    return ticket;
+    return ticket.value();
 }
 
 void ServerHost::step_aside(Duration patience) {
-    if (!running_ || leader_ != raft_id_) return;
+    if (!engine_.running() || peers_.leader() != peers_.own_raft_id()) return;
     auto request = std::make_shared<schema::Request>();
     request->mutable_transfer_leadership();
     request->set_timeout_ns(patience.count());
@@ -333,31 +311,34 @@ void ServerHost::step_aside(Duration patience) {
                                 : "leadership went to " + response->leader().name());
 }
 
-void ServerHost::abandon_in_engine(std::uint64_t asked) {
-    if (asked == 0 || !running_) return;
-    engine_->deliver(server::RequestAbandoned{server::Ticket{asked}});
-    // The engine forgets it and answers no more: what is kept for its answer goes as well.
-    respond(server::Ticket{asked},
-            schema::failed_response({Errc::unknown_outcome, "the client has disconnected"}));
-}
-
-void ServerHost::respond(server::Ticket ticket, server::ResponsePtr response) {
-    RequestHandle waiting;
-    {
-        const std::lock_guard lock{mutex_};
-        const auto asked = asked_.find(ticket.value());
-        if (asked == asked_.end()) return;
-        waiting = std::move(asked->second);
-        asked_.erase(asked);
-        if (waiting.is_write) --open_writes_;
+void ServerHost::leave(Duration timeout) {
+    if (!engine_.running()) return;
+    auto request = std::make_shared<schema::Request>();
+    auto& removal = *request->mutable_remove_peer();
+    removal.set_id(Uuid::from_raw(peers_.self()->id())->text());
+    removal.set_departure(schema::LEFT);
+    request->set_timeout_ns(timeout.count());
+    PendingResponse pending;
+    front_end_.ask_as_server(std::move(*request), pending.callback());
+    const server::ResponsePtr response = pending.wait(timeout);
+    if (!response) {
+        log(LogLevel::warn, "server.members",
+            "stopping as a member: the cluster did not confirm in time that this server may leave");
+    } else if (response->has_failure()) {
+        log(LogLevel::warn, "server.members",
+            "stopping as a member: " + response->failure().message());
+    } else {
+        log(LogLevel::info, "server.members", "this server has left its cluster");
     }
-    if (waiting.timer != nullptr) waiting.timer->add_since(waiting.at, io::now());
-    waiting.on_response(std::move(response));
 }
 
-void ServerHost::show_state(std::function<void(state::StateView)> then) {
-    if (!running_) return;
-    engine_->visit([then = std::move(then)](Engines& engines) { then(engines.server.view()); });
+void ServerHost::abandon_in_engine(std::uint64_t asked) {
+    if (asked == 0 || !engine_.running()) return;
+    engine_.thread().deliver(server::RequestAbandoned{server::Ticket{asked}});
+    // The engine forgets it and answers no more: what is kept for its answer goes as well.
+    requests_.respond(
+        server::Ticket{asked},
+        schema::failed_response({Errc::unknown_outcome, "the client has disconnected"}));
 }
 
 void ServerHost::request(const io::Peer& from, std::string bytes, const io::Responder& responder) {
@@ -380,7 +361,7 @@ void ServerHost::request(const io::Peer& from, std::string bytes, const io::Resp
         return;
     }
     OnResponse answer = [this, responder](const server::ResponsePtr& response) {
-        responder.respond(encode_for_caller(*response));
+        responder.respond(peers_.encode_for_caller(*response));
     };
     // The engine never sees a question about members, so it is asked for the caller's right first.
     // Only a server tells an address when it connects (peer_rights.cpp), and it needs no token.
@@ -402,9 +383,9 @@ void ServerHost::request(const io::Peer& from, std::string bytes, const io::Resp
 
 void ServerHost::message(std::uint64_t from_raft_id, const std::string& address,
                          std::string bytes) {
-    if (!running_) return;
+    if (!engine_.running()) return;
     // No event may have told of its connection yet, and there is something to answer.
-    if (!destination(from_raft_id)) said(from_raft_id, address, 0);
+    if (!peers_.destination(from_raft_id)) peers_.said(from_raft_id, address, 0);
     auto message = server::decode_peer_message(bytes);
     if (!message) {
         log(LogLevel::warn, "server.raft",
@@ -417,50 +398,91 @@ void ServerHost::message(std::uint64_t from_raft_id, const std::string& address,
     // A full queue drops the message: the protocol expects loss.
     // The last part of a snapshot makes a long step, which the transport's thread cannot spare.
     const bool part = std::holds_alternative<server::SnapshotPart>(*message);
-    (void)engine_->offer(
+    (void)engine_.thread().offer(
         server::PeerMessageReceived{raft::RaftId{from_raft_id}, std::move(*message)}, bytes.size(),
         part ? io::Wake::now : io::Wake::later);
 }
 
 void ServerHost::drained() {
-    if (running_) engine_->step_or_wake();
+    if (engine_.running()) engine_.thread().step_or_wake();
+}
+
+void ServerHost::peer_event(const io::PeerEvent& event) {
+    const auto* const connected = std::get_if<io::PeerConnected>(&event);
+    if (connected != nullptr && !connected->dialled) meter_.accepted_connections.add(io::now());
+    peers_.peer_event(event);
+}
+
+// ---- what the host answers itself
+
+schema::MemberList ServerHost::members() {
+    schema::MemberList list = peers_.members();
+    regions().complete(list);
+    return list;
+}
+
+// The host answers member queries itself, because the engine does not know which connections are
+// open.
+bool ServerHost::answer_members_query(const schema::Request& request,
+                                      const OnResponse& on_response) {
+    if (!request.has_query() || !request.query().has_members()) return false;
+    if (!request.region().empty() && request.region() != config_.region) return false;
+    auto response = std::make_shared<schema::Response>();
+    response->set_request_id(request.request_id());
+    *response->mutable_members() = members();
+    on_response(std::move(response));
+    return true;
+}
+
+std::optional<std::string> ServerHost::health_problem() const {
+    // A server that has not started yet is already reported as unhealthy for having no leader.
+    if (!engine_.running()) {
+        if (peers_.leader() == 0) return std::nullopt;
+        return "the server has stopped; its log says why";
+    }
+    if (const Duration step = engine_.thread().stepping_for(); step > stuck_after)
+        return "the server's engine has been in one step for " + seconds_text(step);
+    if (const Duration wait = queries_.longest_wait(); wait > stuck_after)
+        return "queries have waited " + seconds_text(wait) + " for a thread";
+    return std::nullopt;
 }
 
 // ---- effects
 
-void ServerHost::perform(server::Server& engine, std::vector<server::Effect>& effects) {
+void ServerHost::perform(ServerEngines& engines, std::vector<server::Effect>& effects) {
+    const server::Server& engine = engines.server;
     meter_.stepped(engine);
     const auto leader = engine.raft().leader();
-    const bool had_none = leader_.exchange(leader ? leader->value() : 0) == 0;
-    if (had_none && leader) learn([](membership::AddressBook&, Instant) {});
+    peers_.set_leader(leader ? leader->value() : 0);
     for (auto& effect : effects) carry_out(effect);
     note_membership(engine);
+    side_engines_.carry_out(engines);
 }
 
 void ServerHost::note_membership(const server::Server& engine) {
     const auto is_member = membership::is_member(engine.raft().conf().contains(engine.raft().id()),
                                                  engine.wants_to_return());
     if (!is_member || is_member == member_) return;
-    const std::lock_guard lock{mutex_};
+    const std::lock_guard lock{membership_mutex_};
     member_ = is_member;
     if (on_membership_) on_membership_(*is_member);
 }
 
 void ServerHost::on_membership(std::function<void(bool)> callback) {
-    const std::lock_guard lock{mutex_};
+    const std::lock_guard lock{membership_mutex_};
     on_membership_ = std::move(callback);
     if (member_ && on_membership_) on_membership_(*member_);
 }
 
 void ServerHost::carry_out(server::Effect& effect) {
-    std::visit(Match{[&](server::WriteLog& one) { write_log(one.write); },
-                     [&](server::CompactLog& one) { compact(one.through); },
-                     [&](server::SendMessage& one) { send(one); },
-                     [&](server::Respond& one) { respond(one.ticket, one.response); },
-                     [&](server::AnswerQuery& one) { answer(std::move(one)); },
-                     [&](server::ComputePlan& one) { compute(std::move(one)); },
-                     [&](server::SaveSnapshot& one) { save_snapshot(std::move(one)); },
-                     [&](server::UpdatePeers& one) { update_peers(one); },
+    std::visit(Match{[&](server::WriteLog& one) { storage_.write_log(one.write); },
+                     [&](server::CompactLog& one) { storage_.compact(one.through); },
+                     [&](server::SendMessage& one) { peers_.send(one); },
+                     [&](server::Respond& one) { requests_.respond(one.ticket, one.response); },
+                     [&](server::AnswerQuery& one) { queries_.answer(std::move(one)); },
+                     [&](server::ComputePlan& one) { planners_.compute(std::move(one)); },
+                     [&](server::SaveSnapshot& one) { storage_.save_snapshot(std::move(one)); },
+                     [&](server::UpdatePeers& one) { peers_.update(one); },
                      [&](server::Report& one) { log(level_of(one.severity), "server", one.text); },
                      [&](server::Halt& one) { halted(one.reason); }},
                effect);
@@ -470,113 +492,12 @@ void ServerHost::carry_out(server::Effect& effect) {
 // agent has ended.
 void ServerHost::halted(const std::string& reason) {
     log(LogLevel::error, "server", "stopped for good: " + reason);
-    running_ = false;
-    leader_ = 0;
-    const auto response = schema::failed_response(
+    engine_.halted();
+    peers_.set_leader(0);
+    requests_.respond_to_all(schema::failed_response(
         {Errc::unknown_outcome,
-         "this server had to stop before it knew the outcome of the request; ask another one"});
-    std::map<std::uint64_t, RequestHandle> asked;
-    {
-        const std::lock_guard lock{mutex_};
-        asked.swap(asked_);
-    }
-    for (auto& [ticket, waiting] : asked) waiting.on_response(response);
+         "this server had to stop before it knew the outcome of the request; ask another one"}));
     on_halt_(reason);
-}
-
-void ServerHost::write_log(const raft::WriteLog& write) {
-    const raft::WriteId id = write.write;
-    if (write.snapshot) {
-        const auto& meta = write.snapshot->meta;
-        const auto saved =
-            snapshots_.save(meta.index.value(), meta.term.value(),
-                            write.snapshot->data ? *write.snapshot->data : std::string{});
-        if (!saved) {
-            engine_->deliver(server::WriteFailed{id, saved.error().message});
-            return;
-        }
-    }
-    const auto timed = meter_.appended(write, io::now());
-    const auto submitted =
-        store_->submit(storage::encode(write), io::Durability::synced,
-                       [this, id, timed, last = storage::last_of(write)](Result<void> done) {
-                           if (!done) {
-                               engine_->deliver(server::WriteFailed{id, done.error().message});
-                               return;
-                           }
-                           if (last) meter_.written(timed, io::now());
-                           note_durable(last);
-                           engine_->deliver(server::WriteCompleted{id}, 0, io::Wake::later);
-                           engine_->step_or_wake();
-                       });
-    if (!submitted) engine_->deliver(server::WriteFailed{id, submitted.error().message});
-}
-
-// Before anybody is told: what was acknowledged is then never taken for a torn end of the log.
-void ServerHost::note_durable(const std::optional<raft::EntryId>& last) {
-    if (!last) return;
-    const auto noted = mark_.write(storage::encode_mark(*last));
-    if (noted || std::exchange(mark_complained_, true)) return;
-    log(LogLevel::warn, "server.raft",
-        noted.error().message + "; the log is not harmed, but a loss of its last entries " +
-            "would not be noticed");
-}
-
-void ServerHost::compact(raft::Index through) {
-    // Lost in a crash, it is asked for again after the next snapshot.
-    const auto submitted =
-        store_->submit(storage::encode_compaction(through), io::Durability::relaxed,
-                       [this, began = io::now()](Result<void> done) {
-                           if (done) meter_.compactions.add_since(began, io::now());
-                       });
-    if (!submitted)
-        log(LogLevel::warn, "server.raft",
-            "the log was not compacted: " + submitted.error().message);
-}
-
-void ServerHost::compute(server::ComputePlan effect) {
-    // An operator may have raised their number since the start.
-    while (schedulers_.size() <= effect.worker)
-        schedulers_.push_back(std::make_unique<SchedulingWorker>());
-    SchedulingWorker& worker = *schedulers_[effect.worker];
-    worker.thread.deliver([this, &planner = worker.planner, effect = std::move(effect)] {
-        const Instant began = io::now();
-        meter_.began_plan(effect.worker, effect.evaluation, began);
-        const auto cancelled = [&] {
-            if (!running_ || !effect.asker) return !running_;
-            const std::lock_guard lock{mutex_};
-            return !asked_.contains(effect.asker->value());
-        };
-        // The evaluation of a `job plan` is not stored, so no restart would plan it again.
-        const std::string& evaluation = effect.evaluation->id();
-        if (!effect.asker) plan_markers_.begin(effect.worker, evaluation);
-        auto output = planner.compute(effect, cancelled);
-        const bool finished = running_;
-        if (!effect.asker) plan_markers_.end(effect.worker, evaluation, finished);
-        meter_.ended_plan(effect.worker, effect.evaluation->type(), began);
-        // A plan that the shutdown has cancelled must not fail its evaluation.
-        if (finished) engine_->deliver(server::PlanComputed{effect.work, std::move(output)});
-    });
-}
-
-void ServerHost::save_snapshot(server::SaveSnapshot effect) {
-    snapshotting_.deliver([this, effect = std::move(effect)] {
-        const Instant began = io::now();
-        auto bytes = std::make_shared<const std::string>(server::snapshot_file(effect));
-        Result<void> done = snapshots_.room_for(bytes->size());
-        if (done) {
-            const auto saved =
-                snapshots_.save(effect.meta.index.value(), effect.meta.term.value(), *bytes);
-            if (!saved) done = tl::unexpected{saved.error()};
-        }
-        if (done) {
-            meter_.saved_snapshot(began, io::now());
-            engine_->deliver(server::SnapshotSaved{effect.work, std::move(bytes)});
-        } else {
-            engine_->deliver(
-                server::SnapshotFailed{effect.work, done.error().message, std::move(bytes)});
-        }
-    });
 }
 
 }  // namespace drover::agent

@@ -1,11 +1,9 @@
-// Runs a server's queries on its query threads. A query that turns out to be slow restarts in the
-// slow lane, which uses at most one thread. The other thread stays free for short reads and for
-// nodes that fetch their allocations. A short read of the HTTP API stays on its own thread, because
-// waking three others costs more than the read.
+#include "agent/server/query_runner.hpp"
+
 #include <utility>
 
-#include "agent/server/server_host.hpp"
 #include "engine/schema/objects/failure.hpp"
+#include "engine/schema/request.pb.h"
 #include "engine/state/query/query_budget.hpp"
 
 namespace drover::agent {
@@ -17,7 +15,6 @@ constexpr std::size_t quick_response_bytes = std::size_t{1} << 20;
 constexpr std::uint64_t own_thread_steps = 30'000;
 constexpr std::size_t own_thread_response_bytes = std::size_t{64} << 10,
                       own_thread_queries_max = 32;
-constexpr Duration stuck_after = std::chrono::seconds{10};
 
 struct RunningQuery {
     server::AnswerQuery effect;
@@ -79,29 +76,24 @@ bool is_short(const schema::Query& query) {
            query.has_list_jobs();
 }
 
-std::string seconds_text(Duration time) {
-    return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(time).count()) + " s";
-}
-
 }  // namespace
 
-void ServerHost::answer(server::AnswerQuery effect) {
+void QueryRunner::answer(server::AnswerQuery effect) {
     const server::Ticket ticket = effect.ticket;
-    const auto query = std::make_shared<const RunningQuery>(RunningQuery{
-        std::move(effect),
-        [this, ticket] {
-            const std::lock_guard lock{mutex_};
-            return !running_ || !asked_.contains(ticket.value());
-        },
-        [this, ticket](server::ResponsePtr response) { respond(ticket, std::move(response)); }});
-    if (query->effect.file) return run_slowly(queries_, query);
+    const auto query = std::make_shared<const RunningQuery>(
+        RunningQuery{std::move(effect),
+                     [this, ticket] { return !engine_.running() || !requests_.contains(ticket); },
+                     [this, ticket](server::ResponsePtr response) {
+                         requests_.respond(ticket, std::move(response));
+                     }});
+    if (query->effect.file) return run_slowly(threads_, query);
     if (own_queries == nullptr || own_queries->size() == own_thread_queries_max ||
         !is_short(query->effect.request->query()))
-        return run_in_pool(queries_, query);
+        return run_in_pool(threads_, query);
     own_queries->push_back(query);
 }
 
-bool ServerHost::queue_requests(const std::function<void()>& handle) {
+bool QueryRunner::queue_requests(const std::function<void()>& handle) {
     bool any = false;
     bool* const outer = std::exchange(has_queued, &any);
     handle();
@@ -109,32 +101,20 @@ bool ServerHost::queue_requests(const std::function<void()>& handle) {
     return any;
 }
 
-void ServerHost::serve_queued() {
+void QueryRunner::serve_queued() {
     std::vector<RunningQueryPtr> queries;
     auto* const outer = std::exchange(own_queries, &queries);
-    if (running_) engine_->step_or_wake(own_thread_queries_max);
+    if (engine_.running()) engine_.thread().step_or_wake(own_thread_queries_max);
     own_queries = outer;
-    for (const RunningQueryPtr& query : queries) try_here(queries_, query);
+    for (const RunningQueryPtr& query : queries) try_here(threads_, query);
 }
 
 // Writes that arrive together are cheaper in one step of the engine's own thread.
-io::Wake ServerHost::wake_for(const schema::Request& request) const {
-    if (has_queued == nullptr || (!request.has_query() && open_writes_ > 0)) return io::Wake::now;
+io::Wake QueryRunner::wake_for(const schema::Request& request) const {
+    if (has_queued == nullptr || (!request.has_query() && requests_.has_writes()))
+        return io::Wake::now;
     *has_queued = true;
     return io::Wake::later;
-}
-
-std::optional<std::string> ServerHost::health_problem() const {
-    // A server that has not started yet is already reported as unhealthy for having no leader.
-    if (!running_) {
-        if (leader_ == 0) return std::nullopt;
-        return "the server has stopped; its log says why";
-    }
-    if (const Duration step = engine_->stepping_for(); step > stuck_after)
-        return "the server's engine has been in one step for " + seconds_text(step);
-    if (const Duration wait = queries_.longest_wait(); wait > stuck_after)
-        return "queries have waited " + seconds_text(wait) + " for a thread";
-    return std::nullopt;
 }
 
 }  // namespace drover::agent

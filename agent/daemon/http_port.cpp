@@ -1,9 +1,9 @@
-// Starts the listeners of the HTTP API.
+#include "agent/daemon/http_port.hpp"
+
 #include <algorithm>
 #include <utility>
 
 #include "agent/config/tls.hpp"
-#include "agent/daemon/agent_impl.hpp"
 #include "agent/log/log.hpp"
 #include "engine/base/text.hpp"
 
@@ -25,13 +25,13 @@ void log_request(const io::HttpRequest& request) {
 
 }  // namespace
 
-Result<void> Agent::Impl::start_http() {
-    api = std::make_unique<Api>(*this);
-    const SecuritySettings& security = config_.security;
-    for (const auto& where : addressing().http.listen) {
+Result<void> HttpPort::open(const Config& config, const Addressing& where,
+                            const PortSecurity& port_security) {
+    const SecuritySettings& security = config.security;
+    for (const auto& address : where.http.listen) {
         io::HttpServerOptions options;
-        options.listen = where;
-        if (security.tls.http) options.tls = certificate->credentials();
+        options.listen = address;
+        if (security.tls.http) options.tls = port_security.credentials();
         options.asks_for_certificates = security.tls.verify_https_client;
         options.handshake_timeout = timeout_of(security.limits.https_handshake_timeout);
         options.connections_per_address_max = security.limits.http_max_conns_per_client;
@@ -39,13 +39,20 @@ Result<void> Agent::Impl::start_http() {
         auto started = io::HttpServer::start(
             std::move(options), [this](io::HttpRequest request, io::HttpResponder responder) {
                 if (is_logged(LogLevel::debug)) log_request(request);
-                api->handle(std::move(request), std::move(responder));
+                api_.handle(std::move(request), std::move(responder));
             });
         if (!started) return tl::unexpected{started.error()};
-        http.push_back(std::move(*started));
+        listeners_.push_back(std::move(*started));
     }
-    if (client && !http.empty()) client->task_sockets().serve_with(http.front().get());
+    if (client_ && !listeners_.empty())
+        client_->task_sockets().serve_with(listeners_.front().get());
     return {};
+}
+
+void HttpPort::close() {
+    api_.finish_streams();
+    if (client_) client_->task_sockets().serve_with(nullptr);
+    listeners_.clear();
 }
 
 }  // namespace drover::agent

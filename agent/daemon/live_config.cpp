@@ -1,8 +1,6 @@
-// Reloads the configuration of a running agent.
-#include <utility>
+#include "agent/daemon/live_config.hpp"
 
 #include "agent/config/diff.hpp"
-#include "agent/daemon/agent_impl.hpp"
 #include "agent/log/log.hpp"
 
 namespace drover::agent {
@@ -19,15 +17,12 @@ void take_reloaded(Config& config, const Config& loaded) {
 
 }  // namespace
 
-// Certificates are reloaded even if the configuration has an error, because the old ones may be
-// about to expire.
-Result<void> Agent::Impl::reload() {
-    const std::lock_guard lock{reload_mutex};
+Result<void> LiveConfig::reload(const std::function<void()>& reload_files) {
+    const std::lock_guard lock{mutex_};
     log(LogLevel::info, "agent", "reloading the configuration");
-    if (certificate) certificate->reload();
-    if (client) client->node().reload_plugin_programs();
-    if (!load_config) return {};
-    const Result<Config> loaded = load_config();
+    reload_files();
+    if (!load_) return {};
+    const Result<Config> loaded = load_();
     const Result<void> applied =
         loaded ? configure_log(*loaded) : Result<void>{tl::unexpected{loaded.error()}};
     if (!applied) {
@@ -38,12 +33,12 @@ Result<void> Agent::Impl::reload() {
         log(LogLevel::error, "agent", text);
         return fail(Errc::invalid_argument, text);
     }
-    if (loaded->written != config().written) {
-        auto next = std::make_unique<Config>(config_);
+    if (loaded->written != current().written) {
+        auto next = std::make_unique<Config>(at_startup_);
         take_reloaded(*next, *loaded);
-        current_config = reloaded_configs.emplace_back(std::move(next)).get();
+        current_ = reloaded_.emplace_back(std::move(next)).get();
     }
-    for (const std::string& key : changed_keys(config_.written, loaded->written)) {
+    for (const std::string& key : changed_keys(at_startup_.written, loaded->written)) {
         if (!is_reloaded(key))
             log(LogLevel::warn, "agent", key + " has changed; restart the agent to apply it");
     }

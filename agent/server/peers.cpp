@@ -1,11 +1,8 @@
-// The part of ServerHost that deals with the other servers. It feeds connection events to the
-// address book, and applies the book's decisions about where to send and which connections to keep.
-#include <algorithm>
+#include "agent/server/peers.hpp"
+
 #include <utility>
 
 #include "agent/log/log.hpp"
-#include "agent/rpc/pending_response.hpp"
-#include "agent/server/server_host.hpp"
 #include "engine/base/match.hpp"
 #include "engine/membership/membership.hpp"
 #include "engine/schema/objects/failure.hpp"
@@ -38,21 +35,32 @@ membership::PeerConnection connection_of(const Event& event) {
 
 }  // namespace
 
-server::ServerInfoPtr ServerHost::self() const {
+Peers::Peers(server::ServerInfoPtr self, ServerEngine& engine)
+    : engine_{engine}, raft_id_{self->raft_id()}, self_{std::move(self)}, book_{self_} {}
+
+void Peers::start(io::Transport& transport, const std::vector<server::ServerInfoPtr>& bootstrap) {
+    learn([&](membership::AddressBook& book, Instant now) {
+        transport_ = &transport;
+        nodes_.start(transport);
+        for (const auto& peer : bootstrap) book.configured(now, peer);
+    });
+}
+
+server::ServerInfoPtr Peers::self() const {
     const std::lock_guard lock{mutex_};
     return self_;
 }
 
 // ---- events about other servers
 
-void ServerHost::learn(const std::function<void(membership::AddressBook&, Instant)>& change) {
+void Peers::learn(const std::function<void(membership::AddressBook&, Instant)>& change) {
     std::vector<membership::AddressBook::LogMessage> events;
     {
         const std::lock_guard lock{mutex_};
         const Instant now = io::now();
         change(book_, now);
         sync_connections();
-        notify_nodes();
+        nodes_.publish(server_list_for_nodes(book_, leader_));
         events = book_.take_log_messages(now);
     }
     for (const auto& one : events) {
@@ -60,7 +68,7 @@ void ServerHost::learn(const std::function<void(membership::AddressBook&, Instan
     }
 }
 
-void ServerHost::sync_connections() {
+void Peers::sync_connections() {
     if (transport_ == nullptr) return;
     std::set<membership::PeerEndpoint> desired;
     for (membership::PeerEndpoint& place : book_.places()) desired.insert(std::move(place));
@@ -73,57 +81,68 @@ void ServerHost::sync_connections() {
     kept_ = std::move(desired);
 }
 
-void ServerHost::peer_event(const io::PeerEvent& event) {
+void Peers::peer_event(const io::PeerEvent& event) {
     std::optional<raft::RaftId> reconnected;
-    std::visit(Match{[&](const io::PeerConnected& one) {
-                         if (!one.dialled) meter_.accepted_connections.add(io::now());
-                         const auto id = server_of(one.peer, one.address);
-                         if (!id) return node_connected(one.peer.node);
-                         learn([&](membership::AddressBook& book, Instant now) {
-                             book.opened(now, *id, connection_of(one));
-                             if (disconnected_.erase(*id) != 0) reconnected.emplace(*id);
-                         });
-                     },
-                     [&](const io::PeerDisconnected& one) {
-                         const auto id = server_of(one.peer, one.address);
-                         if (!id) return node_disconnected(one.peer.node);
-                         learn([&](membership::AddressBook& book, Instant now) {
-                             book.closed(now, *id, connection_of(one));
-                             if (*id == leader_) disconnected_.insert(*id);
-                         });
-                     },
-                     [&](const io::DialFailed& one) {
-                         learn([&](membership::AddressBook& book, Instant now) {
-                             book.dial_failed(now, {one.address.text, one.address.node},
-                                              one.reason);
-                             query_peer_addresses(now);
-                         });
-                     },
-                     [](const io::ConnectionRejected&) {}, [](const io::MessageTooLarge&) {}},
-               event);
-    if (!running_) return;
-    if (reconnected) engine_->deliver(server::PeerReconnected{*reconnected});
+    std::visit(
+        Match{[&](const io::PeerConnected& one) {
+                  const auto id = server_of(one.peer, one.address);
+                  if (!id) {
+                      const std::lock_guard lock{mutex_};
+                      return nodes_.connected(one.peer.node, server_list_for_nodes(book_, leader_));
+                  }
+                  learn([&](membership::AddressBook& book, Instant now) {
+                      book.opened(now, *id, connection_of(one));
+                      if (disconnected_.erase(*id) != 0) reconnected.emplace(*id);
+                  });
+              },
+              [&](const io::PeerDisconnected& one) {
+                  const auto id = server_of(one.peer, one.address);
+                  if (!id) {
+                      const std::lock_guard lock{mutex_};
+                      return nodes_.disconnected(one.peer.node);
+                  }
+                  learn([&](membership::AddressBook& book, Instant now) {
+                      book.closed(now, *id, connection_of(one));
+                      if (*id == leader_) disconnected_.insert(*id);
+                  });
+              },
+              [&](const io::DialFailed& one) {
+                  learn([&](membership::AddressBook& book, Instant now) {
+                      book.dial_failed(now, {one.address.text, one.address.node}, one.reason);
+                      query_peer_addresses(now);
+                  });
+              },
+              [](const io::ConnectionRejected&) {}, [](const io::MessageTooLarge&) {}},
+        event);
+    if (!engine_.running()) return;
+    if (reconnected) engine_.thread().deliver(server::PeerReconnected{*reconnected});
     const raft::RaftId leader{leader_};
     std::unique_lock lock{mutex_};
     const bool is_lost = book_.is_lost(leader.value());
     lock.unlock();
-    if (is_lost) engine_->deliver(server::PeerLost{leader});
+    if (is_lost) engine_.thread().deliver(server::PeerLost{leader});
 }
 
-void ServerHost::said(std::uint64_t raft_id, const std::string& address, std::int64_t told_at) {
+void Peers::said(std::uint64_t raft_id, const std::string& address, std::int64_t told_at) {
     learn([&](membership::AddressBook& book, Instant now) {
         book.said(now, raft_id, address, told_at);
     });
 }
 
-void ServerHost::update_peers(const server::UpdatePeers& effect) {
+void Peers::update(const server::UpdatePeers& effect) {
     learn(
         [&](membership::AddressBook& book, Instant now) { book.registered(now, effect.servers); });
 }
 
+void Peers::set_leader(std::uint64_t raft_id) {
+    const bool had_none = leader_.exchange(raft_id) == 0;
+    // The nodes were sent no server list while there was no leader.
+    if (had_none && raft_id != 0) learn([](membership::AddressBook&, Instant) {});
+}
+
 // Asks the reachable servers for the addresses of the missing ones. Two servers that changed their
 // addresses at the same time cannot dial each other, but a third server knows both.
-void ServerHost::query_peer_addresses(Instant now) {
+void Peers::query_peer_addresses(Instant now) {
     if (transport_ == nullptr || !book_.has_unconnected_member()) return;
     if (now - last_address_query_ < address_query_interval) return;
     last_address_query_ = now;
@@ -146,13 +165,13 @@ void ServerHost::query_peer_addresses(Instant now) {
 
 // ---- sending to other servers
 
-std::optional<io::Address> ServerHost::destination(std::uint64_t raft_id) const {
+std::optional<io::Address> Peers::destination(std::uint64_t raft_id) const {
     const std::lock_guard lock{mutex_};
     const membership::PeerEndpoint* const place = book_.place(raft_id);
     return place == nullptr ? std::nullopt : std::optional{address_of(*place)};
 }
 
-void ServerHost::send(const server::SendMessage& effect) {
+void Peers::send(const server::SendMessage& effect) {
     const auto to = destination(effect.to.value());
     if (!to) return;
     // Snapshot chunks use the general lane, so that they do not delay other Raft messages.
@@ -161,12 +180,7 @@ void ServerHost::send(const server::SendMessage& effect) {
                      server::encode_peer_message(effect.message));
 }
 
-void ServerHost::ask_server(std::uint64_t raft_id, server::RequestPtr request,
-                            OnResponse on_response) {
-    if (raft_id == raft_id_) {
-        front_end_.ask(std::move(request), std::move(on_response));
-        return;
-    }
+void Peers::ask(std::uint64_t raft_id, const server::RequestPtr& request, OnResponse on_response) {
     auto answer = [on_response = std::move(on_response)](const io::RequestOutcome& outcome) {
         auto response = std::make_shared<schema::Response>();
         if (!outcome || !response->ParseFromString(*outcome))
@@ -179,62 +193,34 @@ void ServerHost::ask_server(std::uint64_t raft_id, server::RequestPtr request,
     transport_->request(*to, request->SerializeAsString(), peer_request_timeout, std::move(answer));
 }
 
-void ServerHost::moved(server::ServerInfoPtr self) {
+std::string Peers::encode_for_caller(const schema::Response& response) const {
+    if (response.node_written().servers().empty()) return response.SerializeAsString();
+    schema::Response current = response;
+    const std::lock_guard lock{mutex_};
+    if (auto addresses = server_list_for_nodes(book_, leader_); !addresses.servers().empty())
+        current.mutable_node_written()->mutable_servers()->Swap(addresses.mutable_servers());
+    return current.SerializeAsString();
+}
+
+void Peers::moved(server::ServerInfoPtr self) {
     {
         const std::lock_guard lock{mutex_};
         self_ = self;
         book_.moved(self);
     }
-    if (running_) engine_->deliver(server::SelfChanged{std::move(self)});
-}
-
-void ServerHost::leave(Duration timeout) {
-    if (!running_) return;
-    auto request = std::make_shared<schema::Request>();
-    auto& removal = *request->mutable_remove_peer();
-    removal.set_id(Uuid::from_raw(self()->id())->text());
-    removal.set_departure(schema::LEFT);
-    request->set_timeout_ns(timeout.count());
-    PendingResponse pending;
-    front_end_.ask_as_server(std::move(*request), pending.callback());
-    const server::ResponsePtr response = pending.wait(timeout);
-    if (!response) {
-        log(LogLevel::warn, "server.members",
-            "stopping as a member: the cluster did not confirm in time that this server may leave");
-    } else if (response->has_failure()) {
-        log(LogLevel::warn, "server.members",
-            "stopping as a member: " + response->failure().message());
-    } else {
-        log(LogLevel::info, "server.members", "this server has left its cluster");
-    }
+    if (engine_.running()) engine_.thread().deliver(server::SelfChanged{std::move(self)});
 }
 
 // ---- the member list
 
-std::vector<server::ServerInfoPtr> ServerHost::servers() const {
+std::vector<server::ServerInfoPtr> Peers::servers() const {
     const std::lock_guard lock{mutex_};
     return book_.servers();
 }
 
-schema::MemberList ServerHost::members() const {
-    std::unique_lock lock{mutex_};
-    schema::MemberList list = book_.members(io::now(), leader_);
-    lock.unlock();
-    regions_.complete(list);
-    return list;
-}
-
-// The host answers member queries itself, because the engine does not know which connections are
-// open.
-bool ServerHost::answer_members_query(const schema::Request& request,
-                                      const OnResponse& on_response) const {
-    if (!request.has_query() || !request.query().has_members()) return false;
-    if (!request.region().empty() && request.region() != config_.region) return false;
-    auto response = std::make_shared<schema::Response>();
-    response->set_request_id(request.request_id());
-    *response->mutable_members() = members();
-    on_response(std::move(response));
-    return true;
+schema::MemberList Peers::members() const {
+    const std::lock_guard lock{mutex_};
+    return book_.members(io::now(), leader_);
 }
 
 }  // namespace drover::agent
