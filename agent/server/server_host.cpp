@@ -124,22 +124,20 @@ ServerHost::ServerHost(const Config& config, server::ServerInfoPtr self, OnHalt 
       peers_{std::move(self), engine_} {}
 
 FrontEnd::Engine ServerHost::engine_for_front_end() {
-    return {[this](server::RequestPtr request, OnResponse on_response, io::Wake wake) {
-                return ask_engine(std::move(request), std::move(on_response), wake);
-            },
-            [this](std::uint64_t asked) { abandon_in_engine(asked); },
-            [this](std::uint64_t raft_id, server::RequestPtr request, OnResponse on_response) {
-                if (raft_id != peers_.own_raft_id())
-                    return peers_.ask(raft_id, request, std::move(on_response));
-                front_end_.ask(std::move(request), std::move(on_response));
-            },
-            [this](server::RequestPtr request, OnResponse on_response) {
-                regions().ask(std::move(request), regions::Origin::server, std::move(on_response));
-            }};
+    FrontEnd::Engine calls{std::bind_front(&ServerHost::ask_engine, this),
+                           std::bind_front(&ServerHost::abandon_in_engine, this)};
+    calls.ask_server = [this](std::uint64_t raft_id, server::RequestPtr request, OnResponse then) {
+        if (raft_id != peers_.own_raft_id()) return peers_.ask(raft_id, request, std::move(then));
+        front_end_.ask(std::move(request), std::move(then));
+    };
+    calls.ask_gateway = [this](server::RequestPtr request, OnResponse then) {
+        regions().ask(std::move(request), regions::Origin::server, std::move(then));
+    };
+    return calls;
 }
 
-// Those that wait for the engine's responses stop while it still runs. The workers stop after it,
-// because its steps give them work.
+// The parts that wait for the engine's responses stop while it still runs. The workers stop after
+// it, because its steps give them work.
 void ServerHost::stop() {
     logins_.reset();
     side_engines_.backups().stop();
@@ -157,11 +155,12 @@ ServerHost::~ServerHost() {
 
 namespace {
 
+using schema::SchedulerConfiguration;
+
 // Null where the configuration says nothing: then the usual holds until operators decide.
-std::shared_ptr<const schema::SchedulerConfiguration> first_configuration(
-    const FirstScheduling& told) {
+std::shared_ptr<const SchedulerConfiguration> first_configuration(const FirstScheduling& told) {
     if (!told.told) return nullptr;
-    auto first = std::make_shared<schema::SchedulerConfiguration>();
+    auto first = std::make_shared<SchedulerConfiguration>();
     first->set_scheduler_algorithm(told.algorithm);
     first->set_memory_oversubscription_enabled(told.memory_oversubscription);
     first->set_reject_job_registration(told.reject_jobs);
@@ -242,8 +241,8 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
             perform(engines, effects);
         });
     regions().deliver_members();
-    if (const auto now = peers_.self(); now != engine_told.self)
-        peers_.moved(now);  // in the meantime
+    // The addresses may have changed in the meantime.
+    if (const auto now = peers_.self(); now != engine_told.self) peers_.moved(now);
     side_engines_.serve_snapshot_schedule(peers_);
     logins_ = Logins::start(front_end_, config_);
     return {};
