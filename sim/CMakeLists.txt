@@ -9,11 +9,7 @@ add_subdirectory(tools/real)
 add_subdirectory(tools/replay)
 add_subdirectory(cli)
 
-file(GLOB_RECURSE engine_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/engine/*.cpp)
 set(generated ${CMAKE_BINARY_DIR}/generated)
-add_custom_command(OUTPUT ${generated}/probe_table.cc
-  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tools/coverage/list_probes.py ${PROJECT_SOURCE_DIR} ${generated}/probe_table.cc
-  DEPENDS tools/coverage/list_probes.py ${engine_sources} VERBATIM)
 find_program(TSC_PROGRAM tsc HINTS /usr/bin REQUIRED)
 set(page ${CMAKE_CURRENT_SOURCE_DIR}/tools/timeline/page)
 file(GLOB page_sources CONFIGURE_DEPENDS ${page}/*)
@@ -21,6 +17,6 @@ add_custom_command(OUTPUT ${generated}/timeline_page.cc ${generated}/timeline.js
   COMMAND ${TSC_PROGRAM} --project ${page} --outFile ${generated}/timeline.js
   COMMAND ${CMAKE_COMMAND} -DSCRIPT=${generated}/timeline.js -DOUTPUT=${generated}/timeline_page.cc -P ${page}/embed.cmake
   DEPENDS ${page_sources} VERBATIM)
-add_library(sim_generated STATIC ${generated}/probe_table.cc ${generated}/timeline_page.cc)
+add_library(sim_generated STATIC ${generated}/timeline_page.cc)
 target_include_directories(sim_generated PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(drover_sim PRIVATE sim_generated)

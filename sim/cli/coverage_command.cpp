@@ -4,9 +4,9 @@
 #include "engine/schema/json_value.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
+#include "sim/run/probe_counts.hpp"
 #include "sim/tools/coverage/boundary_coverage.hpp"
 #include "sim/tools/coverage/check_coverage.hpp"
-#include "sim/tools/coverage/probes.hpp"
 
 namespace drover::sim {
 namespace {
@@ -20,7 +20,7 @@ std::map<std::string, Reached> coverage_by_kind(const Coverage& seen) {
     }
     for (const Probe& probe : all_probes())
         kinds["probe"][std::string{probe.name} + " (" + std::string{probe.place} + ")"] =
-            times_reached(probe) > 0;
+            times_reached_in_process(probe) > 0;
     return kinds;
 }
 

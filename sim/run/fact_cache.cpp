@@ -1,5 +1,8 @@
 #include "sim/run/fact_cache.hpp"
 
+#include <algorithm>
+
+#include "sim/run/probe_counts.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -31,8 +34,12 @@ FactCache::Version FactCache::version_of(Source source) const {
 }
 
 std::int64_t FactCache::fact(std::string_view name, std::string_view argument) const {
-    if (name == "mark" || name == "count" || name.starts_with("region."))
-        return world_->fact(name, argument);
+    const bool is_of_mark = name == "mark" || name == "count";
+    if (const Probe* const probe = is_of_mark ? probe_of_mark(argument) : nullptr) {
+        const auto times = static_cast<std::int64_t>(times_reached_on_thread(*probe));
+        return name == "mark" ? std::min<std::int64_t>(times, 1) : times;
+    }
+    if (is_of_mark || name.starts_with("region.")) return world_->fact(name, argument);
     const auto [found, is_new] = entries_.try_emplace({name, argument}, Entry{});
     Entry& entry = found->second;
     if (is_new) entry.source = source_of(name);

@@ -6,6 +6,7 @@
 
 #include "sim/run/cluster_run.hpp"
 #include "sim/run/convergence.hpp"
+#include "sim/run/probe_counts.hpp"
 #include "sim/run/quiescence.hpp"
 #include "sim/run/regions/federated_worlds.hpp"
 #include "sim/run/scenario_file.hpp"
@@ -28,6 +29,13 @@ constexpr std::uint64_t moment_events_max = 1'000'000;
 
 using WallClock = std::chrono::steady_clock;
 
+// Probes are counted by thread, so a run that names one computes everything on its own thread.
+unsigned background_threads(const Scenario& scenario, const RunOptions& options) {
+    const bool counts_probes =
+        std::ranges::any_of(scenario.checks.sometimes, names_probe, &Assertion::conclusion);
+    return counts_probes ? 0 : options.threads - 1;
+}
+
 }  // namespace
 
 class Run {
@@ -37,7 +45,8 @@ public:
           options_{options},
           seed_{seed},
           began_{WallClock::now()},
-          background_{std::make_shared<Background>(options.threads - 1)} {
+          background_{std::make_shared<Background>(background_threads(scenario, options))} {
+        reset_probes_of_thread();
         if (scenario.regions) {
             add_regions(*scenario.regions);
             return;

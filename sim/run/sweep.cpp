@@ -6,6 +6,7 @@
 #include <mutex>
 #include <thread>
 
+#include "sim/scenario/probes.hpp"
 #include "sim/world/kernel/current_run.hpp"
 
 namespace drover::sim {
@@ -88,6 +89,13 @@ private:
         return sum;
     }
 
+    // A file pins a seed because other seeds rarely reach the probe of its race.
+    [[nodiscard]] bool needs_other_seed(const Assertion& wanted) const {
+        const auto& pinned = scenario_.seed;
+        return pinned && (*pinned < seeds_.first || *pinned > seeds_.last) &&
+               names_probe(wanted.conclusion);
+    }
+
     // A fault or a situation that no run of the whole sweep has met.
     std::optional<RunReport> never_seen(const std::vector<bool>& sometimes,
                                         const SweepReport& sum) const {
@@ -96,7 +104,7 @@ private:
         vacuous.verdict = Class::vacuous;
         vacuous.hash = sum.hash;
         for (std::size_t k = 0; k < sometimes.size(); ++k) {
-            if (sometimes[k]) continue;
+            if (sometimes[k] || needs_other_seed(scenario_.checks.sometimes[k])) continue;
             vacuous.check = CheckName{"sometimes"}.text();
             vacuous.message = "never seen in any run: " + scenario_.checks.sometimes[k].text;
             break;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""list_probes.py ROOT OUTPUT: writes the table of the engine's SOMETIMES probes as C++."""
+"""list_probes.py ROOT OUTPUT: writes the table of the SOMETIMES probes in engine/ and sim/ as C++."""
 import re
 import sys
 from pathlib import Path
@@ -8,7 +8,7 @@ from pathlib import Path
 def find_probes(root: Path) -> dict[str, str]:
     """Maps each probe's name to its file and line."""
     places: dict[str, str] = {}
-    for source in sorted(root.glob("engine/**/*.cpp")):
+    for source in sorted([*root.glob("engine/**/*.cpp"), *root.glob("sim/**/*.cpp")]):
         for number, line in enumerate(source.read_text(encoding="utf-8").splitlines(), 1):
             if "SOMETIMES(" not in line:
                 continue
@@ -25,7 +25,7 @@ def main() -> None:
     rows = "".join(f'    {{probe_id("{name}"), "{name}", "{place}"}},\n'
                    for name, place in sorted(find_probes(Path(sys.argv[1])).items()))
     Path(sys.argv[2]).write_text(f"""#include "engine/base/sometimes.hpp"
-#include "sim/tools/coverage/probes.hpp"
+#include "sim/scenario/probes.hpp"
 namespace drover::sim {{
 constexpr Probe table[]{{
 {rows}}};

@@ -10,6 +10,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/views/waits/wait_kinds.hpp"
 #include "sim/scenario/names.hpp"
+#include "sim/scenario/probes.hpp"
 #include "sim/scenario/regions.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/suggestion.hpp"
@@ -110,8 +111,15 @@ std::vector<std::string> known_marks(const Scenario& scenario) {
     return known;
 }
 
+std::vector<std::string> probe_marks() {
+    std::vector<std::string> known;
+    for (const Probe& probe : all_probes())
+        known.push_back(std::string{probe_mark}.append(probe.name));
+    return known;
+}
+
 void check_mark(const Scenario& scenario, std::string_view mark, Position position) {
-    const auto known = known_marks(scenario);
+    const auto known = mark.starts_with(probe_mark) ? probe_marks() : known_marks(scenario);
     if (std::find(known.begin(), known.end(), mark) != known.end()) return;
     throw ReadingError{position, "there is no mark \"" + std::string{mark} + "\" in this run" +
                                      suggest(mark, known)};
@@ -124,7 +132,7 @@ void check_release(const Scenario& scenario, std::string_view release, Position 
                                      "\"; write HEAD, or a release that the file names"};
 }
 
-void check_condition(const Scenario& scenario, const Predicate& condition, Position position) {
+void check_facts(const Scenario& scenario, const Predicate& condition, Position position) {
     condition.each_fact([&](const FactForm& form, std::string_view argument) {
         const auto number = [&](std::uint64_t most, const std::string& what) {
             const auto written = parse_count(argument);
@@ -154,6 +162,13 @@ void check_condition(const Scenario& scenario, const Predicate& condition, Posit
                 return;
         }
     });
+}
+
+// A probe must not change a run, so it may neither trigger a step nor end a run.
+void check_condition(const Scenario& scenario, const Predicate& condition, Position position) {
+    if (names_probe(condition))
+        throw ReadingError{position, "only a condition under check.sometimes can name a probe"};
+    check_facts(scenario, condition, position);
 }
 
 // Rejects a time after the chaos phase, because no job or step starts after that phase.
@@ -251,8 +266,11 @@ void check_references(const Scenario& scenario) {
         check_outage(scenario, step);
         if (step.when) check_condition(scenario, *step.when, step.when_position);
     }
-    for (const auto* list :
-         {&scenario.checks.always, &scenario.checks.sometimes, &scenario.checks.eventually}) {
+    for (const Assertion& one : scenario.checks.sometimes) {
+        if (one.premise) check_facts(scenario, *one.premise, one.position);
+        check_facts(scenario, one.conclusion, one.position);
+    }
+    for (const auto* list : {&scenario.checks.always, &scenario.checks.eventually}) {
         for (const Assertion& one : *list) {
             if (one.premise) check_condition(scenario, *one.premise, one.position);
             check_condition(scenario, one.conclusion, one.position);
