@@ -338,6 +338,9 @@ void ConsulServices::remove(Turn& turn, const std::string& id, const Entry& entr
             SOMETIMES("consul_vault.deregistration_repeated");
             same.not_before = same.may_register_until;
         } else if (same.desired == Entry::Desired::absent) {
+            if (answer.ok() && same.not_before != Instant{} &&
+                same.not_before == same.may_register_until)
+                SOMETIMES("consul_vault.late_registration_removed");
             if (same.token) later.parts.revocations.revoke(later, *same.token);
             later.remove(RecordKind::service, self.record_key(id));
             self.entries_.erase(id);

@@ -42,3 +42,5 @@ phases:
   - {name: rest, converge: 15m}
   - {name: chaos, for: 19s}
   - {name: liveness, converge: 15m}
+check:
+  sometimes: ["mark(probe.control.dead_canary_beside_healthy_member)"]

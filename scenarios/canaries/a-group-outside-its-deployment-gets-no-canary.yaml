@@ -53,4 +53,6 @@ phases: [{name: chaos, for: 274s}, {name: liveness, converge: 15m}]
 budget: {sim: 1h}
 
 check:
-  sometimes: ["job.version(web) == 4"]
+  sometimes:
+    - "job.version(web) == 4"
+    - "mark(probe.control.health_outside_deployment)"

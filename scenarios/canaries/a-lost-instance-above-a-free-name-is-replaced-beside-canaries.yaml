@@ -95,3 +95,5 @@ phases:
   - {name: rest, converge: 15m}
   - {name: chaos, for: 263s}
   - {name: liveness, converge: 15m}
+check:
+  sometimes: ["mark(probe.scheduler.high_name_kept_beside_canaries)"]

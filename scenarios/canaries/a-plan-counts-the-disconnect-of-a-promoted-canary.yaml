@@ -34,4 +34,6 @@ timeline:
 phases: [{name: chaos, for: 80s}, {name: liveness, converge: 10m}]
 
 check:
-  sometimes: ["alloc.unknown(web) == 1 && alloc.running(web) == 1"]
+  sometimes:
+    - "alloc.unknown(web) == 1 && alloc.running(web) == 1"
+    - "mark(probe.scheduler.waiting_rival_disconnects)"

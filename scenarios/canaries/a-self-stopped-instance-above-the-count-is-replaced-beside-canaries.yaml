@@ -237,3 +237,6 @@ phases:
   - {name: rest, converge: 15m}
   - {name: chaos, for: 139s}
   - {name: liveness, converge: 15m}
+check:
+  sometimes:
+    - "mark(probe.scheduler.high_name_kept_beside_canaries) && mark(probe.scheduler.self_stopped_name_kept)"

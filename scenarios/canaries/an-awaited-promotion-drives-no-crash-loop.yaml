@@ -45,4 +45,6 @@ phases:
   - {name: chaos, for: 41s}
   - {name: liveness, converge: 300s}
 check:
+  sometimes:
+    - "job.version(logs) == 2 && deployment.unpromoted(logs) == 1 && alloc.failed(logs) > 0"
   always: ["alloc.failed(logs) <= 50"]

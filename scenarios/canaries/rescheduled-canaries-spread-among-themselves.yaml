@@ -48,3 +48,4 @@ phases:
 check:
   sometimes:
     - "alloc.failed(web) >= 8"
+    - "mark(probe.scheduler.old_version_placed_among_canaries)"

@@ -1,32 +1,32 @@
-# One commit grants three restarts and drains one of these instances. The drain stops nothing that
-# serves, so the limit of the restarts applies.
+# A drain moves an instance before two restarts are committed. That order and the instance's own
+# restart then share a commit. The drain stops nothing that serves, so the restarts' limit applies.
 format: sim/1
 name: a-drain-takes-an-instance-that-begins-to-restart
-seed: 91240
-cluster:
-  servers: {count: 1}
-  nodes: [{count: 2, class: large, cpu: 4, racks: 2, memory_nodes: 1, devices: 2}, {count: 2, class: small, cpu: 2, mem: 4GiB, racks: 2, datacenter: dc2}]
-world:
-  net: {default: {delay: exp(min=0.2ms; mean=30ms)}}
-  step: 5ms
+
+cluster: {servers: 3, nodes: [{count: 4}]}
+
 load:
   - job:
+      at: 3s
       hcl: |
-        job "service-1" {
+        job "web" {
           group "main" {
             count = 3
-            update {
-              max_parallel = 3
-            }
-            task "app" {
-              driver = "docker"
-            }
+            update { max_parallel = 3 }
+            task "app" { driver = "exec" }
           }
         }
+
 timeline:
-  - {at: 47s, do: scale-job, job: service-1, count: 4, optional: true}
-  - {at: 104515ms, do: restart-job, job: service-1, optional: true}
-  - {at: 104572ms, do: drain, target: "holder(alloc=service-1[1])", for: 11s, optional: true}
-phases:
-  - {name: chaos, for: 123s}
-  - {name: liveness, converge: 15m}
+  - {at: 40s, do: hold, messages: allocation-report, from: node(1), for: 1150ms}
+  - {at: 40s, do: hold, messages: allocation-report, from: [node(2), node(3), node(4)], for: 1050ms}
+  - {at: 40s, do: restart-job, job: web}
+  - {at: 41s, do: hold, messages: append-response, for: 200ms}
+  - {at: 41s, do: drain, target: node(1)}
+  - {at: 41100ms, do: drop, messages: append, for: 400ms}
+
+phases: [{name: chaos, for: 50s}, {name: liveness, converge: 5m}]
+
+check:
+  sometimes:
+    - "mark(probe.checks.restart_and_drain_in_one_change)"

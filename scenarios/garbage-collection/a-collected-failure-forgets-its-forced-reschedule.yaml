@@ -39,4 +39,6 @@ timeline:
 phases: [{name: chaos, for: 40s}, {name: liveness, converge: 10m}]
 
 check:
-  sometimes: ["alloc.failed(web) == 2"]
+  sometimes:
+    - "alloc.failed(web) == 2"
+    - "mark(probe.checks.forced_reschedule_collected)"

@@ -15,4 +15,6 @@ timeline:
   - {at: 15s, do: slow, target: node(1), delay: 1500ms, for: 15s}
 
 check:
-  sometimes: ["mark(allocation.collected)"]
+  sometimes:
+    - "mark(allocation.collected)"
+    - "mark(probe.client.collection_meets_unreported_end)"

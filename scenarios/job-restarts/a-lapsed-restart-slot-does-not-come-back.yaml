@@ -64,4 +64,6 @@ timeline:
 phases: [{name: chaos, for: 120s}, {name: liveness, converge: 10m}]
 
 check:
-  sometimes: ["alloc.lost(web) == 1"]
+  sometimes:
+    - "alloc.lost(web) == 1"
+    - "mark(probe.state.lapsed_restart_slot_passed_on)"

@@ -29,4 +29,6 @@ timeline:
 phases: [{name: chaos, for: 100s}, {name: liveness, converge: 10m}]
 
 check:
-  sometimes: ["mark(server.paused)"]
+  sometimes:
+    - "mark(server.paused)"
+    - "mark(probe.client.heartbeat_answered_while_unregistered)"

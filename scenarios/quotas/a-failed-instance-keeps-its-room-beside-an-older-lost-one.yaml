@@ -226,3 +226,5 @@ timeline:
 phases:
   - {name: chaos, for: 432s}
   - {name: liveness, converge: 15m, core: random-quorum, others: cut-off}
+check:
+  sometimes: ["mark(probe.state.failure_outranks_lost_instance)"]

@@ -37,4 +37,6 @@ timeline:
 phases: [{name: chaos, for: 40s}, {name: liveness, converge: 10m}]
 
 check:
-  sometimes: ["mark(rebalance.moved)"]
+  sometimes:
+    - "mark(rebalance.moved)"
+    - "mark(probe.scheduler.distinct_property_forbids_detour)"

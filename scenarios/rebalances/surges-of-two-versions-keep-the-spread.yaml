@@ -44,3 +44,4 @@ phases:
 check:
   sometimes:
     - "mark(allocation.surged)"
+    - "mark(probe.scheduler.surges_in_two_rankings)"

@@ -60,3 +60,6 @@ timeline:
 phases:
   - {name: chaos, for: 112s}
   - {name: liveness, converge: 15m}
+
+check:
+  sometimes: ["mark(probe.model.attempts_differ_by_clock)"]

@@ -53,4 +53,6 @@ phases:
   - {name: chaos, for: 90s}
   - {name: liveness, converge: 20m}
 check:
-  sometimes: ["mark(cluster.restored) && mark(volume.sealed)"]
+  sometimes:
+    - "mark(cluster.restored) && mark(volume.sealed)"
+    - "mark(probe.state.restore_chooses_among_kept_keys)"

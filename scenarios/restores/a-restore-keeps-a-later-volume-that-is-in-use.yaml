@@ -48,3 +48,5 @@ timeline:
 phases:
   - {name: chaos, for: 40s}
   - {name: liveness, converge: 5m}
+check:
+  sometimes: ["mark(probe.state.restore_keeps_later_volume)"]

@@ -56,4 +56,6 @@ phases:
   - {name: chaos, for: 148s}
   - {name: liveness, converge: 30m, core: random-quorum, others: cut-off}
 check:
-  sometimes: ["mark(volume.fenced)"]
+  sometimes:
+    - "mark(volume.fenced)"
+    - "mark(probe.state.attachment_of_node_without_plugins)"

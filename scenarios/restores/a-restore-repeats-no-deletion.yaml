@@ -46,4 +46,6 @@ phases:
   - {name: chaos, for: 60s}
   - {name: liveness, converge: 20m}
 check:
-  sometimes: ["mark(cluster.restored)"]
+  sometimes:
+    - "mark(cluster.restored)"
+    - "mark(probe.state.restore_drops_past_deletion)"

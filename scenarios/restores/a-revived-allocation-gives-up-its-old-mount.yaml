@@ -48,4 +48,6 @@ phases:
   - {name: chaos, for: 60s}
   - {name: liveness, converge: 20m}
 check:
-  sometimes: ["mark(cluster.restored)"]
+  sometimes:
+    - "mark(cluster.restored)"
+    - "mark(probe.client.revived_allocation_unpublishes)"

@@ -40,5 +40,6 @@ phases:
   - {name: liveness, converge: 5m}
 
 check:
+  sometimes: ["mark(probe.checks.revived_service_ahead_of_report)"]
   eventually:
     - "mark(cluster.restored) && tasks.running(web) == 1"

@@ -33,3 +33,4 @@ phases:
 check:
   sometimes:
     - "job.children.dead(report) >= 2"
+    - "mark(probe.control.finished_launch_pending_again)"

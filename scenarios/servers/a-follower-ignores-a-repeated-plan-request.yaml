@@ -20,4 +20,6 @@ timeline:
 phases: [{name: chaos, for: 50s}, {name: liveness, converge: 10m}]
 
 check:
-  sometimes: ["alloc.complete(web) == 6"]
+  sometimes:
+    - "alloc.complete(web) == 6"
+    - "mark(probe.server.begun_plan_requested_again)"

@@ -36,3 +36,7 @@ phases:
   - {name: rest, converge: 15m}
   - {name: chaos, for: 256s}
   - {name: liveness, converge: 15m}
+
+check:
+  sometimes:
+    - "mark(probe.server.non_voter_doubts_membership) && mark(probe.server.removal_learnt_from_peer)"

@@ -2,7 +2,7 @@
 # damaged snapshot that the other has just counted.
 format: sim/1
 name: two-leaders-share-a-store-of-snapshots
-seed: 8
+seed: 14
 budget: {sim: 1h}
 
 cluster:
@@ -19,3 +19,4 @@ phases:
 check:
   sometimes:
     - "mark(snapshot.pruned)"
+    - "mark(probe.checks.snapshot_counted_after_its_removal)"

@@ -43,3 +43,5 @@ phases:
   - {name: rest, converge: 15m}
   - {name: chaos, for: 12s}
   - {name: liveness, converge: 15m}
+check:
+  sometimes: ["mark(probe.client.restart_of_all_awaits_stored_start)"]

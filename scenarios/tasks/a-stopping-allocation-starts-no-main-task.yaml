@@ -1,58 +1,38 @@
-# A node reboots while an allocation waits out its shutdown_delay, and loses the prestart task.
-# The main task must not start.
+# The prestart task ends while its allocation waits out its shutdown_delay, which a sidecar keeps
+# going. The main task must not start.
 format: sim/1
 name: a-stopping-allocation-starts-no-main-task
-seed: 607958
-budget:
-  sim: 7200s
-  events: 20000000
 
-cluster:
-  servers: {}
-  nodes: [{count: 3, class: large, cpu: 4, racks: 2, memory_nodes: 1, devices: 2}]
-
-world:
-  tasks: {start: uniform(5ms..789ms), start_fail: 5%}
+cluster: {servers: 1, nodes: [{count: 1}]}
 
 load:
   - job:
+      at: 3s
+      tasks: [{name: init, run_for: 15s}]
       hcl: |
-        job "system-2" {
-          type = "system"
+        job "web" {
           group "main" {
-            task "app" {
-              driver = "exec"
-              identity {
-                name = "api"
-                file = true
-              }
-            }
-          }
-        }
-  - job:
-      at: 4s
-      hcl: |
-        job "sysbatch-3" {
-          type = "sysbatch"
-          group "main" {
-            shutdown_delay = "1s"
+            shutdown_delay = "20s"
             task "init" {
               driver = "exec"
+              lifecycle { hook = "prestart" }
+            }
+            task "proxy" {
+              driver = "exec"
               lifecycle {
-                hook = "prestart"
+                hook    = "prestart"
+                sidecar = true
               }
             }
-            task "app" {
-              driver = "docker"
-            }
+            task "app" { driver = "exec" }
           }
         }
 
 timeline:
-  - {round: 1, at: 4745ms, do: crash, target: node(3), restart: 4s, optional: true}
-  - {round: 1, at: 9202ms, do: register-job, job: sysbatch-3, optional: true}
-  - {round: 1, at: 10s, do: crash, target: node(3), restart: 4s, optional: true}
+  - {at: 10s, do: stop-job, job: web}
 
-phases:
-  - {name: chaos, for: 13s}
-  - {name: liveness, converge: 15m}
+phases: [{name: chaos, for: 40s}, {name: liveness, converge: 5m}]
+
+check:
+  sometimes:
+    - "mark(probe.client.stop_withholds_first_start)"

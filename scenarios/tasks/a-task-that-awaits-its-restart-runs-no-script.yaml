@@ -27,3 +27,5 @@ timeline:
 phases:
   - {name: chaos, for: 115s}
   - {name: liveness, converge: 15m}
+check:
+  sometimes: ["mark(probe.client.script_meets_pending_restart)"]

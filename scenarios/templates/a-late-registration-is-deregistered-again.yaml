@@ -20,3 +20,4 @@ phases: [{name: chaos, for: 40s}, {name: liveness, converge: 5m}]
 check:
   sometimes:
     - "mark(consul.deregistered)"
+    - "mark(probe.consul_vault.late_registration_removed)"

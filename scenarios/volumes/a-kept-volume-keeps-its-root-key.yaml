@@ -43,4 +43,6 @@ phases:
   - {name: chaos, for: 91s}
   - {name: liveness, converge: 30m}
 check:
-  sometimes: [mark(cluster.restored)]
+  sometimes:
+    - "mark(cluster.restored)"
+    - "mark(probe.state.restore_activates_kept_key)"

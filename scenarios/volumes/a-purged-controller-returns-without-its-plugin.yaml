@@ -48,4 +48,6 @@ phases:
   - {name: chaos, for: 60s}
   - {name: liveness, converge: 5m}
 check:
-  sometimes: ["mark(volume.mounted)"]
+  sometimes:
+    - "mark(volume.mounted)"
+    - "mark(probe.state.attachment_of_node_without_plugins)"

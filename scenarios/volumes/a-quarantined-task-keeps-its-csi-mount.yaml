@@ -48,4 +48,6 @@ phases:
 budget: {sim: 1h}
 
 check:
-  sometimes: ["mark(volume.mounted) && alloc.failed(writer) > 0"]
+  sometimes:
+    - "mark(volume.mounted) && alloc.failed(writer) > 0"
+    - "mark(probe.client.damaged_record_keeps_mount)"

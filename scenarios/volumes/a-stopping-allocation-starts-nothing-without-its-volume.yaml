@@ -54,4 +54,6 @@ phases:
   - {name: chaos, for: 40s}
   - {name: liveness, converge: 15m}
 check:
-  sometimes: [mark(job.stopped)]
+  sometimes:
+    - "mark(job.stopped)"
+    - "mark(probe.client.repeated_start_awaits_volumes)"

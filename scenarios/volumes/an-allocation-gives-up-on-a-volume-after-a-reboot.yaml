@@ -35,4 +35,6 @@ timeline:
 phases: [{name: chaos, for: 100s}, {name: liveness, converge: 15m}]
 
 check:
-  sometimes: ["mark(volume.plugin_failed) && alloc.failed(db) == 1"]
+  sometimes:
+    - "mark(volume.plugin_failed) && alloc.failed(db) == 1"
+    - "mark(probe.client.volume_restore_given_up)"

@@ -167,4 +167,6 @@ phases:
   - {name: chaos, for: 31s}
   - {name: liveness, converge: 15m}
 check:
-  sometimes: ["mark(node.agent.killed) && alloc.pending(service-2) >= 1"]
+  sometimes:
+    - "mark(node.agent.killed) && alloc.pending(service-2) >= 1"
+    - "mark(probe.client.obstacle_before_first_list)"

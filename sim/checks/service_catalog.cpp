@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/catalog.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
@@ -48,8 +49,11 @@ std::string why_outlived(const World& world, const state::StateView& view,
     const std::uint64_t restored = view.table_index(state::Table::restoration_pieces);
     const bool is_reported = row->body.modify_index() > row->body.alloc_modify_index();
     if (instance.create_index() <= restored &&
-        (known.index < row->body.modify_index() || !is_reported))
+        (known.index < row->body.modify_index() || !is_reported)) {
+        if (is_reported && known.index > restored && !known.with_process.contains(id))
+            SOMETIMES("checks.revived_service_ahead_of_report");
         return {};
+    }
     const bool of_group = !group_named(*row->job, row->body.task_group())->services().empty();
     if ((of_group ? known.not_ended : known.with_process).contains(id)) return {};
     return "its agent knew of the task's end when it sent the report of index " +

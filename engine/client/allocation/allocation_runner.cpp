@@ -274,10 +274,15 @@ void AllocationRunner::settle_tasks(Turn& turn) {
         for (auto& [name, task] : tasks_) {
             // A start that is repeated after a reboot needs its volumes again, also that of a
             // sidecar whose turn to stop has not come.
-            if (setup_.awaits_volumes() && task.is_about_to_run()) continue;
-            const bool admitted = may_start && tasks_.admits(task) &&
-                                  (!shutdown_.has_begun() || is_poststop(task.facts()));
-            task.advance(admitted, assignment_, turn);
+            if (setup_.awaits_volumes() && task.is_about_to_run()) {
+                SOMETIMES("client.repeated_start_awaits_volumes");
+                continue;
+            }
+            const bool is_due = may_start && tasks_.admits(task);
+            const bool is_withheld = shutdown_.has_begun() && !is_poststop(task.facts());
+            if (is_due && is_withheld && task.attempt() == 0 && !task.is_dead())
+                SOMETIMES("client.stop_withholds_first_start");
+            task.advance(is_due && !is_withheld, assignment_, turn);
         }
         if (tasks_.facts() == before) return;
     }

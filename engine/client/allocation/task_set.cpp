@@ -97,11 +97,15 @@ void TaskSet::continue_restarts(const Assignment& assignment, Turn& turn) {
 
 void TaskSet::advance_lifecycle(bool is_killing) {
     if (!lifecycle_) {
-        // A task whose start is being stored has been admitted already, in the old order.
-        const auto is_busy = [](const TaskRunner& task) {
-            return task.process_expected() || (!task.is_dead() && task.awaits_disk());
+        const auto waits_for = [&](auto is_busy) {
+            return !is_killing && std::ranges::any_of(tasks_, is_busy, &Tasks::value_type::second);
         };
-        if (!is_killing && std::ranges::any_of(tasks_, is_busy, &Tasks::value_type::second)) return;
+        if (waits_for(&TaskRunner::process_expected)) return;
+        // A task whose start is being stored has been admitted already, in the old order.
+        if (waits_for([](const auto& task) { return !task.is_dead() && task.awaits_disk(); })) {
+            SOMETIMES("client.restart_of_all_awaits_stored_start");
+            return;
+        }
         SOMETIMES("client.all_tasks_restart");
         lifecycle_.emplace();
     }

@@ -1,5 +1,6 @@
 #include "engine/client/handover/start_gate.hpp"
 
+#include "engine/base/sometimes.hpp"
 #include "engine/client/task/task_events.hpp"
 
 namespace drover::client {
@@ -42,9 +43,12 @@ bool StartGate::admits(AllocationRunner& runner, std::optional<Uuid> other_write
         waiting_.erase(id);
         return runner.setup().may_have_files();
     }
-    // Only a list says whether the cluster allows overlap, so no obstacle is known before the
-    // first.
-    const auto found = has_list_ ? obstacle(runner.assignment(), other_writer, turn) : std::nullopt;
+    auto found = obstacle(runner.assignment(), other_writer, turn);
+    // Only a list says whether the cluster allows overlap, so no obstacle counts before the first.
+    if (found && !has_list_) {
+        SOMETIMES("client.obstacle_before_first_list");
+        found.reset();
+    }
     if (!found && has_list_) {
         waiting_.erase(id);
         return true;

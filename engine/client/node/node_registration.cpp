@@ -154,6 +154,9 @@ std::optional<Instant> NodeRegistration::deadline() const {
 }
 
 bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) {
+    if (std::holds_alternative<Unregistered>(phase_) &&
+        news.response->node_written().heartbeat_ttl_ns() != 0)
+        SOMETIMES("client.heartbeat_answered_while_unregistered");
     if (!awaits(news.ticket)) return false;
     const bool was_registering = std::holds_alternative<Registering>(phase_);
     const auto& response = *news.response;

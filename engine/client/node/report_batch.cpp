@@ -109,7 +109,10 @@ bool ReportBatch::is_told(const Uuid& id) const {
 }
 
 bool ReportBatch::is_end_told(const Uuid& id) const {
-    return is_told(id) && slots_.at(id).acknowledged->has_ended;
+    if (!is_told(id)) return false;
+    const bool has_ended = slots_.at(id).acknowledged->has_ended;
+    if (!has_ended) SOMETIMES("client.collection_meets_unreported_end");
+    return has_ended;
 }
 
 void ReportBatch::count_anew() {

@@ -249,6 +249,8 @@ void TaskRunner::on(const TaskProgress& news, const Assignment&, Turn& turn) {
 }
 
 void TaskRunner::on(const TaskFilesChanged& news, Turn& turn) {
+    if (is<Running>() && restart_asked_ && !news.scripts.empty())
+        SOMETIMES("client.script_meets_pending_restart");
     if (!follows_files() || !is_latest(news.key)) return;  // the next start finds them as they are
     if (file_news_.empty()) {
         const Duration wait = turn.prng.between(Duration{}, std::max(news.splay, Duration{}));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/client/csi_paths.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/node.pb.h"
@@ -63,8 +64,9 @@ void CsiMounts::add_user(const Assignment& assignment) {
     }
     // The stand-in for a damaged record has no bindings, but its tasks still use their mounts.
     for (const auto& [volume, mount] : mounts_) {
-        if (mount.allocations.contains(assignment.id()))
-            users_[assignment.id()].volumes.try_emplace(volume, mount.external_id);
+        if (!mount.allocations.contains(assignment.id())) continue;
+        if (users_[assignment.id()].volumes.try_emplace(volume, mount.external_id).second)
+            SOMETIMES("client.damaged_record_keeps_mount");
     }
 }
 
@@ -274,6 +276,7 @@ std::vector<CsiMounts::Action> CsiMounts::open_actions(const Uuid& volume,
     std::vector<Action> actions;
     for (const Uuid& id : mount.allocations) {
         if (!uses(volume, id)) {
+            if (users_.contains(id)) SOMETIMES("client.revived_allocation_unpublishes");
             actions.push_back({Action::Kind::unpublish, id});
         } else if (!may_mount(volume, id)) {
             continue;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/base/text.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
@@ -220,8 +221,10 @@ Result<bool> HostVolumes::is_available(const Uuid& id) const {
         // The operation waits for this allocation to end.
         if (user->second.is_active && volume.has_new_operation())
             return refuse("it is being updated");
-        if (!volume.outcome.is_ready() && volume.failures >= restore_attempts_awaited)
+        if (!volume.outcome.is_ready() && volume.failures >= restore_attempts_awaited) {
+            SOMETIMES("client.volume_restore_given_up");
             return refuse(volume.outcome.error());
+        }
         are_all_ready = false;
     }
     return are_all_ready;

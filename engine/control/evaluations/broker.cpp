@@ -177,6 +177,8 @@ void Broker::free_job(const JobKey& job) {
         ENSURE(known.place == Place::pending);
         const bool is_follow_up = known.evaluation->wait_until() != 0;
         if (!is_run_certain || (is_follow_up && !follow_up_kept)) {
+            if (is_follow_up && order != *waiting.begin())
+                SOMETIMES("control.follow_up_stays_queued");
             is_run_certain = is_run_certain || known.evaluation->status() != "blocked";
             follow_up_kept = follow_up_kept || is_follow_up;
             SOMETIMES("control.next_evaluation_of_job");

@@ -178,6 +178,8 @@ Verdict judge_progress(const state::StateView& view, const schema::Deployment& d
         const bool is_stuck = has_relapsed || has_unhealthy_member(group, rows) ||
                               (healthy < wanted && has_dead_end(rows, group, wall));
         if (!is_stuck && healthy_names(rows, group.group(), ever) >= wanted) continue;
+        if (healthy < wanted && healthy_count(rows, group.group()) >= wanted)
+            SOMETIMES("control.dead_canary_beside_healthy_member");
         verdict.fails = true;
         verdict.roll_back = verdict.roll_back || group.auto_revert();
     }
@@ -267,6 +269,7 @@ bool has_news(const state::StateView& view, const state::JobKey& job, const Rows
         if (!is_healthy(*row)) continue;
         // The verdict has no index in a group that awaited its clients when the deployment began.
         const std::uint64_t judged_at = row->body.deployment_status().modify_index();
+        if (judged_at == 0) SOMETIMES("control.health_outside_deployment");
         newest = std::max(newest, judged_at != 0 ? judged_at : row->body.modify_index());
     }
     return newest != 0 && !was_looked_at(view, job, newest);

@@ -67,8 +67,11 @@ bool has_running_launch(const state::StateView& view, const schema::Job& parent)
             return true;
     }
     const auto children = state::children_of(view.tables(), state::key_of(parent));
-    return std::any_of(children.begin(), children.end(),
-                       [](const state::JobPtr& child) { return child->status() != "dead"; });
+    return std::any_of(children.begin(), children.end(), [&](const state::JobPtr& child) {
+        if (child->status() == "pending" && !view.allocations_of(state::key_of(*child)).empty())
+            SOMETIMES("control.finished_launch_pending_again");
+        return child->status() != "dead";
+    });
 }
 
 Periodic::Periodic(std::shared_ptr<const TimeZones> zones) : zones_{std::move(zones)} {}

@@ -549,8 +549,10 @@ schema::Allocation Placer::whole(const Placement& placement, const Source& sourc
         } else if (!updated && placement.previous->body.has_reschedule_tracker()) {
             // It moves on; a new version begins without the failures of the old one.
             *placed.mutable_reschedule_tracker() = placement.previous->body.reschedule_tracker();
-            if (last_reschedule_failed(*placement.previous))
+            if (last_reschedule_failed(*placement.previous)) {
+                SOMETIMES("scheduler.successor_of_failed_reschedule");
                 placed.mutable_reschedule_tracker()->set_last_reschedule("ok");
+            }
         }
     }
     for (const auto& victim : choice.victims) placed.add_preempted_allocations(victim->id.raw());

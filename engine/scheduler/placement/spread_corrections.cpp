@@ -1,5 +1,6 @@
 #include "engine/scheduler/placement/spread_corrections.hpp"
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/rules/group_index.hpp"
@@ -27,6 +28,7 @@ void SpreadCorrections::add(Ranking& ranking, bool is_for_canaries) {
         return;
     }
     group.for_others.push_back(&ranking);
+    if (!group.surged.empty()) SOMETIMES("scheduler.surges_in_two_rankings");
     for (const auto& old : group.surged) count(ranking, old, -1);
     const schema::TaskGroup* const spec = state::indexed_group(job_, name);
     if (spec == nullptr || (spec->update().max_surge() == 0 && spec->migrate().max_surge() == 0))
@@ -60,6 +62,7 @@ void SpreadCorrections::end(const Placement& placement, const state::NodePtr& no
     }
     if (placement.surge_for) group.surged.push_back(placement.surge_for);
     if (placement.canary) return group.new_canaries.push_back(node);
+    if (!group.for_canaries.empty()) SOMETIMES("scheduler.old_version_placed_among_canaries");
     for (Ranking* const ranking : group.for_canaries) ranking->count_in_spread(*node, -1);
 }
 

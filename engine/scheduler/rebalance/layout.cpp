@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/fit.hpp"
 #include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/feasible/ports.hpp"
@@ -199,8 +200,11 @@ bool Layout::may_move(const Instance& instance) const {
     const auto has_moved = [](const Instance* one) { return one->at.node != one->origin; };
     if (!instance.is_movable || !has_moved(&instance)) return instance.is_movable;
     // Two moves become one, so the instance counts at its origin until the second one.
-    return instance.group->shape.distinct_properties.empty() &&
-           std::ranges::none_of(nodes_[instance.origin].residents, has_moved);
+    if (!instance.group->shape.distinct_properties.empty()) {
+        SOMETIMES("scheduler.distinct_property_forbids_detour");
+        return false;
+    }
+    return std::ranges::none_of(nodes_[instance.origin].residents, has_moved);
 }
 
 bool Layout::try_move(Instance& instance, std::uint32_t node, const std::string& reason) {

@@ -198,6 +198,7 @@ void GroupRun::settle_names() {
     for (const auto& rival : scheduler::settle_names(classes_, contest)) {
         settle(rival);
         if (rival.lot == RivalOutcome::waits && disconnecting.contains(rival.allocation->id)) {
+            SOMETIMES("scheduler.waiting_rival_disconnects");
             note_unknown(rival.allocation);
         }
     }
@@ -545,6 +546,8 @@ std::vector<Placement> GroupRun::missing_placements() {
         }
         while (above != before.end() && !is_spare(above->second)) ++above;
         if (above != before.end()) {
+            if (canarying()) SOMETIMES("scheduler.high_name_kept_beside_canaries");
+            if (!above->second->server_terminal()) SOMETIMES("scheduler.self_stopped_name_kept");
             place.push_back(replacement_of(above++->second));
             continue;
         }

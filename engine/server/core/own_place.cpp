@@ -89,6 +89,8 @@ void Server::Core::on(Step& step, raft::RaftId from, const NoMember& notice) {
     if (result == OwnMembership::NoticeResult::none) return;
     if (result == OwnMembership::NoticeResult::taken_out) {
         SOMETIMES("server.removal_learnt_from_peer");
+        if (notice.may_return && !group().is_member(self))
+            SOMETIMES("server.half_admitted_server_removed");
         raft_.abstain(step.now);
         const schema::ServerInfo* const teller = known_.find(from);
         leave(step, notice.may_return,

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/base/sometimes.hpp"
+
 namespace drover::server {
 namespace {
 
@@ -38,7 +40,9 @@ Registration::Need Registration::due(Instant now, const Group& group,
                                      const OwnMembership& belonging,
                                      const schema::ServerInfo& self) {
     const auto doubts = under_way_ ? std::nullopt : doubts_from(group);
-    const Need needed = doubts && now >= *doubts ? Need::question : need(group, belonging, self);
+    const bool has_doubts = doubts && now >= *doubts;
+    if (has_doubts) SOMETIMES("server.non_voter_doubts_membership");
+    const Need needed = has_doubts ? Need::question : need(group, belonging, self);
     if (needed == Need::nothing) {
         if (is_known(group, self)) row_ = group.view.server(self.raft_id());
         return needed;

@@ -20,7 +20,10 @@ void PlanTracker::forget_lanes() {
 
 void PlanTracker::ask(raft::RaftId leader, const PlanRequest& request) {
     const auto begun = begun_.find(request.worker);
-    if (begun != begun_.end() && age_of(request) <= begun->second) return;
+    if (begun != begun_.end() && age_of(request) <= begun->second) {
+        SOMETIMES("server.begun_plan_requested_again");
+        return;
+    }
     Asked& asked = asked_[request.worker];
     if (age_of(asked.request) <= age_of(request)) asked = {leader, request};
 }

@@ -1,6 +1,7 @@
 // Applies what nodes report about their CSI plugins and their work.
 #include <algorithm>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/state/apply/apply_csi.hpp"
 #include "engine/state/features.hpp"
 
@@ -67,6 +68,8 @@ void review_csi_node(Context& context, const Uuid& node) {
         context.write.put<CsiNodes>(std::move(row));
     } else if (stored) {
         context.write.erase<CsiNodes>(node);
+    } else {
+        SOMETIMES("state.attachment_of_node_without_plugins");
     }
     for (const auto& concerned :
          {attachments_on(tables, node), attachments_assigned_to(tables, node),

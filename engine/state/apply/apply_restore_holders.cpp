@@ -128,7 +128,10 @@ void keep_root_keys(Context& context, const Tables& before, const std::set<Uuid>
         const auto key = borrowed_view(before).find<RootKeys>(*id);
         if (!key || context.tables().of<RootKeys>().contains(*id)) continue;
         schema::RootKey outdated = *key;
-        outdated.set_state(context.tables().of<RootKeys>().size() == 0 ? "active" : "rekeying");
+        const bool is_only_key = context.tables().of<RootKeys>().size() == 0;
+        if (is_only_key) SOMETIMES("state.restore_activates_kept_key");
+        if (is_only_key && ids.size() > 1) SOMETIMES("state.restore_chooses_among_kept_keys");
+        outdated.set_state(is_only_key ? "active" : "rekeying");
         keep_row<RootKeys>(context, std::move(outdated));
     }
 }
@@ -141,6 +144,7 @@ void drop_past_deletions(Context& context, const Tables& before, const Tables& s
         if (saved->has_result() || saved->request().kind() != schema::CsiRequest::DELETE ||
             (current && !current->has_result()))
             continue;
+        SOMETIMES("state.restore_drops_past_deletion");
         context.write.erase<CsiOperations>(id);
         context.touch_csi({CsiVolumes::key(saved->request().volume()), Uuid{}});
     }

@@ -131,6 +131,7 @@ void grant_in_group(Context& context, const JobPtr& job, const std::string& name
         ++turns.taken;
         set_granted(context, *row, row->body.restart_wish());
         if (context.tables().feature_level < holders_level) continue;
+        if (!turns.lapsed.empty()) SOMETIMES("state.lapsed_restart_slot_passed_on");
         // A lost replacement may still get a successor, which must not bring the slot back.
         for (const AllocationPtr& old : std::exchange(turns.lapsed, {}))
             set_granted(context, *old, 0);

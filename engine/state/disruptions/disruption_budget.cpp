@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/state/disruptions/surge.hpp"
@@ -46,7 +47,10 @@ DisruptionBudget::DisruptionBudget(const StateView& view, JobPtr job, Disruption
         if (row->terminal() || stopped.contains(row->id)) {
             if (!row->body.next_allocation().empty() || is_extra(*row)) continue;
             AllocationPtr& newest = ended[id_of(*row)];
-            if (!newest || age_order(*newest) < age_order(*row)) newest = row;
+            if (newest && age_order(*row) <= age_order(*newest)) continue;
+            if (newest && newest->body.create_index() == row->body.create_index())
+                SOMETIMES("state.namesakes_of_one_plan_ended");
+            newest = row;
         } else if (row->client_status != ClientStatus::unknown) {
             // A healthy canary counts, because a promotion can put it in service at any moment.
             if (!is_extra(*row) || row->body.deployment_status().healthy())

@@ -179,6 +179,9 @@ void JobAccount::change(const Key& key, std::string_view group_name, const Edit&
     if (is_due) (is_kept ? group.kept : group.surplus).emplace(rank(), &instance);
     recount(instance, is_kept);
     settle(group);
+    if (!group.kept.empty() && group.kept.rbegin()->second->vacancy.is_wanted &&
+        !group.surplus.empty() && !group.surplus.begin()->second->vacancy.is_wanted)
+        SOMETIMES("state.failure_outranks_lost_instance");
 }
 
 void JobAccount::stop(AllocationRow row, bool is_lost) {

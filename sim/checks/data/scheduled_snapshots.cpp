@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/sometimes.hpp"
 #include "sim/world/invariants.hpp"
 #include "sim/world/world.hpp"
 
@@ -136,6 +137,7 @@ void ScheduledSnapshots::remove(World& world, const Host& remover, const std::st
     world.marks.add("snapshot.pruned");
     const bool has_newer = std::any_of(is_sound_.upper_bound(name), is_sound_.end(),
                                        [](const auto& one) { return one.second; });
+    if (is_sound_.size() < retain_) SOMETIMES("checks.snapshot_counted_after_its_removal");
     if (!has_newer || is_sound_.size() + remover.removed_unseen < retain_)
         world.fail("scheduled-snapshots", name + " is removed, although it is still needed");
 }

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/control/leader/leader.hpp"
 #include "engine/cron/schedule.hpp"
 #include "engine/schema/periodic_launch.pb.h"
@@ -123,7 +124,10 @@ model::JobRecords remembered_records(const World& world, const state::StateView&
     for (const state::AllocationPtr& row : world.part<FailureLog>().of(key)) {
         if (view.allocation(row->id) || !row->body.surge_for().empty()) continue;
         const model::Instance one = reader.instance(row);
-        if (one->desired_transition().force_reschedule()) continue;  // that grants an attempt
+        if (one->desired_transition().force_reschedule()) {  // that grants an attempt
+            SOMETIMES("checks.forced_reschedule_collected");
+            continue;
+        }
         if (!model::has_attempt_left(one,
                                      std::min(model::failed_at(one), WallTime{one->modify_time()})))
             records.instances.push_back(one);

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
@@ -60,6 +61,8 @@ public:
             !before.body.deployment_status().healthy() ||
             !after.body.deployment_status().healthy() || !serves(after))
             return;
+        if (is_told_to_restart(after) && is_told_to_leave(after))
+            SOMETIMES("checks.restart_and_drain_in_one_change");
         const auto limit =
             may_be_reported_down(before, after) ? std::nullopt : limit_of_order(after);
         if (!limit || std::ranges::count_if(change_.before.rows, [&](const auto& row) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/base/sometimes.hpp"
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/updates.hpp"
 #include "sim/model/placement/placer.hpp"
@@ -136,8 +137,10 @@ private:
         if (!since) return std::nullopt;
         if (one.is("failed") && one->desired_transition().force_reschedule()) return WallTime{};
         // The attempts may be counted by the node's clock or by the leader's.
-        if (!has_attempt_left(one, std::min(*since, WallTime{one->modify_time()})))
+        if (!has_attempt_left(one, std::min(*since, WallTime{one->modify_time()}))) {
+            if (has_attempt_left(one, *since)) SOMETIMES("model.attempts_differ_by_clock");
             return std::nullopt;
+        }
         return *since + reschedule_delay(one);
     }
 

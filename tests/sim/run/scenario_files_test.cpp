@@ -67,6 +67,16 @@ void expect_each_sometimes(const Scenario& scenario, std::vector<bool> seen) {
     }
 }
 
+// A change of timing can make a pinned seed miss its race, and the run would then prove nothing.
+void expect_race_of_pinned_seed(const Scenario& scenario, const RunReport& report) {
+    EXPECT_TRUE(report.as_expected) << outcome_of(report);
+    for (std::size_t i = 0; i < report.sometimes.size(); ++i) {
+        EXPECT_TRUE(report.sometimes[i])
+            << "seed " << report.seed << " misses its race: " << scenario.checks.sometimes[i].text
+            << "; force the race with steps, or pin another seed that meets it";
+    }
+}
+
 using ScenarioFile = testing::TestWithParam<std::string>;
 
 TEST_P(ScenarioFile, ends_as_expected) {
@@ -75,12 +85,13 @@ TEST_P(ScenarioFile, ends_as_expected) {
     if (scenario->large) return;  // it would run for minutes
     const RunReport& first = first_run(GetParam(), *scenario);
     EXPECT_TRUE(first.as_expected) << outcome_of(first);
-    if (scenario->seed.value_or(1) != 1) {
-        const RunReport own = run(*scenario, *scenario->seed, nullptr);
-        EXPECT_TRUE(own.as_expected) << outcome_of(own);
+    if (scenario->seed) {
+        expect_race_of_pinned_seed(*scenario, run(*scenario, *scenario->seed, nullptr));
+    } else if (!is_long_form()) {
+        // The quick form needs more seeds only where the first one misses a `sometimes`.
+        expect_each_sometimes(*scenario, first.sometimes);
     }
-    // The quick form needs more seeds only where the first one misses a `sometimes`.
-    if (!is_long_form()) return expect_each_sometimes(*scenario, first.sometimes);
+    if (!is_long_form()) return;
     const bool takes_seconds = GetParam() == "two-hundred-tasks-restart-in-turns";
     const SweepReport all = sweep(*scenario, {1, takes_seconds ? 2U : seeds_max}, {.threads = 2});
     EXPECT_FALSE(all.failure) << outcome_of(*all.failure);
@@ -92,6 +103,17 @@ INSTANTIATE_TEST_SUITE_P(Scenarios, ScenarioFile, testing::ValuesIn(scenario_nam
                              std::ranges::replace(name, '-', '_');
                              return name;
                          });
+
+TEST(ScenarioLint, APinnedSeedNamesItsRace) {
+    for (const std::string& name : scenario_names()) {
+        const auto scenario = read_named(name);
+        if (!scenario || !scenario->seed) continue;
+        EXPECT_FALSE(scenario->checks.sometimes.empty())
+            << name << " pins a seed, and would still pass if that seed missed its race. Write "
+            << "steps that force the race and remove the seed, or name the race under "
+            << "check.sometimes, as in \"mark(probe.NAME)\" for a SOMETIMES(\"NAME\") at the fix";
+    }
+}
 
 TEST(Coverage, EveryKindOfWaitIsEndedByItsRemedy) {
     Marks seen;
