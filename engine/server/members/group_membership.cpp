@@ -67,6 +67,8 @@ OwnMembership::NoticeResult GroupMembership::hear(Instant now, raft::RaftId from
     const auto result = own_.hear(notice, {raft.commit_index(), was_admitted, has_row});
     if (result != OwnMembership::NoticeResult::taken_out) return result;
     SOMETIMES("server.removal_learnt_from_peer");
+    if (notice.may_return && !raft.conf().contains(raft.id()))
+        SOMETIMES("server.half_admitted_server_removed");
     raft.abstain(now);
     const schema::ServerInfo* const sender = known_.find(from);
     leave(now, raft, notice.may_return,
