@@ -25,7 +25,8 @@ constexpr std::array all_wait_rules{
              "ends like a `fence`, but not the wait for a volume",
              "`node fence`"},
     WaitRule{volume, "volume", "A start waits for a CSI volume that a lost node has mounted",
-             "The plugin has fenced that node, or the node returns and unmounts the volume",
+             "The plugin or `stop_on_client_after` has fenced that node, or the node returns and "
+             "unmounts the volume",
              "`volume detach`"},
     WaitRule{start, "start",
              "An allocation waits for a download, a template, a `prestart` task, a plugin, its "
