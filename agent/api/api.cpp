@@ -5,14 +5,14 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/api/answers/raw_answer.hpp"
+#include "agent/api/answers/view_sockets.hpp"
 #include "agent/api/http/cors.hpp"
-#include "agent/api/http/raw_answer.hpp"
 #include "agent/api/http/request_text.hpp"
-#include "agent/api/http/view_sockets.hpp"
 #include "agent/api/route_names.hpp"
-#include "agent/api/routes/inspection_routes.hpp"
+#include "agent/api/routes/agents/inspection_routes.hpp"
+#include "agent/api/routes/operator/rebalance_routes.hpp"
 #include "agent/api/routes/quota_routes.hpp"
-#include "agent/api/routes/rebalance_routes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/rpc/identity_calls.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "agent/api/http/raw_answer.hpp"
+#include "agent/api/answers/raw_answer.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 

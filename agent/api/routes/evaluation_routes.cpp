@@ -3,7 +3,7 @@
 #include <set>
 #include <string_view>
 
-#include "agent/api/http/list_answer.hpp"
+#include "agent/api/answers/list_answer.hpp"
 #include "agent/api/http/web_interface.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"

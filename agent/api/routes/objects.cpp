@@ -1,7 +1,7 @@
 // Nodes, allocations and deployments.
 #include <string_view>
 
-#include "agent/api/http/list_answer.hpp"
+#include "agent/api/answers/list_answer.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/routes.hpp"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "agent/api/http/raw_answer.hpp"
+#include "agent/api/answers/raw_answer.hpp"
 #include "agent/api/http/ui_bundle.hpp"
 #include "agent/api/json/ui.hpp"
 #include "agent/api/routes/routes.hpp"

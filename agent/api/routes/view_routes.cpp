@@ -1,7 +1,7 @@
 // /v1/view: windows and summaries, once or over a WebSocket. docs/reference/views.md describes
 // them.
-#include "agent/api/http/view_request.hpp"
-#include "agent/api/http/view_sockets.hpp"
+#include "agent/api/answers/view_request.hpp"
+#include "agent/api/answers/view_sockets.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/views/feeds.hpp"
 

@@ -1,5 +1,5 @@
 // How the agent merges the rows that a server sends with those that it has cached.
-#include "agent/api/http/row_texts.hpp"
+#include "agent/api/answers/row_texts.hpp"
 
 #include <gtest/gtest.h>
 

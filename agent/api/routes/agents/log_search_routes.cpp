@@ -1,5 +1,5 @@
 // /v1/client/fs/search/ID searches a task's log on its node.
-#include "agent/api/http/file_answer.hpp"
+#include "agent/api/answers/file_answer.hpp"
 #include "agent/api/http/number_in.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/streams/required_capabilities.hpp"

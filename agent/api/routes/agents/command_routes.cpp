@@ -1,8 +1,8 @@
-#include "agent/api/routes/command_routes.hpp"
+#include "agent/api/routes/agents/command_routes.hpp"
 
 #include <utility>
 
-#include "agent/api/http/exec_answer.hpp"
+#include "agent/api/answers/exec_answer.hpp"
 
 namespace drover::agent {
 namespace {

@@ -2,12 +2,12 @@
 #include <algorithm>
 #include <charconv>
 
+#include "agent/api/answers/list_answer.hpp"
 #include "agent/api/http/body_rules.hpp"
-#include "agent/api/http/list_answer.hpp"
 #include "agent/api/http/web_interface.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/json/stubs.hpp"
-#include "agent/api/routes/command_routes.hpp"
+#include "agent/api/routes/agents/command_routes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/job_functions/host_inputs.hpp"
 #include "engine/jobspec/bounds.hpp"

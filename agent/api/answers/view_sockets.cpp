@@ -1,12 +1,12 @@
 // See view_sockets.hpp. Every subscription is authorised and audited like a GET of its path.
-#include "agent/api/http/view_sockets.hpp"
+#include "agent/api/answers/view_sockets.hpp"
 
 #include <map>
 #include <utility>
 
+#include "agent/api/answers/socket_logs.hpp"
+#include "agent/api/answers/view_request.hpp"
 #include "agent/api/http/request_text.hpp"
-#include "agent/api/http/socket_logs.hpp"
-#include "agent/api/http/view_request.hpp"
 #include "agent/streams/required_capabilities.hpp"
 #include "engine/schema/json/body.hpp"
 #include "engine/schema/objects/failure.hpp"

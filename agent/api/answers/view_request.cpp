@@ -1,4 +1,4 @@
-#include "agent/api/http/view_request.hpp"
+#include "agent/api/answers/view_request.hpp"
 
 #include <algorithm>
 

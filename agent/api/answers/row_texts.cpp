@@ -1,4 +1,4 @@
-#include "agent/api/http/row_texts.hpp"
+#include "agent/api/answers/row_texts.hpp"
 
 namespace drover::agent {
 

@@ -1,6 +1,6 @@
 // The routes for metrics, log monitors, host data, profiles and node metadata. See
 // inspection_routes.hpp.
-#include "agent/api/routes/inspection_routes.hpp"
+#include "agent/api/routes/agents/inspection_routes.hpp"
 
 #include <algorithm>
 #include <cctype>

@@ -1,9 +1,9 @@
 // Dispatches /v1/acl, and implements the routes of policies and roles.
-#include "agent/api/routes/acl_routes.hpp"
+#include "agent/api/routes/access/acl_routes.hpp"
 
 #include <utility>
 
-#include "agent/api/http/list_answer.hpp"
+#include "agent/api/answers/list_answer.hpp"
 #include "agent/api/json/acl.hpp"
 #include "engine/schema/json.hpp"
 

@@ -2,8 +2,8 @@
 // the signing.
 #include <utility>
 
-#include "agent/api/http/file_answer.hpp"
-#include "agent/api/http/raw_answer.hpp"
+#include "agent/api/answers/file_answer.hpp"
+#include "agent/api/answers/raw_answer.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/rpc/identity_calls.hpp"
 #include "agent/streams/required_capabilities.hpp"

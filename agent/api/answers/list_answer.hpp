@@ -5,8 +5,8 @@
 #include <functional>
 #include <memory>
 
+#include "agent/api/answers/row_texts.hpp"
 #include "agent/api/http/exchange.hpp"
-#include "agent/api/http/row_texts.hpp"
 #include "engine/schema/json/json_printer.hpp"
 
 namespace drover::agent {

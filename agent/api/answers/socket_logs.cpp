@@ -1,4 +1,4 @@
-#include "agent/api/http/socket_logs.hpp"
+#include "agent/api/answers/socket_logs.hpp"
 
 #include "agent/api/http/number_in.hpp"
 #include "engine/base/base64.hpp"

@@ -1,9 +1,9 @@
 // What a node tells about itself: the use of the machine and of its allocations.
-#include "agent/api/http/file_answer.hpp"
-#include "agent/api/routes/command_routes.hpp"
-#include "agent/api/routes/inspection_routes.hpp"
+#include "agent/api/answers/file_answer.hpp"
+#include "agent/api/routes/agents/command_routes.hpp"
+#include "agent/api/routes/agents/inspection_routes.hpp"
+#include "agent/api/routes/agents/task_routes.hpp"
 #include "agent/api/routes/routes.hpp"
-#include "agent/api/routes/task_routes.hpp"
 #include "agent/streams/required_capabilities.hpp"
 
 namespace drover::agent {

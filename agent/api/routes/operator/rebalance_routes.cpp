@@ -1,4 +1,4 @@
-#include "agent/api/routes/rebalance_routes.hpp"
+#include "agent/api/routes/operator/rebalance_routes.hpp"
 
 #include "engine/base/strings.hpp"
 #include "engine/schema/json.hpp"

@@ -1,6 +1,6 @@
-#include "agent/api/routes/task_routes.hpp"
+#include "agent/api/routes/agents/task_routes.hpp"
 
-#include "agent/api/http/file_answer.hpp"
+#include "agent/api/answers/file_answer.hpp"
 #include "agent/streams/required_capabilities.hpp"
 #include "engine/base/quoted.hpp"
 #include "io/os/processes/signals.hpp"

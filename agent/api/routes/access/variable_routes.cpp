@@ -3,7 +3,7 @@
 #include <map>
 #include <utility>
 
-#include "agent/api/http/raw_answer.hpp"
+#include "agent/api/answers/raw_answer.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"

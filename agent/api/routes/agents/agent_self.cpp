@@ -4,7 +4,7 @@
 
 #include "agent/api/json/members.hpp"
 #include "agent/api/json/ui.hpp"
-#include "agent/api/routes/inspection_routes.hpp"
+#include "agent/api/routes/agents/inspection_routes.hpp"
 #include "agent/config/blocks/join_source.hpp"
 #include "agent/config/consul_vault.hpp"
 #include "agent/config/release.hpp"

@@ -1,9 +1,9 @@
-#include "agent/api/http/exec_answer.hpp"
+#include "agent/api/answers/exec_answer.hpp"
 
 #include <mutex>
 #include <utility>
 
-#include "agent/api/http/send_queue.hpp"
+#include "agent/api/answers/send_queue.hpp"
 #include "agent/streams/required_capabilities.hpp"
 #include "agent/streams/task_requests.hpp"
 #include "engine/base/base64.hpp"

@@ -1,6 +1,6 @@
 // The routes for an allocation's files: task logs, the contents of its directory, and the archive
 // of the data that migrates to its replacement.
-#include "agent/api/http/file_answer.hpp"
+#include "agent/api/answers/file_answer.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/streams/required_capabilities.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <thread>
 
-#include "agent/api/routes/inspection_routes.hpp"
+#include "agent/api/routes/agents/inspection_routes.hpp"
 #include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent {

@@ -1,4 +1,4 @@
-#include "agent/api/http/file_answer.hpp"
+#include "agent/api/answers/file_answer.hpp"
 
 #include <atomic>
 #include <mutex>

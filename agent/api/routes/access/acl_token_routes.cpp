@@ -2,9 +2,9 @@
 #include <optional>
 #include <utility>
 
-#include "agent/api/http/list_answer.hpp"
+#include "agent/api/answers/list_answer.hpp"
 #include "agent/api/json/acl.hpp"
-#include "agent/api/routes/acl_routes.hpp"
+#include "agent/api/routes/access/acl_routes.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/body.hpp"

@@ -1,7 +1,7 @@
 // Fetches a list in chunks and streams it. See list_answer.hpp. A long list is not a consistent
 // snapshot: it may or may not include a concurrent change. It carries the index of its first chunk,
 // so a following blocking query misses no change.
-#include "agent/api/http/list_answer.hpp"
+#include "agent/api/answers/list_answer.hpp"
 
 #include <mutex>
 #include <optional>
