@@ -71,7 +71,7 @@ class Session:
     """The same requests for every release. A route that a release lacks has no answer."""
 
     def __init__(self, agent):
-        self.agent, self.written = agent, {}
+        self.agent, self.written, self.sent = agent, {}, {}
         probes.wait_for(lambda: agent.json("/v1/status/leader"))
         if agent.ask("GET", "/v1/jobs")[0] != 200:  # 0.2.0 has no access control
             agent.token = probes.wait_for(lambda: self.write("acl/bootstrap"))["SecretID"]
@@ -86,6 +86,8 @@ class Session:
         answer = self.agent.json("/v1/" + route, body, "PUT", may_be_empty=True)
         if answer is not None:
             self.written[f"PUT {route} {label}".strip()] = answer
+        if body is not None:
+            self.sent[route] = body
         return answer
 
     def write_objects(self):
@@ -119,15 +121,20 @@ class Session:
                       ":deployment": read("/v1/job/web/deployment")["ID"],
                       ":policy": read("/v1/scaling/policies")[0]["ID"]}
 
-    def shapes(self):
-        """By route: the types at each path."""
+    def answers(self, reads=READS):
+        """By route: the answers to the session's writes, and to these reads."""
         answers = dict(self.written)
-        for route in READS:
+        for route in reads:
             target = route
             for name, value in self.names.items():
                 target = target.replace(name, value)
             if (answer := self.agent.json("/v1/" + target)) is not None:
                 answers["GET " + route] = answer
+        return answers
+
+    def shapes(self):
+        """By route: the types at each path."""
+        answers = self.answers()
         shapes = {route: collections.defaultdict(set) for route in answers}
         for route, answer in answers.items():
             add_shape(answer, "$", shapes[route])

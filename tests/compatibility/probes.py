@@ -74,6 +74,11 @@ class Program:
         return error if code else "", [".".join(filter(None, parts)) for parts in warned]
 
 
+def is_missing(status, body):
+    """Whether an answer says that there is no such endpoint."""
+    return status in (405, 501) or (status == 404 and body.strip() in ("", "resource not found"))
+
+
 def is_within(key, names):
     return any(key == name or key.startswith(name + ".") for name in names)
 

@@ -17,7 +17,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "rpc dns metrics offline "
          "flight_recorder > "
          "config go_template > log crypto job_functions ui/tools package/portable"},
-        {"agent/api/", ". > routes > answers > http > json"},
+        {"agent/api/", ". > routes > routing > answers > http > json"},
         {"agent/api/routes/", "jobs > access agents operator > ."},
         {"agent/cli/", "commands > jobs > allocations files > . > text"},
         {"agent/cli/commands/", "job node operator > acl alloc var volume > ."},

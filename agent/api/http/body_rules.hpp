@@ -1,12 +1,11 @@
-// The permission and the size limit for a request body on each route. A rule only decides whether
-// the body is read; the servers still authorise the request itself.
+// The limits on a request body. A rule only decides whether the body is read; the servers still
+// authorise the request itself. The route table supplies the rule (routing/router.hpp).
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <string_view>
 #include <vector>
-
-#include "io/http/http.hpp"
 
 namespace drover::agent {
 
@@ -23,10 +22,16 @@ struct BodyRule {
     bool is_global = false;
 };
 
-[[nodiscard]] BodyRule body_rule_for(const io::HttpRequest& request);
+// Parsed JSON takes many times the size of its text, so even a small body may use this much memory.
+constexpr std::size_t body_memory_floor = std::size_t{32} << 20;
 
-// The memory budgets for a body's parsed JSON, and for the job that is built from it.
-[[nodiscard]] std::size_t json_memory_max(std::size_t body_bytes);
-[[nodiscard]] std::size_t job_memory_max(std::size_t body_bytes);
+// The memory budgets for a body's parsed JSON, and for the job that is built from it. These two and
+// the body itself add up to ten times the body's size.
+[[nodiscard]] constexpr std::size_t json_memory_max(std::size_t body_bytes) {
+    return std::max(body_memory_floor, 6 * body_bytes);
+}
+[[nodiscard]] constexpr std::size_t job_memory_max(std::size_t body_bytes) {
+    return std::max(body_memory_floor, 3 * body_bytes);
+}
 
 }  // namespace drover::agent

@@ -81,9 +81,9 @@ bool may_be_compressed(std::string_view path) {
 
 // The only routes that may succeed without the servers' judgement of their caller.
 bool is_public(const io::HttpRequest& request) {
-    constexpr std::array<std::string_view, 6> paths{"/v1/agent/health", "/v1/metrics",
-                                                    "/v1/regions",      "/v1/status/leader",
-                                                    "/v1/status/peers", "/v1/operator/license"};
+    constexpr std::array<std::string_view, 7> paths{
+        "/v1/agent/health", "/v1/metrics",          "/v1/regions",     "/v1/status/leader",
+        "/v1/status/peers", "/v1/operator/license", "/v1/openapi.json"};
     std::string_view path = request.path;
     if (path.starts_with("/ui/") || is_preflight(request)) return true;
     if (path.ends_with('/')) path.remove_suffix(1);

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "agent/api/http/backend.hpp"
+#include "agent/api/http/body_rules.hpp"
 #include "agent/api/http/gate.hpp"
 #include "agent/api/http/list_cache.hpp"
 #include "agent/api/http/open_streams.hpp"
@@ -46,7 +47,7 @@ public:
     [[nodiscard]] bool admit() const;
     // Reads the body if the caller may send it (body_rules.hpp), and then calls `then` on a thread
     // of the HTTP server. Otherwise it answers the request.
-    void receive_body(std::function<void(const std::shared_ptr<Exchange>&)> then);
+    void receive_body(BodyRule rule, std::function<void(const std::shared_ptr<Exchange>&)> then);
     // Writes the audit log's first line, unless a question or an answer has done so.
     void audit_arrival() const;
 

@@ -13,10 +13,9 @@ bool is_denied(const schema::Response& response) {
 
 }  // namespace
 
-void Exchange::receive_body(std::function<void(const ExchangePtr&)> then) {
+void Exchange::receive_body(BodyRule rule, std::function<void(const ExchangePtr&)> then) {
     const auto unread = gate_.responder_.unread_body();
     if (!unread) return then(shared_from_this());
-    BodyRule rule = body_rule_for(request_);
     const auto read = [bytes_max = rule.bytes_max, then = std::move(then)](Exchange& one) {
         one.gate_.responder_.read_body(
             bytes_max, [self = one.shared_from_this(), then](unsigned status, std::string text) {

@@ -1,8 +1,5 @@
 // Stubs for Nomad routes that Drover does not implement: the features of Nomad
 // Enterprise, and the upgrade check for legacy Vault tokens.
-#include <algorithm>
-#include <array>
-
 #include "agent/api/answers/raw_answer.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
@@ -10,36 +7,16 @@
 namespace drover::agent {
 namespace {
 
-constexpr const char* enterprise_only = "Nomad Enterprise only endpoint";
-constexpr std::array<std::string_view, 3> enterprise_routes{"recommendation", "recommendations",
-                                                            "sentinel"};
+constexpr Rejection enterprise_only{501, "Nomad Enterprise only endpoint"};
 
-void route_license(const Exchange& exchange) {
-    if (exchange.is_get()) return answer_as_is(exchange, 204, {}, {});
-    exchange.is_write() ? exchange.fail(501, enterprise_only) : exchange.invalid_method();
-}
+void show_no_license(const ExchangePtr& exchange) { answer_as_is(*exchange, 204, {}, {}); }
 
-}  // namespace
-
-bool route_absent(const ExchangePtr& exchange) {
-    const Rest& segments = exchange->request().segments;
-    if (segments == Rest{"v1", "operator", "license"}) {
-        route_license(*exchange);
-    } else if (segments == Rest{"v1", "operator", "utilization"} ||
-               (segments.size() >= 2 && segments[0] == "v1" &&
-                std::ranges::count(enterprise_routes, segments[1]) != 0)) {
-        exchange->fail(501, enterprise_only);
-    } else {
-        return false;
-    }
-    return true;
+void reject_upgrade_check(const ExchangePtr& exchange) {
+    exchange->fail(404, "Path " + exchange->request().path + " not found");
 }
 
 // Tasks log in to Vault only with workload identities, so there is never anything to migrate.
-void route_upgrade_check(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() != 1 || rest[0] != "vault-workload-identity")
-        return exchange->fail(404, "Path " + exchange->request().path + " not found");
-    if (!exchange->is_get()) return exchange->invalid_method();
+void check_vault_identities(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_scheduler_configuration();  // needs the same permission
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
@@ -49,6 +26,22 @@ void route_upgrade_check(const ExchangePtr& exchange, const Rest& rest) {
         add_query_meta(json, response);
         one.answer(json, &response);
     });
+}
+
+}  // namespace
+
+Routes absent_routes() {
+    return {
+        {on_get, "/v1/operator/license", show_no_license, anyone, no_content},
+        {on_write, "/v1/operator/license", enterprise_only},
+        {on_any, "/v1/operator/utilization", enterprise_only},
+        {on_any, "/v1/recommendation/*", enterprise_only},
+        {on_any, "/v1/recommendations/*", enterprise_only},
+        {on_any, "/v1/sentinel/*", enterprise_only},
+        {on_get, "/v1/operator/upgrade-check/vault-workload-identity", check_vault_identities,
+         "operator:read"},
+        {on_any, "/v1/operator/upgrade-check/*", reject_upgrade_check},
+    };
 }
 
 }  // namespace drover::agent

@@ -1,10 +1,11 @@
-#include "agent/api/routes/csi_routes.hpp"
-
+// The routes of CSI volumes, snapshots and plugins.
 #include <deque>
 #include <sstream>
 
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/json/stubs.hpp"
+#include "agent/api/routes/routes.hpp"
+#include "agent/api/routes/volume_lists.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/csi_volume.hpp"
 #include "engine/schema/json.hpp"
@@ -184,17 +185,18 @@ void run_csi_requests(Exchange& exchange, std::deque<CsiRequest> requests,
 
 // An empty list becomes one empty request, so that the servers check the caller before they refuse
 // it.
-void run_csi_body(Exchange& exchange, CsiRequest::Kind kind) {
+template <CsiRequest::Kind kind>
+void run_csi_body(const ExchangePtr& exchange) {
     const bool is_snapshot = kind == CsiRequest::CREATE_SNAPSHOT;
     const std::string member = is_snapshot ? "Snapshots" : "Volumes";
-    const auto body = exchange.body();
+    const auto body = exchange->body();
     if (!body) return;
     const JsonValue* const list = body->find(member);
     JsonValue::Array items =
         list != nullptr && list->array() != nullptr ? *list->array() : JsonValue::Array{};
     if (items.size() > csi_batch_max)
-        return exchange.fail(400,
-                             member + " has more than 1000 items; send them in several requests");
+        return exchange->fail(400,
+                              member + " has more than 1000 items; send them in several requests");
     if (items.empty()) items.emplace_back(JsonValue::Object{});
     std::deque<CsiRequest> requests;
     for (const JsonValue& item : items) {
@@ -203,10 +205,10 @@ void run_csi_body(Exchange& exchange, CsiRequest::Kind kind) {
         const auto read = is_snapshot ? schema::from_json_value(item, *request.mutable_snapshot())
                                       : schema::from_json_value(without_null_topologies(item),
                                                                 *request.mutable_volume());
-        if (!read) return exchange.fail(400, member + " cannot be read: " + read.error().message);
+        if (!read) return exchange->fail(400, member + " cannot be read: " + read.error().message);
         if (is_snapshot) request.mutable_volume()->set_id(request.snapshot().source_volume_id());
     }
-    run_csi_requests(exchange, std::move(requests), member);
+    run_csi_requests(*exchange, std::move(requests), member);
 }
 
 void ask_csi_plugin(Exchange& exchange, CsiRequest::Kind kind, const std::string& member) {
@@ -225,22 +227,32 @@ void ask_csi_plugin(Exchange& exchange, CsiRequest::Kind kind, const std::string
     run_csi_requests(exchange, {request}, member);
 }
 
-void remove_csi_volume(Exchange& exchange, const std::string& id, const std::string& action) {
+void list_external_volumes(const ExchangePtr& exchange) {
+    ask_csi_plugin(*exchange, CsiRequest::LIST_VOLUMES, "Volumes");
+}
+
+void list_csi_snapshots(const ExchangePtr& exchange) {
+    ask_csi_plugin(*exchange, CsiRequest::LIST_SNAPSHOTS, "Snapshots");
+}
+
+void delete_csi_snapshot(const ExchangePtr& exchange) {
+    ask_csi_plugin(*exchange, CsiRequest::DELETE_SNAPSHOT, "");
+}
+
+template <CsiRequest::Kind kind>
+void remove_csi_volume(const ExchangePtr& exchange, const std::string& id) {
     CsiRequest request;
+    request.set_kind(kind);
     request.mutable_volume()->set_id(id);
-    if (action == "detach") {
-        if (exchange.text("node").empty()) return exchange.fail(400, "detach requires node ID");
-        request.set_kind(CsiRequest::DETACH);
-        request.set_node_id(Uuid::from_text(exchange.text("node")).value_or(Uuid{}).raw());
-    } else if (action == "delete") {
-        request.set_kind(CsiRequest::DELETE);
-    } else {
-        const auto force = exchange.truth("force");
+    if (kind == CsiRequest::DETACH) {
+        if (exchange->text("node").empty()) return exchange->fail(400, "detach requires node ID");
+        request.set_node_id(raw_id_or_nil(exchange->text("node")));
+    } else if (kind == CsiRequest::DEREGISTER) {
+        const auto force = exchange->truth("force");
         if (!force) return;
-        request.set_kind(CsiRequest::DEREGISTER);
         request.set_force(*force);
     }
-    run_csi_requests(exchange, {request});
+    run_csi_requests(*exchange, {request});
 }
 
 void answer_csi_list(Exchange& exchange, const schema::Response& response) {
@@ -255,47 +267,12 @@ void answer_csi_list(Exchange& exchange, const schema::Response& response) {
     exchange.answer(std::move(list), &response);
 }
 
-}  // namespace
-
-void route_csi_volume(const ExchangePtr& exchange, const std::string& id,
-                      const std::string& action) {
-    if (exchange->is_write() && (action.empty() || action == "create"))
-        return run_csi_body(*exchange, action.empty() ? CsiRequest::REGISTER : CsiRequest::CREATE);
-    if (exchange->is_delete() && (action.empty() || action == "delete" || action == "detach"))
-        return remove_csi_volume(*exchange, id, action);
-    if (!action.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
+void show_csi_volume(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
     request->mutable_query()->set_csi_volume(id);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
         one.answer(csi_volume_json(response.csi().volumes(0), response), &response);
     });
-}
-
-void route_csi_snapshots(const ExchangePtr& exchange) {
-    if (exchange->is_write()) return run_csi_body(*exchange, CsiRequest::CREATE_SNAPSHOT);
-    if (exchange->is_delete()) return ask_csi_plugin(*exchange, CsiRequest::DELETE_SNAPSHOT, "");
-    exchange->is_get() ? ask_csi_plugin(*exchange, CsiRequest::LIST_SNAPSHOTS, "Snapshots")
-                       : exchange->invalid_method();
-}
-
-void list_external_volumes(const ExchangePtr& exchange) {
-    ask_csi_plugin(*exchange, CsiRequest::LIST_VOLUMES, "Volumes");
-}
-
-void list_csi_volumes(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    schema::ListCsiVolumes& only = *request->mutable_query()->mutable_list_csi_volumes();
-    only.set_plugin_id(exchange->text("plugin_id"));
-    if (const std::string node = exchange->text("node_id"); !node.empty())
-        only.set_node_id(Uuid::from_text(node).value_or(Uuid{}).raw());
-    exchange->query(std::move(request), answer_csi_list);
-}
-
-void list_csi_plugins(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_csi_plugins();
-    exchange->query(std::move(request), answer_csi_list);
 }
 
 void show_csi_plugin(const ExchangePtr& exchange, const std::string& id) {
@@ -306,6 +283,52 @@ void show_csi_plugin(const ExchangePtr& exchange, const std::string& id) {
         json.set("Allocations", csi_allocation_stubs(response));
         one.answer(json, &response);
     });
+}
+
+}  // namespace
+
+void list_csi_volumes(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    schema::ListCsiVolumes& only = *request->mutable_query()->mutable_list_csi_volumes();
+    only.set_plugin_id(exchange->text("plugin_id"));
+    if (const std::string node = exchange->text("node_id"); !node.empty())
+        only.set_node_id(raw_id_or_nil(node));
+    exchange->query(std::move(request), answer_csi_list);
+}
+
+void list_csi_plugins(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_csi_plugins();
+    exchange->query(std::move(request), answer_csi_list);
+}
+
+Routes csi_routes() {
+    const RouteBody volumes = small_body(in_member("Volumes", array_of<schema::CsiVolume>()));
+    const Content snapshots = in_member("Snapshots", array_of<schema::CsiSnapshot>());
+    return {
+        {on_write, "/v1/volumes", run_csi_body<CsiRequest::REGISTER>, "csi-write-volume", free_form,
+         volumes},
+        {on_get, "/v1/volume/csi/{id}", show_csi_volume, "csi-read-volume",
+         object_of<schema::CsiVolume>("Topologies ReadAllocs WriteAllocs Allocations")},
+        {on_write, "/v1/volume/csi/{id}", run_csi_body<CsiRequest::REGISTER>, "csi-write-volume",
+         free_form, volumes},
+        {on_delete, "/v1/volume/csi/{id}", remove_csi_volume<CsiRequest::DEREGISTER>,
+         "csi-write-volume", no_content},
+        {on_write, "/v1/volume/csi/{id}/create", run_csi_body<CsiRequest::CREATE>,
+         "csi-write-volume", free_form, volumes},
+        {on_delete, "/v1/volume/csi/{id}/delete", remove_csi_volume<CsiRequest::DELETE>,
+         "csi-write-volume", no_content},
+        {on_delete, "/v1/volume/csi/{id}/detach", remove_csi_volume<CsiRequest::DETACH>,
+         "csi-mount-volume", no_content},
+        {on_get, "/v1/volumes/external", list_external_volumes, "csi-list-volume",
+         in_member("Volumes", array_of<schema::CsiExternalVolume>())},
+        {on_get, "/v1/volumes/snapshot", list_csi_snapshots, "csi-list-volume", snapshots},
+        {on_write, "/v1/volumes/snapshot", run_csi_body<CsiRequest::CREATE_SNAPSHOT>,
+         "csi-write-volume", snapshots, small_body(snapshots)},
+        {on_delete, "/v1/volumes/snapshot", delete_csi_snapshot, "csi-write-volume", no_content},
+        {on_get, "/v1/plugin/csi/{id}/*", show_csi_plugin, "plugin:read",
+         object_of<schema::CsiPlugin>("Allocations")},
+    };
 }
 
 }  // namespace drover::agent

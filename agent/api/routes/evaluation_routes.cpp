@@ -165,35 +165,35 @@ void show_with_related(Exchange& exchange, const schema::Response& response) {
     });
 }
 
-}  // namespace
-
-void route_evaluations(const ExchangePtr& exchange, const Rest& rest) {
-    const bool counts = rest.size() == 1 && rest[0] == "count";
-    if (!rest.empty() && !counts) return exchange->fail(404, "");
-    if (exchange->is_get())
-        return counts ? count_evaluations(exchange) : list_evaluations(exchange);
-    if (exchange->is_delete() && !counts) return delete_evaluations(exchange);
-    exchange->invalid_method();
-}
-
-void route_evaluation(const ExchangePtr& exchange, const Rest& rest) {
-    const auto raw = rest.empty() ? std::nullopt : raw_id(rest[0]);
-    if (!raw) return exchange->fail(404, "eval not found");
-    if (rest.size() > 2 || (rest.size() == 2 && rest[1] != "allocations"))
-        return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
+void show_evaluation(const ExchangePtr& exchange, const std::string& raw) {
     const auto related = exchange->truth("related");
     if (!related) return;
     auto request = exchange->envelope();
-    if (rest.size() == 2) {
-        request->mutable_query()->set_evaluation_allocations(*raw);
-        return query_allocations(exchange, std::move(request));
-    }
-    request->mutable_query()->set_evaluation(*raw);
+    request->mutable_query()->set_evaluation(raw);
     if (*related) return exchange->query(std::move(request), show_with_related);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
         one.answer(evaluation_for(one.request(), response.evaluation()), &response);
     });
+}
+
+void list_evaluation_allocations(const ExchangePtr& exchange, const std::string& raw) {
+    if (!exchange->truth("related")) return;  // it is checked, and changes nothing
+    auto request = exchange->envelope();
+    request->mutable_query()->set_evaluation_allocations(raw);
+    query_allocations(exchange, std::move(request));
+}
+
+}  // namespace
+
+Routes evaluation_routes() {
+    return {
+        {on_get, "/v1/evaluations", list_evaluations, "read-job", array_of<schema::Evaluation>()},
+        {on_delete, "/v1/evaluations", delete_evaluations, "management", free_form, large_body()},
+        {on_get, "/v1/evaluations/count", count_evaluations, "read-job"},
+        {on_get, "/v1/evaluation/{id:uuid}", show_evaluation, "read-job",
+         object_of<schema::Evaluation>("RelatedEvals")},
+        {on_get, "/v1/evaluation/{id:uuid}/allocations", list_evaluation_allocations, "read-job"},
+    };
 }
 
 }  // namespace drover::agent

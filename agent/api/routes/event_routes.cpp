@@ -177,11 +177,7 @@ private:
     std::string waiting_;
 };
 
-}  // namespace
-
-void route_events(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest != Rest{"stream"}) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
+void stream_events(const ExchangePtr& exchange) {
     const std::string text = exchange->text("index");
     std::uint64_t from = 0;
     const char* const end = text.data() + text.size();
@@ -192,6 +188,14 @@ void route_events(const ExchangePtr& exchange, const Rest& rest) {
     auto subscription = subscription_of(*exchange);
     if (!subscription) return exchange->fail(400, subscription.error().message);
     std::make_shared<EventStream>(exchange, std::move(*subscription))->start(from);
+}
+
+}  // namespace
+
+Routes event_routes() {
+    return {
+        {on_get, "/v1/event/stream", stream_events, by_content, raw_bytes},
+    };
 }
 
 }  // namespace drover::agent

@@ -36,11 +36,7 @@ void answer_matches(Exchange& exchange, const std::string& requested,
     exchange.answer(json, &response);
 }
 
-}  // namespace
-
-void route_fuzzy_search(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_write()) return exchange->invalid_method();
+void search_by_name(const ExchangePtr& exchange) {
     const auto body = exchange->body();
     if (!body) return;
     const SearchBlock limits = exchange->backend().config().server.search;
@@ -68,6 +64,14 @@ void route_fuzzy_search(const ExchangePtr& exchange, const Rest& rest) {
                     [requested](Exchange& one, const schema::Response& response) {
                         answer_matches(one, requested, response);
                     });
+}
+
+}  // namespace
+
+Routes fuzzy_search_routes() {
+    return {
+        {on_write, "/v1/search/fuzzy", search_by_name, by_content, free_form, small_body()},
+    };
 }
 
 }  // namespace drover::agent

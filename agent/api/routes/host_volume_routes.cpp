@@ -1,7 +1,7 @@
-#include "agent/api/routes/host_volume_routes.hpp"
-
+// The routes of dynamic host volumes and their claims.
 #include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "agent/api/routes/volume_lists.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/objects/failure.hpp"
@@ -13,11 +13,6 @@ using schema::JsonValue;
 
 // A task that still uses the volume must stop, and then the plugin may take a minute.
 constexpr Duration volume_operation_wait = std::chrono::minutes{3};
-
-// A text that is no UUID becomes an ID that nothing has.
-std::string raw_id_or_nil(const std::string& text) {
-    return Uuid::from_text(text).value_or(Uuid{}).raw();
-}
 
 // Nomad answers every refused change of a volume with 500.
 void refuse_volume_change(const Exchange& exchange, const schema::Response& response) {
@@ -79,12 +74,12 @@ void on_volume_change(Exchange& exchange, const schema::Response& response) {
                          : exchange.fail(500, "the volume was deleted meanwhile");
 }
 
-void put_host_volume(const ExchangePtr& exchange, bool registers) {
+template <schema::HostVolume* (schema::Request::*operation)()>
+void put_host_volume(const ExchangePtr& exchange) {
     const auto body = exchange->body();
     if (!body) return;
     auto request = exchange->envelope();
-    schema::HostVolume& volume = registers ? *request->mutable_register_host_volume()
-                                           : *request->mutable_create_host_volume();
+    schema::HostVolume& volume = *((*request).*operation)();
     if (const JsonValue* const given = body->find("Volume");
         given != nullptr && !given->is_null()) {
         if (auto read = schema::from_json_value(*given, volume); !read)
@@ -116,33 +111,19 @@ void answer_volume_list(Exchange& exchange, const schema::Response& response) {
     exchange.answer(std::move(list), &response);
 }
 
-}  // namespace
-
-void route_host_volume(const ExchangePtr& exchange, const std::string& name) {
-    if (exchange->is_write()) {
-        if (name != "create" && name != "register") return exchange->fail(404, "");
-        return put_host_volume(exchange, name == "register");
-    }
+void show_host_volume(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
-    if (exchange->is_get()) {
-        request->mutable_query()->set_host_volume(raw_id_or_nil(name));
-        return exchange->query(std::move(request), answer_host_volume);
-    }
-    if (!exchange->is_delete()) return exchange->invalid_method();
-    const auto force = exchange->truth("force");
-    if (!force) return;
-    request->mutable_delete_host_volume()->set_volume_id(raw_id_or_nil(name));
-    request->mutable_delete_host_volume()->set_force(*force);
-    exchange->consult(std::move(request), on_volume_change);
+    request->mutable_query()->set_host_volume(raw_id_or_nil(id));
+    exchange->query(std::move(request), answer_host_volume);
 }
 
-void list_host_volumes(const ExchangePtr& exchange) {
+void delete_host_volume(const ExchangePtr& exchange, const std::string& id) {
+    const auto force = exchange->truth("force");
+    if (!force) return;
     auto request = exchange->envelope();
-    schema::ListHostVolumes& only = *request->mutable_query()->mutable_list_host_volumes();
-    if (const std::string node = exchange->text("node_id"); !node.empty())
-        only.set_node_id(raw_id_or_nil(node));
-    only.set_node_pool(exchange->text("node_pool"));
-    exchange->query(std::move(request), answer_volume_list);
+    request->mutable_delete_host_volume()->set_volume_id(raw_id_or_nil(id));
+    request->mutable_delete_host_volume()->set_force(*force);
+    exchange->consult(std::move(request), on_volume_change);
 }
 
 void list_volume_claims(const ExchangePtr& exchange) {
@@ -157,9 +138,39 @@ void list_volume_claims(const ExchangePtr& exchange) {
 void delete_volume_claim(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
     request->set_delete_volume_claim(raw_id_or_nil(id));
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer_empty(&response);
-    });
+    exchange->ask(std::move(request), answer_without_body);
+}
+
+}  // namespace
+
+void list_host_volumes(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    schema::ListHostVolumes& only = *request->mutable_query()->mutable_list_host_volumes();
+    if (const std::string node = exchange->text("node_id"); !node.empty())
+        only.set_node_id(raw_id_or_nil(node));
+    only.set_node_pool(exchange->text("node_pool"));
+    exchange->query(std::move(request), answer_volume_list);
+}
+
+Routes host_volume_routes() {
+    const Content volume = in_member("Volume", object_of<schema::HostVolume>());
+    return {
+        {on_write, "/v1/volume/host/create/*",
+         put_host_volume<&schema::Request::mutable_create_host_volume>, "host-volume-create",
+         volume, small_body(volume)},
+        {on_write, "/v1/volume/host/register/*",
+         put_host_volume<&schema::Request::mutable_register_host_volume>, "host-volume-register",
+         volume, small_body(volume)},
+        // With another method, these words are an ID that no volume has.
+        {on_any, "/v1/volume/host/create/*", NextPattern{}},
+        {on_any, "/v1/volume/host/register/*", NextPattern{}},
+        {on_get, "/v1/volume/host/{id}/*", show_host_volume, "host-volume-read",
+         object_of<schema::HostVolume>("Allocations")},
+        {on_delete, "/v1/volume/host/{id}/*", delete_host_volume, "host-volume-delete"},
+        {on_get, "/v1/volumes/claims", list_volume_claims, "host-volume-read",
+         array_of<schema::HostVolumeClaim>()},
+        {on_delete, "/v1/volumes/claim/{id}", delete_volume_claim, "host-volume-write", no_content},
+    };
 }
 
 }  // namespace drover::agent

@@ -29,10 +29,6 @@ void show_namespace(const ExchangePtr& exchange, const std::string& name) {
     });
 }
 
-void answer_written(Exchange& one, const schema::Response& response) {
-    one.answer_empty(&response);
-}
-
 std::string ignored_namespace_fields(const JsonValue& body) {
     std::string ignored;
     for (const char* key : {"RequiredExtraClaims", "OptionalExtraClaims"}) {
@@ -58,7 +54,7 @@ Result<void> check_rule_keys(const JsonValue& body) {
 }
 
 // `name` is that of the path, where it has one.
-void write_namespace(const ExchangePtr& exchange, const std::string* name) {
+void write_namespace(const ExchangePtr& exchange, const std::string& name) {
     const auto body = exchange->body();
     if (!body) return;
     auto request = exchange->envelope();
@@ -68,19 +64,15 @@ void write_namespace(const ExchangePtr& exchange, const std::string* name) {
     }
     if (auto known = check_rule_keys(*body); !known)
         return exchange->fail(400, "the namespace cannot be read: " + known.error().message);
-    if (name != nullptr && wanted.name() != *name) {
+    if (!name.empty() && wanted.name() != name) {
         return exchange->fail(400, "Namespace name does not match request path");
     }
     if (const std::string ignored = ignored_namespace_fields(*body); !ignored.empty())
         exchange->warn("these fields have no effect, and are not stored: " + ignored);
-    exchange->ask(std::move(request), answer_written);
+    exchange->ask(std::move(request), answer_without_body);
 }
 
-}  // namespace
-
-void route_namespaces(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
+void list_namespaces(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_namespaces();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
@@ -92,19 +84,24 @@ void route_namespaces(const ExchangePtr& exchange, const Rest& rest) {
     });
 }
 
-void route_namespace(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() > 1) return exchange->fail(404, "");
-    if (rest.empty() || rest[0].empty()) {
-        return exchange->is_write() ? write_namespace(exchange, nullptr)
-                                    : exchange->fail(400, "Missing Namespace Name");
-    }
-    const std::string& name = rest[0];
-    if (exchange->is_get()) return show_namespace(exchange, name);
-    if (exchange->is_write()) return write_namespace(exchange, &name);
-    if (!exchange->is_delete()) return exchange->invalid_method();
+void delete_namespace(const ExchangePtr& exchange, const std::string& name) {
     auto request = exchange->envelope();
     request->set_delete_namespace(name);
-    exchange->ask(std::move(request), answer_written);
+    exchange->ask(std::move(request), answer_without_body);
+}
+
+}  // namespace
+
+Routes namespace_routes() {
+    const RouteBody body = replicated(large_body(object_of<schema::Namespace>()));
+    return {
+        {on_get, "/v1/namespaces", list_namespaces, any_token, array_of<schema::Namespace>("Hash")},
+        {on_write, "/v1/namespace", write_namespace, "management", no_content, body},
+        {on_get, "/v1/namespace/{name}", show_namespace, by_content,
+         object_of<schema::Namespace>("Hash")},
+        {on_write, "/v1/namespace/{name}", write_namespace, "management", no_content, body},
+        {on_delete, "/v1/namespace/{name}", delete_namespace, "management", no_content},
+    };
 }
 
 }  // namespace drover::agent

@@ -39,12 +39,8 @@ void show_pool(const ExchangePtr& exchange, const std::string& name) {
     });
 }
 
-void answer_written(Exchange& one, const schema::Response& response) {
-    one.answer_empty(&response);
-}
-
 // `name` is that of the path, where it has one.
-void write_pool(const ExchangePtr& exchange, const std::string* name) {
+void write_pool(const ExchangePtr& exchange, const std::string& name) {
     const auto body = exchange->body();
     if (!body) return;
     auto request = exchange->envelope();
@@ -52,51 +48,54 @@ void write_pool(const ExchangePtr& exchange, const std::string* name) {
     if (auto read = schema::from_json_value(*body, pool); !read) {
         return exchange->fail(400, "the node pool cannot be read: " + read.error().message);
     }
-    if (name != nullptr && pool.name() != *name) {
+    if (!name.empty() && pool.name() != name) {
         return exchange->fail(400, "Node pool name does not match request path");
     }
-    exchange->ask(std::move(request), answer_written);
+    exchange->ask(std::move(request), answer_without_body);
 }
 
 void delete_pool(const ExchangePtr& exchange, const std::string& name) {
     auto request = exchange->envelope();
     request->set_delete_node_pool(name);
-    exchange->ask(std::move(request), answer_written);
+    exchange->ask(std::move(request), answer_without_body);
 }
 
-void list_below(const ExchangePtr& exchange, const std::string& name, const std::string& what) {
-    if (!exchange->is_get()) return exchange->invalid_method();
-    if (!exchange->text("prefix").empty()) {
-        return exchange->fail(400, "prefix argument not allowed");
-    }
+// False: answered.
+bool has_no_prefix(const Exchange& exchange) {
+    if (exchange.text("prefix").empty()) return true;
+    exchange.fail(400, "prefix argument not allowed");
+    return false;
+}
+
+void list_pool_nodes(const ExchangePtr& exchange, const std::string& name) {
+    if (!has_no_prefix(*exchange)) return;
     auto request = exchange->envelope();
-    if (what == "nodes") {
-        request->mutable_query()->set_node_pool_nodes(name);
-        return query_nodes(exchange, std::move(request));
-    }
+    request->mutable_query()->set_node_pool_nodes(name);
+    query_nodes(exchange, std::move(request));
+}
+
+void list_pool_jobs(const ExchangePtr& exchange, const std::string& name) {
+    if (!has_no_prefix(*exchange)) return;
+    auto request = exchange->envelope();
     request->mutable_query()->set_node_pool_jobs(name);
     query_jobs(exchange, std::move(request));
 }
 
 }  // namespace
 
-void route_node_pools(const ExchangePtr& exchange) {
-    if (exchange->is_get()) return list_pools(exchange);
-    if (exchange->is_write()) return write_pool(exchange, nullptr);
-    exchange->invalid_method();
-}
-
-void route_node_pool(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.empty() || rest[0].empty()) return exchange->fail(400, "Missing node pool name");
-    const std::string& name = rest[0];
-    if (rest.size() == 2 && (rest[1] == "nodes" || rest[1] == "jobs")) {
-        return list_below(exchange, name, rest[1]);
-    }
-    if (rest.size() != 1) return exchange->fail(404, "");
-    if (exchange->is_get()) return show_pool(exchange, name);
-    if (exchange->is_write()) return write_pool(exchange, &name);
-    if (exchange->is_delete()) return delete_pool(exchange, name);
-    exchange->invalid_method();
+Routes node_pool_routes() {
+    const RouteBody body = replicated(small_body(object_of<schema::NodePool>()));
+    return {
+        {on_get, "/v1/node/pools", list_pools, any_token,
+         array_of<schema::NodePool>("Hash NodeIdentityTTL")},
+        {on_write, "/v1/node/pools", write_pool, "node_pool:write", no_content, body},
+        {on_get, "/v1/node/pool/{name}", show_pool, "node_pool:read",
+         object_of<schema::NodePool>("Hash NodeIdentityTTL")},
+        {on_write, "/v1/node/pool/{name}", write_pool, "node_pool:write", no_content, body},
+        {on_delete, "/v1/node/pool/{name}", delete_pool, "node_pool:delete", no_content},
+        {on_get, "/v1/node/pool/{name}/nodes", list_pool_nodes, "node_pool:read"},
+        {on_get, "/v1/node/pool/{name}/jobs", list_pool_jobs, "node_pool:read"},
+    };
 }
 
 }  // namespace drover::agent

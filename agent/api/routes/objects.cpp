@@ -76,15 +76,10 @@ void update_drain(const ExchangePtr& exchange, const std::string& raw) {
     exchange->ask(std::move(request), answer_node_change);
 }
 
-void order_for_node(const ExchangePtr& exchange, const std::string& node, std::string_view order) {
+template <std::string* (schema::Request::*order)()>
+void order_for_node(const ExchangePtr& exchange, const std::string& node) {
     auto request = exchange->envelope();
-    if (order == "purge") {
-        request->set_purge_node(node);
-    } else if (order == "fence") {
-        request->set_fence_node(node);
-    } else {
-        request->set_evaluate_node(node);
-    }
+    *((*request).*order)() = node;
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         JsonValue::Array ids;
         for (const auto& id : response.node_written().evaluation_ids())
@@ -110,6 +105,176 @@ void update_eligibility(const ExchangePtr& exchange, const std::string& raw) {
     request->mutable_update_node_eligibility()->set_node_id(raw);
     request->mutable_update_node_eligibility()->set_eligibility(*told->text());
     exchange->ask(std::move(request), answer_node_change);
+}
+
+void list_nodes(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_nodes();
+    query_nodes(exchange, std::move(request));
+}
+
+void show_node(const ExchangePtr& exchange, const std::string& raw) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_node(raw);
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer(whole_node(response.node()), &response);
+    });
+}
+
+void list_node_allocations(const ExchangePtr& exchange, const std::string& id) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_node_allocations(raw_id_or_nil(id));
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        const JobsOfAllocations jobs{response.allocations()};
+        JsonValue::Array list;
+        for (const auto& allocation : response.allocations().allocations()) {
+            list.push_back(whole_allocation(allocation, jobs.of(allocation)));
+        }
+        one.answer(std::move(list), &response);
+    });
+}
+
+void list_allocations(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_allocations();
+    query_allocations(exchange, std::move(request));
+}
+
+void answer_stop(Exchange& exchange, const schema::Response& response, bool wants_force) {
+    const schema::AllocationStopped& stopped = response.allocation_stopped();
+    if (wants_force && !stopped.is_forced()) {
+        return exchange.fail(
+            501, "the leader runs a release before 0.6.0, which cannot force a stop, and has "
+                 "ordered an ordinary one; upgrade the servers, or use "
+                 "`alloc stop -no-shutdown-delay` and `alloc signal -s SIGKILL`");
+    }
+    JsonValue::Object answer{{"EvalID", id_text(stopped.evaluation_id())},
+                             {"Index", response.index()}};
+    if (stopped.is_forced()) answer.emplace_back("IsForced", true);
+    if (!stopped.warning().empty()) answer.emplace_back("Warning", stopped.warning());
+    exchange.answer(std::move(answer), &response);
+}
+
+void show_allocation(const ExchangePtr& exchange, const std::string& raw) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_allocation(raw);
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        const auto& allocation = response.allocation();
+        one.answer(whole_allocation(allocation, &allocation.job()), &response);
+    });
+}
+
+void stop_allocation(const ExchangePtr& exchange, const std::string& raw) {
+    auto request = exchange->envelope();
+    const auto no_delay = exchange->truth("no_shutdown_delay");
+    if (!no_delay) return;
+    request->mutable_stop_allocation()->set_allocation_id(raw);
+    request->mutable_stop_allocation()->set_no_shutdown_delay(*no_delay);
+    const auto reschedule = exchange->truth("reschedule");
+    if (!reschedule) return;
+    request->mutable_stop_allocation()->set_reschedule(*reschedule);
+    const auto force = exchange->truth("force");
+    if (!force) return;
+    request->mutable_stop_allocation()->set_force(*force);
+    exchange->ask(std::move(request), [force](Exchange& one, const schema::Response& response) {
+        answer_stop(one, response, *force);
+    });
+}
+
+void list_deployments(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_deployments();
+    answer_list(exchange, std::move(request), [](const schema::Response& response) {
+        JsonValue::Array list;
+        for (const auto& deployment : response.deployments().deployments())
+            list.push_back(schema::to_json_value(deployment));
+        return list;
+    });
+}
+
+void fill_ids(const JsonValue& body, std::string_view name,
+              google::protobuf::RepeatedPtrField<std::string>& ids) {
+    const JsonValue* const list = body.find(name);
+    if (list == nullptr || list->array() == nullptr) return;
+    for (const auto& item : *list->array()) {
+        const auto raw = item.text() == nullptr ? std::nullopt : raw_id(*item.text());
+        if (raw) *ids.Add() = *raw;
+    }
+}
+
+bool truth_in(const std::optional<JsonValue>& body, std::string_view name) {
+    const JsonValue* const value = body ? body->find(name) : nullptr;
+    return value != nullptr && value->boolean() != nullptr && *value->boolean();
+}
+
+using DeploymentUpdate = schema::UpdateDeploymentRequest;
+
+template <DeploymentUpdate::Action action>
+void change_deployment(const ExchangePtr& exchange, const std::string& raw) {
+    std::optional<JsonValue> body;
+    if (action != DeploymentUpdate::FAIL && action != DeploymentUpdate::UNBLOCK) {
+        body = exchange->body();
+        if (!body) return;
+        const std::string named = string_of(*body, "DeploymentID");
+        if (!named.empty() && raw_id(named) != raw)
+            return exchange->fail(400, "Deployment ID does not match");
+    }
+    auto request = exchange->envelope();
+    schema::UpdateDeploymentRequest& update = *request->mutable_update_deployment();
+    update.set_deployment_id(raw);
+    update.set_action(action);
+    if (action == DeploymentUpdate::PAUSE) {
+        if (!truth_in(body, "Pause")) update.set_action(DeploymentUpdate::RESUME);
+    } else if (action == DeploymentUpdate::PROMOTE) {
+        const JsonValue* const groups = body->find("Groups");
+        if (groups != nullptr && groups->array() != nullptr && !truth_in(body, "All")) {
+            for (const auto& group : *groups->array()) {
+                if (group.text() != nullptr) update.add_groups(*group.text());
+            }
+        }
+    } else if (action == DeploymentUpdate::SET_HEALTH) {
+        fill_ids(*body, "HealthyAllocationIDs", *update.mutable_healthy_allocation_ids());
+        fill_ids(*body, "UnhealthyAllocationIDs", *update.mutable_unhealthy_allocation_ids());
+    }
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        const auto& written = response.deployment_written();
+        one.answer(
+            JsonValue::Object{{"EvalID", id_text(written.evaluation_id())},
+                              {"EvalCreateIndex", written.evaluation_create_index()},
+                              {"DeploymentModifyIndex", written.deployment_modify_index()},
+                              {"RevertedJobVersion", written.has_reverted_job_version()
+                                                         ? JsonValue{written.reverted_job_version()}
+                                                         : JsonValue{}},
+                              {"Index", response.index()}},
+            &response);
+    });
+}
+
+// The status is read first, because a leader before release 0.4.0 does not know the action.
+void unblock_deployment(const ExchangePtr& exchange, const std::string& raw) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_deployment(raw);
+    exchange->consult(std::move(request), [raw](Exchange& one, const schema::Response& response) {
+        if (response.has_failure() || response.deployment().is_multiregion())
+            return change_deployment<DeploymentUpdate::UNBLOCK>(one.shared_from_this(), raw);
+        one.fail(400, "deployment " + id_text(response.deployment().id()) + " is " +
+                          response.deployment().status() +
+                          ": only a deployment that waits for other regions can be unblocked");
+    });
+}
+
+void show_deployment(const ExchangePtr& exchange, const std::string& raw) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_deployment(raw);
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer(schema::to_json_value(response.deployment()), &response);
+    });
+}
+
+void list_deployment_allocations(const ExchangePtr& exchange, const std::string& raw) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_deployment_allocations(raw);
+    query_allocations(exchange, std::move(request));
 }
 
 }  // namespace
@@ -143,234 +308,42 @@ void query_nodes(const ExchangePtr& exchange, std::shared_ptr<schema::Request> r
                 });
 }
 
-void route_nodes(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_nodes();
-    query_nodes(exchange, std::move(request));
-}
-
-void route_node(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() == 1 && rest[0] == "pools") return route_node_pools(exchange);
-    if (!rest.empty() && rest[0] == "pool") {
-        return route_node_pool(exchange, {rest.begin() + 1, rest.end()});
-    }
-    auto raw = rest.empty() ? std::nullopt : raw_id(rest[0]);
-    // No node has such an id, and so no allocations.
-    if (!raw && rest.size() == 2 && rest[1] == "allocations") raw = Uuid{}.raw();
-    if (!raw) return exchange->fail(404, "node not found");
-    auto request = exchange->envelope();
-    if (rest.size() == 1 && exchange->is_get()) {
-        request->mutable_query()->set_node(*raw);
-        return exchange->query(std::move(request),
-                               [](Exchange& one, const schema::Response& response) {
-                                   one.answer(whole_node(response.node()), &response);
-                               });
-    }
-    if (rest.size() == 2 && rest[1] == "allocations" && exchange->is_get()) {
-        request->mutable_query()->set_node_allocations(*raw);
-        return exchange->query(
-            std::move(request), [](Exchange& one, const schema::Response& response) {
-                const JobsOfAllocations jobs{response.allocations()};
-                JsonValue::Array list;
-                for (const auto& allocation : response.allocations().allocations()) {
-                    list.push_back(whole_allocation(allocation, jobs.of(allocation)));
-                }
-                one.answer(std::move(list), &response);
-            });
-    }
-    if (rest.size() == 2 && rest[1] == "eligibility" && exchange->is_write())
-        return update_eligibility(exchange, *raw);
-    if (rest.size() == 2 && rest[1] == "drain" && exchange->is_write())
-        return update_drain(exchange, *raw);
-    const bool is_order =
-        rest.size() == 2 && (rest[1] == "purge" || rest[1] == "fence" || rest[1] == "evaluate");
-    if (is_order && exchange->is_write()) return order_for_node(exchange, *raw, rest[1]);
-    const bool known = rest.size() == 1 || is_order ||
-                       (rest.size() == 2 && (rest[1] == "allocations" || rest[1] == "eligibility" ||
-                                             rest[1] == "drain"));
-    if (!known) return exchange->fail(404, "");
-    exchange->invalid_method();
-}
-
-void route_allocations(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_allocations();
-    query_allocations(exchange, std::move(request));
-}
-
-namespace {
-
-void answer_stop(Exchange& exchange, const schema::Response& response, bool wants_force) {
-    const schema::AllocationStopped& stopped = response.allocation_stopped();
-    if (wants_force && !stopped.is_forced()) {
-        return exchange.fail(
-            501, "the leader runs a release before 0.6.0, which cannot force a stop, and has "
-                 "ordered an ordinary one; upgrade the servers, or use "
-                 "`alloc stop -no-shutdown-delay` and `alloc signal -s SIGKILL`");
-    }
-    JsonValue::Object answer{{"EvalID", id_text(stopped.evaluation_id())},
-                             {"Index", response.index()}};
-    if (stopped.is_forced()) answer.emplace_back("IsForced", true);
-    if (!stopped.warning().empty()) answer.emplace_back("Warning", stopped.warning());
-    exchange.answer(std::move(answer), &response);
-}
-
-}  // namespace
-
-void route_allocation(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() == 2 && rest[1] == "checks") return route_checks(exchange, rest[0]);
-    if (rest.size() == 2 && rest[1] == "services")
-        return route_allocation_services(exchange, rest[0]);
-    const bool stops = rest.size() == 2 && rest[1] == "stop";
-    const auto raw = rest.empty() ? std::nullopt : raw_id(rest[0]);
-    if (!raw) return exchange->fail(404, stops ? "allocation not found" : "alloc not found");
-    auto request = exchange->envelope();
-    if (rest.size() == 1 && exchange->is_get()) {
-        request->mutable_query()->set_allocation(*raw);
-        return exchange->query(
-            std::move(request), [](Exchange& one, const schema::Response& response) {
-                const auto& allocation = response.allocation();
-                one.answer(whole_allocation(allocation, &allocation.job()), &response);
-            });
-    }
-    if (!stops) return rest.size() == 1 ? exchange->invalid_method() : exchange->fail(404, "");
-    if (!exchange->is_write()) return exchange->invalid_method();
-    const auto no_delay = exchange->truth("no_shutdown_delay");
-    if (!no_delay) return;
-    request->mutable_stop_allocation()->set_allocation_id(*raw);
-    request->mutable_stop_allocation()->set_no_shutdown_delay(*no_delay);
-    const auto reschedule = exchange->truth("reschedule");
-    if (!reschedule) return;
-    request->mutable_stop_allocation()->set_reschedule(*reschedule);
-    const auto force = exchange->truth("force");
-    if (!force) return;
-    request->mutable_stop_allocation()->set_force(*force);
-    exchange->ask(std::move(request), [force](Exchange& one, const schema::Response& response) {
-        answer_stop(one, response, *force);
-    });
-}
-
-void route_deployments(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_deployments();
-    answer_list(exchange, std::move(request), [](const schema::Response& response) {
-        JsonValue::Array list;
-        for (const auto& deployment : response.deployments().deployments())
-            list.push_back(schema::to_json_value(deployment));
-        return list;
-    });
-}
-
-namespace {
-
-void fill_ids(const JsonValue& body, std::string_view name,
-              google::protobuf::RepeatedPtrField<std::string>& ids) {
-    const JsonValue* const list = body.find(name);
-    if (list == nullptr || list->array() == nullptr) return;
-    for (const auto& item : *list->array()) {
-        const auto raw = item.text() == nullptr ? std::nullopt : raw_id(*item.text());
-        if (raw) *ids.Add() = *raw;
-    }
-}
-
-bool truth_in(const std::optional<JsonValue>& body, std::string_view name) {
-    const JsonValue* const value = body ? body->find(name) : nullptr;
-    return value != nullptr && value->boolean() != nullptr && *value->boolean();
-}
-
-void change_deployment(const ExchangePtr& exchange, const std::string& what,
-                       const std::string& raw) {
-    if (!exchange->is_write()) return exchange->invalid_method();
-    std::optional<JsonValue> body;
-    if (what != "fail" && what != "unblock") {
-        body = exchange->body();
-        if (!body) return;
-        const std::string named = string_of(*body, "DeploymentID");
-        if (!named.empty() && raw_id(named) != raw)
-            return exchange->fail(400, "Deployment ID does not match");
-    }
-    auto request = exchange->envelope();
-    schema::UpdateDeploymentRequest& update = *request->mutable_update_deployment();
-    update.set_deployment_id(raw);
-    using Action = schema::UpdateDeploymentRequest;
-    if (what == "fail") {
-        update.set_action(Action::FAIL);
-    } else if (what == "unblock") {
-        update.set_action(Action::UNBLOCK);
-    } else if (what == "pause") {
-        update.set_action(truth_in(body, "Pause") ? Action::PAUSE : Action::RESUME);
-    } else if (what == "promote") {
-        update.set_action(Action::PROMOTE);
-        const JsonValue* const groups = body->find("Groups");
-        if (groups != nullptr && groups->array() != nullptr && !truth_in(body, "All")) {
-            for (const auto& group : *groups->array()) {
-                if (group.text() != nullptr) update.add_groups(*group.text());
-            }
-        }
-    } else {
-        update.set_action(Action::SET_HEALTH);
-        fill_ids(*body, "HealthyAllocationIDs", *update.mutable_healthy_allocation_ids());
-        fill_ids(*body, "UnhealthyAllocationIDs", *update.mutable_unhealthy_allocation_ids());
-    }
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        const auto& written = response.deployment_written();
-        one.answer(
-            JsonValue::Object{{"EvalID", id_text(written.evaluation_id())},
-                              {"EvalCreateIndex", written.evaluation_create_index()},
-                              {"DeploymentModifyIndex", written.deployment_modify_index()},
-                              {"RevertedJobVersion", written.has_reverted_job_version()
-                                                         ? JsonValue{written.reverted_job_version()}
-                                                         : JsonValue{}},
-                              {"Index", response.index()}},
-            &response);
-    });
-}
-
-// The status is read first, because a leader before release 0.4.0 does not know the action.
-void unblock_deployment(const ExchangePtr& exchange, const std::string& raw) {
-    if (!exchange->is_write()) return exchange->invalid_method();
-    auto request = exchange->envelope();
-    request->mutable_query()->set_deployment(raw);
-    exchange->consult(std::move(request), [raw](Exchange& one, const schema::Response& response) {
-        if (response.has_failure() || response.deployment().is_multiregion())
-            return change_deployment(one.shared_from_this(), "unblock", raw);
-        one.fail(400, "deployment " + id_text(response.deployment().id()) + " is " +
-                          response.deployment().status() +
-                          ": only a deployment that waits for other regions can be unblocked");
-    });
-}
-
-}  // namespace
-
-void route_deployment(const ExchangePtr& exchange, const Rest& rest) {
-    const auto raw = rest.empty() ? std::nullopt : raw_id(rest.back());
-    if (!raw) return exchange->fail(404, "deployment not found");
-    auto request = exchange->envelope();
-    if (rest.size() == 1) {
-        if (!exchange->is_get()) return exchange->invalid_method();
-        request->mutable_query()->set_deployment(*raw);
-        return exchange->query(
-            std::move(request), [](Exchange& one, const schema::Response& response) {
-                one.answer(schema::to_json_value(response.deployment()), &response);
-            });
-    }
-    const std::string& what = rest[0];
-    if (rest.size() != 2) return exchange->fail(404, "");
-    if (what == "allocations" && exchange->is_get()) {
-        request->mutable_query()->set_deployment_allocations(*raw);
-        return query_allocations(exchange, std::move(request));
-    }
-    if (what == "fail" || what == "pause" || what == "promote" || what == "allocation-health") {
-        return change_deployment(exchange, what, *raw);
-    }
-    if (what == "unblock") return unblock_deployment(exchange, *raw);
-    exchange->fail(404, "");
+Routes object_routes() {
+    constexpr std::string_view legacy = "Resources SharedResources TaskResources";
+    return {
+        {on_get, "/v1/nodes", list_nodes, "node:read"},
+        {on_get, "/v1/node/{id:uuid}", show_node, "node:read",
+         object_of<schema::Node>("Drain IdentitySigningKeyID Resources Reserved")},
+        {on_get, "/v1/node/{id}/allocations", list_node_allocations, "node:read",
+         array_of<schema::Allocation>(legacy)},
+        {on_write, "/v1/node/{id:uuid}/eligibility", update_eligibility, "node:write", free_form,
+         large_body()},
+        {on_write, "/v1/node/{id:uuid}/drain", update_drain, "node:write", free_form, large_body()},
+        {on_write, "/v1/node/{id:uuid}/purge", order_for_node<&schema::Request::mutable_purge_node>,
+         "node:write"},
+        {on_write, "/v1/node/{id:uuid}/fence", order_for_node<&schema::Request::mutable_fence_node>,
+         "node:write"},
+        {on_write, "/v1/node/{id:uuid}/evaluate",
+         order_for_node<&schema::Request::mutable_evaluate_node>, "node:write"},
+        {on_get, "/v1/allocations", list_allocations, "read-job"},
+        {on_get, "/v1/allocation/{id:uuid}", show_allocation, "read-job",
+         object_of<schema::Allocation>(legacy)},
+        {on_write, "/v1/allocation/{id:uuid}/stop", stop_allocation, "alloc-lifecycle"},
+        {on_get, "/v1/deployments", list_deployments, "read-job", array_of<schema::Deployment>()},
+        {on_get, "/v1/deployment/{id:uuid}", show_deployment, "read-job",
+         object_of<schema::Deployment>()},
+        {on_get, "/v1/deployment/allocations/{id:uuid}", list_deployment_allocations, "read-job"},
+        {on_write, "/v1/deployment/fail/{id:uuid}", change_deployment<DeploymentUpdate::FAIL>,
+         "fail-deployment"},
+        {on_write, "/v1/deployment/pause/{id:uuid}", change_deployment<DeploymentUpdate::PAUSE>,
+         "pause-deployment", free_form, small_body()},
+        {on_write, "/v1/deployment/promote/{id:uuid}", change_deployment<DeploymentUpdate::PROMOTE>,
+         "promote-deployment", free_form, small_body()},
+        {on_write, "/v1/deployment/allocation-health/{id:uuid}",
+         change_deployment<DeploymentUpdate::SET_HEALTH>, "set-alloc-health-deployment", free_form,
+         small_body()},
+        {on_write, "/v1/deployment/unblock/{id:uuid}", unblock_deployment, "unblock-deployment"},
+    };
 }
 
 }  // namespace drover::agent

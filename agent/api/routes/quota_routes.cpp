@@ -1,8 +1,8 @@
-#include "agent/api/routes/quota_routes.hpp"
-
+// The routes of quotas and their usage.
 #include "agent/api/http/agent_operations.hpp"
 #include "agent/api/json/known_keys.hpp"
 #include "agent/api/json/quotas.hpp"
+#include "agent/api/routes/routes.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/strings.hpp"
 #include "engine/schema/json.hpp"
@@ -10,10 +10,8 @@
 namespace drover::agent {
 namespace {
 
-void list_quota_objects(const ExchangePtr& exchange, const Rest& rest,
-                        schema::Nothing* (schema::Query::*choose)()) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
+template <schema::Nothing* (schema::Query::*choose)()>
+void list_quota_objects(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     (request->mutable_query()->*choose)();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
@@ -81,40 +79,42 @@ void write_quota(const ExchangePtr& exchange, const std::string& name) {
     });
 }
 
+template <std::string* (schema::Query::*choose)()>
+void show_quota_object(const ExchangePtr& exchange, const std::string& name) {
+    auto request = exchange->envelope();
+    *(request->mutable_query()->*choose)() = name;
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        const auto& usages = response.quotas().usages();
+        one.answer(usages.empty() ? schema::to_json_value(response.quota())
+                                  : schema::to_json_value(usages[0]),
+                   &response);
+    });
+}
+
+void delete_quota(const ExchangePtr& exchange, const std::string& name) {
+    auto request = exchange->envelope();
+    request->set_delete_quota(name);
+    exchange->ask(std::move(request), answer_without_body);
+}
+
 }  // namespace
 
-void route_quotas(const ExchangePtr& exchange, const Rest& rest) {
-    list_quota_objects(exchange, rest, &schema::Query::mutable_list_quotas);
-}
-
-void route_quota_usages(const ExchangePtr& exchange, const Rest& rest) {
-    list_quota_objects(exchange, rest, &schema::Query::mutable_list_quota_usages);
-}
-
-void route_quota(const ExchangePtr& exchange, const Rest& rest) {
-    const bool is_usage = rest.size() == 2 && rest[0] == "usage";
-    if (rest.size() > 1 && !is_usage) return exchange->fail(404, "");
-    const std::string name = rest.empty() ? "" : rest.back();
-    if (name.empty() && !exchange->is_write()) return exchange->fail(400, "Missing Quota Name");
-    auto request = exchange->envelope();
-    if (exchange->is_get()) {
-        schema::Query& query = *request->mutable_query();
-        *(is_usage ? query.mutable_quota_usage() : query.mutable_quota()) = name;
-        return exchange->query(
-            std::move(request), [](Exchange& one, const schema::Response& response) {
-                const auto& usages = response.quotas().usages();
-                one.answer(usages.empty() ? schema::to_json_value(response.quota())
-                                          : schema::to_json_value(usages[0]),
-                           &response);
-            });
-    }
-    if (is_usage || (!exchange->is_write() && !exchange->is_delete()))
-        return exchange->invalid_method();
-    if (!exchange->is_delete()) return write_quota(exchange, name);
-    request->set_delete_quota(name);
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer_empty(&response);
-    });
+Routes quota_routes() {
+    using schema::Query;
+    const RouteBody body = replicated(small_body(object_of<schema::QuotaSpec>()));
+    return {
+        {on_get, "/v1/quotas", list_quota_objects<&Query::mutable_list_quotas>, any_token,
+         array_of<schema::QuotaSpec>()},
+        {on_get, "/v1/quota-usages", list_quota_objects<&Query::mutable_list_quota_usages>,
+         "quota:read", array_of<schema::QuotaUsage>()},
+        {on_write, "/v1/quota", write_quota, "quota:write", no_content, body},
+        {on_get, "/v1/quota/{name}", show_quota_object<&Query::mutable_quota>, "quota:read",
+         object_of<schema::QuotaSpec>()},
+        {on_write, "/v1/quota/{name}", write_quota, "quota:write", no_content, body},
+        {on_delete, "/v1/quota/{name}", delete_quota, "quota:write", no_content},
+        {on_get, "/v1/quota/usage/{name}", show_quota_object<&Query::mutable_quota_usage>,
+         "quota:read", object_of<schema::QuotaUsage>()},
+    };
 }
 
 }  // namespace drover::agent

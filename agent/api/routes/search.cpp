@@ -120,11 +120,7 @@ private:
     schema::Response last_, refusal_;
 };
 
-}  // namespace
-
-void route_search(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_write()) return exchange->invalid_method();
+void search_by_prefix(const ExchangePtr& exchange) {
     const auto body = exchange->body();
     if (!body) return;
     std::string wanted = string_of(*body, "Context");
@@ -138,6 +134,14 @@ void route_search(const ExchangePtr& exchange, const Rest& rest) {
         std::make_shared<Search>(exchange, string_of(*body, "Prefix"), std::move(wanted));
     // A prefix that no id can have is answered without a further question.
     exchange->require("known", [search](Exchange&) { search->next(); });
+}
+
+}  // namespace
+
+Routes search_routes() {
+    return {
+        {on_write, "/v1/search", search_by_prefix, by_content, free_form, small_body()},
+    };
 }
 
 }  // namespace drover::agent

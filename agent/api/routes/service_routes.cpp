@@ -57,16 +57,10 @@ void delete_instance(const ExchangePtr& exchange, const std::string& name, const
     auto request = exchange->envelope();
     request->mutable_remove_service()->set_service_name(name);
     request->mutable_remove_service()->set_id(id);
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer_empty(&response);
-    });
+    exchange->ask(std::move(request), answer_without_body);
 }
 
-}  // namespace
-
-void route_services(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
+void list_services(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_services();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
@@ -77,33 +71,32 @@ void route_services(const ExchangePtr& exchange, const Rest& rest) {
     });
 }
 
-void route_service(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() > 2) return exchange->fail(400, "invalid URI");
-    if (rest.size() == 2) {
-        if (!exchange->is_delete()) return exchange->invalid_method();
-        return delete_instance(exchange, rest[0], rest[1]);
-    }
-    if (!rest.empty() && exchange->is_delete() && exchange->request().path.ends_with('/'))
-        return exchange->fail(400, "missing service id");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    if (rest.empty()) return exchange->fail(400, "missing service name");
-    show_service(exchange, rest[0]);
-}
-
-void route_job_services(const ExchangePtr& exchange, const std::string& id) {
-    if (!exchange->is_get()) return exchange->invalid_method();
+void list_job_services(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
     request->mutable_query()->set_job_services(id);
     query_instances(exchange, std::move(request));
 }
 
-void route_allocation_services(const ExchangePtr& exchange, const std::string& allocation) {
-    if (!exchange->is_get()) return exchange->invalid_method();
+void list_allocation_services(const ExchangePtr& exchange, const std::string& allocation) {
     const auto raw = raw_id(allocation);
     if (!raw) return exchange->fail(404, "allocation not found");
     auto request = exchange->envelope();
     request->mutable_query()->set_allocation_services(*raw);
     query_instances(exchange, std::move(request));
+}
+
+}  // namespace
+
+Routes service_routes() {
+    const Content instances = array_of<schema::ServiceRegistration>();
+    return {
+        {on_get, "/v1/services", list_services, "read-job", array_of<schema::NamespaceServices>()},
+        {on_get, "/v1/service/{name}", show_service, "read-job", instances},
+        {on_delete, "/v1/service/{name}/{id}", delete_instance, "delete-service-registration",
+         no_content},
+        {on_get, "/v1/job/{id+}/services", list_job_services, "read-job", instances},
+        {on_get, "/v1/allocation/{id}/services", list_allocation_services, "read-job", instances},
+    };
 }
 
 }  // namespace drover::agent

@@ -82,14 +82,11 @@ schema::JsonValue known_regions(const AgentFacts& facts) {
     return schema::JsonValue::Array(names.begin(), names.end());
 }
 
-}  // namespace
-
-void route_ui(const Exchange& exchange) {
-    const std::string_view path = exchange.request().path;
-    if (!exchange.is_get()) return exchange.invalid_method();
-    if (!path.starts_with(ui_root)) return redirect_to_ui(exchange);
+void serve_ui(const ExchangePtr& exchange) {
+    const std::string_view path = exchange->request().path;
+    if (!path.starts_with(ui_root)) return redirect_to_ui(*exchange);
     const std::string_view page = path.substr(ui_root.size());
-    const Config& config = exchange.backend().config();
+    const Config& config = exchange->backend().config();
     const UiFile* const index = config.ui.enabled ? find_ui_file("index.html") : nullptr;
     schema::JsonValue settings = schema::JsonValue::Object{{"Enabled", false}};
     if (index != nullptr) {
@@ -97,19 +94,28 @@ void route_ui(const Exchange& exchange) {
         settings.set("Region", config.region);
         settings.set("Release", std::string{own_release});
     }
-    if (page == "settings.json") return exchange.answer(settings);
+    if (page == "settings.json") return exchange->answer(settings);
     if (index == nullptr) {
         const std::string reason = config.ui.enabled ? "it was built with -DDROVER_UI=OFF"
                                                      : "its configuration sets ui.enabled = false";
         return answer_page(
-            exchange,
+            *exchange,
             "<!DOCTYPE html>\n<html lang=\"en\"><title>Drover</title><h1>Drover</h1>\n"
             "<p>This agent has no web interface, because " +
                 reason + ".</p></html>\n");
     }
-    if (page.starts_with("assets/")) return answer_asset(exchange, page);
-    if (config.server.enabled) settings.set("Regions", known_regions(exchange.backend().facts()));
-    answer_page(exchange, filled_index(index->uncompressed(), page, settings));
+    if (page.starts_with("assets/")) return answer_asset(*exchange, page);
+    if (config.server.enabled) settings.set("Regions", known_regions(exchange->backend().facts()));
+    answer_page(*exchange, filled_index(index->uncompressed(), page, settings));
+}
+
+}  // namespace
+
+Routes ui_routes() {
+    return {
+        {on_get, "/", serve_ui},
+        {on_get, "/ui/*", serve_ui, anyone, raw_bytes},
+    };
 }
 
 }  // namespace drover::agent

@@ -6,17 +6,16 @@
 #include "engine/views/feeds.hpp"
 
 namespace drover::agent {
+namespace {
 
-void route_view(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() > 1) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    const std::string name = rest.empty() ? "" : rest.front();
-    if (name == "socket") {
-        if (io::find_header(exchange->request().headers, "Upgrade") == nullptr)
-            return exchange->fail(
-                400, "this path is for web sockets: the request has no Upgrade header");
-        return exchange->view_sockets().accept(exchange);
-    }
+void open_view_socket(const ExchangePtr& exchange) {
+    if (io::find_header(exchange->request().headers, "Upgrade") == nullptr)
+        return exchange->fail(400,
+                              "this path is for web sockets: the request has no Upgrade header");
+    exchange->view_sockets().accept(exchange);
+}
+
+void show_view(const ExchangePtr& exchange, const std::string& name) {
     const io::HttpFields& parameters = exchange->request().query;
     auto request = view_request(*exchange, name, parameters,
                                 {"index", "wait", "stale", "consistent", "pretty"});
@@ -30,6 +29,17 @@ void route_view(const ExchangePtr& exchange, const Rest& rest) {
                 response);
         one.answer(schema::parse_json(json).value_or(schema::JsonValue{}), &response);
     });
+}
+
+}  // namespace
+
+Routes view_routes() {
+    return {
+        {on_get, "/v1/view/socket", open_view_socket, by_content, raw_bytes},
+        {on_get, "/v1/view/{name}", show_view, by_content},
+        // The error for the empty name lists the views.
+        {on_get, "/v1/view", show_view},
+    };
 }
 
 }  // namespace drover::agent

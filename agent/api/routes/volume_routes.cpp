@@ -1,7 +1,6 @@
-// Dispatches the routes of volumes and plugins.
-#include "agent/api/routes/csi_routes.hpp"
-#include "agent/api/routes/host_volume_routes.hpp"
+// /v1/volumes and /v1/plugins, which list the objects of the type that a parameter names.
 #include "agent/api/routes/routes.hpp"
+#include "agent/api/routes/volume_lists.hpp"
 
 namespace drover::agent {
 namespace {
@@ -22,46 +21,29 @@ void list_nothing(const ExchangePtr& exchange) {
     });
 }
 
-}  // namespace
-
-void route_volumes(const ExchangePtr& exchange, const Rest& rest) {
-    const std::string what = rest.empty() ? "" : rest[0];
-    if (what == "claim" && rest.size() == 2) {
-        if (!exchange->is_delete()) return exchange->invalid_method();
-        return delete_volume_claim(exchange, rest[1]);
-    }
-    if (rest.size() > 1) return exchange->fail(404, "");
-    if (what == "claims")
-        return exchange->is_get() ? list_volume_claims(exchange) : exchange->invalid_method();
-    if (!what.empty() && what != "external" && what != "snapshot") return exchange->fail(404, "");
-    if (what == "snapshot") return route_csi_snapshots(exchange);
-    if (what.empty() && exchange->is_write()) return route_csi_volume(exchange, "", "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    if (what == "external") return list_external_volumes(exchange);
+void list_volumes(const ExchangePtr& exchange) {
     const std::string type = exchange->text("type");
     if (!type.empty() && type != "csi" && type != "host") return exchange->fail(404, "");
     if (type == "csi") return list_csi_volumes(exchange);
     type == "host" ? list_host_volumes(exchange) : list_nothing(exchange);
 }
 
-void route_volume(const ExchangePtr& exchange, const Rest& rest) {
-    if ((rest.size() == 2 || rest.size() == 3) && rest[0] == "csi")
-        return route_csi_volume(exchange, rest[1], rest.size() == 3 ? rest[2] : "");
-    if (rest.size() >= 2 && rest[0] == "host") return route_host_volume(exchange, rest[1]);
-    exchange->fail(404, "");
-}
-
-void route_plugins(const ExchangePtr& exchange, const Rest& rest) {
+// An unknown type is reported before a wrong method, so this function gets every method.
+void list_plugins(const ExchangePtr& exchange) {
     const std::string type = exchange->text("type");
-    if (!rest.empty() || (!type.empty() && type != "csi")) return exchange->fail(404, "");
+    if (!type.empty() && type != "csi") return exchange->fail(404, "");
     if (!exchange->is_get()) return exchange->invalid_method();
     type.empty() ? list_nothing(exchange) : list_csi_plugins(exchange);
 }
 
-void route_plugin(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() < 2 || rest[0] != "csi") return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    show_csi_plugin(exchange, rest[1]);
+}  // namespace
+
+Routes volume_routes() {
+    return {
+        {on_get, "/v1/volumes", list_volumes, by_content},
+        {on_get, "/v1/plugins", list_plugins, any_token, array_of<schema::CsiPlugin>()},
+        {on_any, "/v1/plugins", list_plugins},
+    };
 }
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// Dispatches /v1/acl, and implements the routes of policies and roles.
+// The routes of ACL policies and roles.
 #include "agent/api/routes/access/acl_routes.hpp"
 
 #include <utility>
@@ -13,7 +13,6 @@ namespace {
 // ---- policies
 
 void list_acl_policies(const ExchangePtr& exchange) {
-    if (!exchange->is_get()) return exchange->invalid_method();
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_acl_policies();
     answer_list(exchange, std::move(request), [](const schema::Response& response) {
@@ -22,7 +21,6 @@ void list_acl_policies(const ExchangePtr& exchange) {
 }
 
 void list_own_acl_policies(const ExchangePtr& exchange) {
-    if (!exchange->is_get()) return exchange->invalid_method();
     auto request = exchange->envelope();
     request->mutable_query()->mutable_own_acl_policies();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
@@ -48,20 +46,13 @@ void write_acl_policy(const ExchangePtr& exchange, const std::string& name) {
         return exchange->fail(400, "the policy cannot be read: " + read.error().message);
     if (policy.name() != name)
         return exchange->fail(400, "ACL policy name does not match request path");
-    change_acl_quietly(exchange, std::move(request));
+    exchange->ask(std::move(request), answer_without_body);
 }
 
-void route_acl_policy(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.empty() || rest[0].empty()) return exchange->fail(400, "Missing Policy Name");
-    if (rest.size() != 1) return exchange->fail(404, "");
-    const std::string& name = rest[0];
-    if (name == "self") return list_own_acl_policies(exchange);
-    if (exchange->is_get()) return show_acl_policy(exchange, name);
-    if (exchange->is_write()) return write_acl_policy(exchange, name);
-    if (!exchange->is_delete()) return exchange->invalid_method();
+void delete_acl_policy(const ExchangePtr& exchange, const std::string& name) {
     auto request = exchange->envelope();
     request->mutable_change_acl()->set_remove_policy(name);
-    change_acl_quietly(exchange, std::move(request));
+    exchange->ask(std::move(request), answer_without_body);
 }
 
 // ---- roles
@@ -73,7 +64,6 @@ void answer_acl_role(Exchange& one, const schema::Response& response) {
 }
 
 void list_acl_roles(const ExchangePtr& exchange) {
-    if (!exchange->is_get()) return exchange->invalid_method();
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_acl_roles();
     answer_list(exchange, std::move(request), [](const schema::Response& response) {
@@ -81,72 +71,60 @@ void list_acl_roles(const ExchangePtr& exchange) {
     });
 }
 
-// `id` comes from the path, and is null if the path has none.
-void write_acl_role(const ExchangePtr& exchange, const std::string* id) {
+// `id` comes from the path, and is empty if the path has none.
+void write_acl_role(const ExchangePtr& exchange, const std::string& id) {
     const auto body = exchange->body();
     if (!body) return;
     auto request = exchange->envelope();
     schema::AclRole& role = *request->mutable_change_acl()->mutable_put_role();
     if (auto read = schema::from_json_value(*body, role); !read)
         return exchange->fail(400, "the role cannot be read: " + read.error().message);
-    if (id != nullptr && raw_id(*id) != role.id())
+    if (!id.empty() && raw_id(id) != role.id())
         return exchange->fail(400, "ACL role ID does not match request path");
     exchange->ask(std::move(request), answer_acl_role);
 }
 
-void show_acl_role_by_name(const ExchangePtr& exchange, const Rest& rest) {
-    if (!exchange->is_get()) return exchange->invalid_method();
-    if (rest.size() != 2 || rest[0] != "name") return exchange->fail(400, "invalid URI");
-    if (rest[1].empty()) return exchange->fail(400, "missing ACL role name");
+void show_acl_role_by_name(const ExchangePtr& exchange, const std::string& name) {
     auto request = exchange->envelope();
-    request->mutable_query()->set_acl_role_by_name(rest[1]);
+    request->mutable_query()->set_acl_role_by_name(name);
     exchange->query(std::move(request), answer_acl_role);
 }
 
 // An id that is not a UUID is sent as one that matches no role, so that the servers still check the
 // caller's permission first.
-void route_acl_role(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.empty())
-        return exchange->is_write() ? write_acl_role(exchange, nullptr)
-                                    : exchange->invalid_method();
-    if (rest.size() > 1) return show_acl_role_by_name(exchange, rest);
-    const std::string& id = rest[0];
-    if (id.empty()) return exchange->fail(400, "missing ACL role ID");
-    if (exchange->is_write()) return write_acl_role(exchange, &id);
+void show_acl_role(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
-    if (exchange->is_get()) {
-        request->mutable_query()->set_acl_role(raw_id(id).value_or(""));
-        return exchange->query(std::move(request), answer_acl_role);
-    }
-    if (!exchange->is_delete()) return exchange->invalid_method();
+    request->mutable_query()->set_acl_role(raw_id(id).value_or(""));
+    exchange->query(std::move(request), answer_acl_role);
+}
+
+void delete_acl_role(const ExchangePtr& exchange, const std::string& id) {
+    auto request = exchange->envelope();
     request->mutable_change_acl()->set_remove_role(raw_id(id).value_or(""));
-    change_acl_quietly(exchange, std::move(request));
+    exchange->ask(std::move(request), answer_without_body);
 }
 
 }  // namespace
 
-void change_acl_quietly(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request) {
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer_empty(&response);
-    });
-}
-
-void route_acl(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.empty()) return exchange->fail(404, "");
-    const std::string& part = rest[0];
-    Rest below{rest.begin() + 1, rest.end()};
-    // A trailing slash counts as an empty id, so that a script with an unset variable does not
-    // create a new object.
-    if (exchange->request().path.ends_with('/')) below.emplace_back();
-    if (part == "policy") return route_acl_policy(exchange, below);
-    if (part == "role") return route_acl_role(exchange, below);
-    if (part == "token") return route_acl_token(exchange, below);
-    if (!below.empty()) return exchange->fail(404, "");
-    if (part == "policies") return list_acl_policies(exchange);
-    if (part == "roles") return list_acl_roles(exchange);
-    if (part == "tokens") return route_acl_tokens(exchange);
-    if (part == "bootstrap") return route_acl_bootstrap(exchange);
-    exchange->fail(404, "");
+Routes acl_routes() {
+    const Content policies = array_of<schema::AclPolicy>("Hash");
+    const Content role = object_of<schema::AclRole>("Hash");
+    const RouteBody role_body = replicated(large_body(object_of<schema::AclRole>()));
+    return {
+        {on_get, "/v1/acl/policies", list_acl_policies, any_token, policies},
+        {on_get, "/v1/acl/policy/self", list_own_acl_policies, any_token, policies},
+        {on_get, "/v1/acl/policy/{name}", show_acl_policy, by_content,
+         object_of<schema::AclPolicy>("Hash RulesJSON")},
+        {on_write, "/v1/acl/policy/{name}", write_acl_policy, "management", no_content,
+         replicated(large_body(object_of<schema::AclPolicy>()))},
+        {on_delete, "/v1/acl/policy/{name}", delete_acl_policy, "management", no_content},
+        {on_get, "/v1/acl/roles", list_acl_roles, any_token, array_of<schema::AclRole>("Hash")},
+        {on_write, "/v1/acl/role", write_acl_role, "management", role, role_body},
+        {on_get, "/v1/acl/role/{id}", show_acl_role, by_content, role},
+        {on_write, "/v1/acl/role/{id}", write_acl_role, "management", role, role_body},
+        {on_delete, "/v1/acl/role/{id}", delete_acl_role, "management", no_content},
+        {on_get, "/v1/acl/role/name/{name}", show_acl_role_by_name, by_content, role},
+    };
 }
 
 }  // namespace drover::agent

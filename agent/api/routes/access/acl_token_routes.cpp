@@ -46,7 +46,6 @@ JsonValue acls_disabled_token() {
 }
 
 void show_own_acl_token(const ExchangePtr& exchange) {
-    if (!exchange->is_get()) return exchange->invalid_method();
     auto request = exchange->envelope();
     request->mutable_query()->mutable_own_acl_token();
     if (exchange->backend().config().security.acl.enabled)
@@ -68,13 +67,13 @@ std::string new_token_error(const schema::AclToken& token) {
     return {};
 }
 
-// `accessor` comes from the path, and is null if the path has none.
-void write_acl_token(const ExchangePtr& exchange, const std::string* accessor) {
+// `accessor` comes from the path, and is empty if the path has none.
+void write_acl_token(const ExchangePtr& exchange, const std::string& accessor) {
     auto body = exchange->body();
     if (!body) return;
     auto token = token_from_json(std::move(*body));
     if (!token) return exchange->fail(400, "the token cannot be read: " + token.error().message);
-    if (accessor != nullptr && raw_id(*accessor) != token->accessor_id())
+    if (!accessor.empty() && raw_id(accessor) != token->accessor_id())
         return exchange->fail(400, "ACL token accessor does not match request path");
     if (token->accessor_id().empty()) {
         if (const std::string flaw = new_token_error(*token); !flaw.empty())
@@ -94,11 +93,10 @@ void delete_acl_token(const ExchangePtr& exchange, const std::string& accessor) 
     }
     auto request = exchange->envelope();
     request->mutable_change_acl()->set_remove_token(*id);
-    change_acl_quietly(exchange, std::move(request));
+    exchange->ask(std::move(request), answer_without_body);
 }
 
 void make_one_time_token(const ExchangePtr& exchange) {
-    if (!exchange->is_write()) return exchange->invalid_method();
     auto request = exchange->envelope();
     request->mutable_change_acl()->mutable_put_one_time_token();
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
@@ -112,7 +110,6 @@ void make_one_time_token(const ExchangePtr& exchange) {
 }
 
 void exchange_one_time_token(const ExchangePtr& exchange) {
-    if (!exchange->is_write()) return exchange->invalid_method();
     const auto secret = secret_in_body(exchange, "OneTimeSecretID");
     if (!secret) return;
     auto request = exchange->envelope();
@@ -126,10 +123,7 @@ void exchange_one_time_token(const ExchangePtr& exchange) {
     });
 }
 
-}  // namespace
-
-void route_acl_bootstrap(const ExchangePtr& exchange) {
-    if (!exchange->is_write()) return exchange->invalid_method();
+void bootstrap_acls(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     schema::AclToken& token = *request->mutable_change_acl()->mutable_bootstrap()->mutable_token();
     if (!exchange->request().body.empty()) {
@@ -140,8 +134,7 @@ void route_acl_bootstrap(const ExchangePtr& exchange) {
     exchange->ask(std::move(request), answer_acl_token);
 }
 
-void route_acl_tokens(const ExchangePtr& exchange) {
-    if (!exchange->is_get()) return exchange->invalid_method();
+void list_acl_tokens(const ExchangePtr& exchange) {
     const auto only_global = exchange->truth("global");
     if (!only_global) return;
     auto request = exchange->envelope();
@@ -151,23 +144,32 @@ void route_acl_tokens(const ExchangePtr& exchange) {
     });
 }
 
-void route_acl_token(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.empty())
-        return exchange->is_write() ? write_acl_token(exchange, nullptr)
-                                    : exchange->invalid_method();
-    if (rest.size() == 2 && rest[0] == "onetime" && rest[1] == "exchange")
-        return exchange_one_time_token(exchange);
-    if (rest.size() != 1) return exchange->fail(404, "");
-    const std::string& accessor = rest[0];
-    if (accessor.empty()) return exchange->fail(400, "Missing Token Accessor");
-    if (accessor == "self") return show_own_acl_token(exchange);
-    if (accessor == "onetime") return make_one_time_token(exchange);
-    if (exchange->is_write()) return write_acl_token(exchange, &accessor);
-    if (exchange->is_delete()) return delete_acl_token(exchange, accessor);
-    if (!exchange->is_get()) return exchange->invalid_method();
+void show_acl_token(const ExchangePtr& exchange, const std::string& accessor) {
     auto request = exchange->envelope();
     request->mutable_query()->set_acl_token(raw_id(accessor).value_or(""));
     exchange->query(std::move(request), answer_acl_token);
+}
+
+}  // namespace
+
+Routes acl_token_routes() {
+    const Content token = object_of<schema::AclToken>("Hash ExpirationTTL");
+    const RouteBody token_body = replicated(large_body(token));
+    return {
+        {on_write, "/v1/acl/bootstrap", bootstrap_acls, anyone, token, open_body()},
+        {on_get, "/v1/acl/tokens", list_acl_tokens, "management",
+         array_of<schema::AclToken>("Hash")},
+        {on_write, "/v1/acl/token", write_acl_token, "management", token, token_body},
+        {on_get, "/v1/acl/token/{accessor}", show_acl_token, by_content, token},
+        {on_write, "/v1/acl/token/{accessor}", write_acl_token, "management", token, token_body},
+        {on_delete, "/v1/acl/token/{accessor}", delete_acl_token, "management", no_content},
+        {on_get, "/v1/acl/token/self", show_own_acl_token, any_token, token},
+        {on_write, "/v1/acl/token/onetime", make_one_time_token, any_token,
+         in_member("OneTimeToken", object_of<schema::OneTimeToken>()),
+         replicated(small_body(no_content))},
+        {on_write, "/v1/acl/token/onetime/exchange", exchange_one_time_token, anyone,
+         in_member("Token", token), open_body()},
+    };
 }
 
 }  // namespace drover::agent

@@ -68,20 +68,15 @@ Result<JsonValue> introduction_payload(const JsonValue& body) {
     return payload;
 }
 
-}  // namespace
-
-void route_well_known(const ExchangePtr& exchange, const Rest& rest) {
-    const bool wants_keys = rest == Rest{"jwks.json"};
-    if (!wants_keys && rest != Rest{"openid-configuration"}) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    auto request =
-        identity_call(*exchange, wants_keys ? secrets::public_keys_call : secrets::issuer_call);
-    exchange->ask(std::move(request), wants_keys ? answer_public_keys : answer_discovery);
+void show_public_keys(const ExchangePtr& exchange) {
+    exchange->ask(identity_call(*exchange, secrets::public_keys_call), answer_public_keys);
 }
 
-void route_introduction(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest != Rest{"client-introduction-token"}) return exchange->fail(404, "");
-    if (!exchange->is_write()) return exchange->invalid_method();
+void show_oidc_discovery(const ExchangePtr& exchange) {
+    exchange->ask(identity_call(*exchange, secrets::issuer_call), answer_discovery);
+}
+
+void make_introduction_token(const ExchangePtr& exchange) {
     const auto body =
         exchange->request().body.empty() ? std::optional{JsonValue{}} : exchange->body();
     if (!body) return;
@@ -98,10 +93,9 @@ void route_introduction(const ExchangePtr& exchange, const Rest& rest) {
     });
 }
 
-void route_node_identity(const ExchangePtr& exchange, const Rest& rest) {
-    const bool renews = rest == Rest{"renew"};
-    if (!renews && !rest.empty()) return exchange->fail(404, "");
-    if (renews ? !exchange->is_write() : !exchange->is_get()) return exchange->invalid_method();
+// A read shows the node's identity, and a write renews it.
+void ask_for_node_identity(const ExchangePtr& exchange) {
+    const bool renews = exchange->is_write();
     std::string requested_node = exchange->text("node_id");
     if (renews && !exchange->request().body.empty()) {
         const auto body = exchange->body();
@@ -121,6 +115,20 @@ void route_node_identity(const ExchangePtr& exchange, const Rest& rest) {
             if (!node) return one.fail(404, "Unknown node " + drover::quoted(named));
             answer_with_result(one.shared_from_this(), *node, task_request);
         });
+}
+
+}  // namespace
+
+Routes identity_routes() {
+    return {
+        {on_get, "/.well-known/jwks.json", show_public_keys, anyone},
+        {on_get, "/.well-known/openid-configuration", show_oidc_discovery, anyone},
+        {on_write, "/v1/acl/identity/client-introduction-token", make_introduction_token,
+         "node:write", free_form, replicated(large_body())},
+        {on_get, "/v1/client/identity", ask_for_node_identity, "node:read"},
+        {on_write, "/v1/client/identity/renew", ask_for_node_identity, "node:write", free_form,
+         small_body()},
+    };
 }
 
 }  // namespace drover::agent

@@ -81,13 +81,12 @@ void remove_root_key(const ExchangePtr& exchange, const std::string& id) {
 
 }  // namespace
 
-void route_root_keyring(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() == 1 && rest[0] == "keys")
-        return exchange->is_get() ? list_root_keyring(exchange) : exchange->invalid_method();
-    if (rest.size() == 1 && rest[0] == "rotate")
-        return exchange->is_write() ? rotate_root_keyring(exchange) : exchange->invalid_method();
-    if (rest.size() != 2 || rest[0] != "key") return exchange->fail(404, "");
-    return exchange->is_delete() ? remove_root_key(exchange, rest[1]) : exchange->invalid_method();
+Routes keyring_routes() {
+    return {
+        {on_get, "/v1/operator/keyring/keys", list_root_keyring, "keyring-read"},
+        {on_write, "/v1/operator/keyring/rotate", rotate_root_keyring, "keyring-rotate"},
+        {on_delete, "/v1/operator/keyring/key/{id}", remove_root_key, "keyring-delete"},
+    };
 }
 
 }  // namespace drover::agent

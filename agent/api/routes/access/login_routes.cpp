@@ -43,63 +43,66 @@ void answer_login_rows(Exchange& one, const schema::Response& response) {
     one.answer(std::move(list), &response);
 }
 
-void answer_login_row_deleted(Exchange& one, const schema::Response& response) {
-    one.answer_empty(&response);
-}
-
-// `name` comes from the path, and is null if the path has none.
-void write_auth_method(const ExchangePtr& exchange, const std::string* name) {
+// `name` comes from the path, and is empty if the path has none.
+void write_auth_method(const ExchangePtr& exchange, const std::string& name) {
     auto body = exchange->body();
     if (!body) return;
     auto method = auth_method_from_json(std::move(*body));
     if (!method) return exchange->fail(400, "auth method 0 invalid: " + method.error().message);
-    if (name != nullptr && method->name() != *name)
+    if (!name.empty() && method->name() != name)
         return exchange->fail(400, "ACL auth-method name does not match request path");
     auto request = exchange->envelope();
     *request->mutable_change_acl()->mutable_put_auth_method() = std::move(*method);
     exchange->ask(std::move(request), answer_written_method);
 }
 
-void route_auth_method(const ExchangePtr& exchange, const std::string* name) {
-    if (exchange->is_write()) return write_auth_method(exchange, name);
-    if (name == nullptr) return exchange->invalid_method();
+void list_auth_methods(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
-    if (exchange->is_get()) {
-        request->mutable_query()->set_auth_method(*name);
-        return exchange->query(std::move(request), answer_login_row);
-    }
-    if (!exchange->is_delete()) return exchange->invalid_method();
-    request->mutable_change_acl()->set_remove_auth_method(*name);
-    exchange->ask(std::move(request), answer_login_row_deleted);
+    request->mutable_query()->mutable_list_auth_methods();
+    exchange->query(std::move(request), answer_login_rows);
 }
 
-void write_binding_rule(const ExchangePtr& exchange, const std::string* id) {
+void show_auth_method(const ExchangePtr& exchange, const std::string& name) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_auth_method(name);
+    exchange->query(std::move(request), answer_login_row);
+}
+
+void delete_auth_method(const ExchangePtr& exchange, const std::string& name) {
+    auto request = exchange->envelope();
+    request->mutable_change_acl()->set_remove_auth_method(name);
+    exchange->ask(std::move(request), answer_without_body);
+}
+
+void write_binding_rule(const ExchangePtr& exchange, const std::string& id) {
     const auto body = exchange->body();
     if (!body) return;
     auto request = exchange->envelope();
     schema::AclBindingRule& rule = *request->mutable_change_acl()->mutable_put_binding_rule();
     if (auto read = schema::from_json_value(*body, rule); !read)
         return exchange->fail(400, "binding rule 0 invalid: " + read.error().message);
-    if (id != nullptr && rule.id().empty()) rule.set_id(raw_id(*id).value_or(""));
-    if (id != nullptr && raw_id(*id) != rule.id())
+    if (!id.empty() && rule.id().empty()) rule.set_id(raw_id(id).value_or(""));
+    if (!id.empty() && raw_id(id) != rule.id())
         return exchange->fail(400, "ACL binding rule ID does not match request path");
     exchange->ask(std::move(request), answer_login_row);
 }
 
-void route_binding_rule(const ExchangePtr& exchange, const std::string* id) {
-    if (exchange->is_write()) return write_binding_rule(exchange, id);
-    if (id == nullptr) return exchange->invalid_method();
-    // An invalid id is sent as all zeros, which matches no rule, so that the servers still check
-    // the caller's permission first.
-    const std::string raw = raw_id(*id).value_or(std::string(16, '\0'));
+void list_binding_rules(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
-    if (exchange->is_get()) {
-        request->mutable_query()->set_binding_rule(raw);
-        return exchange->query(std::move(request), answer_login_row);
-    }
-    if (!exchange->is_delete()) return exchange->invalid_method();
-    request->mutable_change_acl()->set_remove_binding_rule(raw);
-    exchange->ask(std::move(request), answer_login_row_deleted);
+    request->mutable_query()->mutable_list_binding_rules();
+    exchange->query(std::move(request), answer_login_rows);
+}
+
+void show_binding_rule(const ExchangePtr& exchange, const std::string& id) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_binding_rule(raw_id_or_nil(id));
+    exchange->query(std::move(request), answer_login_row);
+}
+
+void delete_binding_rule(const ExchangePtr& exchange, const std::string& id) {
+    auto request = exchange->envelope();
+    request->mutable_change_acl()->set_remove_binding_rule(raw_id_or_nil(id));
+    exchange->ask(std::move(request), answer_without_body);
 }
 
 void answer_login_call(Exchange& one, const schema::Response& response) {
@@ -117,7 +120,6 @@ void answer_login_call(Exchange& one, const schema::Response& response) {
 }
 
 void make_login_call(const ExchangePtr& exchange, const char* name) {
-    if (!exchange->is_write()) return exchange->invalid_method();
     const auto body = exchange->body();
     if (!body) return;
     auto request = exchange->envelope();
@@ -128,32 +130,43 @@ void make_login_call(const ExchangePtr& exchange, const char* name) {
     exchange->ask(std::move(request), answer_login_call);
 }
 
+void log_in_with_jwt(const ExchangePtr& exchange) { make_login_call(exchange, login::jwt_call); }
+
+void begin_oidc_login(const ExchangePtr& exchange) {
+    make_login_call(exchange, login::auth_url_call);
+}
+
+void complete_oidc_login(const ExchangePtr& exchange) {
+    make_login_call(exchange, login::complete_auth_call);
+}
+
 }  // namespace
 
-void route_login(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.empty() || rest.size() > 2) return exchange->fail(404, "");
-    const std::string* const below = rest.size() == 2 ? &rest[1] : nullptr;
-    // A trailing slash counts as an empty id, so that a script with an unset variable does not
-    // create a new object.
-    if (below == nullptr && exchange->request().path.ends_with('/')) {
-        if (rest[0] == "auth-method") return exchange->fail(400, "missing ACL auth-method name");
-        if (rest[0] == "binding-rule") return exchange->fail(400, "missing ACL binding rule ID");
-    }
-    if (rest[0] == "auth-method") return route_auth_method(exchange, below);
-    if (rest[0] == "binding-rule") return route_binding_rule(exchange, below);
-    const std::string path = below == nullptr ? rest[0] : rest[0] + '/' + *below;
-    if (path == "login") return make_login_call(exchange, login::jwt_call);
-    if (path == "oidc/auth-url") return make_login_call(exchange, login::auth_url_call);
-    if (path == "oidc/complete-auth") return make_login_call(exchange, login::complete_auth_call);
-    if (path != "auth-methods" && path != "binding-rules") return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    auto request = exchange->envelope();
-    if (path == "auth-methods") {
-        request->mutable_query()->mutable_list_auth_methods();
-    } else {
-        request->mutable_query()->mutable_list_binding_rules();
-    }
-    exchange->query(std::move(request), answer_login_rows);
+Routes login_routes() {
+    const Content method = object_of<schema::AclAuthMethod>("Hash MaxTokenTTL Config Warnings");
+    const RouteBody method_body =
+        replicated(large_body(object_of<schema::AclAuthMethod>("MaxTokenTTL Config")));
+    const Content rule = object_of<schema::AclBindingRule>("Hash");
+    const RouteBody rule_body = replicated(large_body(object_of<schema::AclBindingRule>()));
+    const Content token = object_of<schema::AclToken>("Hash ExpirationTTL");
+    return {
+        {on_get, "/v1/acl/auth-methods", list_auth_methods, anyone,
+         array_of<schema::AclAuthMethod>("Hash")},
+        {on_write, "/v1/acl/auth-method", write_auth_method, "management", method, method_body},
+        {on_get, "/v1/acl/auth-method/{name}", show_auth_method, "management", method},
+        {on_write, "/v1/acl/auth-method/{name}", write_auth_method, "management", method,
+         method_body},
+        {on_delete, "/v1/acl/auth-method/{name}", delete_auth_method, "management", no_content},
+        {on_get, "/v1/acl/binding-rules", list_binding_rules, "management",
+         array_of<schema::AclBindingRule>("Hash")},
+        {on_write, "/v1/acl/binding-rule", write_binding_rule, "management", rule, rule_body},
+        {on_get, "/v1/acl/binding-rule/{id}", show_binding_rule, "management", rule},
+        {on_write, "/v1/acl/binding-rule/{id}", write_binding_rule, "management", rule, rule_body},
+        {on_delete, "/v1/acl/binding-rule/{id}", delete_binding_rule, "management", no_content},
+        {on_write, "/v1/acl/login", log_in_with_jwt, anyone, token, open_body()},
+        {on_write, "/v1/acl/oidc/auth-url", begin_oidc_login, anyone, free_form, open_body()},
+        {on_write, "/v1/acl/oidc/complete-auth", complete_oidc_login, anyone, token, open_body()},
+    };
 }
 
 }  // namespace drover::agent

@@ -174,11 +174,7 @@ void change_variable_at(const ExchangePtr& exchange, const std::string& path) {
     });
 }
 
-}  // namespace
-
-void route_variables(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
+void list_variables(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_variables();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
@@ -189,17 +185,24 @@ void route_variables(const ExchangePtr& exchange, const Rest& rest) {
     });
 }
 
-void route_variable(const ExchangePtr& exchange, const Rest& rest) {
-    std::string path;
-    for (const std::string& part : rest) path += (path.empty() ? "" : "/") + part;
-    if (path.empty()) return exchange->fail(400, "missing variable path");
-    if (exchange->is_write() || exchange->is_delete()) return change_variable_at(exchange, path);
-    if (!exchange->is_get()) return exchange->fail(400, "Invalid method");
+void show_variable(const ExchangePtr& exchange, const std::string& path) {
     auto request = exchange->envelope();
     request->mutable_query()->set_variable(path);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
         one.answer(whole_variable(response.variable()), &response);
     });
+}
+
+}  // namespace
+
+Routes variable_routes() {
+    return {
+        {on_get, "/v1/vars", list_variables, any_token},
+        {on_get, "/v1/var/{path+}", show_variable, "variable:read"},
+        {on_write, "/v1/var/{path+}", change_variable_at, "variable:write", free_form,
+         small_body()},
+        {on_delete, "/v1/var/{path+}", change_variable_at, "variable:destroy", no_content},
+    };
 }
 
 }  // namespace drover::agent

@@ -92,11 +92,7 @@ void set_worker_config(Exchange& exchange) {
     answer_worker_config(exchange);
 }
 
-}  // namespace
-
-void route_servers(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get() && !exchange->is_write()) return exchange->invalid_method();
+void read_or_set_servers(const ExchangePtr& exchange) {
     exchange->require_even_without_leader(need_of_method(*exchange), [](Exchange& one) {
         if (!one.backend().config().client.enabled) return one.fail(501, "Invalid method");
         if (one.is_write()) return set_servers(one.shared_from_this());
@@ -104,16 +100,26 @@ void route_servers(const ExchangePtr& exchange, const Rest& rest) {
     });
 }
 
-void route_schedulers(const ExchangePtr& exchange, const Rest& rest) {
-    const bool of_config = rest == Rest{"config"};
-    if (!of_config && !rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get() && !(of_config && exchange->is_write()))
-        return exchange->invalid_method();
-    exchange->require_even_without_leader(need_of_method(*exchange), [of_config](Exchange& one) {
+template <void (*work)(Exchange&)>
+void on_servers_only(const ExchangePtr& exchange) {
+    exchange->require_even_without_leader(need_of_method(*exchange), [](Exchange& one) {
         if (!one.backend().config().server.enabled) return one.fail(400, "Server only endpoint");
-        if (one.is_write()) return set_worker_config(one);
-        of_config ? answer_worker_config(one) : answer_workers(one);
+        work(one);
     });
+}
+
+}  // namespace
+
+Routes agent_part_routes() {
+    return {
+        {on_get, "/v1/agent/servers", read_or_set_servers, "agent:read"},
+        {on_write, "/v1/agent/servers", read_or_set_servers, "agent:write", no_content},
+        {on_get, "/v1/agent/schedulers", on_servers_only<answer_workers>, "agent:read"},
+        {on_get, "/v1/agent/schedulers/config", on_servers_only<answer_worker_config>,
+         "agent:read"},
+        {on_write, "/v1/agent/schedulers/config", on_servers_only<set_worker_config>, "agent:write",
+         free_form, large_body()},
+    };
 }
 
 }  // namespace drover::agent

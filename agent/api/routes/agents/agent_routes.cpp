@@ -97,20 +97,9 @@ void agent_health(const ExchangePtr& exchange) {
     });
 }
 
-}  // namespace
-
-void route_agent(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() != 1) return exchange->fail(404, "");
-    if (rest[0] == "force-leave") return route_force_leave(exchange);
-    if (rest[0] == "join") return route_join(exchange);
-    if (!exchange->is_get()) return exchange->invalid_method();
-    if (rest[0] == "members")
-        return exchange->require_even_without_leader("node:read", agent_members);
-    if (rest[0] == "health") return agent_health(exchange);
-    exchange->fail(404, "");
+void list_members(const ExchangePtr& exchange) {
+    exchange->require_even_without_leader("node:read", agent_members);
 }
-
-namespace {
 
 void raft_configuration(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
@@ -228,25 +217,15 @@ void remove_peer(const ExchangePtr& exchange) {
 
 }  // namespace
 
-void route_operator(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() == 2 && rest[0] == "upgrade") return route_upgrade(exchange, rest);
-    if (rest.size() == 2 && rest[0] == "scheduler") return route_scheduler(exchange, rest);
-    if (rest.size() == 1 && rest[0] == "what-if") return route_what_if(exchange);
-    if (rest.size() == 1 && rest[0] == "snapshot") return route_snapshot(exchange);
-    if (rest == Rest{"snapshot", "schedule"}) return route_snapshot_schedule(exchange);
-    if (rest.size() != 2 || rest[0] != "raft") return exchange->fail(404, "");
-    if (rest[1] == "configuration") {
-        return exchange->is_get() ? raft_configuration(exchange) : exchange->fail(405, "");
-    }
-    if (rest[1] == "state")
-        return exchange->is_get() ? raft_state(exchange) : exchange->invalid_method();
-    if (rest[1] == "peer") {
-        return exchange->is_delete() ? remove_peer(exchange) : exchange->fail(404, "");
-    }
-    if (rest[1] == "transfer-leadership") {
-        return exchange->is_write() ? transfer_leadership(exchange) : exchange->invalid_method();
-    }
-    exchange->fail(404, "");
+Routes agent_routes() {
+    return {
+        {on_get, "/v1/agent/members", list_members, "node:read"},
+        {on_get, "/v1/agent/health", agent_health, anyone},
+        {on_get, "/v1/operator/raft/configuration", raft_configuration, "management"},
+        {on_get, "/v1/operator/raft/state", raft_state, "operator:read"},
+        {on_delete, "/v1/operator/raft/peer", remove_peer, "management", no_content},
+        {on_write, "/v1/operator/raft/transfer-leadership", transfer_leadership, "management"},
+    };
 }
 
 }  // namespace drover::agent

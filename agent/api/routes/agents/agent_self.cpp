@@ -295,17 +295,21 @@ JsonValue own_member_json(const AgentFacts& facts) {
     return none;
 }
 
-}  // namespace
-
-void route_self(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
+void show_agent_self(const ExchangePtr& exchange) {
     exchange->require_even_without_leader("agent:read", [](Exchange& one) {
         const Inspector& inspector = inspector_of(one);
         one.answer(JsonValue::Object{{"config", config_json(one.backend().config(), inspector)},
                                      {"member", own_member_json(one.backend().facts())},
                                      {"stats", inspector.stats()}});
     });
+}
+
+}  // namespace
+
+Routes agent_self_routes() {
+    return {
+        {on_get, "/v1/agent/self", show_agent_self, "agent:read"},
+    };
 }
 
 }  // namespace drover::agent

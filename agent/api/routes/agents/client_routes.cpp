@@ -1,8 +1,6 @@
 // What a node tells about itself: the use of the machine and of its allocations.
 #include "agent/api/answers/file_answer.hpp"
-#include "agent/api/routes/agents/command_routes.hpp"
 #include "agent/api/routes/agents/inspection_routes.hpp"
-#include "agent/api/routes/agents/task_routes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/streams/required_capabilities.hpp"
 
@@ -19,7 +17,8 @@ void answer(const ExchangePtr& exchange, const Uuid& node, const TaskRequest& wi
 }
 
 // Of the node that is named, or of the agent's own.
-void ask_node(const ExchangePtr& exchange, Kind kind) {
+template <Kind kind>
+void ask_node(const ExchangePtr& exchange) {
     const std::string own = exchange->backend().facts().node_id;
     const std::string named = exchange->text("node_id");
     if (own.empty() && named.empty())
@@ -35,7 +34,6 @@ void ask_node(const ExchangePtr& exchange, Kind kind) {
 
 // The servers do not know such a node, so they cannot pass the request on to it.
 void abandon_cluster(const ExchangePtr& exchange) {
-    if (!exchange->is_write()) return exchange->invalid_method();
     const auto node = Uuid::from_text(exchange->backend().facts().node_id);
     if (!node)
         return exchange->fail(400, "This agent is not a client node; ask the node's own agent");
@@ -48,7 +46,8 @@ void abandon_cluster(const ExchangePtr& exchange) {
     });
 }
 
-void ask_allocation(const ExchangePtr& exchange, const std::string& text, Kind kind) {
+template <Kind kind>
+void ask_allocation(const ExchangePtr& exchange, const std::string& text) {
     const auto id = Uuid::from_text(text);
     if (!id) return exchange->fail(404, "Unknown allocation \"" + text + "\"");
     TaskRequest wish{*id, kind};
@@ -64,40 +63,23 @@ void ask_allocation(const ExchangePtr& exchange, const std::string& text, Kind k
 
 }  // namespace
 
-void route_checks(const ExchangePtr& exchange, const std::string& allocation) {
-    if (!exchange->is_get()) return exchange->invalid_method();
-    ask_allocation(exchange, allocation, Kind::tell_checks);
-}
-
-void route_client(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty() && rest[0] == "fs")
-        return route_client_files(exchange, {rest.begin() + 1, rest.end()});
-    if (rest.size() == 3 && rest[0] == "allocation" &&
-        (rest[2] == "restart" || rest[2] == "signal" || rest[2] == "pause")) {
-        if (rest[2] == "pause" && exchange->is_get())
-            return ask_allocation(exchange, rest[1], Kind::tell_hours);
-        return route_client_tasks(exchange, rest[1], rest[2]);
-    }
-    if (rest.size() == 3 && rest[0] == "allocation") {
-        if (rest[2] == "exec") return route_client_exec(exchange, rest[1]);
-        if (rest[2] == "checks") return route_checks(exchange, rest[1]);
-        if (rest[2] == "snapshot") return route_client_snapshot(exchange, rest[1]);
-    }
-    if (rest.size() == 1 && rest[0] == "abandon-cluster") return abandon_cluster(exchange);
-    const std::string what = rest.empty() ? "" : rest.back();
-    const bool node = rest.size() == 1;
-    const bool allocation = rest.size() == 3 && rest[0] == "allocation";
-    if (what == "usage" && (node || allocation)) {
-        if (!exchange->is_get()) return exchange->invalid_method();
-        return node ? ask_node(exchange, Kind::node_usage)
-                    : ask_allocation(exchange, rest[1], Kind::allocation_usage);
-    }
-    if ((!node && !allocation) || (what != "stats" && what != "gc")) return exchange->fail(404, "");
-    const bool measures = what == "stats";
-    if (measures && !exchange->is_get()) return exchange->invalid_method();
-    if (node) return ask_node(exchange, measures ? Kind::measure_node : Kind::collect_node);
-    ask_allocation(exchange, rest[1],
-                   measures ? Kind::measure_allocation : Kind::collect_allocation);
+Routes client_routes() {
+    return {
+        {on_get, "/v1/client/stats", ask_node<Kind::measure_node>, "node:read"},
+        {on_get, "/v1/client/usage", ask_node<Kind::node_usage>, "node:read"},
+        {on_any, "/v1/client/gc", ask_node<Kind::collect_node>, "node:write"},
+        {on_write, "/v1/client/abandon-cluster", abandon_cluster, "node:write"},
+        {on_get, "/v1/client/allocation/{id}/stats", ask_allocation<Kind::measure_allocation>,
+         "read-job"},
+        {on_get, "/v1/client/allocation/{id}/usage", ask_allocation<Kind::allocation_usage>,
+         "read-job"},
+        {on_any, "/v1/client/allocation/{id}/gc", ask_allocation<Kind::collect_allocation>,
+         "gc-allocation"},
+        {on_get, "/v1/client/allocation/{id}/pause", ask_allocation<Kind::tell_hours>, "read-job"},
+        {on_get, "/v1/client/allocation/{id}/checks", ask_allocation<Kind::tell_checks>,
+         "read-job"},
+        {on_get, "/v1/allocation/{id}/checks", ask_allocation<Kind::tell_checks>, "read-job"},
+    };
 }
 
 }  // namespace drover::agent

@@ -1,8 +1,8 @@
-#include "agent/api/routes/agents/command_routes.hpp"
-
+// The routes that run commands in tasks, over a WebSocket, and that list a job's actions.
 #include <utility>
 
 #include "agent/api/answers/exec_answer.hpp"
+#include "agent/api/routes/routes.hpp"
 
 namespace drover::agent {
 namespace {
@@ -92,10 +92,7 @@ Result<ExecTarget> find_action(const schema::Response& response, ExecRequest exe
                     "; `drover job action -job " + job + "` lists the job's actions");
 }
 
-}  // namespace
-
-void route_job_action(const ExchangePtr& exchange, const std::string& job) {
-    if (!exchange->is_get()) return exchange->invalid_method();
+void run_job_action(const ExchangePtr& exchange, const std::string& job) {
     const std::string action = exchange->text("action");
     const auto id = Uuid::from_text(exchange->text("allocID"));
     const auto tty = exchange->truth("tty");
@@ -110,8 +107,7 @@ void route_job_action(const ExchangePtr& exchange, const std::string& job) {
                         });
 }
 
-void route_job_actions(const ExchangePtr& exchange, const std::string& job) {
-    if (!exchange->is_get()) return exchange->invalid_method();
+void list_job_actions(const ExchangePtr& exchange, const std::string& job) {
     auto request = exchange->envelope();
     request->mutable_query()->set_job(job);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
@@ -134,8 +130,7 @@ void route_job_actions(const ExchangePtr& exchange, const std::string& job) {
     });
 }
 
-void route_client_exec(const ExchangePtr& exchange, const std::string& allocation) {
-    if (!exchange->is_get()) return exchange->invalid_method();
+void exec_in_task(const ExchangePtr& exchange, const std::string& allocation) {
     const auto id = Uuid::from_text(allocation);
     if (!id) return exchange->fail(404, "Unknown allocation \"" + allocation + "\"");
     const auto tty = exchange->truth("tty");
@@ -154,6 +149,16 @@ void route_client_exec(const ExchangePtr& exchange, const std::string& allocatio
                             exec_target.exec_request.task = std::move(*task);
                             return exec_target;
                         });
+}
+
+}  // namespace
+
+Routes command_routes() {
+    return {
+        {on_get, "/v1/client/allocation/{id}/exec", exec_in_task, "alloc-exec", raw_bytes},
+        {on_get, "/v1/job/{id+}/action", run_job_action, "alloc-exec", raw_bytes},
+        {on_get, "/v1/job/{id+}/actions", list_job_actions, "read-job"},
+    };
 }
 
 }  // namespace drover::agent

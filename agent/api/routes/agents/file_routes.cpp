@@ -92,53 +92,57 @@ void read_file(const ExchangePtr& exchange, const FileRequest& file_spec, FileFo
     });
 }
 
-void read_part(const ExchangePtr& exchange, FileRequest file_spec) {
+void read_part(const ExchangePtr& exchange, const std::string& allocation) {
+    auto file_spec = file_request(exchange, allocation, Wanted::content);
+    if (!file_spec) return;
     if (exchange->text("offset").empty()) return exchange->fail(400, "must provide an offset");
     const auto offset = exchange->integer("offset", 0);
     const auto limit = exchange->integer("limit", -1);
     if (!offset || !limit) return;
-    file_spec.offset = *offset;
+    file_spec->offset = *offset;
     // `nomad alloc fs -tail -n` requests the rest of a file with the limit -1 or 0.
-    if (*limit > 0) file_spec.limit = *limit;
-    read_file(exchange, file_spec, FileForm::text);
+    if (*limit > 0) file_spec->limit = *limit;
+    read_file(exchange, *file_spec, FileForm::text);
 }
 
-void follow_file(const ExchangePtr& exchange, FileRequest file_spec) {
+void follow_file(const ExchangePtr& exchange, const std::string& allocation) {
+    auto file_spec = file_request(exchange, allocation, Wanted::content);
+    if (!file_spec) return;
     const auto follow = exchange->truth("follow", true);
     const auto plain = exchange->truth("plain");
     const auto offset = exchange->integer("offset", 0);
-    if (!follow || !plain || !offset || !read_origin(exchange, file_spec)) return;
-    file_spec.follow = *follow;
-    file_spec.offset = *offset;
-    read_file(exchange, file_spec, *plain ? FileForm::text : FileForm::frames);
+    if (!follow || !plain || !offset || !read_origin(exchange, *file_spec)) return;
+    file_spec->follow = *follow;
+    file_spec->offset = *offset;
+    read_file(exchange, *file_spec, *plain ? FileForm::text : FileForm::frames);
 }
 
-}  // namespace
-
-void route_client_snapshot(const ExchangePtr& exchange, const std::string& allocation) {
-    if (!exchange->is_get()) return exchange->invalid_method();
+void archive_allocation(const ExchangePtr& exchange, const std::string& allocation) {
     const auto id = Uuid::from_text(allocation);
     if (!id) return exchange->fail(404, "Unknown allocation \"" + allocation + "\"");
     read_file(exchange, FileRequest{.allocation = *id, .wanted = Wanted::kept}, FileForm::archive);
 }
 
-void route_client_files(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.empty()) return exchange->fail(404, "");
-    const std::string& action = rest[0];
-    if (action == "search" && rest.size() == 2) return route_log_search(exchange, rest[1]);
-    const bool is_supported = action == "logs" || action == "ls" || action == "stat" ||
-                              action == "cat" || action == "readat" || action == "stream";
-    if (!is_supported || rest.size() != 2) return exchange->fail(404, "Invalid method");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    if (action == "logs") return read_logs(exchange, rest[1]);
-    const auto what = action == "ls"     ? Wanted::listing
-                      : action == "stat" ? Wanted::info
-                                         : Wanted::content;
-    const auto file_spec = file_request(exchange, rest[1], what);
-    if (!file_spec) return;
-    if (action == "readat") return read_part(exchange, *file_spec);
-    if (action == "stream") return follow_file(exchange, *file_spec);
-    read_file(exchange, *file_spec, action == "cat" ? FileForm::text : FileForm::json);
+template <Wanted what, FileForm form>
+void read_whole(const ExchangePtr& exchange, const std::string& allocation) {
+    if (const auto file_spec = file_request(exchange, allocation, what))
+        read_file(exchange, *file_spec, form);
+}
+
+}  // namespace
+
+Routes file_routes() {
+    return {
+        {on_get, "/v1/client/fs/logs/{id}", read_logs, "read-logs", raw_bytes},
+        {on_get, "/v1/client/fs/ls/{id}", read_whole<Wanted::listing, FileForm::json>, "read-fs"},
+        {on_get, "/v1/client/fs/stat/{id}", read_whole<Wanted::info, FileForm::json>, "read-fs"},
+        {on_get, "/v1/client/fs/cat/{id}", read_whole<Wanted::content, FileForm::text>, "read-fs",
+         raw_bytes},
+        {on_get, "/v1/client/fs/readat/{id}", read_part, "read-fs", raw_bytes},
+        {on_get, "/v1/client/fs/stream/{id}", follow_file, "read-fs", raw_bytes},
+        {on_get, "/v1/client/allocation/{id}/snapshot", archive_allocation, "management",
+         raw_bytes},
+    };
 }
 
 }  // namespace drover::agent

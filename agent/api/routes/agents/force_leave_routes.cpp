@@ -4,9 +4,9 @@
 #include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
+namespace {
 
-void route_force_leave(const ExchangePtr& exchange) {
-    if (!exchange->is_write()) return exchange->invalid_method();
+void force_leave(const ExchangePtr& exchange) {
     const std::string node = exchange->text("node");
     if (node.empty()) return exchange->fail(400, "missing node to force leave");
     const auto prune = exchange->truth("prune");
@@ -29,6 +29,14 @@ void route_force_leave(const ExchangePtr& exchange) {
             json.set("Warning", response.failure().message());
             one.answer(json);
         });
+}
+
+}  // namespace
+
+Routes force_leave_routes() {
+    return {
+        {on_write, "/v1/agent/force-leave", force_leave, "agent:write"},
+    };
 }
 
 }  // namespace drover::agent

@@ -60,24 +60,26 @@ void accept_gossip_key_request(Exchange& exchange, GossipKeyRequest::Verb verb) 
     if (!taken) exchange.fail(429, "this server is busy; try again in a few seconds");
 }
 
+// Listing reveals the keys, so it needs the same permission as a change.
+template <GossipKeyRequest::Verb verb>
+void serve_gossip_keys(const ExchangePtr& exchange) {
+    exchange->require("agent:write",
+                      [](Exchange& allowed) { accept_gossip_key_request(allowed, verb); });
+}
+
 }  // namespace
 
-void route_gossip_keyring(const ExchangePtr& exchange, const Rest& rest) {
+Routes gossip_keyring_routes() {
     using Verb = GossipKeyRequest::Verb;
-    static const std::map<std::string, Verb> verbs{{"list", Verb::list},
-                                                   {"install", Verb::install},
-                                                   {"use", Verb::use},
-                                                   {"remove", Verb::remove}};
-    const auto found = rest.size() == 1 ? verbs.find(rest.front()) : verbs.end();
-    if (found == verbs.end()) return exchange->fail(404, "resource not found");
-    const Verb verb = found->second;
-    const bool fits = verb == Verb::list
-                          ? exchange->is_get()
-                          : exchange->is_write() || (verb == Verb::remove && exchange->is_delete());
-    if (!fits) return exchange->invalid_method();
-    // Listing reveals the keys, so it needs the same permission as a change.
-    exchange->require("agent:write",
-                      [verb](Exchange& allowed) { accept_gossip_key_request(allowed, verb); });
+    return {
+        {on_get, "/v1/agent/keyring/list", serve_gossip_keys<Verb::list>, "agent:write"},
+        {on_write, "/v1/agent/keyring/install", serve_gossip_keys<Verb::install>, "agent:write",
+         free_form, large_body()},
+        {on_write, "/v1/agent/keyring/use", serve_gossip_keys<Verb::use>, "agent:write", free_form,
+         large_body()},
+        {on_write | on_delete, "/v1/agent/keyring/remove", serve_gossip_keys<Verb::remove>,
+         "agent:write", free_form, large_body()},
+    };
 }
 
 }  // namespace drover::agent

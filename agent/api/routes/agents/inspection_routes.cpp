@@ -1,11 +1,12 @@
-// The routes for metrics, log monitors, host data, profiles and node metadata. See
-// inspection_routes.hpp.
+// The routes that inspect this agent, or the one that `node_id` or `server_id` names: metrics, log
+// monitors, host data, profiles and node metadata.
 #include "agent/api/routes/agents/inspection_routes.hpp"
 
 #include <algorithm>
 #include <cctype>
 #include <mutex>
 
+#include "agent/api/routing/router.hpp"
 #include "agent/config/telemetry.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/base/duration.hpp"
@@ -219,24 +220,7 @@ const JsonValue* member_in_any_case(const JsonValue& body, std::string_view name
     return nullptr;
 }
 
-}  // namespace
-
-void unless_node_is_unknown(const ExchangePtr& exchange, const Uuid& node, std::string unknown,
-                            std::function<void()> then) {
-    if (exchange->backend().facts().node_id == node.text()) return then();
-    auto request = exchange->envelope();
-    request->set_consistency(schema::STALE);
-    request->mutable_query()->set_node(node.raw());
-    exchange->consult(std::move(request), [unknown = std::move(unknown), then = std::move(then)](
-                                              Exchange& one, const schema::Response& response) {
-        if (response.failure().code() != static_cast<std::uint32_t>(Errc::not_found)) return then();
-        one.fail(404, unknown);
-    });
-}
-
-void route_metrics(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
+void show_metrics(const ExchangePtr& exchange) {
     const bool for_prometheus = exchange->text("format") == "prometheus";
     if (for_prometheus && !*telemetry_of(exchange->backend().config()).prometheus_metrics)
         return exchange->fail(415, "Prometheus is not enabled");
@@ -254,40 +238,39 @@ void route_metrics(const ExchangePtr& exchange, const Rest& rest) {
                        "too many requests for metrics are queued on this agent; try again later");
 }
 
-void route_monitor(const ExchangePtr& exchange, const Rest& rest) {
-    const bool exports = rest == Rest{"export"};
-    if (!exports && !rest.empty()) return exchange->fail(404, "");
+void monitor_log(const ExchangePtr& exchange) {
     const auto is_plain = option_of(*exchange, "plain", "option for plain");
     if (!is_plain) return;
-    DebugRequest debug_request{exports ? DebugRequest::Kind::log_file
-                                       : DebugRequest::Kind::monitor};
-    if (exports) {
-        const auto on_disk = option_of(*exchange, "on_disk", "value for on-disk");
-        const auto follows = option_of(*exchange, "follow", "option for follow");
-        if (!on_disk || !follows) return;
-        const std::string problem = log_export_error(*exchange, *on_disk, *follows);
-        if (!problem.empty()) return exchange->fail(400, problem);
-    } else {
-        const auto as_json = option_of(*exchange, "log_json", "option for log json");
-        if (!as_json) return;
-        debug_request.other_form = *as_json;
-        debug_request.subject = clean_text(exchange->text("log_level"), inspected_name_max);
-        if (debug_request.subject.empty()) debug_request.subject = "INFO";
-    }
+    const auto as_json = option_of(*exchange, "log_json", "option for log json");
+    if (!as_json) return;
+    DebugRequest debug_request{DebugRequest::Kind::monitor};
+    debug_request.other_form = *as_json;
+    debug_request.subject = clean_text(exchange->text("log_level"), inspected_name_max);
+    if (debug_request.subject.empty()) debug_request.subject = "INFO";
     inspect_agent(exchange, std::move(debug_request),
                   *is_plain ? InspectionForm::lines : InspectionForm::frames,
                   exchange->text("node_id"));
 }
 
-void route_host(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
+void export_log(const ExchangePtr& exchange) {
+    const auto is_plain = option_of(*exchange, "plain", "option for plain");
+    if (!is_plain) return;
+    const auto on_disk = option_of(*exchange, "on_disk", "value for on-disk");
+    const auto follows = option_of(*exchange, "follow", "option for follow");
+    if (!on_disk || !follows) return;
+    const std::string problem = log_export_error(*exchange, *on_disk, *follows);
+    if (!problem.empty()) return exchange->fail(400, problem);
+    inspect_agent(exchange, {DebugRequest::Kind::log_file},
+                  *is_plain ? InspectionForm::lines : InspectionForm::frames,
+                  exchange->text("node_id"));
+}
+
+void show_host(const ExchangePtr& exchange) {
     inspect_agent(exchange, {DebugRequest::Kind::host}, InspectionForm::json,
                   exchange->text("node_id"));
 }
 
-void route_profile(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() != 1) return exchange->fail(404, "Invalid method");
+void take_profile(const ExchangePtr& exchange, const std::string& profile) {
     // As in Go's pprof, a value that is not a number counts as 0.
     const auto number = [&](const char* name) {
         return std::strtoll(exchange->text(name).c_str(), nullptr, 10);
@@ -297,19 +280,28 @@ void route_profile(const ExchangePtr& exchange, const Rest& rest) {
         return exchange->fail(
             400, "seconds: the limit for one profile is 600; request several profiles");
     DebugRequest debug_request{DebugRequest::Kind::profile};
-    debug_request.subject = clean_text(rest[0], inspected_name_max);
+    debug_request.subject = clean_text(profile, inspected_name_max);
     debug_request.seconds = static_cast<std::uint32_t>(seconds);
     debug_request.other_form = number("debug") != 0;
     inspect_agent(exchange, std::move(debug_request), InspectionForm::bytes,
                   exchange->text("node_id"));
 }
 
-void route_node_meta(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
+// The paths below /debug/pprof exist only with `enable_debug`.
+void take_debug_profile(const ExchangePtr& exchange, const std::string& profile) {
+    if (!exchange->backend().config().enable_debug ||
+        !exchange->request().path.starts_with("/debug/pprof/"))
+        return answer_unknown_path(*exchange);
+    profile.empty() ? exchange->fail(404, "Invalid method") : take_profile(exchange, profile);
+}
+
+void show_node_meta(const ExchangePtr& exchange) {
+    inspect_agent(exchange, {DebugRequest::Kind::read_meta}, InspectionForm::json,
+                  exchange->text("node_id"));
+}
+
+void change_node_meta(const ExchangePtr& exchange) {
     std::string node = exchange->text("node_id");
-    if (exchange->is_get())
-        return inspect_agent(exchange, {DebugRequest::Kind::read_meta}, InspectionForm::json, node);
-    if (exchange->request().method != "POST") return exchange->invalid_method();
     const auto body = exchange->body();
     if (!body) return;
     const JsonValue* const id = member_in_any_case(*body, "NodeID");
@@ -320,6 +312,35 @@ void route_node_meta(const ExchangePtr& exchange, const Rest& rest) {
     if (debug_request.subject.size() > meta_changes_bytes_max)
         return exchange->fail(400, "Meta: one request may change 32 KiB; send several");
     inspect_agent(exchange, std::move(debug_request), InspectionForm::json, node);
+}
+
+}  // namespace
+
+void unless_node_is_unknown(const ExchangePtr& exchange, const Uuid& node, std::string unknown,
+                            std::function<void()> then) {
+    if (exchange->backend().facts().node_id == node.text()) return then();
+    auto request = exchange->envelope();
+    request->set_consistency(schema::STALE);
+    request->mutable_query()->set_node(node.raw());
+    exchange->consult(std::move(request), [unknown = std::move(unknown), then = std::move(then)](
+                                              Exchange& one, const schema::Response& response) {
+        if (response.failure().code() != static_cast<std::uint32_t>(Errc::not_found)) return then();
+        one.fail(404, unknown);
+    });
+}
+
+Routes inspection_routes() {
+    return {
+        {on_get, "/v1/metrics", show_metrics, anyone},
+        {on_any, "/v1/agent/monitor", monitor_log, "agent:read", raw_bytes},
+        {on_any, "/v1/agent/monitor/export", export_log, "agent:read", raw_bytes},
+        {on_get, "/v1/agent/host", show_host, "agent:read"},
+        {on_any, "/v1/agent/pprof/{profile}", take_profile, "agent:write", raw_bytes},
+        {on_any, "/debug/pprof/{profile}", take_debug_profile, "agent:write", raw_bytes},
+        {on_any, "/debug/*", take_debug_profile},
+        {on_get, "/v1/client/metadata", show_node_meta, "node:read"},
+        {on_post, "/v1/client/metadata", change_node_meta, "node:write", free_form, large_body()},
+    };
 }
 
 }  // namespace drover::agent

@@ -1,20 +1,10 @@
-// The routes that inspect an agent: either this agent, or the one that `node_id` or `server_id`
-// names.
+// What the routes that inspect an agent or a node share.
 #pragma once
 
 #include "agent/api/routes/routes.hpp"
 #include "agent/streams/inspector.hpp"
 
 namespace drover::agent {
-
-void route_metrics(const ExchangePtr& exchange, const Rest& rest);     // /v1/metrics
-void route_monitor(const ExchangePtr& exchange, const Rest& rest);     // /v1/agent/monitor…
-void route_host(const ExchangePtr& exchange, const Rest& rest);        // /v1/agent/host
-void route_profile(const ExchangePtr& exchange, const Rest& rest);     // /v1/agent/pprof/…
-void route_node_meta(const ExchangePtr& exchange, const Rest& rest);   // /v1/client/metadata
-void route_self(const ExchangePtr& exchange, const Rest& rest);        // /v1/agent/self
-void route_servers(const ExchangePtr& exchange, const Rest& rest);     // /v1/agent/servers
-void route_schedulers(const ExchangePtr& exchange, const Rest& rest);  // /v1/agent/schedulers…
 
 // The inspector is always set, because the agent starts it before the API.
 [[nodiscard]] inline Inspector& inspector_of(const Exchange& exchange) {

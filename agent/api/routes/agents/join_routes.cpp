@@ -7,10 +7,7 @@ namespace {
 
 constexpr std::size_t addresses_max = 64;
 
-}  // namespace
-
-void route_join(const ExchangePtr& exchange) {
-    if (!exchange->is_write()) return exchange->invalid_method();
+void join_addresses(const ExchangePtr& exchange) {
     auto* const manager = dynamic_cast<GossipKeyManager*>(&exchange->backend());
     if (manager == nullptr || !exchange->backend().config().server.enabled)
         return exchange->fail(501,
@@ -35,6 +32,14 @@ void route_join(const ExchangePtr& exchange) {
         if (!manager->offer_serf_work(join))
             one.fail(429, "this server is already joining others; try again in a few seconds");
     });
+}
+
+}  // namespace
+
+Routes join_routes() {
+    return {
+        {on_write, "/v1/agent/join", join_addresses, "agent:write"},
+    };
 }
 
 }  // namespace drover::agent

@@ -32,10 +32,7 @@ Result<LogSearch> log_search_of(const Exchange& exchange) {
     return search;
 }
 
-}  // namespace
-
-void route_log_search(const ExchangePtr& exchange, const std::string& allocation) {
-    if (!exchange->is_get()) return exchange->invalid_method();
+void search_task_log(const ExchangePtr& exchange, const std::string& allocation) {
     const auto id = Uuid::from_text(allocation);
     if (!id) return exchange->fail(400, "must provide a valid alloc id");
     const auto search = log_search_of(*exchange);
@@ -52,6 +49,14 @@ void route_log_search(const ExchangePtr& exchange, const std::string& allocation
                               400, "unknown task name " + drover::quoted(request.task));
                       answer_with_result(exchange, *node, request);
                   });
+}
+
+}  // namespace
+
+Routes log_search_routes() {
+    return {
+        {on_get, "/v1/client/fs/search/{id}", search_task_log, "read-logs"},
+    };
 }
 
 }  // namespace drover::agent

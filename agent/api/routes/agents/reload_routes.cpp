@@ -3,10 +3,9 @@
 #include "agent/api/routes/routes.hpp"
 
 namespace drover::agent {
+namespace {
 
-void route_reload(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_write()) return exchange->invalid_method();
+void reload_agent(const ExchangePtr& exchange) {
     auto* const operations = dynamic_cast<AgentOperations*>(&exchange->backend());
     if (operations == nullptr)
         return exchange->fail(501, "this agent has no configuration to reload");
@@ -25,6 +24,14 @@ void route_reload(const ExchangePtr& exchange, const Rest& rest) {
             one.fail(429,
                      "too many requests of this kind are queued on this agent; try again later");
     });
+}
+
+}  // namespace
+
+Routes reload_routes() {
+    return {
+        {on_write, "/v1/agent/reload", reload_agent, "agent:write", no_content},
+    };
 }
 
 }  // namespace drover::agent

@@ -1,6 +1,6 @@
-#include "agent/api/routes/agents/task_routes.hpp"
-
+// The routes that restart, signal or pause the tasks of an allocation.
 #include "agent/api/answers/file_answer.hpp"
+#include "agent/api/routes/routes.hpp"
 #include "agent/streams/required_capabilities.hpp"
 #include "engine/base/quoted.hpp"
 #include "io/os/processes/signals.hpp"
@@ -73,25 +73,17 @@ std::optional<TaskRequest> parse_pause_request(const ExchangePtr& exchange, cons
     return task_request;
 }
 
-std::optional<TaskRequest> parse_task_request(const ExchangePtr& exchange, const std::string& what,
-                                              const JsonValue& body) {
-    if (what == "signal") return parse_signal_request(exchange, body);
-    return what == "pause" ? parse_pause_request(exchange, body)
-                           : parse_restart_request(exchange, body);
-}
+using TaskRequestParser = std::optional<TaskRequest> (*)(const ExchangePtr&, const JsonValue&);
 
-}  // namespace
-
-void route_client_tasks(const ExchangePtr& exchange, const std::string& allocation,
-                        const std::string& what) {
-    if (!exchange->is_write()) return exchange->invalid_method();
+template <TaskRequestParser parse, bool needs_body = true>
+void operate_on_tasks(const ExchangePtr& exchange, const std::string& allocation) {
     const auto id = Uuid::from_text(allocation);
     if (!id) return exchange->fail(404, "Unknown allocation \"" + allocation + "\"");
     std::optional<JsonValue> body = JsonValue::Object{};
-    if (what != "restart" || !exchange->request().body.empty()) body = exchange->body();
+    if (needs_body || !exchange->request().body.empty()) body = exchange->body();
     if (!body) return;
     if (body->object() == nullptr) return exchange->fail(400, "the body must be a JSON object");
-    auto task_request = parse_task_request(exchange, what, *body);
+    auto task_request = parse(exchange, *body);
     if (!task_request) return;
     task_request->allocation = *id;
     exchange->ask(
@@ -101,6 +93,20 @@ void route_client_tasks(const ExchangePtr& exchange, const std::string& allocati
             if (node) return answer_when_done(exchange, *node, task_request);
             exchange->fail(404, "Unknown allocation \"" + task_request.allocation.text() + "\"");
         });
+}
+
+}  // namespace
+
+Routes task_routes() {
+    return {
+        {on_write, "/v1/client/allocation/{id}/restart",
+         operate_on_tasks<parse_restart_request, false>, "alloc-lifecycle", free_form,
+         small_body()},
+        {on_write, "/v1/client/allocation/{id}/signal", operate_on_tasks<parse_signal_request>,
+         "alloc-lifecycle", free_form, small_body()},
+        {on_write, "/v1/client/allocation/{id}/pause", operate_on_tasks<parse_pause_request>,
+         "pause-allocation", free_form, small_body()},
+    };
 }
 
 }  // namespace drover::agent

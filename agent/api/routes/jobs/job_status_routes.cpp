@@ -108,12 +108,7 @@ bool read_named_jobs(Exchange& exchange, schema::Request& request) {
     return true;
 }
 
-}  // namespace
-
-void route_job_statuses(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get() && exchange->request().method != "POST")
-        return exchange->invalid_method();
+void list_job_statuses(const ExchangePtr& exchange) {
     const auto children = exchange->truth("include_children");
     if (!children) return;
     auto request = exchange->envelope();
@@ -125,6 +120,15 @@ void route_job_statuses(const ExchangePtr& exchange, const Rest& rest) {
             list.push_back(job_overview(status));
         one.answer(std::move(list), &response);
     });
+}
+
+}  // namespace
+
+Routes job_status_routes() {
+    return {
+        {on_get | on_post, "/v1/jobs/statuses", list_job_statuses, "read-job", free_form,
+         small_body()},
+    };
 }
 
 }  // namespace drover::agent

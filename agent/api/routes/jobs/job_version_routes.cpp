@@ -130,9 +130,7 @@ void answer_versions(Exchange& exchange, bool diffs, const DiffBase& base,
     exchange.answer(json, &response);
 }
 
-}  // namespace
-
-void route_job_versions(const ExchangePtr& exchange, const std::string& id) {
+void list_job_versions(const ExchangePtr& exchange, const std::string& id) {
     const auto diffs = exchange->truth("diffs");
     if (!diffs) return;
     const std::string version = exchange->text("diff_version");
@@ -149,11 +147,16 @@ void route_job_versions(const ExchangePtr& exchange, const std::string& id) {
                     });
 }
 
-void route_job_version(const ExchangePtr& exchange, const std::string& id,
-                       const std::string& what) {
-    if (!exchange->is_write()) return exchange->invalid_method();
-    if (what == "revert") return revert(exchange, id);
-    set_stability(exchange, id);
+}  // namespace
+
+Routes job_version_routes() {
+    return {
+        {on_get, "/v1/job/{id+}/versions", list_job_versions, "read-job",
+         in_member("Versions", array_of<schema::Job>())},
+        {on_write, "/v1/job/{id+}/revert", revert, "revert-job", free_form, job_write_body()},
+        {on_write, "/v1/job/{id+}/stable", set_stability, "stable-job", free_form,
+         job_write_body()},
+    };
 }
 
 }  // namespace drover::agent

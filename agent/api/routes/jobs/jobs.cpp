@@ -7,9 +7,9 @@
 #include "agent/api/http/web_interface.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/json/stubs.hpp"
-#include "agent/api/routes/agents/command_routes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/job_functions/host_inputs.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/jobspec/bounds.hpp"
 #include "engine/jobspec/connect/expansion.hpp"
 #include "engine/jobspec/consul_vault/clusters.hpp"
@@ -79,12 +79,12 @@ void settle_region(const Exchange& exchange, const JsonValue& body, schema::Requ
     job.set_region(chosen);
 }
 
-void register_job(const ExchangePtr& exchange, const std::string* id) {
+void register_job(const ExchangePtr& exchange, const std::string& id) {
     auto body = exchange->body();
     if (!body) return;
     auto job = job_of(*exchange, *body);
     if (!job) return;
-    if (id != nullptr && job->id() != *id) {
+    if (!id.empty() && job->id() != id) {
         exchange->fail(400, "Job ID does not match name");
         return;
     }
@@ -135,15 +135,15 @@ void add_parser_defaults(schema::Job& job) {
     }
 }
 
+constexpr std::string_view unsettable_members =
+    "Stop ParentID DispatchIdempotencyToken ConsulNamespace VaultNamespace NomadTokenID Status "
+    "StatusDescription Stable Version SubmitTime CreateIndex ModifyIndex JobModifyIndex";
+
 // What a job file cannot set is null.
 JsonValue uncanonical_job_json(schema::Job job) {
     add_parser_defaults(job);
     JsonValue json = schema::to_json_value(job);
-    for (const char* name :
-         {"Stop", "ParentID", "DispatchIdempotencyToken", "ConsulNamespace", "VaultNamespace",
-          "NomadTokenID", "Status", "StatusDescription", "Stable", "Version", "SubmitTime",
-          "CreateIndex", "ModifyIndex", "JobModifyIndex"})
-        json.set(name, JsonValue{});
+    for (const std::string_view name : split(unsettable_members, ' ')) json.set(name, JsonValue{});
     for (const char* name : {"Reschedule", "Migrate"}) {
         if (json.find(name) == nullptr) json.set(name, JsonValue{});
     }
@@ -197,35 +197,12 @@ void validate(const Exchange& exchange, schema::Job job) {
         {"KnownLeader", false}});
 }
 
-}  // namespace
-
-void query_jobs(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request) {
-    const auto meta = exchange->truth("meta");
-    if (!meta) return;
-    request->mutable_query()->mutable_job_stubs()->set_meta(*meta);
-    answer_list_by_row(
-        exchange, std::move(request),
-        {[](const schema::Response& response) { return response.jobs().jobs_size(); },
-         [meta = *meta](const schema::Response& response, int row, schema::JsonPrinter& out) {
-             print_listed_job(response.jobs(), row, meta, out);
-         }});
+void parse_job_if_allowed(const ExchangePtr& exchange) {
+    exchange->work_if_allowed(exchange->access_check("parse-job"), Exchange::Effort::parsing,
+                              parse_job);
 }
 
-void route_jobs(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() == 1 && rest[0] == "parse") {
-        if (!exchange->is_write()) return exchange->invalid_method();
-        return exchange->work_if_allowed(exchange->access_check("parse-job"),
-                                         Exchange::Effort::parsing, parse_job);
-    }
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (exchange->is_get()) return list_jobs(exchange);
-    if (exchange->is_write()) return register_job(exchange, nullptr);
-    exchange->invalid_method();
-}
-
-void route_validate(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() != 1 || rest[0] != "job") return exchange->fail(404, "");
-    if (!exchange->is_write()) return exchange->invalid_method();
+void validate_job(const ExchangePtr& exchange) {
     const auto body = exchange->body();
     if (!body) return;
     auto job = draft_of(*exchange, *body);
@@ -239,14 +216,6 @@ void route_validate(const ExchangePtr& exchange, const Rest& rest) {
 }
 
 // ---- one job; its id may hold slashes, so what is asked of it is the last segment
-
-namespace {
-
-std::string joined(const Rest& rest, std::size_t end) {
-    std::string id;
-    for (std::size_t i = 0; i < end; ++i) id += (i == 0 ? "" : "/") + rest[i];
-    return id;
-}
 
 void whole_job(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
@@ -380,28 +349,33 @@ JsonValue planned_json(const schema::Response& response, bool diff, const schema
     return json;
 }
 
-void job_list(const ExchangePtr& exchange, const std::string& id, const std::string& what) {
+void job_allocations(const ExchangePtr& exchange, const std::string& id) {
     const auto all = exchange->truth("all");
     if (!all) return;
     auto request = exchange->envelope();
-    schema::Query& query = *request->mutable_query();
-    if (what == "allocations") {
-        query.mutable_job_allocations()->set_job_id(id);
-        query.mutable_job_allocations()->set_all(*all);
-        return query_allocations(exchange, std::move(request));
-    }
-    if (what == "evaluations") {
-        query.set_job_evaluations(id);
-        return exchange->query(
-            std::move(request), [](Exchange& one, const schema::Response& response) {
-                JsonValue::Array list;
-                for (const auto& evaluation : response.evaluations().evaluations())
-                    list.push_back(evaluation_for(one.request(), evaluation));
-                one.answer(std::move(list), &response);
-            });
-    }
-    query.mutable_job_deployments()->set_job_id(id);
-    query.mutable_job_deployments()->set_all(*all);
+    request->mutable_query()->mutable_job_allocations()->set_job_id(id);
+    request->mutable_query()->mutable_job_allocations()->set_all(*all);
+    query_allocations(exchange, std::move(request));
+}
+
+void job_evaluations(const ExchangePtr& exchange, const std::string& id) {
+    if (!exchange->truth("all")) return;  // it is checked, and changes nothing
+    auto request = exchange->envelope();
+    request->mutable_query()->set_job_evaluations(id);
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        JsonValue::Array list;
+        for (const auto& evaluation : response.evaluations().evaluations())
+            list.push_back(evaluation_for(one.request(), evaluation));
+        one.answer(std::move(list), &response);
+    });
+}
+
+void job_deployments(const ExchangePtr& exchange, const std::string& id) {
+    const auto all = exchange->truth("all");
+    if (!all) return;
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_job_deployments()->set_job_id(id);
+    request->mutable_query()->mutable_job_deployments()->set_all(*all);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
         JsonValue::Array list;
         for (const auto& deployment : response.deployments().deployments())
@@ -449,38 +423,45 @@ void job_summary(const ExchangePtr& exchange, const std::string& id) {
 
 }  // namespace
 
-void route_job(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.empty())
-        return exchange->is_get() ? exchange->fail(404, "job not found")
-                                  : exchange->fail(400, "Missing job ID");
-    if (route_job_launch(exchange, rest)) return;
-    const std::string what = rest.size() > 1 ? rest.back() : std::string{};
-    const std::string id = joined(rest, rest.size() - 1);
-    const bool get = exchange->is_get();
-    if (what == "revert" || what == "stable") return route_job_version(exchange, id, what);
-    if (what == "scale") return route_job_scale(exchange, id);
-    if (what == "services") return route_job_services(exchange, id);
-    if (what == "action") return route_job_action(exchange, id);
-    if (what == "actions") return route_job_actions(exchange, id);
-    if (what == "plan")
-        return exchange->is_write() ? plan_job(exchange, id) : exchange->invalid_method();
-    if (what == "evaluate")
-        return exchange->is_write() ? evaluate_job(exchange, id) : exchange->invalid_method();
-    if (what == "allocations" || what == "evaluations" || what == "deployments") {
-        return get ? job_list(exchange, id, what) : exchange->invalid_method();
-    }
-    if (what == "deployment")
-        return get ? job_deployment(exchange, id) : exchange->invalid_method();
-    if (what == "versions")
-        return get ? route_job_versions(exchange, id) : exchange->invalid_method();
-    if (what == "submission")
-        return get ? job_submission(exchange, id) : exchange->invalid_method();
-    if (what == "summary") return get ? job_summary(exchange, id) : exchange->invalid_method();
-    const std::string whole = joined(rest, rest.size());
-    if (get) return whole_job(exchange, whole);
-    if (exchange->is_write()) return register_job(exchange, &whole);
-    if (exchange->is_delete()) return deregister_job(exchange, whole);
-    exchange->invalid_method();
+void query_jobs(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request) {
+    const auto meta = exchange->truth("meta");
+    if (!meta) return;
+    request->mutable_query()->mutable_job_stubs()->set_meta(*meta);
+    answer_list_by_row(
+        exchange, std::move(request),
+        {[](const schema::Response& response) { return response.jobs().jobs_size(); },
+         [meta = *meta](const schema::Response& response, int row, schema::JsonPrinter& out) {
+             print_listed_job(response.jobs(), row, meta, out);
+         }});
+}
+
+Routes job_routes() {
+    const Content with_job = in_member("Job", object_of<schema::Job>());
+    return {
+        {on_get, "/v1/jobs", list_jobs, "list-jobs"},
+        {on_write, "/v1/jobs", register_job, "register-job", free_form, large_body(with_job)},
+        {on_write, "/v1/jobs/parse", parse_job_if_allowed, "parse-job",
+         object_of<schema::Job>(unsettable_members), large_body()},
+        {on_write, "/v1/validate/job", validate_job, "read-job", free_form, large_body(with_job)},
+        {on_get, "/v1/job/{id+}", whole_job, "read-job", object_of<schema::Job>()},
+        {on_write, "/v1/job/{id+}", register_job, "register-job", free_form,
+         job_write_body(with_job)},
+        {on_delete, "/v1/job/{id+}", deregister_job, "deregister-job"},
+        {on_write, "/v1/job/{id+}/plan", plan_job, "plan-job",
+         in_member("Diff", object_of<schema::JobDiff>()), job_write_body(with_job)},
+        {on_write, "/v1/job/{id+}/evaluate", evaluate_job, "evaluate-job", free_form,
+         job_write_body()},
+        {on_get, "/v1/job/{id+}/allocations", job_allocations, "read-job"},
+        {on_get, "/v1/job/{id+}/evaluations", job_evaluations, "read-job",
+         array_of<schema::Evaluation>()},
+        {on_get, "/v1/job/{id+}/deployments", job_deployments, "read-job",
+         array_of<schema::Deployment>()},
+        {on_get, "/v1/job/{id+}/deployment", job_deployment, "read-job",
+         object_of<schema::Deployment>()},
+        {on_get, "/v1/job/{id+}/submission", job_submission, "read-job",
+         object_of<schema::JobSubmission>()},
+        {on_get, "/v1/job/{id+}/summary", job_summary, "read-job", object_of<schema::JobSummary>()},
+    };
 }
 
 }  // namespace drover::agent

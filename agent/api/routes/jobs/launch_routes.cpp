@@ -122,54 +122,41 @@ void tag_version(const ExchangePtr& exchange, const std::string& id, const std::
     exchange->ask(std::move(request), answer_tagged);
 }
 
-std::string joined(const Rest& rest, std::size_t end) {
-    std::string id;
-    for (std::size_t i = 0; i < end; ++i) id += (i == 0 ? "" : "/") + rest[i];
-    return id;
+void answer_null(Exchange& one, const schema::Response& response) {
+    one.answer(JsonValue{}, &response);
+}
+
+void collect_garbage(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_collect_garbage();
+    exchange->ask(std::move(request), answer_null);
+}
+
+void reconcile_summaries(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_reconcile_summaries();
+    exchange->ask(std::move(request), answer_null);
 }
 
 }  // namespace
 
-bool route_job_launch(const ExchangePtr& exchange, const Rest& rest) {
-    const std::size_t size = rest.size();
-    if (size < 2) return false;
-    const bool write = exchange->is_write();
-    const std::string& last = rest[size - 1];
-    const std::string& before = rest[size - 2];
-    if (last == "tag" && size >= 4 && rest[size - 3] == "versions") {
-        if (!write && !exchange->is_delete()) {
-            exchange->invalid_method();
-        } else {
-            tag_version(exchange, joined(rest, size - 3), before);
-        }
-        return true;
-    }
-    if (!write) return false;  // a child's id has such words in it too
-    if (last == "dispatch") {
-        dispatch(exchange, joined(rest, size - 1));
-    } else if (last == "payload" && before == "dispatch" && size >= 3) {
-        dispatch_payload(exchange, joined(rest, size - 2));
-    } else if (last == "force" && before == "periodic" && size >= 3) {
-        force_periodic(exchange, joined(rest, size - 2));
-    } else {
-        return false;
-    }
-    return true;
-}
-
-void route_system(const ExchangePtr& exchange, const Rest& rest) {
-    const bool garbage = rest == Rest{"gc"};
-    if (!garbage && rest != Rest{"reconcile", "summaries"}) return exchange->fail(404, "");
-    if (!exchange->is_write()) return exchange->invalid_method();
-    auto request = exchange->envelope();
-    if (garbage) {
-        request->mutable_collect_garbage();
-    } else {
-        request->mutable_reconcile_summaries();
-    }
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(JsonValue{}, &response);
-    });
+Routes launch_routes() {
+    return {
+        {on_write, "/v1/job/{id+}/dispatch", dispatch, "dispatch-job", free_form, job_write_body()},
+        {on_write, "/v1/job/{id+}/dispatch/payload", dispatch_payload, "dispatch-job", free_form,
+         job_write_body(raw_bytes)},
+        {on_write, "/v1/job/{id+}/periodic/force", force_periodic, "force-periodic-job", free_form,
+         job_write_body(no_content)},
+        // With another method, these words are part of a job's ID.
+        {on_any, "/v1/job/{id+}/dispatch", NextPattern{}},
+        {on_any, "/v1/job/{id+}/dispatch/payload", NextPattern{}},
+        {on_any, "/v1/job/{id+}/periodic/force", NextPattern{}},
+        {on_write, "/v1/job/{id+}/versions/{name}/tag", tag_version, "tag-job-version", free_form,
+         job_write_body()},
+        {on_delete, "/v1/job/{id+}/versions/{name}/tag", tag_version, "tag-job-version"},
+        {on_write, "/v1/system/gc", collect_garbage, "management"},
+        {on_write, "/v1/system/reconcile/summaries", reconcile_summaries, "management"},
+    };
 }
 
 }  // namespace drover::agent

@@ -109,19 +109,16 @@ void show_policy(const ExchangePtr& exchange, const std::string& text) {
 
 }  // namespace
 
-void route_job_scale(const ExchangePtr& exchange, const std::string& id) {
-    if (exchange->is_get()) return show_scale(exchange, id);
-    if (exchange->is_write()) return scale(exchange, id);
-    exchange->invalid_method();
-}
-
-void route_scaling(const ExchangePtr& exchange, const Rest& rest) {
-    const bool list = rest.size() == 1 && rest[0] == "policies";
-    const bool one = rest.size() == 2 && rest[0] == "policy";
-    if (!list && !one) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    if (list) return list_policies(exchange);
-    show_policy(exchange, rest[1]);
+Routes scaling_routes() {
+    return {
+        {on_get, "/v1/job/{id+}/scale", show_scale, "read-job-scaling",
+         object_of<schema::JobScaleStatus>()},
+        {on_write, "/v1/job/{id+}/scale", scale, "scale-job", free_form, job_write_body()},
+        {on_get, "/v1/scaling/policies", list_policies, "list-scaling-policies",
+         array_of<schema::ScalingPolicy>()},
+        {on_get, "/v1/scaling/policy/{id}", show_policy, "read-scaling-policy",
+         object_of<schema::ScalingPolicy>()},
+    };
 }
 
 }  // namespace drover::agent

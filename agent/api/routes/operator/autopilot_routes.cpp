@@ -174,15 +174,13 @@ JsonValue autopilot_health_json(const schema::AutopilotHealth& health) {
         {"Servers", std::move(servers)}};
 }
 
-void route_autopilot(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest == Rest{"health"}) {
-        return exchange->is_get() ? show_autopilot_health(exchange)
-                                  : exchange->fail(404, "Invalid method");
-    }
-    if (rest != Rest{"configuration"}) return exchange->fail(404, "");
-    if (exchange->is_get()) return read_autopilot(exchange);
-    if (exchange->is_write()) return write_autopilot(exchange);
-    exchange->fail(404, "Invalid method");
+Routes autopilot_routes() {
+    return {
+        {on_get, "/v1/operator/autopilot/configuration", read_autopilot, "operator:read"},
+        {on_write, "/v1/operator/autopilot/configuration", write_autopilot, "operator:write",
+         free_form, large_body()},
+        {on_get, "/v1/operator/autopilot/health", show_autopilot_health, "operator:read"},
+    };
 }
 
 }  // namespace drover::agent

@@ -1,5 +1,5 @@
-#include "agent/api/routes/operator/rebalance_routes.hpp"
-
+// /v1/operator/rebalance: plans, starts, shows and cancels the moves of allocations.
+#include "agent/api/routes/routes.hpp"
 #include "engine/base/strings.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/state/disruptions/moves.hpp"
@@ -28,31 +28,39 @@ void show_rebalance_plan(const ExchangePtr& exchange) {
     exchange->query(std::move(request), answer_moves);
 }
 
+void show_rebalance(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_rebalance();
+    exchange->query(std::move(request), answer_moves);
+}
+
+void start_rebalance(const ExchangePtr& exchange) {
+    const auto body = exchange->body();
+    if (!body) return;
+    auto request = exchange->envelope();
+    if (const auto read = schema::from_json_value(*body, *request->mutable_start_rebalance());
+        !read)
+        return exchange->fail(400, "the plan cannot be read: " + read.error().message);
+    exchange->ask(std::move(request), answer_without_body);
+}
+
+void cancel_rebalance(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_cancel_rebalance();
+    exchange->ask(std::move(request), answer_without_body);
+}
+
 }  // namespace
 
-void route_rebalance(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest == Rest{"plan"})
-        return exchange->is_get() ? show_rebalance_plan(exchange) : exchange->invalid_method();
-    if (!rest.empty()) return exchange->fail(404, "");
-    auto request = exchange->envelope();
-    if (exchange->is_get()) {
-        request->mutable_query()->mutable_rebalance();
-        return exchange->query(std::move(request), answer_moves);
-    }
-    if (exchange->is_delete()) {
-        request->mutable_cancel_rebalance();
-    } else if (exchange->is_write()) {
-        const auto body = exchange->body();
-        if (!body) return;
-        if (const auto read = schema::from_json_value(*body, *request->mutable_start_rebalance());
-            !read)
-            return exchange->fail(400, "the plan cannot be read: " + read.error().message);
-    } else {
-        return exchange->invalid_method();
-    }
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer_empty(&response);
-    });
+Routes rebalance_routes() {
+    const Content moves = object_of<schema::Rebalance>();
+    return {
+        {on_get, "/v1/operator/rebalance/plan", show_rebalance_plan, "operator:read", moves},
+        {on_get, "/v1/operator/rebalance", show_rebalance, "operator:read", moves},
+        {on_write, "/v1/operator/rebalance", start_rebalance, "operator:write", no_content,
+         large_body(moves)},
+        {on_delete, "/v1/operator/rebalance", cancel_rebalance, "operator:write", no_content},
+    };
 }
 
 }  // namespace drover::agent

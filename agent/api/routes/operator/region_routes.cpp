@@ -32,6 +32,34 @@ void set_authority(const ExchangePtr& exchange) {
     });
 }
 
+void show_region_status(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_host_call()->set_name(region_status_call);
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        schema::RegionSummaries summaries;
+        if (!summaries.ParseFromString(response.host_answer()))
+            return one.fail(500, "the server's response cannot be decoded");
+        one.answer(schema::to_json_value(summaries));
+    });
+}
+
+void list_regions(const ExchangePtr& exchange) {
+    const auto wants_all = exchange->truth("all");
+    if (!wants_all) return;
+    auto request = exchange->envelope();
+    request->clear_authentication();
+    if (*wants_all) request->mutable_host_call()->set_payload(all_regions);
+    request->mutable_host_call()->set_name(regions_call);
+    // If the server is unreachable or runs an earlier release, the list holds only this agent's
+    // region.
+    exchange->consult(std::move(request), [](Exchange& one, const schema::Response& response) {
+        std::set<std::string> names{one.backend().config().region};
+        std::istringstream lines{response.host_answer()};
+        for (std::string name; std::getline(lines, name);) names.insert(name);
+        one.answer(schema::JsonValue::Array(names.begin(), names.end()));
+    });
+}
+
 }  // namespace
 
 void resolve_global(const ExchangePtr& exchange, void (*then)(const ExchangePtr&)) {
@@ -57,38 +85,14 @@ void resolve_global(const ExchangePtr& exchange, void (*then)(const ExchangePtr&
     });
 }
 
-void route_region_operations(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest == Rest{"authority"})
-        return exchange->is_write() ? set_authority(exchange) : exchange->invalid_method();
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    auto request = exchange->envelope();
-    request->mutable_host_call()->set_name(region_status_call);
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        schema::RegionSummaries summaries;
-        if (!summaries.ParseFromString(response.host_answer()))
-            return one.fail(500, "the server's response cannot be decoded");
-        one.answer(schema::to_json_value(summaries));
-    });
-}
-
-void route_regions(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    const auto wants_all = exchange->truth("all");
-    if (!wants_all) return;
-    auto request = exchange->envelope();
-    request->clear_authentication();
-    if (*wants_all) request->mutable_host_call()->set_payload(all_regions);
-    request->mutable_host_call()->set_name(regions_call);
-    // If the server is unreachable or runs an earlier release, the list holds only this agent's
-    // region.
-    exchange->consult(std::move(request), [](Exchange& one, const schema::Response& response) {
-        std::set<std::string> names{one.backend().config().region};
-        std::istringstream lines{response.host_answer()};
-        for (std::string name; std::getline(lines, name);) names.insert(name);
-        one.answer(schema::JsonValue::Array(names.begin(), names.end()));
-    });
+Routes region_routes() {
+    return {
+        {on_get, "/v1/regions", list_regions, anyone},
+        {on_get, "/v1/operator/regions", show_region_status, "operator:read",
+         object_of<schema::RegionSummaries>()},
+        {on_write, "/v1/operator/regions/authority", set_authority, "management", free_form,
+         small_body()},
+    };
 }
 
 }  // namespace drover::agent

@@ -48,11 +48,14 @@ void write_configuration(const ExchangePtr& exchange) {
 
 }  // namespace
 
-void route_scheduler(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest[1] != "configuration") return exchange->fail(404, "");
-    if (exchange->is_get()) return read_configuration(exchange);
-    if (exchange->is_write()) return write_configuration(exchange);
-    exchange->invalid_method();
+Routes scheduler_routes() {
+    const Content configuration = object_of<schema::SchedulerConfiguration>();
+    return {
+        {on_get, "/v1/operator/scheduler/configuration", read_configuration, "operator:read",
+         in_member("SchedulerConfig", configuration)},
+        {on_write, "/v1/operator/scheduler/configuration", write_configuration, "operator:write",
+         free_form, large_body(configuration)},
+    };
 }
 
 }  // namespace drover::agent

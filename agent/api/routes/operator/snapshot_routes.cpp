@@ -22,10 +22,7 @@ void save(const ExchangePtr& exchange) {
     });
 }
 
-}  // namespace
-
-void route_snapshot_schedule(const ExchangePtr& exchange) {
-    if (!exchange->is_get()) return exchange->invalid_method();
+void show_snapshot_schedule(const ExchangePtr& exchange) {
     exchange->require("operator:read", [](Exchange& allowed) {
         auto request = allowed.envelope();
         request->mutable_host_call()->set_name(snapshot_schedule_call);
@@ -35,12 +32,20 @@ void route_snapshot_schedule(const ExchangePtr& exchange) {
     });
 }
 
-void route_snapshot(const ExchangePtr& exchange) {
-    if (exchange->is_get()) return save(exchange);
-    if (exchange->is_write())
-        return exchange->work_if_allowed(exchange->access_check("management"),
-                                         Exchange::Effort::by_size, restore_snapshot);
-    exchange->invalid_method();
+void restore(const ExchangePtr& exchange) {
+    exchange->work_if_allowed(exchange->access_check("management"), Exchange::Effort::by_size,
+                              restore_snapshot);
+}
+
+}  // namespace
+
+Routes snapshot_routes() {
+    return {
+        {on_get, "/v1/operator/snapshot", save, "snapshot-save", raw_bytes},
+        {on_write, "/v1/operator/snapshot", restore, "management", free_form,
+         RouteBody{snapshot_bytes_max, RouteBody::Sender::with_right, raw_bytes}},
+        {on_get, "/v1/operator/snapshot/schedule", show_snapshot_schedule, "operator:read"},
+    };
 }
 
 }  // namespace drover::agent

@@ -28,10 +28,10 @@ void ask_for_public_peers(Exchange& exchange) {
 
 // Tries the Raft configuration first, because servers of release 0.2.0 support nothing else.
 // Servers with ACLs deny that query, and get the public host call instead.
-void status_peers(Exchange& exchange) {
-    auto request = anonymous_request(exchange);
+void status_peers(const ExchangePtr& exchange) {
+    auto request = anonymous_request(*exchange);
     request->mutable_query()->mutable_raft_configuration();
-    exchange.consult(std::move(request), [](Exchange& one, const schema::Response& response) {
+    exchange->consult(std::move(request), [](Exchange& one, const schema::Response& response) {
         if (response.failure().code() == static_cast<std::uint32_t>(Errc::permission_denied))
             return ask_for_public_peers(one);
         if (response.has_failure()) return one.fail(response);
@@ -42,18 +42,21 @@ void status_peers(Exchange& exchange) {
     });
 }
 
-}  // namespace
-
-void route_status(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() != 1 || (rest[0] != "leader" && rest[0] != "peers"))
-        return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    if (rest[0] == "peers") return status_peers(*exchange);
+void status_leader(const ExchangePtr& exchange) {
     auto request = anonymous_request(*exchange);
     request->mutable_query()->mutable_leader();
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         one.answer(response.leader().address());
     });
+}
+
+}  // namespace
+
+Routes status_routes() {
+    return {
+        {on_get, "/v1/status/leader", status_leader, anyone},
+        {on_get, "/v1/status/peers", status_peers, anyone},
+    };
 }
 
 }  // namespace drover::agent

@@ -68,14 +68,13 @@ void upgrade_finalize(const ExchangePtr& exchange) {
 
 }  // namespace
 
-void route_upgrade(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest[1] == "status") {
-        return exchange->is_get() ? upgrade_status(exchange) : exchange->invalid_method();
-    }
-    if (rest[1] == "finalize") {
-        return exchange->is_write() ? upgrade_finalize(exchange) : exchange->invalid_method();
-    }
-    exchange->fail(404, "");
+Routes upgrade_routes() {
+    return {
+        {on_get, "/v1/operator/upgrade/status", upgrade_status, "operator:read"},
+        // No token can exist until the upgrade to access control is finalized.
+        {on_write, "/v1/operator/upgrade/finalize", upgrade_finalize, "operator:write", free_form,
+         open_body(no_content)},
+    };
 }
 
 }  // namespace drover::agent

@@ -127,11 +127,8 @@ void poll_prediction(const ExchangePtr& exchange, const PredictionKey& key) {
     });
 }
 
-}  // namespace
-
 // A report names jobs, nodes and volumes of all namespaces, so it needs a management token.
-void route_what_if(const ExchangePtr& exchange) {
-    if (!exchange->is_get()) return exchange->invalid_method();
+void predict(const ExchangePtr& exchange) {
     PredictionKey key{exchange->token(), exchange->region()};
     for (const auto& [name, value] : exchange->request().query) {
         if (std::ranges::find(prediction_options, name) == prediction_options.end()) continue;
@@ -142,6 +139,14 @@ void route_what_if(const ExchangePtr& exchange) {
     }
     exchange->work_if_allowed(exchange->access_check("management"), Exchange::Effort::by_size,
                               [key](const ExchangePtr& one) { poll_prediction(one, key); });
+}
+
+}  // namespace
+
+Routes what_if_routes() {
+    return {
+        {on_get, "/v1/operator/what-if", predict, "management"},
+    };
 }
 
 }  // namespace drover::agent

@@ -2,11 +2,11 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <fstream>
+#include <set>
 
 #include "agent/api/http/gate.hpp"
-#include "agent/api/route_names.hpp"
-#include "engine/base/strings.hpp"
+#include "agent/api/routes/routes.hpp"
+#include "agent/api/routing/router.hpp"
 #include "tests/e2e/security/acl/walked_routes.hpp"
 
 namespace drover::agent::cluster {
@@ -18,6 +18,7 @@ enum class Open : std::uint8_t {
     to_all,
     with_names,  // open to all and may show job names, as Nomad's metrics do
     by_body,     // needs a credential in the body, which the test does not send
+    unknown,     // fails, but perhaps because the test does not know a valid request
 };
 
 struct WalkedRoute {
@@ -63,7 +64,7 @@ void add_volume_routes(std::vector<WalkedRoute>& routes) {
 }
 
 // The routes use the IDs of existing objects, so that a 404 cannot hide a missing ACL check.
-std::vector<WalkedRoute> all_routes(const AclCluster& cluster) {
+std::vector<WalkedRoute> listed_routes(const AclCluster& cluster) {
     const std::string& alloc = cluster.allocation;
     const std::string client = "/v1/client/allocation/" + alloc;
     const std::string node = "/v1/node/" + cluster.node_id;
@@ -182,43 +183,53 @@ std::vector<WalkedRoute> all_routes(const AclCluster& cluster) {
         "/v1/services?namespace=*"});
     add("GET", Open::to_all, {
         "/v1/status/leader", "/v1/status/peers", "/v1/regions", "/v1/agent/health",
-        "/ui/", "/v1/acl/auth-methods", "/.well-known/jwks.json"});
+        "/ui/", "/v1/acl/auth-methods", "/.well-known/jwks.json", "/v1/openapi.json"});
     // clang-format on
     add_web_ui_routes(cluster, routes);
     add_volume_routes(routes);
     return routes;
 }
 
-bool is_below(const WalkedRoute& route, const std::string& prefix) {
-    return (route.target.substr(0, route.target.find('?')) + "/").starts_with(prefix + "/");
+// Uses an unknown ID for each parameter.
+WalkedRoute request_for(const Route& row) {
+    WalkedRoute route{"DELETE", "", "",
+                      row.right == any_token ? Open::to_valid_tokens : Open::unknown};
+    if ((row.methods & on_write) != 0) route.method = "POST";
+    if ((row.methods & on_get) != 0) route.method = "GET";
+    if (route.method == "POST") route.body = "{}";
+    const PathPattern pattern{row.pattern};
+    for (const PathPattern::Part& part : pattern.parts()) {
+        const bool is_word = part.kind == PathPattern::Kind::word;
+        route.target += "/" + (is_word ? std::string{part.name} : unknown_id);
+    }
+    return route;
 }
 
-bool covers(const std::vector<WalkedRoute>& routes, const std::string& prefix) {
-    return std::ranges::any_of(routes, [&](const auto& one) { return is_below(one, prefix); });
-}
-
-// The endpoints below `prefix` in surface.tsv, with an unknown ID for each parameter.
-std::vector<WalkedRoute> surface_routes(const std::string& prefix) {
-    std::ifstream surface{DROVER_SCHEMA_DIR "/../../tests/compatibility/surface.tsv"};
-    std::vector<WalkedRoute> routes;
-    for (std::string line; std::getline(surface, line);) {
-        if (!line.starts_with("endpoint\t")) continue;
-        const auto words = split(split(line, '\t').at(1), ' ');
-        auto segments = split(words.at(1), '/');
-        for (std::string_view& segment : segments) {
-            if (segment.starts_with(':')) segment = unknown_id;
-        }
-        for (const std::string& method : split<std::string>(words.front(), '/')) {
-            WalkedRoute route{method, joined(segments, "/")};
-            if (method == "PUT" || method == "POST") route.body = "{}";
-            if (is_below(route, prefix)) routes.push_back(std::move(route));
-        }
+// Adds a request for each guarded row of the route table that no listed request reaches, so a new
+// route is walked without a change here.
+std::vector<WalkedRoute> with_unlisted_routes(std::vector<WalkedRoute> routes) {
+    const Routes table = all_routes();
+    const Router router{table};
+    std::set<std::pair<MethodSet, std::string_view>> reached;
+    for (const WalkedRoute& route : routes) {
+        const io::HttpTarget target = io::parse_http_target(route.target).value();
+        io::HttpRequest request;
+        request.method = route.method;
+        request.path = target.path;
+        request.segments = target.segments;
+        if (const Route* const row = router.find(request))
+            reached.emplace(row->methods, row->pattern);
+    }
+    for (const Route& row : table) {
+        if (row.is_endpoint() && row.right != anyone &&
+            !reached.contains({row.methods, row.pattern}))
+            routes.push_back(request_for(row));
     }
     return routes;
 }
 
 std::vector<WalkedRoute> routes_to_walk(AclCluster& cluster) {
-    std::vector<WalkedRoute> routes = all_routes(cluster);
+    std::vector<WalkedRoute> routes = listed_routes(cluster);
     const std::string id = text(cluster.get("/v1/job/web/deployment"), {"ID"});
     routes.push_back({"PUT", "/v1/job/web/evaluate"});
     routes.push_back({"GET", "/v1/deployment/" + id});
@@ -243,11 +254,10 @@ std::vector<WalkedRoute> routes_to_walk(AclCluster& cluster) {
     for (const std::string lock : {"acquire", "renew", "release"})
         routes.push_back(
             {"PUT", "/v1/var/some/path?lock-" + lock, R"({"Lock":{"ID":")" + unknown_id + "\"}}"});
-    // A route without rows above must refuse every caller.
-    for (const std::string& name : route_names()) {
-        if (!covers(routes, name))
-            std::ranges::copy(surface_routes(name), std::back_inserter(routes));
-    }
+    for (const char* path : {"quota-usages", "operator/rebalance", "operator/rebalance/plan"})
+        routes.push_back({"GET", std::string{"/v1/"} + path});
+    routes.push_back({"PUT", "/v1/operator/rebalance", "{}"});
+    routes.push_back({"DELETE", "/v1/operator/rebalance"});
     return routes;
 }
 
@@ -261,7 +271,7 @@ void expect_guarded(const Machine& agent, const BadCaller& caller, const WalkedR
     const auto response = send(agent, caller.token, route.method, route.target, route.body);
     SCOPED_TRACE(route.method + " " + route.target + " at " + agent.name() + " with " +
                  caller.name + " token: " + response.body.substr(0, 200));
-    if (route.open == Open::by_body) {
+    if (route.open == Open::by_body || route.open == Open::unknown) {
         EXPECT_GE(response.status, 400U);
     } else if (route.open == Open::with_names) {
         EXPECT_EQ(response.status, 200U);
@@ -279,25 +289,12 @@ void expect_guarded(const Machine& agent, const BadCaller& caller, const WalkedR
     }
 }
 
-TEST(Routes, the_table_covers_every_route) {
-    const auto routes = routes_to_walk(AclCluster::shared());
-    for (const std::string& name : route_names()) EXPECT_TRUE(covers(routes, name)) << name;
-}
-
-TEST(Routes, the_surface_list_supplies_each_method_of_a_route) {
-    std::vector<std::string> methods;
-    for (const WalkedRoute& route : surface_routes("/v1/node/pool")) {
-        if (route.target == "/v1/node/pool/" + unknown_id) methods.push_back(route.method);
-    }
-    EXPECT_EQ(joined(methods, " "), "GET PUT POST DELETE");
-}
-
 TEST(Routes, an_empty_wrong_expired_revoked_or_foreign_token_is_refused_on_server_and_node) {
     AclCluster& cluster = AclCluster::shared();
     const Token revoked = cluster.token_with(R"(namespace "*" { policy = "write" })");
     cluster.revoke(revoked);
     const Token foreign = cluster.token_with(R"(namespace "other" { policy = "write" })");
-    const auto routes = routes_to_walk(cluster);
+    const auto routes = with_unlisted_routes(routes_to_walk(cluster));
     for (const BadCaller& caller :
          {BadCaller{"an empty", "", "Permission denied"},
           BadCaller{"a wrong", unknown_id, "ACL token not found"},
