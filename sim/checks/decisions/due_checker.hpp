@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/model/jobs/duties.hpp"
+#include "sim/model/jobs/obligations.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/world/observer.hpp"
 

@@ -7,7 +7,7 @@
 #include "engine/views/diagnosis.hpp"
 #include "sim/checks/decisions/due_checker.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
-#include "sim/model/jobs/duties.hpp"
+#include "sim/model/jobs/obligations.hpp"
 #include "sim/model/jobs/serving.hpp"
 #include "sim/model/placement/overlap.hpp"
 #include "sim/world/world.hpp"

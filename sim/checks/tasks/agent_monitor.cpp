@@ -2,7 +2,7 @@
 
 #include "engine/base/duration.hpp"
 #include "sim/checks/tasks/allocation_step.hpp"
-#include "sim/model/tasks/duties.hpp"
+#include "sim/model/tasks/obligations.hpp"
 #include "sim/model/tasks/events.hpp"
 #include "sim/model/tasks/stops.hpp"
 #include "sim/world/world.hpp"

@@ -4,7 +4,7 @@
 #include "engine/base/result.hpp"
 #include "engine/client/boundary.hpp"
 #include "engine/schema/request.pb.h"
-#include "sim/model/tasks/moment.hpp"
+#include "sim/model/tasks/step_context.hpp"
 
 namespace drover::sim {
 

@@ -1,7 +1,7 @@
 // "The old allocation stops when its replacement is healthy." See max_surge in the manual.
 #pragma once
 
-#include "sim/model/jobs/duties.hpp"
+#include "sim/model/jobs/obligations.hpp"
 
 namespace drover::sim::model {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "sim/model/jobs/duties.hpp"
+#include "sim/model/jobs/obligations.hpp"
 
 namespace drover::sim::model {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "engine/schema/service.pb.h"
-#include "sim/model/tasks/moment.hpp"
+#include "sim/model/tasks/step_context.hpp"
 
 namespace drover::sim::task_model {
 

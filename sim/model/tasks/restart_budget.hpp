@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "engine/schema/task.pb.h"
-#include "sim/model/tasks/moment.hpp"
+#include "sim/model/tasks/step_context.hpp"
 
 namespace drover::sim::task_model {
 

@@ -1,4 +1,4 @@
-#include "sim/model/jobs/duties.hpp"
+#include "sim/model/jobs/obligations.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "sim/model/tasks/duties.hpp"
+#include "sim/model/tasks/obligations.hpp"
 
 #include "sim/model/tasks/changes.hpp"
 #include "sim/model/tasks/decisions.hpp"
