@@ -89,19 +89,21 @@ void forget_failures_before_restarts(const World& world, model::JobRecords& reco
     });
 }
 
-std::string undone_duty(const World& world, const model::Fleet& fleet, model::JobRecords records,
-                        bool may_wait) {
+std::string undone_obligation(const World& world, const model::Fleet& fleet,
+                              model::JobRecords records, bool may_wait) {
     forget_failures_before_restarts(world, records);
     const bool is_blocked = has_blocked_evaluation(records);
     const bool keeps_failing = std::ranges::any_of(
         records.instances,
         [](const model::Instance& one) { return one.is_wanted() && is_meant_to_fail(*one.job); });
     bool lacks_capacity = false;
-    for (const model::Duty& duty : model::duties_of(fleet, records)) {
-        if (keeps_failing && duty.due > world.wall()) continue;  // there is always a next attempt
-        if (duty.fit.answer == model::Fit::yes) return "waits for the servers to " + duty.action;
-        const std::string why =
-            ": no node lets the servers " + duty.action + " (" + duty.fit.obstacle + ")";
+    for (const model::Obligation& obligation : model::obligations_of(fleet, records)) {
+        if (keeps_failing && obligation.due > world.wall())
+            continue;  // there is always a next attempt
+        if (obligation.fit.answer == model::Fit::yes)
+            return "waits for the servers to " + obligation.action;
+        const std::string why = ": no node lets the servers " + obligation.action + " (" +
+                                obligation.fit.obstacle + ")";
         // A deployment that has failed for lack of room has reported that wait.
         if (!may_wait && !records.awaits_room()) return "cannot be placed" + why;
         if (!is_blocked) return "lacks capacity, but has no blocked evaluation" + why;
@@ -165,7 +167,8 @@ std::string JobRest::first_unrest(const World& world, const state::StateView& vi
                 return "has an allocation that " + reason;
         }
         if (!fleet) fleet = world.part<ModelReader>().fleet(view);
-        return undone_duty(world, *fleet, remembered_records(world, view, key), load.may_wait);
+        return undone_obligation(world, *fleet, remembered_records(world, view, key),
+                                 load.may_wait);
     };
     for (const JobLoad& load : world.scenario.jobs) {
         const state::JobPtr top = view.job(world.key_of(load.id));

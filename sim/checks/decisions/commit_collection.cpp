@@ -12,7 +12,7 @@ namespace {
 using std::chrono::hours;
 
 // Some objects are neither in use nor plain garbage. The collector may keep those or remove them.
-struct Standing {
+struct GcStatus {
     bool is_in_use{}, is_garbage{};
     WallTime expires_at;
     std::uint64_t job_modify_index{};  // an entry spares a job that has changed since the decision
@@ -33,7 +33,7 @@ bool awaits_first_start(const state::AllocationRow& row) {
            std::ranges::none_of(row.body.unpack().task_states(), has_started);
 }
 
-Standing standing_of(const state::StateView& view, const state::AllocationRow& row) {
+GcStatus gc_status_of(const state::StateView& view, const state::AllocationRow& row) {
     const state::JobPtr job = view.job(state::job_of(row));
     const auto evaluation = view.evaluation(state::to_uuid(row.body.eval_id()));
     const auto next = view.allocation(state::to_uuid(row.body.next_allocation()));
@@ -50,15 +50,15 @@ Standing standing_of(const state::StateView& view, const state::AllocationRow& r
         WallTime{row.body.modify_time()} + hours{is_batch ? 24 : 1}};
 }
 
-Standing standing_of(const state::StateView& view, const schema::Evaluation& evaluation) {
+GcStatus gc_status_of(const state::StateView& view, const schema::Evaluation& evaluation) {
     const auto rows = view.allocations_by_evaluation(state::to_uuid(evaluation.id()));
-    const auto is_garbage = [&](const auto& row) { return standing_of(view, *row).is_garbage; };
+    const auto is_garbage = [&](const auto& row) { return gc_status_of(view, *row).is_garbage; };
     return {!is_finished(evaluation),
             is_finished(evaluation) && std::ranges::all_of(rows, is_garbage),
             WallTime{evaluation.modify_time()} + hours{1}};
 }
 
-Standing standing_of(const state::StateView& view, const schema::Deployment& deployment) {
+GcStatus gc_status_of(const state::StateView& view, const schema::Deployment& deployment) {
     const auto rows = view.allocations_by_deployment(state::to_uuid(deployment.id()));
     const std::string& status = deployment.status();
     const bool is_in_use =
@@ -68,19 +68,19 @@ Standing standing_of(const state::StateView& view, const schema::Deployment& dep
             WallTime{deployment.modify_time()} + hours{1}};
 }
 
-Standing standing_of(const state::StateView& view, const schema::Job& job) {
+GcStatus gc_status_of(const state::StateView& view, const schema::Job& job) {
     const state::JobKey key = state::key_of(job);
     const bool is_in_use =
         job.status() != "dead" || (!job.stop() && !job.type().ends_with("batch")) ||
         std::ranges::any_of(view.job_versions(key), &schema::Job::has_version_tag);
-    const auto is_garbage = [&](const auto& one) { return standing_of(view, *one).is_garbage; };
+    const auto is_garbage = [&](const auto& one) { return gc_status_of(view, *one).is_garbage; };
     return {is_in_use,
             !is_in_use && job.stop() && view.feature_level() >= state::job_gc_level &&
                 std::ranges::all_of(view.evaluations_of(key), is_garbage),
             WallTime{job.submit_time()} + hours{4}, job.job_modify_index()};
 }
 
-Standing standing_of(const state::StateView& view, const schema::Node& node) {
+GcStatus gc_status_of(const state::StateView& view, const schema::Node& node) {
     const bool is_down = node.status() == "down";
     return {!is_down,
             is_down && view.allocations_on(state::to_uuid(node.id())).empty() &&
@@ -88,13 +88,13 @@ Standing standing_of(const state::StateView& view, const schema::Node& node) {
             WallTime{} + std::chrono::seconds{node.status_updated_at()} + hours{24}};
 }
 
-// Whether the leader could see the object in such a standing when it decided.
+// Whether the leader could see the object in such a status when it decided.
 template <class Kind>
 bool could_see(const Commit& commit, const auto& key, const auto& condition) {
     return std::ranges::any_of(commit.bases, [&](const state::StateView& view) {
         const auto* const row = view.tables().of<Kind>().find(key);
-        return condition(row != nullptr ? standing_of(view, *typename Kind::Pointer{*row})
-                                        : Standing{true, false, {}});
+        return condition(row != nullptr ? gc_status_of(view, *typename Kind::Pointer{*row})
+                                        : GcStatus{true, false, {}});
     });
 }
 
@@ -115,9 +115,9 @@ void check_table(const Commit& commit, const auto& is_exempt) {
         };
         if (commit.after.tables().of<Kind>().find(row.key()) != nullptr) {
             if (!is_complete) continue;
-            const std::uint64_t latest = standing_of(commit.before, **row).job_modify_index;
+            const std::uint64_t latest = gc_status_of(commit.before, **row).job_modify_index;
             require(
-                [&](const Standing& one) {
+                [&](const GcStatus& one) {
                     return !one.is_garbage || one.job_modify_index != latest;
                 },
                 "survives system gc");
@@ -125,11 +125,11 @@ void check_table(const Commit& commit, const auto& is_exempt) {
             // The entries of earlier levels must apply as they did, also after a race.
             const bool is_unused =
                 commit.before.feature_level() >= state::holders_level
-                    ? !standing_of(commit.before, **row).is_in_use
-                    : could_see<Kind>(commit, row.key(), std::not_fn(&Standing::is_in_use));
+                    ? !gc_status_of(commit.before, **row).is_in_use
+                    : could_see<Kind>(commit, row.key(), std::not_fn(&GcStatus::is_in_use));
             commit.require("collection", is_unused, subject, "is collected, although it is in use");
             require(
-                [&](const Standing& one) {
+                [&](const GcStatus& one) {
                     return !has_thresholds || (!one.is_in_use && one.expires_at <= commit.time());
                 },
                 "is collected too early");

@@ -52,8 +52,8 @@ private:
             return one.status() == "moving" && one.to_node_id() == move_.to_node_id();
         };
         return any_move(commit_.after, competes) ||
-               model::fits_on(fleet_, fleet_.hosts.at(move_.to_node_id()), ask_of(*old_)).answer !=
-                   model::Fit::yes;
+               model::fits_on(fleet_, fleet_.hosts.at(move_.to_node_id()), request_of(*old_))
+                       .answer != model::Fit::yes;
     }
     [[nodiscard]] bool is_ordered() const {
         const auto order =

@@ -24,16 +24,16 @@ namespace {
 constexpr Duration sample_interval = std::chrono::seconds{2};
 constexpr Duration reaction_time = std::chrono::seconds{8};
 
-std::optional<model::Duty> next_launch(const state::StateView& view, const schema::Job& job) {
+std::optional<model::Obligation> next_launch(const state::StateView& view, const schema::Job& job) {
     const auto last = view.periodic_launch(state::key_of(job));
     const auto schedule = cron::Schedule::of(job.periodic(), {});
     if (!last || !schedule || job.stop() || (job.has_parameterized_job() && !job.dispatched()))
         return std::nullopt;
     const auto due = schedule->next(WallTime{last->launch()});
     if (!due) return std::nullopt;
-    model::Duty duty{
+    model::Obligation obligation{
         "launch job " + job.id() + " after index " + std::to_string(last->modify_index()), *due};
-    if (!job.periodic().prohibit_overlap()) return duty;
+    if (!job.periodic().prohibit_overlap()) return obligation;
     // A launch that would have overlapped is skipped, so the next one is a period away.
     std::uint64_t last_end = 0;
     for (const state::JobPtr& child : view.jobs()) {
@@ -42,31 +42,31 @@ std::optional<model::Duty> next_launch(const state::StateView& view, const schem
         last_end = std::max(last_end, child->modify_index());
     }
     // A launch can be pending again between two samples. The wait then starts anew.
-    duty.action += ", whose launches had ended at index " + std::to_string(last_end);
+    obligation.action += ", whose launches had ended at index " + std::to_string(last_end);
     for (const state::AllocationPtr& row : view.allocations()) {
         if (row->job->parent_id() == job.id() && row->server_terminal()) return std::nullopt;
     }
-    duty.grace = schedule->next(*due).value_or(*due) - *due;
-    return duty;
+    obligation.grace = schedule->next(*due).value_or(*due) - *due;
+    return obligation;
 }
 
 // The leader looks at its keys eight times within the rotation threshold.
-model::Duties key_duties(const World& world, const state::StateView& view) {
-    model::Duties duties;
+model::Obligations key_obligations(const World& world, const state::StateView& view) {
+    model::Obligations obligations;
     const std::optional<Duration> age = world.scenario.cluster.knobs.key_rotation;
     for (const auto& key : view.tables().of<state::RootKeys>().all()) {
         if (!age || key->state() != "prepublished") continue;
-        duties.push_back({"activate root key " + state::to_uuid(key->id()).text(),
-                          WallTime{key->publish_time()},
-                          {},
-                          *age});
+        obligations.push_back({"activate root key " + state::to_uuid(key->id()).text(),
+                               WallTime{key->publish_time()},
+                               {},
+                               *age});
     }
-    return duties;
+    return obligations;
 }
 
 // The first open move waits for no other one.
-model::Duties move_duties(const World& world, const model::Fleet& fleet,
-                          const state::StateView& view) {
+model::Obligations move_obligations(const World& world, const model::Fleet& fleet,
+                                    const state::StateView& view) {
     state::Moves::Pointer first;
     for (const auto& move : view.tables().of<state::Moves>().all()) {
         const bool is_open = move->status() == "pending" || move->status() == "moving";
@@ -149,10 +149,11 @@ void DueChecker::poll(World& world) {
     const std::pair epoch{leader->term(), view.table_index(state::Table::restoration_pieces)};
     if (std::exchange(epoch_, epoch) != epoch) earlier.clear();
     if (std::exchange(listed_index_, view.applied_index()) != view.applied_index())
-        list_duties(world, view);
+        list_obligations(world, view);
     const auto sample = [&](const Item& item) {
-        if (item.duty.due <= world.wall(leader->number()))
-            judge_wait(world, item, waits_[item.duty.action] = earlier[item.duty.action]);
+        if (item.obligation.due <= world.wall(leader->number()))
+            judge_wait(world, item,
+                       waits_[item.obligation.action] = earlier[item.obligation.action]);
     };
     std::ranges::for_each(items_, sample);
     for (const state::NodePtr& node : view.nodes()) {
@@ -178,40 +179,43 @@ void DueChecker::note_clock_steps(const World& world) {
     }
 }
 
-void DueChecker::list_duties(World& world, const state::StateView& view) {
+void DueChecker::list_obligations(World& world, const state::StateView& view) {
     items_.clear();
     const model::Fleet fleet = world.part<ModelReader>().fleet(view);
     std::set<state::JobKey> keys;
     for (const auto& [id, host] : fleet.hosts) {
-        for (model::Duty& duty : model::duties_of(host)) items_.push_back({"due", std::move(duty)});
+        for (model::Obligation& obligation : model::obligations_of(host))
+            items_.push_back({"due", std::move(obligation)});
         for (const model::Instance& one : host.live) keys.insert(state::key_of(*one.job));
     }
     for (const state::JobPtr& job : view.jobs()) {
         keys.insert(state::key_of(*job));
         if (!job->periodic().enabled()) continue;
-        if (auto duty = next_launch(view, *job)) items_.push_back({"due", std::move(*duty)});
+        if (auto obligation = next_launch(view, *job))
+            items_.push_back({"due", std::move(*obligation)});
     }
-    for (model::Duty& duty : move_duties(world, fleet, view))
-        items_.push_back({"rebalance", std::move(duty)});
-    for (model::Duty& duty : key_duties(world, view)) items_.push_back({"due", std::move(duty)});
+    for (model::Obligation& obligation : move_obligations(world, fleet, view))
+        items_.push_back({"rebalance", std::move(obligation)});
+    for (model::Obligation& obligation : key_obligations(world, view))
+        items_.push_back({"due", std::move(obligation)});
     for (const state::JobKey& key : keys) {
         const model::JobRecords records = remembered_records(world, view, key);
         const CheckName check =
             has_blocked_evaluation(records) ? CheckName{"blocked"} : CheckName{"due"};
         world.judge(check);
-        for (model::Duty& duty : model::duties_of(fleet, records)) {
-            if (duty.fit.answer != model::Fit::yes) continue;
-            if (awaits_retry(records)) duty.grace += std::chrono::minutes{6};
-            duty.action += " of job " + key.id + " version " +
-                           std::to_string(records.job ? records.job->version() : 0);
-            items_.push_back({check, std::move(duty), key});
+        for (model::Obligation& obligation : model::obligations_of(fleet, records)) {
+            if (obligation.fit.answer != model::Fit::yes) continue;
+            if (awaits_retry(records)) obligation.grace += std::chrono::minutes{6};
+            obligation.action += " of job " + key.id + " version " +
+                                 std::to_string(records.job ? records.job->version() : 0);
+            items_.push_back({check, std::move(obligation), key});
         }
     }
 }
 
 void DueChecker::judge_wait(World& world, const Item& item, int& samples) const {
-    if (sample_interval * samples++ < reaction_time + item.duty.grace) return;
-    const bool may_lag = item.duty.due != WallTime{} && clock_stepped_at_;
+    if (sample_interval * samples++ < reaction_time + item.obligation.grace) return;
+    const bool may_lag = item.obligation.due != WallTime{} && clock_stepped_at_;
     const auto deletion = deletions_.find(item.job.id);
     if ((may_lag && world.excuses("clock-step", *clock_stepped_at_)) ||
         (deletion != deletions_.end() && world.excuses("deleted-evaluation", deletion->second))) {
@@ -221,7 +225,7 @@ void DueChecker::judge_wait(World& world, const Item& item, int& samples) const 
     const state::StateView& view = world.leader()->view();
     const std::string details = records_text(world.part<ModelReader>().fleet(view),
                                              remembered_records(world, view, item.job));
-    world.fail(item.check, "the leader is idle, but must " + item.duty.action + details);
+    world.fail(item.check, "the leader is idle, but must " + item.obligation.action + details);
 }
 
 }  // namespace drover::sim

@@ -32,11 +32,11 @@ public:
 private:
     struct Item {
         CheckName check;
-        model::Duty duty;
+        model::Obligation obligation;
         state::JobKey job{};
     };
     void note_clock_steps(const World& world);
-    void list_duties(World& world, const state::StateView& view);
+    void list_obligations(World& world, const state::StateView& view);
     void judge_wait(World& world, const Item& item, int& samples) const;
 
     Instant next_sample_{};

@@ -2,16 +2,16 @@
 
 #include "engine/base/duration.hpp"
 #include "sim/checks/tasks/allocation_step.hpp"
-#include "sim/model/tasks/obligations.hpp"
 #include "sim/model/tasks/events.hpp"
+#include "sim/model/tasks/obligations.hpp"
 #include "sim/model/tasks/stops.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
 namespace {
 
-// Each step looks at every followed allocation, so this bounds its cost on a dense node.
-constexpr std::size_t followed_allocations_max = 32;
+// Each step looks at every tracked allocation, so this bounds its cost on a dense node.
+constexpr std::size_t tracked_allocations_max = 32;
 
 constexpr std::array<CheckName, task_model::rule_count> check_of_rule{
     "stop-cause", "task-stop", "task-restart", "task-start", "task-due", "health", "data"};
@@ -50,7 +50,7 @@ void AgentMonitor::step_begins(World& world, const NodeProcess& node,
         stall_ended_at_ = began_at_;
     }
     follow_clock();
-    judge_duties(world, node);
+    judge_obligations(world, node);
 
     inputs_.assign(inputs.begin(), inputs.end());
     list_ = nullptr;
@@ -78,14 +78,14 @@ void AgentMonitor::restart(World& world, const NodeProcess& node) {
     session_ = {node.agent_incarnation(), {now_, now_}, {}, now_};
     judge_quarantines(world, node);
     written_ = memory_;
-    for (auto& [id, followed] : memory_.allocations) {
-        agent_restarted(followed.allocation, now_);
-        followed.duty = {};
+    for (auto& [id, tracked] : memory_.allocations) {
+        agent_restarted(tracked.allocation, now_);
+        tracked.obligation = {};
     }
 }
 
 void AgentMonitor::judge_quarantines(World& world, const NodeProcess& node) {
-    for (const auto& [id, followed] : memory_.allocations) {
+    for (const auto& [id, tracked] : memory_.allocations) {
         const auto progress = node.progress(id);
         const bool has_cause =
             node.disk.has_damaged(id) || std::ranges::count(node.crashes(), id) > 1;
@@ -122,16 +122,17 @@ void AgentMonitor::take_response(const NodeProcess& node, const client::Response
     }
 }
 
-void AgentMonitor::judge_duties(World& world, const NodeProcess& node) const {
-    for (const auto& [id, followed] : memory_.allocations) {
-        const task_model::Duty& duty = followed.duty;
-        if (duty.due >= now_ - task_model::reaction_time) continue;
+void AgentMonitor::judge_obligations(World& world, const NodeProcess& node) const {
+    for (const auto& [id, tracked] : memory_.allocations) {
+        const task_model::Obligation& obligation = tracked.obligation;
+        if (obligation.due >= now_ - task_model::reaction_time) continue;
         world.judge("task-due");
         if (world.excuses("stalled-agent", stall_ended_at_)) continue;
-        fail_allocation(world, "task-due", node, id,
-                        duty.action +
-                            (duty.task.empty() ? "" : " of task " + std::string{duty.task}) +
-                            " was due " + duration_text(now_ - duty.due) + " ago");
+        fail_allocation(
+            world, "task-due", node, id,
+            obligation.action +
+                (obligation.task.empty() ? "" : " of task " + std::string{obligation.task}) +
+                " was due " + duration_text(now_ - obligation.due) + " ago");
     }
 }
 
@@ -145,34 +146,35 @@ void AgentMonitor::stepped(World& world, const NodeProcess& node,
     }
     for (const schema::Allocation* const row : new_rows_) {
         const Uuid id = state::to_uuid(row->id());
-        if (memory_.allocations.size() >= followed_allocations_max || !node.progress(id)) continue;
+        if (memory_.allocations.size() >= tracked_allocations_max || !node.progress(id)) continue;
         const auto job = listed_job(*list_, *row);
         if (!job) continue;
-        Followed& followed = memory_.allocations[id] = {task_model::placed(*row, job, now_)};
-        followed.allocation.migration.is_local =
+        Tracked& tracked = memory_.allocations[id] = {task_model::placed(*row, job, now_)};
+        tracked.allocation.migration.is_local =
             node.progress(state::to_uuid(row->previous_allocation())).has_value();
     }
 
     const AgentStep step{inputs_, effects, list_, node.fingerprinted()};
     session_.pacing.judge(world, node, step, now_);
     session_.files.judge(world, node, step, now_, session_.contact.connected_since());
-    task_model::Moment moment{now_, wall_, session_.agent};
+    task_model::StepContext context{now_, wall_, session_.agent};
     for (auto next = memory_.allocations.begin(); next != memory_.allocations.end();) {
-        auto& [id, followed] = *next;
+        auto& [id, tracked] = *next;
         const auto progress = node.progress(id);
         const bool goes_on =
             progress && !progress->is_quarantined &&
-            judge_allocation_step(step, id, *progress, followed.allocation, moment) &&
-            !followed.allocation.is_end_reported;
-        if (const auto violation = std::exchange(moment.violation, {})) {
+            judge_allocation_step(step, id, *progress, tracked.allocation, context) &&
+            !tracked.allocation.is_end_reported;
+        if (const auto violation = std::exchange(context.violation, {})) {
             fail_allocation(world, check_of_rule.at(static_cast<std::size_t>(violation->rule)),
                             node, id, violation->text);
         }
-        followed.duty = next_duty(followed.allocation, session_.contact.connected_since(), moment);
+        tracked.obligation =
+            next_obligation(tracked.allocation, session_.contact.connected_since(), context);
         next = goes_on ? std::next(next) : memory_.allocations.erase(next);
     }
     for (std::size_t rule = 0; rule < check_of_rule.size(); ++rule)
-        world.judge(check_of_rule.at(rule), moment.cases.at(rule));
+        world.judge(check_of_rule.at(rule), context.cases.at(rule));
 
     follow_write(node, effects);
     if (world.now() - began_at_ > task_model::reaction_time / 4) {

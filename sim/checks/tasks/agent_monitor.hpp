@@ -19,13 +19,13 @@ public:
     void stepped(World& world, const NodeProcess& node, std::span<const client::Effect> effects);
 
 private:
-    struct Followed {
+    struct Tracked {
         task_model::Allocation allocation;
-        task_model::Duty duty{};
+        task_model::Obligation obligation{};
     };
     // What an agent must remember after a restart, if its writes have reached the disk.
     struct Memory {
-        std::map<Uuid, Followed> allocations;
+        std::map<Uuid, Tracked> allocations;
         Instant contact_at{};  // forward steps of the wall clock move it back
         Duration wall_offset{};
     };
@@ -47,7 +47,7 @@ private:
     void judge_quarantines(World& world, const NodeProcess& node);
     void follow_clock();
     void take_response(const NodeProcess& node, const client::ResponseReceived& input);
-    void judge_duties(World& world, const NodeProcess& node) const;
+    void judge_obligations(World& world, const NodeProcess& node) const;
     void judge_write(World& world, const NodeProcess& node, const client::WriteState& write);
     void follow_write(const NodeProcess& node, std::span<const client::Effect> effects);
 

@@ -20,37 +20,37 @@ class AllocationStep {
 public:
     AllocationStep(const AgentStep& step, const Uuid& id,
                    const client::AllocationProgress& progress, Allocation& allocation,
-                   Moment& moment)
+                   StepContext& context)
         : step_{step},
           id_{id},
           progress_{progress},
           allocation_{allocation},
-          moment_{moment},
-          now_{moment.now} {}
+          context_{context},
+          now_{context.now} {}
 
     // The checks and the reports of a step reflect its stops, so they are judged after those.
     bool judge() {
         for (const client::Input& input : step_.inputs)
             std::visit([this](const auto& one) { take(one); }, input);
-        if (!is_followed_) return false;
-        follow_silence(allocation_, moment_);
-        follow_volume_plugins(allocation_, moment_);
-        for (Check& check : allocation_.checks) check.history.time_out(moment_);
+        if (!is_tracked_) return false;
+        follow_silence(allocation_, context_);
+        follow_volume_plugins(allocation_, context_);
+        for (Check& check : allocation_.checks) check.history.time_out(context_);
         std::vector<Claim> claims;
         for (const auto& task : progress_.tasks)
             claims.push_back({task.attempt, task.is_dead, task.has_failed, task.is_paused,
                               task.is_lost, task.is_leaving});
-        judge_claims(allocation_, claims, moment_);
+        judge_claims(allocation_, claims, context_);
         for (const client::Effect& effect : step_.effects)
             std::visit([this](const auto& one) { judge(one); }, effect);
-        follow_tasks(allocation_, moment_);
+        follow_tasks(allocation_, context_);
         for_each<client::RunProbe>([this](const auto& probe) { judge_probe_of(probe); });
-        follow_health(allocation_, moment_);
+        follow_health(allocation_, context_);
         judge_consul_services();
         for_each<client::SendRequest>([this](const client::SendRequest& sent) {
             for (const auto& report : sent.request->update_allocations().allocations()) {
                 if (report.id() == allocation_.row->id())
-                    judge_report(allocation_, report, moment_);
+                    judge_report(allocation_, report, context_);
             }
         });
         return true;
@@ -103,7 +103,7 @@ private:
             row->desired_status() == allocation_.row->desired_status())
             return;
         const auto job = listed_job(*step_.list, *row);
-        is_followed_ = job && updated(allocation_, *row, job, now_);
+        is_tracked_ = job && updated(allocation_, *row, job, now_);
     }
 
     void take(const client::DataProgress& input) {
@@ -155,7 +155,7 @@ private:
     }
     void take(const client::IdentityFetched& input) {
         if (Task* const task = task_at(input.key))
-            identity_received(*task, input.name, input.received, moment_);
+            identity_received(*task, input.name, input.received, context_);
     }
 
     void take(const client::TaskFilesChanged& input) {
@@ -165,7 +165,7 @@ private:
         const auto rolls = [](const Task& one) {
             return std::ranges::any_of(one.block->templates(), &schema::Template::rolling);
         };
-        if (input.rolling && !allocation_.any_task(rolls)) is_followed_ = false;
+        if (input.rolling && !allocation_.any_task(rolls)) is_tracked_ = false;
         Change change{input.splay, input.restart, input.rolling, input.signals};
         // Two scripts with one command both run if their other settings differ.
         for (const client::ScriptPtr& script : input.scripts)
@@ -183,7 +183,7 @@ private:
                                         Probe::unanswered};
         if (input.key.allocation != id_) return;
         probe_ended(allocation_, input.key.check, input.key.number,
-                    by_outcome.at(static_cast<std::size_t>(input.result.outcome)), moment_);
+                    by_outcome.at(static_cast<std::size_t>(input.result.outcome)), context_);
     }
 
     // ---- operators
@@ -202,8 +202,8 @@ private:
             !allocation_.may_end(now_) && allocation_.any_task([&](const Task& task) {
                 return is_named(request, task) && task.serves() && task.has_work();
             });
-        moment_.require(Rule::due, !is_refused || !is_due,
-                        "an operator's request for a running task is refused");
+        context_.require(Rule::due, !is_refused || !is_due,
+                         "an operator's request for a running task is refused");
         return !is_refused;
     }
 
@@ -223,7 +223,7 @@ private:
             if (!is_named(request, task) || task.has_ended()) continue;
             if (task.process.script_failed_at != never) continue;  // it will not run again
             task.pause = by_wish.at(static_cast<std::size_t>(request.wish));
-            set_paused(task, should_pause(task, moment_.wall).value_or(task.is_paused), now_);
+            set_paused(task, should_pause(task, context_.wall).value_or(task.is_paused), now_);
         }
     }
 
@@ -238,8 +238,8 @@ private:
             if (effect.ask != request.ask || effect.signal != request.signal) return;
             for (const auto& [key, handle] : effect.tasks) signalled.insert(key);
         });
-        moment_.require(Rule::stop_cause, meant == signalled,
-                        "an operator's signal does not reach exactly the tasks that it names");
+        context_.require(Rule::stop_cause, meant == signalled,
+                         "an operator's signal does not reach exactly the tasks that it names");
     }
 
     // ---- the agent's effects
@@ -257,12 +257,12 @@ private:
     }
     void judge(const client::FetchData& effect) {
         if (effect.allocation == id_)
-            judge_fetch(allocation_, effect.previous.raw(), effect.node.raw(), moment_);
+            judge_fetch(allocation_, effect.previous.raw(), effect.node.raw(), context_);
     }
     void judge(const client::AbandonData& effect) { end_fetch(effect.allocation, false); }
     void judge(const client::PrepareGround& effect) {
         if (effect.allocation == id_)
-            judge_inheritance(allocation_, effect.heir_of ? effect.heir_of->raw() : "", moment_);
+            judge_inheritance(allocation_, effect.heir_of ? effect.heir_of->raw() : "", context_);
     }
     void judge(const client::RunSetupStep& effect) {
         const client::StartTask& start = *effect.start;
@@ -272,40 +272,40 @@ private:
         judge_launch(allocation_, *task, step_.node,
                      {*start.task, *start.allocation, start.environment, start.payload,
                       start.keeps_templates},
-                     moment_);
+                     context_);
     }
     void judge(const client::StartTask& effect) {
         if (effect.key.allocation != id_) return;
-        moment_.require(Rule::restart, launched_task(effect.key) != nullptr, "task ",
-                        effect.key.task, " goes to its driver without a cause");
+        context_.require(Rule::restart, launched_task(effect.key) != nullptr, "task ",
+                         effect.key.task, " goes to its driver without a cause");
     }
     void judge(const client::StopTask& effect) {
         Task* const task = task_at(effect.key, Phase::running);
         if (task != nullptr && !effect.handle.driver.empty())
-            judge_stop(allocation_, *task, effect.signal, effect.kill_timeout, moment_);
+            judge_stop(allocation_, *task, effect.signal, effect.kill_timeout, context_);
     }
     void judge(const client::DestroyTask& effect) {
         if (const Task* const task = task_at(effect.key))
-            moment_.require(Rule::stop, !task->has_process(), "task ", task->name(),
-                            " is destroyed while it runs");
+            context_.require(Rule::stop, !task->has_process(), "task ", task->name(),
+                             " is destroyed while it runs");
     }
     void judge(const client::SignalTasks& effect) {
         if (effect.ask != client::AskId{}) return;
         for (const auto& [key, handle] : effect.tasks) {
             if (Task* const task = task_at(key))
-                judge_action(allocation_, *task, effect.signal, moment_);
+                judge_action(allocation_, *task, effect.signal, context_);
         }
     }
     void judge(const client::RunScripts& effect) {
         for (const client::ScriptPtr& script : effect.scripts) {
             if (Task* const task = task_at(effect.key))
-                judge_action(allocation_, *task, script->ShortDebugString(), moment_);
+                judge_action(allocation_, *task, script->ShortDebugString(), context_);
         }
     }
     void judge(const client::FetchIdentity& effect) {
         Task* const task = task_at(effect.key);
         if (task != nullptr && effect.kind == client::FetchIdentity::Kind::renew)
-            judge_renewal(*task, effect.identity->name(), moment_);
+            judge_renewal(*task, effect.identity->name(), context_);
     }
     void judge(const client::AnnounceServices& effect) {
         if (effect.allocation != id_) return;
@@ -313,16 +313,17 @@ private:
         for (const auto& instance : effect.instances) {
             allocation_.owners_in_consul.insert(instance->owner);
             judge_consul_service(allocation_, instance->owner, instance->service, instance->address,
-                                 instance->port, moment_);
+                                 instance->port, context_);
         }
-        moment_.count(Rule::stop);
+        context_.count(Rule::stop);
     }
 
     void judge_consul_services() {
         for (const std::string& owner : allocation_.owners_in_consul) {
             if (may_be_registered(allocation_, owner, now_)) continue;
-            moment_.require(Rule::stop, false,
-                            "a service stays in Consul although its task is stopping or has ended");
+            context_.require(
+                Rule::stop, false,
+                "a service stays in Consul although its task is stopping or has ended");
         }
     }
 
@@ -333,16 +334,16 @@ private:
         judge_probe(allocation_,
                     {target.id, target.owner, target.service, target.check, probe.key.number,
                      asks_consul, target.address, target.port},
-                    moment_);
+                    context_);
     }
 
     const AgentStep& step_;
     const Uuid& id_;
     const client::AllocationProgress& progress_;
     Allocation& allocation_;
-    Moment& moment_;
+    StepContext& context_;
     Instant now_;
-    bool is_followed_ = true;
+    bool is_tracked_ = true;
 };
 
 }  // namespace
@@ -361,8 +362,8 @@ std::shared_ptr<const schema::Job> listed_job(const schema::AllocationList& list
 
 bool judge_allocation_step(const AgentStep& step, const Uuid& id,
                            const client::AllocationProgress& progress,
-                           task_model::Allocation& allocation, task_model::Moment& moment) {
-    return task_model::AllocationStep{step, id, progress, allocation, moment}.judge();
+                           task_model::Allocation& allocation, task_model::StepContext& context) {
+    return task_model::AllocationStep{step, id, progress, allocation, context}.judge();
 }
 
 }  // namespace drover::sim

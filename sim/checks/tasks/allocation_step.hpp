@@ -28,6 +28,6 @@ struct AgentStep {
 [[nodiscard]] bool judge_allocation_step(const AgentStep& step, const Uuid& id,
                                          const client::AllocationProgress& progress,
                                          task_model::Allocation& allocation,
-                                         task_model::Moment& moment);
+                                         task_model::StepContext& context);
 
 }  // namespace drover::sim

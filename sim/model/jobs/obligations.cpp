@@ -20,34 +20,35 @@ bool is_in_service(const JobRecords& records, const Instance& one) {
            !away_since(one) && one->restart_wish() == 0 && one->job_restart() == 0;
 }
 
-std::optional<Duty> duty_to_stop(const Fleet& fleet, const JobRecords& records,
-                                 const Instance& one) {
+std::optional<Obligation> obligation_to_stop(const Fleet& fleet, const JobRecords& records,
+                                             const Instance& one) {
     if (records.group_for(one) == nullptr) {
         if (records.deployment_is("pending")) return std::nullopt;
         // Release 0.4.0 also ran the parent of a sysbatch job. That run may finish.
         if (records.job && !records.job->stop() && records.job->type() == "sysbatch" &&
             one.job->job_modify_index() == records.job->job_modify_index())
             return std::nullopt;
-        return Duty{"stop " + one.text()};
+        return Obligation{"stop " + one.text()};
     }
     const Host* const host = fleet.host_of(one);
     const std::string status = host != nullptr ? host->node->status() : "down";
     const bool is_away = status == "down" || status == "disconnected";
-    if (is_away && one.is("running")) return Duty{"mark " + one.text() + " as unknown or lost"};
+    if (is_away && one.is("running"))
+        return Obligation{"mark " + one.text() + " as unknown or lost"};
     // A system job's allocation has no replacement, so it follows its node's status.
     if (const auto due = lost_from(fleet, one); due && (status == "down" || !is_per_node(*one.job)))
-        return Duty{"mark " + one.text() + " as lost", *due};
+        return Obligation{"mark " + one.text() + " as lost", *due};
     if (status != "ready") return std::nullopt;
-    if (one.must_migrate()) return Duty{"migrate " + one.text()};
-    if (one.is("running") && away_since(one)) return Duty{"take back or stop " + one.text()};
+    if (one.must_migrate()) return Obligation{"migrate " + one.text()};
+    if (one.is("running") && away_since(one)) return Obligation{"take back or stop " + one.text()};
     if (!is_per_node(*one.job) && records.is_obsolete_canary(one))
-        return Duty{"stop the canary " + one.text()};
+        return Obligation{"stop the canary " + one.text()};
     return std::nullopt;
 }
 
-class GroupDuties {
+class GroupObligations {
 public:
-    GroupDuties(const Fleet& fleet, const JobRecords& records, const schema::TaskGroup& group)
+    GroupObligations(const Fleet& fleet, const JobRecords& records, const schema::TaskGroup& group)
         : fleet_{fleet},
           records_{records},
           job_{*records.job},
@@ -59,27 +60,27 @@ public:
         }
     }
 
-    void add_to(Duties& duties) const {
-        const Duties vacancies = vacancies_of(fleet_, records_, group_);
-        duties.insert(duties.end(), vacancies.begin(), vacancies.end());
+    void add_to(Obligations& obligations) const {
+        const Obligations vacancies = vacancies_of(fleet_, records_, group_);
+        obligations.insert(obligations.end(), vacancies.begin(), vacancies.end());
         if (records_.deployment_is("pending")) return;
         const auto present =
             std::ranges::count_if(live_, [](const Instance& one) { return !away_since(one); });
         if (!is_per_node(job_) && present > group_.count())
-            duties.push_back({"scale down group " + group_.name()});
-        if (vacancies.empty()) add_unused_room(duties);
+            obligations.push_back({"scale down group " + group_.name()});
+        if (vacancies.empty()) add_unused_room(obligations);
         const bool has_budget = vacancies.empty() && is_whole();
-        add_updates(duties, has_budget);
-        if (has_budget) add_migration(duties);
+        add_updates(obligations, has_budget);
+        if (has_budget) add_migration(obligations);
         const auto is_outdated = [&](const Instance& one) {
             return !has_same_tasks(*one.job, job_, group_.name());
         };
         if (progress_ != nullptr && records_.awaits_room() &&
             std::ranges::any_of(live_, is_outdated))
-            add_canary(duties);
+            add_canary(obligations);
         if (progress_ == nullptr || !records_.deployment_is("running")) return;
-        add_canary(duties);
-        add_deadline(duties);
+        add_canary(obligations);
+        add_deadline(obligations);
     }
 
     [[nodiscard]] bool has_healthy_canaries() const {
@@ -113,7 +114,7 @@ public:
 
 private:
     // "No room is kept for what will not be replaced." A deployment may still replace or revert.
-    void add_unused_room(Duties& duties) const {
+    void add_unused_room(Obligations& obligations) const {
         const auto claims = fleet_.quota_claims.find({job_.namespace_(), job_.id()});
         if (claims == fleet_.quota_claims.end() || records_.deployment_is("running") ||
             records_.deployment_is("paused"))
@@ -123,18 +124,18 @@ private:
             if (one->task_group() != group_.name() || claim->may_run || is_per_node(job_)) continue;
             // Batch work that was taken away ends as `complete`. It runs again once it has a node.
             if (job_.type() == "batch" && one.is("complete")) {
-                duties.push_back({.action = "repeat " + one.text() + ", or free its quota",
-                                  .fit = fits_anywhere(fleet_, {job_, group_, one->name()})});
+                obligations.push_back({.action = "repeat " + one.text() + ", or free its quota",
+                                       .fit = fits_anywhere(fleet_, {job_, group_, one->name()})});
             } else {
-                duties.push_back({"free the quota of " + one.text()});
+                obligations.push_back({"free the quota of " + one.text()});
             }
         }
     }
 
-    void add_updates(Duties& duties, bool has_budget) const {
+    void add_updates(Obligations& obligations, bool has_budget) const {
         const bool is_paced = group_.update().max_parallel() > 0 && !job_.type().ends_with("batch");
         const bool may_replace = !records_.is_halted(group_) && (has_budget || !is_paced);
-        std::optional<Duty> replacement;  // the servers choose which allocation goes first
+        std::optional<Obligation> replacement;  // the servers choose which allocation goes first
         for (const Instance& one : live_) {
             const Host* const host = fleet_.host_of(one);
             if (records_.is_current(one) || host == nullptr || away_since(one)) continue;
@@ -149,70 +150,73 @@ private:
                                          progress_ != nullptr && progress_->placed_allocs() == 0;
                 if (!is_replacement && !had_no_turn &&
                     (progress_ == nullptr || !awaits_promotion(*progress_)))
-                    return duties.push_back({"update " + one.text() + " in place"});
+                    return obligations.push_back({"update " + one.text() + " in place"});
             } else if (may_replace && (!replacement || replacement->fit.answer == Fit::yes)) {
                 const bool surges = gets_surge(fleet_, one, group_.update().max_surge());
                 const Fleet rest = surges ? fleet_ : fleet_.without(one);
-                const Ask ask{job_, group_, one->name(), surges ? Ask::surge : Ask::holder};
-                const Fit fit = is_per_node(job_) ? fits_on(rest, *rest.host_of(one), ask)
-                                                  : fits_anywhere(rest, ask);
+                const PlacementRequest request{
+                    job_, group_, one->name(),
+                    surges ? PlacementRequest::surge : PlacementRequest::holder};
+                const Fit fit = is_per_node(job_) ? fits_on(rest, *rest.host_of(one), request)
+                                                  : fits_anywhere(rest, request);
                 if (!replacement)
-                    replacement =
-                        Duty{"update group " + group_.name() + " after " + all_.back().text()};
+                    replacement = Obligation{"update group " + group_.name() + " after " +
+                                             all_.back().text()};
                 replacement->fit.limit(fit.answer, fit.obstacle);
             }
         }
         if (!replacement) return;
         if (is_per_node(job_) && !records_.deployment_is("running"))
             replacement->grace = Duration{group_.update().stagger()};
-        duties.push_back(*replacement);
+        obligations.push_back(*replacement);
     }
 
     // The servers choose which allocation goes first, and an update has its turn before a move.
-    [[nodiscard]] Duty surge_of(const Instance& first) const {
-        Duty duty{"start a replacement beside " + first.text()};
+    [[nodiscard]] Obligation surge_of(const Instance& first) const {
+        Obligation obligation{"start a replacement beside " + first.text()};
         for (const Instance& one : live_) {
             const bool is_updated = !records_.is_current(one) && !records_.is_halted(group_);
             if (!is_updated && !is_asked_to_move(fleet_, one)) continue;
-            const Fit fit =
-                fits_anywhere(fleet_, {is_updated ? job_ : *one.job,
-                                       is_updated ? group_ : one.group(), one->name(), Ask::surge});
-            duty.fit.limit(fit.answer, fit.obstacle);
+            const Fit fit = fits_anywhere(
+                fleet_, {is_updated ? job_ : *one.job, is_updated ? group_ : one.group(),
+                         one->name(), PlacementRequest::surge});
+            obligation.fit.limit(fit.answer, fit.obstacle);
         }
-        return duty;
+        return obligation;
     }
 
-    void add_migration(Duties& duties) const {
+    void add_migration(Obligations& obligations) const {
         for (const Instance& one : live_) {
             if (is_asked_to_move(fleet_, one) &&
                 gets_surge(fleet_, one, group_.migrate().max_surge()))
-                return duties.push_back(surge_of(one));
+                return obligations.push_back(surge_of(one));
             const Host* const host = fleet_.host_of(one);
             if (host != nullptr && host->node->has_drain_strategy() && job_.type() == "service" &&
                 !leaves_last(one) && group_.migrate().max_parallel() > 0)
-                return duties.push_back({"drain " + one.text()});
+                return obligations.push_back({"drain " + one.text()});
         }
     }
 
-    void add_canary(Duties& duties) const {
+    void add_canary(Obligations& obligations) const {
         const auto placed = std::ranges::count_if(all_, [&](const Instance& one) {
             return one.is_wanted() && one.is_canary() && records_.is_deployed(one);
         });
         if (is_per_node(job_) || !awaits_promotion(*progress_) ||
             placed >= progress_->desired_canaries())
             return;
-        Duty duty{"place a canary of group " + group_.name(), end_of_stop_waits(records_, group_)};
+        Obligation obligation{"place a canary of group " + group_.name(),
+                              end_of_stop_waits(records_, group_)};
         // A canary may get any name, and its volumes may depend on the name.
         for (std::int32_t index = 0; index < group_.count() + group_.update().canary(); ++index) {
-            const Fit fit = fits_anywhere(
-                fleet_, {job_, group_, instance_name(job_, group_, index), Ask::canary});
-            duty.fit.limit(fit.answer, fit.obstacle);
+            const Fit fit = fits_anywhere(fleet_, {job_, group_, instance_name(job_, group_, index),
+                                                   PlacementRequest::canary});
+            obligation.fit.limit(fit.answer, fit.obstacle);
             if (group_.volumes().empty() && fleet_.allowances.empty()) break;
         }
-        duties.push_back(duty);
+        obligations.push_back(obligation);
     }
 
-    void add_deadline(Duties& duties) const {
+    void add_deadline(Obligations& obligations) const {
         const std::int32_t wanted = awaits_promotion(*progress_) ? progress_->desired_canaries()
                                                                  : progress_->desired_total();
         if (progress_->require_progress_by() == 0 || progress_->healthy_allocs() >= wanted) return;
@@ -227,20 +231,21 @@ private:
         if (records_.has_waited_for_room && std::ranges::any_of(records_.instances, is_on_trial) &&
             std::ranges::none_of(records_.instances, is_unproven))
             return;
-        Duty duty{"end the deployment at its progress deadline",
-                  WallTime{progress_->require_progress_by()}};
+        Obligation obligation{"end the deployment at its progress deadline",
+                              WallTime{progress_->require_progress_by()}};
         // The deadline starts again with each instance that a drain or a restart finishes.
         for (const Instance& one : records_.instances) {
             const bool is_new = one->modify_index() > records_.deployment->create_index();
             if (records_.is_deployed(one) ? one.must_migrate() || one->restart_granted() != 0
                                           : is_new || !is_in_service(records_, one))
-                duty.grace += 2 * Duration{progress_->progress_deadline()};
+                obligation.grace += 2 * Duration{progress_->progress_deadline()};
             // "An allocation that has waited for room gets the whole time from its placement."
             if (records_.has_waited_for_room && is_unproven(one) && one.is_live())
-                duty.due = std::max(duty.due, WallTime{one->create_time()} +
-                                                  Duration{progress_->progress_deadline()});
+                obligation.due =
+                    std::max(obligation.due, WallTime{one->create_time()} +
+                                                 Duration{progress_->progress_deadline()});
         }
-        duties.push_back(duty);
+        obligations.push_back(obligation);
     }
 
     const Fleet& fleet_;
@@ -264,41 +269,44 @@ bool promotes_itself(const JobRecords& records) {
 
 }  // namespace
 
-Duties duties_of(const Fleet& fleet, const JobRecords& records) {
-    Duties duties = surge_duties(fleet, records);
+Obligations obligations_of(const Fleet& fleet, const JobRecords& records) {
+    Obligations obligations = surge_obligations(fleet, records);
     for (const Instance& one : records.instances) {
         if (!one.is_live()) continue;
-        if (auto duty = duty_to_stop(fleet, records, one)) duties.push_back(std::move(*duty));
+        if (auto obligation = obligation_to_stop(fleet, records, one))
+            obligations.push_back(std::move(*obligation));
     }
-    if (!records.should_run()) return duties;
+    if (!records.should_run()) return obligations;
     bool is_rolled_out = true, has_healthy_canaries = true;
     WallTime waits_end{};
     for (const schema::TaskGroup& group : records.job->task_groups()) {
-        const GroupDuties own{fleet, records, group};
-        own.add_to(duties);
+        const GroupObligations own{fleet, records, group};
+        own.add_to(obligations);
         waits_end = std::max(waits_end, end_of_stop_waits(records, group));
         is_rolled_out = is_rolled_out && own.is_rolled_out();
         has_healthy_canaries = has_healthy_canaries && own.has_healthy_canaries();
     }
-    if (!records.deployment_is("running")) return duties;
+    if (!records.deployment_is("running")) return obligations;
     if (has_healthy_canaries && promotes_itself(records))
-        duties.push_back({"promote the canaries"});
-    if (is_rolled_out && duties.empty()) duties.push_back({"complete the deployment", waits_end});
-    return duties;
+        obligations.push_back({"promote the canaries"});
+    if (is_rolled_out && obligations.empty())
+        obligations.push_back({"complete the deployment", waits_end});
+    return obligations;
 }
 
-Duties duties_of(const Host& host) {
+Obligations obligations_of(const Host& host) {
     if (!host.node->has_drain_strategy()) return {};
     const std::string action = "end the drain of " + host.node->name();
     if (!host.has_stopping && std::ranges::all_of(host.live, leaves_last)) return {{action}};
     const WallTime deadline{host.node->drain_strategy().force_deadline()};
-    return deadline == WallTime{} ? Duties{} : Duties{{action + " at its deadline", deadline}};
+    return deadline == WallTime{} ? Obligations{}
+                                  : Obligations{{action + " at its deadline", deadline}};
 }
 
 bool has_free_budget(const Fleet& fleet, const JobRecords& records) {
     return !records.should_run() ||
            std::ranges::all_of(records.job->task_groups(), [&](const auto& group) {
-               return GroupDuties{fleet, records, group}.is_whole();
+               return GroupObligations{fleet, records, group}.is_whole();
            });
 }
 

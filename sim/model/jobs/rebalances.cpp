@@ -13,16 +13,17 @@ namespace drover::sim::model {
 namespace {
 
 // The sum of the squared distances from the wanted counts. A node without a share costs the most.
-double imbalance(const Fleet& fleet, const Ask& ask, const schema::Spread& spread) {
+double imbalance(const Fleet& fleet, const PlacementRequest& request,
+                 const schema::Spread& spread) {
     constexpr double cost_without_share = 1e6;
-    auto counts = counts_by(fleet, spread.attribute(), ask, false);
+    auto counts = counts_by(fleet, spread.attribute(), request, false);
     double cost = 0, others = 0, percent_left = 100;
     for (const auto& [id, host] : fleet.hosts) {
         if (!property_of(*host.node, spread.attribute()))
-            cost += cost_without_share * count_on(host, ask, false);
+            cost += cost_without_share * count_on(host, request, false);
     }
     const auto distance = [&](double count, double percent) {
-        return percent > 0 ? std::pow(count - percent * ask.group.count() / 100, 2)
+        return percent > 0 ? std::pow(count - percent * request.group.count() / 100, 2)
                            : cost_without_share * count;
     };
     for (const schema::SpreadTarget& target : spread.spread_target()) {
@@ -38,22 +39,24 @@ struct Gain {
     bool harms{}, helps_spread{}, helps_affinity{}, is_unknown{};
 };
 
-Gain gain_between(const Fleet& before, const Fleet& after, const Ask& ask) {
+Gain gain_between(const Fleet& before, const Fleet& after, const PlacementRequest& request) {
     Gain gain;
     const auto note = [&](double benefit, bool& helps) {
         if (std::abs(benefit) > 1e-6) (benefit > 0 ? helps : gain.harms) = true;
     };
     std::set<std::string> attributes;  // the job's block wins over the group's
-    for (const auto* list : {&ask.job.spreads(), &ask.group.spreads()}) {
+    for (const auto* list : {&request.job.spreads(), &request.group.spreads()}) {
         for (const schema::Spread& one : *list) {
             if (attributes.insert(one.attribute()).second)
-                note(imbalance(before, ask, one) - imbalance(after, ask, one), gain.helps_spread);
+                note(imbalance(before, request, one) - imbalance(after, request, one),
+                     gain.helps_spread);
         }
     }
     double affinity = 0;
     for (const auto& [id, host] : before.hosts) {
-        const auto arrivals = count_on(after.hosts.at(id), ask, false) - count_on(host, ask, false);
-        const auto score = arrivals == 0 ? 0 : affinity_score(*host.node, ask);
+        const auto arrivals =
+            count_on(after.hosts.at(id), request, false) - count_on(host, request, false);
+        const auto score = arrivals == 0 ? 0 : affinity_score(*host.node, request);
         if (!score) return {.is_unknown = true};
         affinity += arrivals * *score;
     }
@@ -65,7 +68,8 @@ Fit fit_of_move(const Fleet& fleet, const Instance& one, const Host& target) {
     if (target.node->id() == one->node_id()) return {Fit::no, "it runs there"};
     const bool starts_first = one.group().migrate().max_surge() > 0;
     return fits_on(starts_first ? fleet : fleet.without(one), target,
-                   {*one.job, one.group(), one->name(), starts_first ? Ask::surge : Ask::holder});
+                   {*one.job, one.group(), one->name(),
+                    starts_first ? PlacementRequest::surge : PlacementRequest::holder});
 }
 
 // The model does not choose the cores and devices at the target.
@@ -96,16 +100,16 @@ bool would_help(const RebalanceCase& cluster, std::string_view goal, const Insta
         return false;
     const Fleet after = after_move(fleet, one, target.node->id());
     if (goal == "blocked") {
-        const Ask& ask = cluster.blocked[0];
-        return !is_per_node(ask.job) && quota_fits(fleet, target, ask).answer == Fit::yes &&
-               !is_same_job(ask.job, *one.job) && ask.group.volumes().empty() &&
-               fits_anywhere(fleet, ask).answer == Fit::no &&
-               fits_on(after, *after.host_of(one), ask).answer == Fit::yes;
+        const PlacementRequest& request = cluster.blocked[0];
+        return !is_per_node(request.job) && quota_fits(fleet, target, request).answer == Fit::yes &&
+               !is_same_job(request.job, *one.job) && request.group.volumes().empty() &&
+               fits_anywhere(fleet, request).answer == Fit::no &&
+               fits_on(after, *after.host_of(one), request).answer == Fit::yes;
     }
-    const Gain gain = gain_between(fleet, after, ask_of(one));
+    const Gain gain = gain_between(fleet, after, request_of(one));
     if (gain.harms || gain.is_unknown) return false;
     return goal == "empty" || gain.helps_spread ||
-           (gain.helps_affinity && count_on(target, ask_of(one), false) == 0);
+           (gain.helps_affinity && count_on(target, request_of(one), false) == 0);
 }
 
 std::string missed_move(const RebalanceCase& cluster, std::string_view goal) {
@@ -123,11 +127,11 @@ bool has_gained(const RebalanceCase& cluster, std::string_view goal, const Fleet
                 const Instance& moved) {
     const Host& source = *after.host_of(moved);
     if (goal == "blocked")
-        return std::ranges::any_of(cluster.blocked, [&](const Ask& ask) {
-            const Fit fit = fits_on(after, source, ask);
+        return std::ranges::any_of(cluster.blocked, [&](const PlacementRequest& request) {
+            const Fit fit = fits_on(after, source, request);
             return fit.answer != Fit::no || fit.obstacle == "quota";  // it may have filled since
         });
-    const Gain gain = gain_between(cluster.fleet, after, ask_of(moved));
+    const Gain gain = gain_between(cluster.fleet, after, request_of(moved));
     if (gain.harms) return false;
     return goal == "empty" ? workload_on(source) == 0
                            : gain.is_unknown || gain.helps_spread || gain.helps_affinity;

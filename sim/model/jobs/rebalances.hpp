@@ -12,7 +12,7 @@ namespace drover::sim::model {
 struct RebalanceCase {
     Fleet fleet;
     Instances movable{};
-    std::vector<Ask> blocked{};  // one for each group that waits for capacity
+    std::vector<PlacementRequest> blocked{};  // one for each group that waits for capacity
 };
 
 // Returns what is wrong with the plan for this one goal, or "".

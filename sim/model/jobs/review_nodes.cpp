@@ -26,9 +26,9 @@ bool may_preempt(const PlanCase& plan) {
                             : enabled.sys_batch_scheduler_enabled();
 }
 
-bool has_preferences(const Ask& ask) {
-    return !ask.job.affinities().empty() || !ask.job.spreads().empty() ||
-           !ask.group.affinities().empty() || !ask.group.spreads().empty();
+bool has_preferences(const PlacementRequest& request) {
+    return !request.job.affinities().empty() || !request.job.spreads().empty() ||
+           !request.group.affinities().empty() || !request.group.spreads().empty();
 }
 
 // Preemption frees resources. It does not free a volume.
@@ -71,7 +71,8 @@ public:
         if (!one->preempted_allocations().empty()) {
             note(Finding::preemption, one, needless_eviction(one, *host));
         } else if (!is_per_node(*one.job) &&
-                   (plan_.sees_all_nodes || has_preferences(ask_of(one))) && !has_absent_rival_) {
+                   (plan_.sees_all_nodes || has_preferences(request_of(one))) &&
+                   !has_absent_rival_) {
             note(Finding::preference, one, better_node(one, previous, *host));
         }
         // A victim keeps its claims until it has stopped.
@@ -82,7 +83,7 @@ public:
         }
         for (const std::string& victim : one->preempted_allocations())
             fleet_.remove(one->node_id(), victim);
-        const Fit fit = fits_on(fleet_, *host, ask_of(one));
+        const Fit fit = fits_on(fleet_, *host, request_of(one));
         note(Finding::constraints, one,
              fit.answer == Fit::no ? "does not fit: " + fit.obstacle : "");
         const std::string wrong =
@@ -99,9 +100,10 @@ private:
     }
 
     [[nodiscard]] std::string needless_eviction(const Instance& one, const Host& host) const {
-        const Ask ask = ask_of(one);
+        const PlacementRequest request = request_of(one);
         if (!may_preempt(plan_)) return "preempts, although preemption is off for its job type";
-        if ((is_per_node(ask.job) ? fits_on(fleet_, host, ask) : fits_anywhere(fleet_, ask))
+        if ((is_per_node(request.job) ? fits_on(fleet_, host, request)
+                                      : fits_anywhere(fleet_, request))
                 .answer == Fit::yes)
             return "preempts, although it fits without that";
         const auto is_victim = [&](const Instance& other) {
@@ -113,10 +115,11 @@ private:
             std::erase_if(spared.live, [&](const Instance& other) {
                 return is_victim(other) && other->id() != victim->id();
             });
-            if (fits_on(fleet_, spared, ask).answer == Fit::yes)
+            if (fits_on(fleet_, spared, request).answer == Fit::yes)
                 return "preempts " + victim->name() + ", whose resources it does not need";
-            if (fits_on(fleet_, without_priorities_up_to(victim.job->priority() - 1, host, ask.job),
-                        ask)
+            if (fits_on(fleet_,
+                        without_priorities_up_to(victim.job->priority() - 1, host, request.job),
+                        request)
                     .answer == Fit::yes)
                 return "preempts " + victim->name() + ", although jobs of lower priority would do";
         }
@@ -125,7 +128,7 @@ private:
 
     [[nodiscard]] std::string better_node(const Instance& one, const Instance* previous,
                                           const Host& chosen) const {
-        const Ask ask = ask_of(one);
+        const PlacementRequest request = request_of(one);
         ScoreRules rules{plan_.settings.scheduler_algorithm() != "spread",
                          {},
                          one.is_canary(),
@@ -135,13 +138,13 @@ private:
         if (moved != nullptr && fleet_.hosts.contains((*moved)->desired_transition().move_to())) {
             const Host& target = fleet_.hosts.at((*moved)->desired_transition().move_to());
             if (&target == &chosen) return {};
-            if (fits_on(fleet_, target, ask).answer == Fit::yes)
+            if (fits_on(fleet_, target, request).answer == Fit::yes)
                 return "misses the target of its move, " + target.node->name();
         }
         if (previous != nullptr) {
-            if (const Host* const home = sticky_host(ask, *previous)) {
+            if (const Host* const home = sticky_host(request, *previous)) {
                 if (home == &chosen) return {};
-                if (fits_on(fleet_, *home, ask).answer == Fit::yes)
+                if (fits_on(fleet_, *home, request).answer == Fit::yes)
                     return "leaves its sticky disk on " + home->node->name();
             }
             const bool is_unhealthy_surge = previous->is_surge() &&
@@ -153,7 +156,8 @@ private:
                 rules.failed_nodes.insert(attempt.prev_node_id());
         }
         // Allocations that are still stopping count against a node as long as another one has room.
-        const auto own = chosen.has_stopping ? std::nullopt : score_of(fleet_, chosen, ask, rules);
+        const auto own =
+            chosen.has_stopping ? std::nullopt : score_of(fleet_, chosen, request, rules);
         for (const schema::NodeScoreMeta& shown : one->metrics().score_meta_data()) {
             if (own && shown.node_id() == one->node_id() &&
                 std::abs(shown.norm_score() - *own) > score_tolerance)
@@ -162,9 +166,9 @@ private:
         }
         for (const auto& [id, host] : fleet_.hosts) {
             if (!own || &host == &chosen || host.has_stopping ||
-                fits_on(fleet_, host, ask).answer != Fit::yes)
+                fits_on(fleet_, host, request).answer != Fit::yes)
                 continue;
-            const double score = score_of(fleet_, host, ask, rules).value_or(*own);
+            const double score = score_of(fleet_, host, request, rules).value_or(*own);
             if (score > *own + score_tolerance)
                 return "scores " + std::to_string(*own) + ", but would score " +
                        std::to_string(score) + " on " + host.node->name();
@@ -172,12 +176,13 @@ private:
         return {};
     }
 
-    [[nodiscard]] const Host* sticky_host(const Ask& ask, const Instance& previous) const {
+    [[nodiscard]] const Host* sticky_host(const PlacementRequest& request,
+                                          const Instance& previous) const {
         const bool keeps_disk =
-            ask.group.ephemeral_disk().sticky() || ask.group.ephemeral_disk().migrate();
+            request.group.ephemeral_disk().sticky() || request.group.ephemeral_disk().migrate();
         const bool has_same_reach =
-            previous.job->node_pool() == ask.job.node_pool() &&
-            std::ranges::equal(previous.job->datacenters(), ask.job.datacenters());
+            previous.job->node_pool() == request.job.node_pool() &&
+            std::ranges::equal(previous.job->datacenters(), request.job.datacenters());
         return keeps_disk && has_same_reach ? fleet_.host_of(previous) : nullptr;
     }
 
@@ -223,9 +228,10 @@ std::string missed_preemption(const PlanCase& plan, const schema::TaskGroup& gro
     for (const Instance& one : plan.placed) fleet.add(one);
     JobRecords after = plan.records;
     after.instances.insert(after.instances.end(), plan.placed.begin(), plan.placed.end());
-    for (const Duty& duty : vacancies_of(fleet, after, group)) {
-        if (duty.fit.answer == Fit::yes && duty.due == WallTime{})
-            return "the plan does not " + duty.action + ", although preemption would make room";
+    for (const Obligation& obligation : vacancies_of(fleet, after, group)) {
+        if (obligation.fit.answer == Fit::yes && obligation.due == WallTime{})
+            return "the plan does not " + obligation.action +
+                   ", although preemption would make room";
     }
     return {};
 }

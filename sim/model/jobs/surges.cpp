@@ -45,23 +45,23 @@ bool has_purpose(const Fleet& fleet, const JobRecords& records, const Instance& 
            gets_surge(fleet, *old, group->update().max_surge());
 }
 
-Duties surge_duties(const Fleet& fleet, const JobRecords& records) {
-    Duties duties;
+Obligations surge_obligations(const Fleet& fleet, const JobRecords& records) {
+    Obligations obligations;
     for (const Instance& surge : records.surges) {
         if (!surge.is_wanted()) continue;
         if (!has_purpose(fleet, records, surge)) {
-            if (surge.is_live()) duties.push_back({"end the surge " + surge.text()});
+            if (surge.is_live()) obligations.push_back({"end the surge " + surge.text()});
         } else if (is_ready_surge(surge)) {
-            duties.push_back({"let " + surge.text() + " take over"});
+            obligations.push_back({"let " + surge.text() + " take over"});
         } else if ((surge.is("failed") || is_unhealthy_surge(surge)) &&
                    has_attempt_left(surge,
                                     std::min(failed_at(surge), WallTime{surge->modify_time()}))) {
-            duties.push_back({"retry the surge " + surge.text(),
-                              failed_at(surge) + reschedule_delay(surge),
-                              fits_anywhere(fleet, ask_of(surge))});
+            obligations.push_back({"retry the surge " + surge.text(),
+                                   failed_at(surge) + reschedule_delay(surge),
+                                   fits_anywhere(fleet, request_of(surge))});
         }
     }
-    return duties;
+    return obligations;
 }
 
 }  // namespace drover::sim::model

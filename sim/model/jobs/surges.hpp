@@ -14,6 +14,6 @@ namespace drover::sim::model {
 // Whether the drain, move or rollout that the surge belongs to still goes on.
 [[nodiscard]] bool has_purpose(const Fleet& fleet, const JobRecords& records,
                                const Instance& surge);
-[[nodiscard]] Duties surge_duties(const Fleet& fleet, const JobRecords& records);
+[[nodiscard]] Obligations surge_obligations(const Fleet& fleet, const JobRecords& records);
 
 }  // namespace drover::sim::model

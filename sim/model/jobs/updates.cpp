@@ -68,10 +68,10 @@ Fit::Answer may_stay(const Fleet& fleet, const Instance& instance, const schema:
         return Fit::no;
     const Fleet rest = fleet.without(instance);
     const Host& host = *rest.host_of(instance);
-    const Ask ask{job, *find_group(job, instance->task_group()), instance->name()};
+    const PlacementRequest request{job, *find_group(job, instance->task_group()), instance->name()};
     // Of several allocations that are too close together, any may be the one that stays.
-    const Fit::Answer apart = std::max(is_distinct(rest, host, ask).answer, Fit::unknown);
-    return std::min(suits(*host.node, job, ask.group).answer, apart);
+    const Fit::Answer apart = std::max(is_distinct(rest, host, request).answer, Fit::unknown);
+    return std::min(suits(*host.node, job, request.group).answer, apart);
 }
 
 }  // namespace drover::sim::model

@@ -19,7 +19,7 @@ public:
           group_{group},
           all_{records.instances_of(group)} {}
 
-    [[nodiscard]] Duties by_count() const {
+    [[nodiscard]] Obligations by_count() const {
         std::map<std::string, const Instance*> newest, holders;
         for (const Instance& one : all_) {
             if (one.is_canary()) continue;
@@ -28,7 +28,7 @@ public:
             const Instance*& holder = holders[one->name()];
             if (holder == nullptr || holder->is("failed") || holder->is("unknown")) holder = &one;
         }
-        Duties duties;
+        Obligations obligations;
         auto free = group_.count() - std::ssize(holders);
         // Stopped work may count as done, but then the servers stop the failure that is surplus.
         const auto stopped = std::ranges::count_if(holders, [](const auto& entry) {
@@ -36,7 +36,7 @@ public:
         });
         for (const auto& [name, holder] : holders) {
             if (const auto due = replacement_due(*holder); due && free + stopped >= 0)
-                duties.push_back(
+                obligations.push_back(
                     {"replace " + holder->text(), *due, fit_of(name, holder, nullptr)});
         }
         std::map<std::int64_t, const Instance*> above = lost_above_count(newest);
@@ -49,37 +49,37 @@ public:
             if (records_.is_halted(group_) && (previous == nullptr || !was_taken_away(*previous))) {
                 if (const auto lost = above.extract(above.empty() ? 0 : above.begin()->first)) {
                     const Instance& one = *lost.mapped();
-                    duties.push_back(
+                    obligations.push_back(
                         {"place " + one->name(), {}, fit_of(one->name(), &one, nullptr)});
                 }
                 continue;
             }
-            duties.push_back({"place " + name, {}, fit_of(name, previous, nullptr)});
+            obligations.push_back({"place " + name, {}, fit_of(name, previous, nullptr)});
             if (previous == nullptr) break;  // one new allocation stands for all
         }
-        for (Duty& duty : duties)
-            duty.due = std::max(duty.due, end_of_stop_waits(records_, group_));
-        return duties;
+        for (Obligation& obligation : obligations)
+            obligation.due = std::max(obligation.due, end_of_stop_waits(records_, group_));
+        return obligations;
     }
 
-    [[nodiscard]] Duties by_node() const {
+    [[nodiscard]] Obligations by_node() const {
         std::map<std::string, const Instance*> newest;
         for (const Instance& one : all_) newest[one->node_id()] = &one;
-        Duties duties;
-        const Ask ask{job_, group_, instance_name(job_, group_, 0)};
+        Obligations obligations;
+        const PlacementRequest request{job_, group_, instance_name(job_, group_, 0)};
         for (const auto& [id, host] : fleet_.hosts) {
-            if (count_on(host, ask, false) > 0 ||
+            if (count_on(host, request, false) > 0 ||
                 (newest[id] != nullptr && is_last_on_node(*newest[id])))
                 continue;
-            Fit fit = fit_of(ask.name, newest[id], &host);
+            Fit fit = fit_of(request.name, newest[id], &host);
             // A node that could never run the group is no part of the job.
             const bool lacks_capacity = fit.obstacle == "cpu" || fit.obstacle == "memory" ||
                                         fit.obstacle == "disk" || fit.obstacle == "quota";
             if (fit.answer != Fit::yes && !(lacks_capacity && !asks_for_units())) continue;
-            duties.push_back(
-                {"place " + ask.name + " on " + host.node->name(), {}, std::move(fit)});
+            obligations.push_back(
+                {"place " + request.name + " on " + host.node->name(), {}, std::move(fit)});
         }
-        return duties;
+        return obligations;
     }
 
 private:
@@ -168,9 +168,9 @@ private:
         for (const auto& version : versions) {
             const schema::TaskGroup* const group = find_group(*version, group_.name());
             if (group == nullptr) continue;
-            const Ask ask{*version, *group, name};
+            const PlacementRequest request{*version, *group, name};
             const Fit fit =
-                host != nullptr ? fits_on(fleet_, *host, ask) : fits_anywhere(fleet_, ask);
+                host != nullptr ? fits_on(fleet_, *host, request) : fits_anywhere(fleet_, request);
             if (!all) all = fit;
             if (fit.answer != all->answer || (host != nullptr && fit.obstacle != all->obstacle))
                 return {Fit::unknown, "the version"};
@@ -187,7 +187,8 @@ private:
 
 }  // namespace
 
-Duties vacancies_of(const Fleet& fleet, const JobRecords& records, const schema::TaskGroup& group) {
+Obligations vacancies_of(const Fleet& fleet, const JobRecords& records,
+                         const schema::TaskGroup& group) {
     const schema::Job& job = *records.job;
     if (group.count() == 0) return {};
     if (!is_per_node(job)) return Vacancies{fleet, records, group}.by_count();

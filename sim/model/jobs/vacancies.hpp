@@ -8,8 +8,8 @@
 
 namespace drover::sim::model {
 
-[[nodiscard]] Duties vacancies_of(const Fleet& fleet, const JobRecords& records,
-                                  const schema::TaskGroup& group);
+[[nodiscard]] Obligations vacancies_of(const Fleet& fleet, const JobRecords& records,
+                                       const schema::TaskGroup& group);
 // A group places nothing until its unreachable nodes have had their `stop_on_client_after`.
 [[nodiscard]] WallTime end_of_stop_waits(const JobRecords& records, const schema::TaskGroup& group);
 [[nodiscard]] std::string instance_name(const schema::Job& job, const schema::TaskGroup& group,

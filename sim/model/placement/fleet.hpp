@@ -99,16 +99,16 @@ struct Fleet {
 };
 
 // A request for one more allocation of a group.
-struct Ask {
+struct PlacementRequest {
     const schema::Job& job;
     const schema::TaskGroup& group;
     std::string name;
     enum Role : std::uint8_t { holder, canary, surge } role{holder};
 };
-[[nodiscard]] inline Ask ask_of(const Instance& one) {
-    const Ask::Role role = one.is_surge()    ? Ask::surge
-                           : one.is_canary() ? Ask::canary
-                                             : Ask::holder;
+[[nodiscard]] inline PlacementRequest request_of(const Instance& one) {
+    const PlacementRequest::Role role = one.is_surge()    ? PlacementRequest::surge
+                                        : one.is_canary() ? PlacementRequest::canary
+                                                          : PlacementRequest::holder;
     return {*one.job, one.group(), one->name(), role};
 }
 

@@ -67,58 +67,59 @@ Fit suits(const schema::Node& node, const schema::Job& job, const schema::TaskGr
     return fit;
 }
 
-std::int32_t count_on(const Host& host, const Ask& ask, bool is_job_wide) {
+std::int32_t count_on(const Host& host, const PlacementRequest& request, bool is_job_wide) {
     return static_cast<std::int32_t>(std::ranges::count_if(host.live, [&](const Instance& one) {
-        return is_same_job(*one.job, ask.job) &&
-               (is_job_wide || one->task_group() == ask.group.name());
+        return is_same_job(*one.job, request.job) &&
+               (is_job_wide || one->task_group() == request.group.name());
     }));
 }
 
 std::map<std::string, std::int32_t> counts_by(const Fleet& fleet, const std::string& target,
-                                              const Ask& ask, bool is_job_wide) {
+                                              const PlacementRequest& request, bool is_job_wide) {
     std::map<std::string, std::int32_t> counts;
     for (const auto& [id, host] : fleet.hosts) {
-        const std::int32_t count = count_on(host, ask, is_job_wide);
+        const std::int32_t count = count_on(host, request, is_job_wide);
         if (count == 0) continue;
         if (const Property value = property_of(*host.node, target)) counts[*value] += count;
     }
     return counts;
 }
 
-Fit is_distinct(const Fleet& fleet, const Host& host, const Ask& ask) {
+Fit is_distinct(const Fleet& fleet, const Host& host, const PlacementRequest& request) {
     Fit fit;
-    for_each_constraint(ask.job, ask.group, [&](const schema::Constraint& one, bool is_job_wide) {
-        const std::string& value = one.r_target();
-        if (one.operand() == "distinct_hosts" && value != "false" && !is_per_node(ask.job))
-            fit.need(count_on(host, ask, is_job_wide) == 0, one.operand());
-        if (one.operand() != "distinct_property") return;
-        std::int64_t allowed = 1;
-        std::from_chars(value.data(), value.data() + value.size(), allowed);
-        const Property own = property_of(*host.node, one.l_target());
-        fit.need(own && counts_by(fleet, one.l_target(), ask, is_job_wide)[*own] < allowed,
-                 one.operand());
-    });
+    for_each_constraint(
+        request.job, request.group, [&](const schema::Constraint& one, bool is_job_wide) {
+            const std::string& value = one.r_target();
+            if (one.operand() == "distinct_hosts" && value != "false" && !is_per_node(request.job))
+                fit.need(count_on(host, request, is_job_wide) == 0, one.operand());
+            if (one.operand() != "distinct_property") return;
+            std::int64_t allowed = 1;
+            std::from_chars(value.data(), value.data() + value.size(), allowed);
+            const Property own = property_of(*host.node, one.l_target());
+            fit.need(own && counts_by(fleet, one.l_target(), request, is_job_wide)[*own] < allowed,
+                     one.operand());
+        });
     return fit;
 }
 
-Fit fits_on(const Fleet& fleet, const Host& host, const Ask& ask) {
+Fit fits_on(const Fleet& fleet, const Host& host, const PlacementRequest& request) {
     if (!takes_work(*host.node)) return {Fit::no, "node status or eligibility"};
-    Fit fit = suits(*host.node, ask.job, ask.group);
-    for (const schema::Task& task : ask.group.tasks())
+    Fit fit = suits(*host.node, request.job, request.group);
+    for (const schema::Task& task : request.group.tasks())
         fit.need(task.resources().cores() == 0 || fleet.feature_level >= 2,
                  "cores at feature level 1");
     if (fit.answer == Fit::no) return fit;
-    for (const Fit& more : {is_distinct(fleet, host, ask), volumes_fit(fleet, host, ask),
-                            resources_fit(host, ask.group), quota_fits(fleet, host, ask)})
+    for (const Fit& more : {is_distinct(fleet, host, request), volumes_fit(fleet, host, request),
+                            resources_fit(host, request.group), quota_fits(fleet, host, request)})
         fit.limit(more.answer, more.obstacle);
     return fit;
 }
 
-Fit fits_anywhere(const Fleet& fleet, const Ask& ask) {
+Fit fits_anywhere(const Fleet& fleet, const PlacementRequest& request) {
     Fit best{Fit::no, "no eligible node"};
     for (const auto& [id, host] : fleet.hosts) {
         if (!takes_work(*host.node)) continue;
-        Fit fit = fits_on(fleet, host, ask);
+        Fit fit = fits_on(fleet, host, request);
         if (fit.answer == Fit::yes) return fit;
         if (fit.answer >= best.answer) best = std::move(fit);
     }

@@ -13,14 +13,17 @@ namespace drover::sim::model {
 [[nodiscard]] Fit suits(const schema::Node& node, const schema::Job& job,
                         const schema::TaskGroup& group);
 // Judges `distinct_hosts` and `distinct_property`.
-[[nodiscard]] Fit is_distinct(const Fleet& fleet, const Host& host, const Ask& ask);
-[[nodiscard]] Fit fits_on(const Fleet& fleet, const Host& host, const Ask& ask);
-[[nodiscard]] Fit fits_anywhere(const Fleet& fleet, const Ask& ask);
+[[nodiscard]] Fit is_distinct(const Fleet& fleet, const Host& host,
+                              const PlacementRequest& request);
+[[nodiscard]] Fit fits_on(const Fleet& fleet, const Host& host, const PlacementRequest& request);
+[[nodiscard]] Fit fits_anywhere(const Fleet& fleet, const PlacementRequest& request);
 
 // Counts the live allocations of the group, or of the whole job, for each value of a node property.
 [[nodiscard]] std::map<std::string, std::int32_t> counts_by(const Fleet& fleet,
                                                             const std::string& target,
-                                                            const Ask& ask, bool is_job_wide);
-[[nodiscard]] std::int32_t count_on(const Host& host, const Ask& ask, bool is_job_wide);
+                                                            const PlacementRequest& request,
+                                                            bool is_job_wide);
+[[nodiscard]] std::int32_t count_on(const Host& host, const PlacementRequest& request,
+                                    bool is_job_wide);
 
 }  // namespace drover::sim::model

@@ -38,20 +38,20 @@ Use amounts_on(Shared<schema::Node> node, const schema::TaskGroup& group) {
 }
 
 // The canary of a system job takes the place of the old allocation.
-Ask::Role role_of(const Instance& one) {
-    return is_per_node(*one.job) ? Ask::holder : ask_of(one).role;
+PlacementRequest::Role role_of(const Instance& one) {
+    return is_per_node(*one.job) ? PlacementRequest::holder : request_of(one).role;
 }
 
 // Allocations with the same key are one instance at different times.
-using InstanceKey = std::tuple<std::string, std::string, Ask::Role>;
+using InstanceKey = std::tuple<std::string, std::string, PlacementRequest::Role>;
 InstanceKey instance_key(const Instance& one) {
     return {one->name(), is_per_node(*one.job) ? one->node_id() : "", role_of(one)};
 }
 
 bool runs_beside_others(const Fleet& fleet, const Instance& one) {
     return one.is("running") ||
-           (one.is("pending") &&
-            (role_of(one) != Ask::holder || allows_overlap(one.group(), fleet.allows_overlap)));
+           (one.is("pending") && (role_of(one) != PlacementRequest::holder ||
+                                  allows_overlap(one.group(), fleet.allows_overlap)));
 }
 
 // "An instance counts once. Only allocations that are live or that run together add up."
@@ -90,16 +90,17 @@ Use use_with(const Fleet& fleet, const Allowance& allowance, const schema::Job& 
     return {allowance.used[0] + now[0] - was[0], allowance.used[1] + now[1] - was[1]};
 }
 
-// The result refers to the job of `ask`, and must not outlive it.
-Instance placed_for(const Ask& ask, const Host& host) {
+// The result refers to the job of `request`, and must not outlive it.
+Instance placed_for(const PlacementRequest& request, const Host& host) {
     const auto row = std::make_shared<schema::Allocation>();
-    row->set_name(ask.name);
-    row->set_task_group(ask.group.name());
+    row->set_name(request.name);
+    row->set_task_group(request.group.name());
     row->set_node_id(host.node->id());
     row->set_client_status("pending");
-    if (ask.role == Ask::canary) row->mutable_deployment_status()->set_canary(true);
-    if (ask.role == Ask::surge) row->set_surge_for("the holder");
-    return {row, Shared<schema::Job>{Shared<schema::Job>{}, &ask.job}};
+    if (request.role == PlacementRequest::canary)
+        row->mutable_deployment_status()->set_canary(true);
+    if (request.role == PlacementRequest::surge) row->set_surge_for("the holder");
+    return {row, Shared<schema::Job>{Shared<schema::Job>{}, &request.job}};
 }
 
 }  // namespace
@@ -123,7 +124,8 @@ std::vector<const QuotaClaim*> kept_room(const QuotaClaims& claims) {
     std::map<std::string, Count> groups;
     std::vector<const QuotaClaim*> due, kept;
     for (const auto& [key, claim] : deciding) {
-        const bool is_counted = role_of(claim->one) == Ask::holder && !is_per_node(*claim->one.job);
+        const bool is_counted =
+            role_of(claim->one) == PlacementRequest::holder && !is_per_node(*claim->one.job);
         const bool is_due = !claim->is_live && claim->due_below > 0;
         if (is_due) (is_counted ? due : kept).push_back(claim);
         if (!is_counted) continue;
@@ -192,13 +194,13 @@ bool may_reach(const Allowance& allowance, const std::array<std::int64_t, 2>& us
     return allows(allowance.limit.cpu(), 0) && allows(allowance.limit.memory_mb(), 1);
 }
 
-Fit quota_fits(const Fleet& fleet, const Host& host, const Ask& ask) {
+Fit quota_fits(const Fleet& fleet, const Host& host, const PlacementRequest& request) {
     Fit fit;
     for (const Allowance& allowance : fleet.allowances) {
-        if (!covers(allowance, ask.job)) continue;
-        QuotaClaims claims = claims_of(fleet, ask.job);
-        claims.push_back({placed_for(ask, host), amounts_on(host.node, ask.group), true});
-        fit.need(may_reach(allowance, use_with(fleet, allowance, ask.job, claims)), "quota");
+        if (!covers(allowance, request.job)) continue;
+        QuotaClaims claims = claims_of(fleet, request.job);
+        claims.push_back({placed_for(request, host), amounts_on(host.node, request.group), true});
+        fit.need(may_reach(allowance, use_with(fleet, allowance, request.job, claims)), "quota");
         const schema::QuotaResources& limit = allowance.limit;
         if (limit.cores() != 0 || limit.memory_max_mb() != 0 || limit.secrets_mb() != 0 ||
             !limit.devices().empty())

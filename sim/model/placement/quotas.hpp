@@ -19,7 +19,7 @@ void note_stop(Fleet& fleet, const std::string& allocation_id, bool is_lost = fa
 [[nodiscard]] std::vector<const QuotaClaim*> kept_room(const QuotaClaims& claims);
 [[nodiscard]] bool has_quota(const Fleet& fleet, const schema::Job& job);
 
-[[nodiscard]] Fit quota_fits(const Fleet& fleet, const Host& host, const Ask& ask);
+[[nodiscard]] Fit quota_fits(const Fleet& fleet, const Host& host, const PlacementRequest& request);
 // Whether the use of the allowance may change from its stored amounts to these.
 [[nodiscard]] bool may_reach(const Allowance& allowance, const std::array<std::int64_t, 2>& use);
 

@@ -15,8 +15,8 @@ namespace {
 
 using Counts = std::map<std::string, std::int32_t>;
 
-double packing_score(const Host& host, const Ask& ask, bool packs) {
-    const Amounts load = load_with(host, ask.group), capacity = capacity_of(*host.node);
+double packing_score(const Host& host, const PlacementRequest& request, bool packs) {
+    const Amounts load = load_with(host, request.group), capacity = capacity_of(*host.node);
     const auto term = [](std::int64_t used, std::int64_t all) {
         return std::pow(10, 1 - static_cast<double>(used) / static_cast<double>(all));
     };
@@ -51,10 +51,11 @@ double target_score(Counts counts, const std::string& value, const schema::Sprea
     return distance(percent, used);
 }
 
-std::optional<double> spread_score(const Fleet& fleet, const Host& host, const Ask& ask) {
+std::optional<double> spread_score(const Fleet& fleet, const Host& host,
+                                   const PlacementRequest& request) {
     std::map<std::string, const schema::Spread*> spreads;  // the job's block wins over the group's
     double weights = 0, sum = 0;
-    for (const auto* list : {&ask.job.spreads(), &ask.group.spreads()}) {
+    for (const auto* list : {&request.job.spreads(), &request.group.spreads()}) {
         for (const schema::Spread& one : *list) {
             if (spreads.emplace(one.attribute(), &one).second) weights += one.weight();
         }
@@ -63,19 +64,20 @@ std::optional<double> spread_score(const Fleet& fleet, const Host& host, const A
         if (std::ranges::count(spread->spread_target(), 0U, &schema::SpreadTarget::percent) > 0)
             return std::nullopt;
         const Property value = property_of(*host.node, attribute);
-        const Counts counts = counts_by(fleet, attribute, ask, false);
+        const Counts counts = counts_by(fleet, attribute, request, false);
         sum += !value ? -1
                : spread->spread_target().empty()
                    ? even_score(counts, *value)
-                   : target_score(counts, *value, *spread, ask.group.count(),
+                   : target_score(counts, *value, *spread, request.group.count(),
                                   spread->weight() / weights);
     }
     return sum;
 }
 
-std::optional<double> spread_after_surges(const Fleet& fleet, const Host& host, const Ask& ask,
+std::optional<double> spread_after_surges(const Fleet& fleet, const Host& host,
+                                          const PlacementRequest& request,
                                           const std::string& surge_for) {
-    if (ask.job.spreads().empty() && ask.group.spreads().empty()) return 0;
+    if (request.job.spreads().empty() && request.group.spreads().empty()) return 0;
     std::set<std::string> replaced{surge_for};
     for (const auto& [id, one] : fleet.hosts) {
         for (const Instance& instance : one.live) replaced.insert(instance->surge_for());
@@ -83,7 +85,7 @@ std::optional<double> spread_after_surges(const Fleet& fleet, const Host& host, 
     Fleet rest = fleet;
     for (auto& [id, one] : rest.hosts)
         std::erase_if(one.live, [&](const Instance& old) { return replaced.contains(old->id()); });
-    return spread_score(rest, host, ask);
+    return spread_score(rest, host, request);
 }
 
 Fleet only_canaries(Fleet fleet) {
@@ -92,14 +94,14 @@ Fleet only_canaries(Fleet fleet) {
     return fleet;
 }
 
-std::vector<schema::Affinity> affinities_of(const Ask& ask) {
+std::vector<schema::Affinity> affinities_of(const PlacementRequest& request) {
     std::vector<schema::Affinity> all;
     const auto add = [&](const auto& owner) {
         all.insert(all.end(), owner.affinities().begin(), owner.affinities().end());
     };
-    add(ask.job);
-    add(ask.group);
-    std::ranges::for_each(ask.group.tasks(), add);
+    add(request.job);
+    add(request.group);
+    std::ranges::for_each(request.group.tasks(), add);
     return all;
 }
 
@@ -110,9 +112,9 @@ bool prefers_devices(const schema::Task& task) {
 
 }  // namespace
 
-std::optional<double> affinity_score(const schema::Node& node, const Ask& ask) {
+std::optional<double> affinity_score(const schema::Node& node, const PlacementRequest& request) {
     double matching = 0, weights = 0;
-    for (const schema::Affinity& affinity : affinities_of(ask)) {
+    for (const schema::Affinity& affinity : affinities_of(request)) {
         const Fit::Answer holds = holds_on(node, affinity);
         if (holds == Fit::unknown) return std::nullopt;
         if (holds == Fit::yes) matching += affinity.weight();
@@ -121,19 +123,20 @@ std::optional<double> affinity_score(const schema::Node& node, const Ask& ask) {
     return weights > 0 ? matching / weights : 0;
 }
 
-std::optional<double> score_of(const Fleet& fleet, const Host& host, const Ask& ask,
-                               const ScoreRules& rules) {
-    const auto spread = rules.is_canary ? spread_score(only_canaries(fleet), host, ask)
-                                        : spread_after_surges(fleet, host, ask, rules.surge_for);
-    if (!spread || std::ranges::any_of(ask.group.tasks(), prefers_devices)) return std::nullopt;
-    std::vector<double> parts{packing_score(host, ask, rules.packs)};
+std::optional<double> score_of(const Fleet& fleet, const Host& host,
+                               const PlacementRequest& request, const ScoreRules& rules) {
+    const auto spread = rules.is_canary
+                            ? spread_score(only_canaries(fleet), host, request)
+                            : spread_after_surges(fleet, host, request, rules.surge_for);
+    if (!spread || std::ranges::any_of(request.group.tasks(), prefers_devices)) return std::nullopt;
+    std::vector<double> parts{packing_score(host, request, rules.packs)};
     if (std::abs(*spread) > 1e-9) parts.push_back(*spread);
-    if (const double siblings = count_on(host, ask, false); siblings > 0)
-        parts.push_back(-(siblings + 1) / ask.group.count());
+    if (const double siblings = count_on(host, request, false); siblings > 0)
+        parts.push_back(-(siblings + 1) / request.group.count());
     if (rules.failed_nodes.contains(host.node->id())) parts.push_back(-1);
-    const auto affinity = affinity_score(*host.node, ask);
+    const auto affinity = affinity_score(*host.node, request);
     if (!affinity) return std::nullopt;
-    if (!affinities_of(ask).empty()) parts.push_back(*affinity);
+    if (!affinities_of(request).empty()) parts.push_back(*affinity);
     return std::accumulate(parts.begin(), parts.end(), 0.0) / static_cast<double>(parts.size());
 }
 

@@ -18,8 +18,10 @@ struct ScoreRules {
 };
 
 // These return nothing if the job has a preference that the model leaves out.
-[[nodiscard]] std::optional<double> affinity_score(const schema::Node& node, const Ask& ask);
-[[nodiscard]] std::optional<double> score_of(const Fleet& fleet, const Host& host, const Ask& ask,
+[[nodiscard]] std::optional<double> affinity_score(const schema::Node& node,
+                                                   const PlacementRequest& request);
+[[nodiscard]] std::optional<double> score_of(const Fleet& fleet, const Host& host,
+                                             const PlacementRequest& request,
                                              const ScoreRules& rules);
 
 }  // namespace drover::sim::model

@@ -27,18 +27,18 @@ bool has_capability(const Volume& volume, const schema::VolumeRequest& request) 
 // Judges one `volume` block on one node.
 class VolumeNeed {
 public:
-    VolumeNeed(const Fleet& fleet, const Host& host, const Ask& ask,
+    VolumeNeed(const Fleet& fleet, const Host& host, const PlacementRequest& placement,
                const schema::VolumeRequest& request)
         : fleet_{fleet},
           host_{host},
-          ask_{ask},
+          placement_{placement},
           request_{request},
-          source_{source_of(request, ask.name)} {}
+          source_{source_of(request, placement.name)} {}
 
     [[nodiscard]] bool has_host_volume() const {
         for (const auto& volume : host_.volumes) {
             if (volume->name() != source_ || volume->state() == "failed" ||
-                volume->namespace_() != ask_.job.namespace_())
+                volume->namespace_() != placement_.job.namespace_())
                 continue;
             return volume->state() == "ready" && has_capability(*volume, request_) &&
                    !has_rival_writer(*volume) && follows_claims(*volume);
@@ -51,7 +51,8 @@ public:
 
     [[nodiscard]] Fit::Answer has_csi_volume() const {
         for (const auto& volume : fleet_.csi_volumes) {
-            if (volume->id() != source_ || volume->namespace_() != ask_.job.namespace_()) continue;
+            if (volume->id() != source_ || volume->namespace_() != placement_.job.namespace_())
+                continue;
             const schema::CsiInfo* const plugin =
                 plugin_on(host_, *volume, &schema::CsiInfo::has_node_info);
             const bool can_attach =
@@ -88,11 +89,12 @@ private:
     [[nodiscard]] bool follows_claims(const schema::HostVolume& volume) const {
         bool is_claimed = false;
         for (const auto& claim : fleet_.claims) {
-            if (!request_.sticky() || claim->namespace_() != ask_.job.namespace_() ||
-                claim->job_id() != ask_.job.id() || claim->task_group_name() != ask_.group.name() ||
+            if (!request_.sticky() || claim->namespace_() != placement_.job.namespace_() ||
+                claim->job_id() != placement_.job.id() ||
+                claim->task_group_name() != placement_.group.name() ||
                 claim->volume_name() != source_)
                 continue;
-            if (claim->alloc_name() == ask_.name) return claim->volume_id() == volume.id();
+            if (claim->alloc_name() == placement_.name) return claim->volume_id() == volume.id();
             is_claimed = is_claimed || claim->volume_id() == volume.id();
         }
         return !is_claimed || request_.access_mode() != single_writer;
@@ -138,17 +140,17 @@ private:
 
     const Fleet& fleet_;
     const Host& host_;
-    const Ask& ask_;
+    const PlacementRequest& placement_;
     const schema::VolumeRequest& request_;
     std::string source_;
 };
 
 }  // namespace
 
-Fit volumes_fit(const Fleet& fleet, const Host& host, const Ask& ask) {
+Fit volumes_fit(const Fleet& fleet, const Host& host, const PlacementRequest& placement) {
     Fit fit;
-    for (const schema::VolumeRequest& request : ask.group.volumes()) {
-        const VolumeNeed need{fleet, host, ask, request};
+    for (const schema::VolumeRequest& request : placement.group.volumes()) {
+        const VolumeNeed need{fleet, host, placement, request};
         if (request.type() == "csi") {
             fit.limit(need.has_csi_volume(), "volume " + request.name());
         } else {

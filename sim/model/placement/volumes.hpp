@@ -5,6 +5,7 @@
 
 namespace drover::sim::model {
 
-[[nodiscard]] Fit volumes_fit(const Fleet& fleet, const Host& host, const Ask& ask);
+[[nodiscard]] Fit volumes_fit(const Fleet& fleet, const Host& host,
+                              const PlacementRequest& request);
 
 }  // namespace drover::sim::model

@@ -35,14 +35,14 @@ void script_ended(Allocation& allocation, Task& task, const schema::ChangeScript
 }
 
 void identity_received(Task& task, const std::string& name, WallTime received,
-                       const Moment& moment) {
+                       const StepContext& context) {
     const auto& all = task.block->identities();
     const auto block = std::ranges::find(all, name, &schema::WorkloadIdentity::name);
     if (block == all.end() || block->ttl() <= 0) return;
-    const Duration ttl{block->ttl()}, age = std::max(moment.wall - received, Duration{});
+    const Duration ttl{block->ttl()}, age = std::max(context.wall - received, Duration{});
     const Duration wait = ttl / 5 * 2 - age;
-    const Renewal next{{later(moment.now, wait), later(moment.now, std::max(ttl / 2 - age, {}))},
-                       moment.wall + wait,
+    const Renewal next{{later(context.now, wait), later(context.now, std::max(ttl / 2 - age, {}))},
+                       context.wall + wait,
                        received};
     if (!std::exchange(task.process.identities[name], next).is_requested) return;
 
@@ -51,42 +51,42 @@ void identity_received(Task& task, const std::string& name, WallTime received,
         for (char& letter : change.actions.emplace_back(block->change_signal()))
             letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
     }
-    files_changed(task, change, moment.now);
+    files_changed(task, change, context.now);
 }
 
 void judge_action(const Allocation& allocation, Task& task, const std::string& action,
-                  Moment& moment) {
+                  StepContext& context) {
     const bool is_owed = task.process.actions.erase(action) != 0;
     const Window& restart = task.process.restart;
-    const bool is_replaced =
-        restart.earliest < moment.now && restart.latest != never && !allocation.may_end(moment.now);
-    moment.require(Rule::stop_cause, is_owed && !is_replaced, "task ", task.name(),
-                   " gets the signal or script ", action, " without a cause");
-    moment.count(Rule::due);
+    const bool is_replaced = restart.earliest < context.now && restart.latest != never &&
+                             !allocation.may_end(context.now);
+    context.require(Rule::stop_cause, is_owed && !is_replaced, "task ", task.name(),
+                    " gets the signal or script ", action, " without a cause");
+    context.count(Rule::due);
 }
 
-void judge_renewal(Task& task, const std::string& name, Moment& moment) {
+void judge_renewal(Task& task, const std::string& name, StepContext& context) {
     Renewal& renewal = task.process.identities[name];
     if (std::exchange(renewal.is_requested, true)) return;
     // guides/identities.md: "If the node's clock is set back to more than a minute before it got an
     // identity, the agent has that signed again."
-    const bool is_from_future = renewal.received - moment.wall > std::chrono::minutes{1};
-    moment.require(Rule::due,
-                   is_from_future || moment.now >= renewal.window.earliest ||
-                       moment.wall >= renewal.allowed_from,
-                   "identity ", name, " is renewed before 40 % of its ttl");
+    const bool is_from_future = renewal.received - context.wall > std::chrono::minutes{1};
+    context.require(Rule::due,
+                    is_from_future || context.now >= renewal.window.earliest ||
+                        context.wall >= renewal.allowed_from,
+                    "identity ", name, " is renewed before 40 % of its ttl");
 }
 
-void add_change_duties(const Task& task, Duty& duty) {
+void add_change_obligations(const Task& task, Obligation& obligation) {
     const Process& process = task.process;
     if (!task.serves()) return;
     if (!process.actions.empty() && process.restart.earliest == never)
-        duty.add(std::max(process.actions_due, process.running_since), "the signal or script",
-                 task.name());
+        obligation.add(std::max(process.actions_due, process.running_since), "the signal or script",
+                       task.name());
     for (const auto& [name, renewal] : process.identities) {
         if (!renewal.is_requested)
-            duty.add(std::max(renewal.window.latest, process.running_since),
-                     "the renewal of an identity", task.name());
+            obligation.add(std::max(renewal.window.latest, process.running_since),
+                           "the renewal of an identity", task.name());
     }
 }
 

@@ -15,11 +15,11 @@ void files_changed(Task& task, const Change& change, Instant now);
 void script_ended(Allocation& allocation, Task& task, const schema::ChangeScript& script,
                   bool has_failed, Instant now);
 void identity_received(Task& task, const std::string& name, WallTime received,
-                       const Moment& moment);
+                       const StepContext& context);
 
 void judge_action(const Allocation& allocation, Task& task, const std::string& action,
-                  Moment& moment);
-void judge_renewal(Task& task, const std::string& name, Moment& moment);
-void add_change_duties(const Task& task, Duty& duty);
+                  StepContext& context);
+void judge_renewal(Task& task, const std::string& name, StepContext& context);
+void add_change_obligations(const Task& task, Obligation& obligation);
 
 }  // namespace drover::sim::task_model

@@ -26,26 +26,26 @@ void CheckHistory::begin_grace(Instant now) {
 }
 
 // One interval may be short, which spreads checks that have started together.
-void CheckHistory::probe_sent(std::uint64_t number, bool asks_consul, Moment& moment) {
+void CheckHistory::probe_sent(std::uint64_t number, bool asks_consul, StepContext& context) {
     const bool is_regular = run_.has_result && !asks_consul &&
-                            run_.sent_at > moment.agent.stalled_until + reaction_time;
-    if (is_regular && moment.now - run_.sent_at < interval() - reaction_time) ++run_.early_probes;
-    moment.require(Rule::due, run_.early_probes <= 1, "check ", block_->name(),
-                   " runs more often than its interval says");
+                            run_.sent_at > context.agent.stalled_until + reaction_time;
+    if (is_regular && context.now - run_.sent_at < interval() - reaction_time) ++run_.early_probes;
+    context.require(Rule::due, run_.early_probes <= 1, "check ", block_->name(),
+                    " runs more often than its interval says");
     asks_consul_ = asks_consul;
     run_.open_probe = number;
-    run_.sent_at = moment.now;
+    run_.sent_at = context.now;
     run_.probe_due = never;
 }
 
-void CheckHistory::probe_ended(std::uint64_t number, Probe result, const Moment& moment) {
+void CheckHistory::probe_ended(std::uint64_t number, Probe result, const StepContext& context) {
     if (number != run_.open_probe) return;
     run_.open_probe = 0;
-    run_.probe_due = later(moment.now, interval());
+    run_.probe_due = later(context.now, interval());
     if (result == Probe::refused && run_.forgives_refusals) {
         const Instant counts_from = later(run_.began_at, interval() / 2);
         if (run_.sent_at < counts_from) {
-            run_.probe_due = std::max(counts_from, moment.now);
+            run_.probe_due = std::max(counts_from, context.now);
             return;
         }
         is_borderline_ = is_borderline_ || run_.sent_at > counts_from;
@@ -55,14 +55,14 @@ void CheckHistory::probe_ended(std::uint64_t number, Probe result, const Moment&
     run_.has_result = true;
     if (result == Probe::unanswered) return;
     update_status(result);
-    count_for_restart(moment);
+    count_for_restart(context);
 }
 
-void CheckHistory::time_out(const Moment& moment) {
+void CheckHistory::time_out(const StepContext& context) {
     constexpr Duration queue_time = std::chrono::seconds{30};
     if (run_.open_probe != 0 &&
-        moment.now - run_.sent_at - queue_time >= Duration{block_->timeout()})
-        probe_ended(run_.open_probe, Probe::failed, moment);
+        context.now - run_.sent_at - queue_time >= Duration{block_->timeout()})
+        probe_ended(run_.open_probe, Probe::failed, context);
 }
 
 // Consul applies the thresholds itself.
@@ -81,7 +81,7 @@ void CheckHistory::update_status(Probe result) {
     if (failures_ > std::max(block_->failures_before_critical(), 1)) is_borderline_ = false;
 }
 
-void CheckHistory::count_for_restart(const Moment& moment) {
+void CheckHistory::count_for_restart(const StepContext& context) {
     const schema::CheckRestart& restart = block_->check_restart();
     const bool fails = status_ == Status::warning ? !restart.ignore_warnings()
                                                   : status_ == Status::failing && failures_ > 0;
@@ -89,8 +89,8 @@ void CheckHistory::count_for_restart(const Moment& moment) {
     const bool is_possible = fails && run_.sent_at >= grace_end;
     const bool is_sure =
         is_possible && !is_borderline_ &&
-        run_.sent_at - reaction_time >= std::max(grace_end, moment.agent.stalled_until) &&
-        moment.now - run_.sent_at < reaction_time;
+        run_.sent_at - reaction_time >= std::max(grace_end, context.agent.stalled_until) &&
+        context.now - run_.sent_at < reaction_time;
     run_.possible_failures = is_possible ? run_.possible_failures + 1 : 0;
     run_.sure_failures = is_sure ? run_.sure_failures + 1 : 0;
     if (run_.sure_failures == 1) run_.surely_failing_since = run_.sent_at;

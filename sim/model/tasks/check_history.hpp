@@ -23,10 +23,10 @@ public:
     void begin_grace(Instant now);
     void stop() { *this = CheckHistory{*block_}; }
 
-    void probe_sent(std::uint64_t number, bool asks_consul, Moment& moment);
-    void probe_ended(std::uint64_t number, Probe result, const Moment& moment);
+    void probe_sent(std::uint64_t number, bool asks_consul, StepContext& context);
+    void probe_ended(std::uint64_t number, Probe result, const StepContext& context);
     void allow_early_probe() { --run_.early_probes; }
-    void time_out(const Moment& moment);
+    void time_out(const StepContext& context);
 
     [[nodiscard]] const schema::ServiceCheck& block() const { return *block_; }
     [[nodiscard]] Status status() const { return status_; }
@@ -40,7 +40,7 @@ public:
 private:
     [[nodiscard]] Duration interval() const { return Duration{block_->interval()}; }
     void update_status(Probe result);
-    void count_for_restart(const Moment& moment);
+    void count_for_restart(const StepContext& context);
 
     const schema::ServiceCheck* block_;
     Status status_ = Status::pending;

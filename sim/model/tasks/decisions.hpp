@@ -16,8 +16,8 @@ struct Claim {
 // Returns nullopt if the model cannot read the task's schedule.
 [[nodiscard]] std::optional<bool> should_pause(const Task& task, WallTime wall);
 // There must be one claim for each task, in the same order.
-void judge_claims(Allocation& allocation, std::span<const Claim> claims, Moment& moment);
-void add_start_duties(const Allocation& allocation, const Task& task, const Moment& moment,
-                      Duty& duty);
+void judge_claims(Allocation& allocation, std::span<const Claim> claims, StepContext& context);
+void add_start_obligations(const Allocation& allocation, const Task& task,
+                           const StepContext& context, Obligation& obligation);
 
 }  // namespace drover::sim::task_model

@@ -51,9 +51,9 @@ bool has_only_host_addresses(const Allocation& allocation) {
 
 }  // namespace
 
-void follow_health(Allocation& allocation, const Moment& moment) {
+void follow_health(Allocation& allocation, const StepContext& context) {
     Health& health = allocation.health;
-    const Instant now = moment.now;
+    const Instant now = context.now;
     if (health.reported || health.verdict_due < now - reaction_time) return;
     const bool has_broken_task = allocation.any_task(is_broken);
     if (has_broken_task) health.may_be_unhealthy = true;
@@ -82,11 +82,11 @@ void follow_health(Allocation& allocation, const Moment& moment) {
 }
 
 void judge_health(Allocation& allocation, const schema::AllocDeploymentStatus& reported,
-                  Moment& moment) {
+                  StepContext& context) {
     Health& health = allocation.health;
     if (!reported.has_healthy()) {
-        const bool is_due = health.verdict_due < moment.now - reaction_time || health.reported;
-        return moment.require(
+        const bool is_due = health.verdict_due < context.now - reaction_time || health.reported;
+        return context.require(
             Rule::health, !is_due || !allocation.any_task(&Task::has_work),
             "its report says neither healthy nor unhealthy, although that is due");
     }
@@ -94,16 +94,17 @@ void judge_health(Allocation& allocation, const schema::AllocDeploymentStatus& r
     const auto& known = allocation.row->deployment_status();
     if (known.has_healthy() && known.healthy() == reported.healthy()) return;
     if (health.reported == reported.healthy()) return;
-    moment.require(Rule::health, !health.reported, "its node changes its verdict on its health");
+    context.require(Rule::health, !health.reported, "its node changes its verdict on its health");
     health.reported = reported.healthy();
     if (reported.healthy()) {
-        moment.require(
+        context.require(
             Rule::health, health.may_be_healthy,
             "it is reported healthy before it has met its health_check for min_healthy_time");
     } else {
-        moment.require(Rule::health, health.may_be_unhealthy,
-                       "it is reported unhealthy, but no task has failed and it has not missed its "
-                       "healthy_deadline");
+        context.require(
+            Rule::health, health.may_be_unhealthy,
+            "it is reported unhealthy, but no task has failed and it has not missed its "
+            "healthy_deadline");
     }
 }
 

@@ -6,8 +6,8 @@
 namespace drover::sim::task_model {
 
 // Call this after each step, once the tasks and the checks are up to date.
-void follow_health(Allocation& allocation, const Moment& moment);
+void follow_health(Allocation& allocation, const StepContext& context);
 void judge_health(Allocation& allocation, const schema::AllocDeploymentStatus& reported,
-                  Moment& moment);
+                  StepContext& context);
 
 }  // namespace drover::sim::task_model

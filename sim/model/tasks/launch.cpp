@@ -146,7 +146,7 @@ bool is_same_task(const schema::Task& written, const schema::Task& sent, const V
 }  // namespace
 
 void judge_launch(const Allocation& allocation, const Task& task, const schema::Node& node,
-                  const Launch& launch, Moment& moment) {
+                  const Launch& launch, StepContext& context) {
     const Values values = values_of(allocation, task, node);
     const Values actual{launch.environment.begin(), launch.environment.end()};
     const auto wrong = std::ranges::find_if(values, [&](const auto& expected) {
@@ -154,7 +154,7 @@ void judge_launch(const Allocation& allocation, const Task& task, const schema::
         return is_variable(expected.first) && (found == actual.end() || *found != expected);
     });
     const auto require = [&](bool holds, const std::string& part) {
-        moment.require(Rule::start, holds, "task ", task.name(), " starts with a wrong ", part);
+        context.require(Rule::start, holds, "task ", task.name(), " starts with a wrong ", part);
     };
     require(wrong == values.end(), wrong == values.end() ? "" : wrong->first);
     require(is_same_task(*task.block, launch.task, values), "task block");

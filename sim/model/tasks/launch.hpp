@@ -15,6 +15,6 @@ struct Launch {
 };
 
 void judge_launch(const Allocation& allocation, const Task& task, const schema::Node& node,
-                  const Launch& launch, Moment& moment);
+                  const Launch& launch, StepContext& context);
 
 }  // namespace drover::sim::task_model

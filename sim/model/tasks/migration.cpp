@@ -33,33 +33,33 @@ void data_arriving(Allocation& allocation, std::uint64_t bytes, Instant now) {
 }
 
 void judge_fetch(Allocation& allocation, const std::string& source, const std::string& node,
-                 Moment& moment) {
+                 StepContext& context) {
     Migration& migration = allocation.migration;
-    moment.require(Rule::data,
-                   allocation.group->ephemeral_disk().migrate() &&
-                       source == allocation.row->previous_allocation(),
-                   "it fetches data that it does not inherit");
-    moment.require(Rule::data, node == migration.source_node,
-                   "it fetches the data of its predecessor before that has ended");
-    moment.require(Rule::data, !std::exchange(migration.is_fetching, true),
-                   "it fetches its data twice at once");
+    context.require(Rule::data,
+                    allocation.group->ephemeral_disk().migrate() &&
+                        source == allocation.row->previous_allocation(),
+                    "it fetches data that it does not inherit");
+    context.require(Rule::data, node == migration.source_node,
+                    "it fetches the data of its predecessor before that has ended");
+    context.require(Rule::data, !std::exchange(migration.is_fetching, true),
+                    "it fetches its data twice at once");
     if (std::exchange(migration.has_begun, true)) return;
     for (Task& task : allocation.tasks) task.expect_event("Data Migration");
 }
 
-void judge_inheritance(Allocation& allocation, const std::string& source, Moment& moment) {
+void judge_inheritance(Allocation& allocation, const std::string& source, StepContext& context) {
     Migration& migration = allocation.migration;
     if (std::exchange(migration.has_directory, true)) return;
     const schema::EphemeralDisk& disk = allocation.group->ephemeral_disk();
     const bool inherits = disk.sticky() || disk.migrate();
-    moment.require(Rule::data, source == (inherits ? allocation.row->previous_allocation() : ""),
-                   "its directory does not follow its ephemeral_disk block");
+    context.require(Rule::data, source == (inherits ? allocation.row->previous_allocation() : ""),
+                    "its directory does not follow its ephemeral_disk block");
     const bool migrates = disk.migrate() && !source.empty() && !migration.is_local;
-    if (allocation.may_end(moment.now)) return;
-    moment.require(Rule::data,
-                   !migrates || migration.is_over ||
-                       moment.now >= later(migration.advanced_at, migration_timeout),
-                   "it starts without the data of its predecessor, which are within reach");
+    if (allocation.may_end(context.now)) return;
+    context.require(Rule::data,
+                    !migrates || migration.is_over ||
+                        context.now >= later(migration.advanced_at, migration_timeout),
+                    "it starts without the data of its predecessor, which are within reach");
     for (Task& task : allocation.tasks) {
         if (task.has_ended()) continue;
         if (migrates) task.expect_event("Data Migration");

@@ -15,7 +15,7 @@ void data_arriving(Allocation& allocation, std::uint64_t bytes, Instant now);
 
 // The IDs are raw. `source` is empty if the directory starts empty.
 void judge_fetch(Allocation& allocation, const std::string& source, const std::string& node,
-                 Moment& moment);
-void judge_inheritance(Allocation& allocation, const std::string& source, Moment& moment);
+                 StepContext& context);
+void judge_inheritance(Allocation& allocation, const std::string& source, StepContext& context);
 
 }  // namespace drover::sim::task_model

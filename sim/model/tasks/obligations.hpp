@@ -6,7 +6,7 @@
 namespace drover::sim::task_model {
 
 // The agent has been free to send a report since `connected_since`, which may be `never`.
-[[nodiscard]] Duty next_duty(const Allocation& allocation, Instant connected_since,
-                             const Moment& moment);
+[[nodiscard]] Obligation next_obligation(const Allocation& allocation, Instant connected_since,
+                                         const StepContext& context);
 
 }  // namespace drover::sim::task_model

@@ -43,16 +43,17 @@ bool may_be_given_up(const Allocation& allocation, const Task& task) {
             (task.phase == Phase::waiting && (task.awaits_interval || !task.budget)));
 }
 
-void add_poststop_duty(const Allocation& allocation, const Task& task, Duty& duty) {
+void add_poststop_obligation(const Allocation& allocation, const Task& task,
+                             Obligation& obligation) {
     using namespace std::chrono_literals;
     if (task.limited_since == never || !is_surely_limited(allocation)) return;
     if (task.phase == Phase::waiting && task.awaits_interval &&
         task.start.earliest > task.limited_since)
-        duty.add(task.limited_since, "the end after the last attempt", task.name());
+        obligation.add(task.limited_since, "the end after the last attempt", task.name());
     // The setup also needs a moment to end.
     if (task.phase == Phase::starting)
-        duty.add(later(std::max(task.limited_since, task.process.lacks_data_since), 3s + 2s),
-                 "the end after the wait for its template", task.name());
+        obligation.add(later(std::max(task.limited_since, task.process.lacks_data_since), 3s + 2s),
+                       "the end after the wait for its template", task.name());
 }
 
 }  // namespace drover::sim::task_model

@@ -10,6 +10,7 @@ void follow_poststop_limits(Allocation& allocation, Instant now);
 // Replaces the outcome that the restart block gives to an end of the task, where it is limited.
 void limit_poststop_restart(const Allocation& allocation, Task& task, Instant now);
 [[nodiscard]] bool may_be_given_up(const Allocation& allocation, const Task& task);
-void add_poststop_duty(const Allocation& allocation, const Task& task, Duty& duty);
+void add_poststop_obligation(const Allocation& allocation, const Task& task,
+                             Obligation& obligation);
 
 }  // namespace drover::sim::task_model

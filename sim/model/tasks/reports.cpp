@@ -25,57 +25,58 @@ bool is_right_status(const Allocation& allocation, const std::string& status, In
 }
 
 void judge_task_states(const Allocation& allocation, const schema::Allocation& report,
-                       Moment& moment) {
+                       StepContext& context) {
     for (const Task& task : allocation.tasks) {
         const auto state =
             std::ranges::find(report.task_states(), task.name(), &schema::TaskState::task);
         const bool is_right = state != report.task_states().end() &&
                               state->failed() == task.has_failed &&
                               (state->state() == state_of(task) || task.phase == Phase::recovering);
-        moment.require(Rule::restart, is_right, "task ", task.name(), " is ", state_of(task),
-                       ", but is reported otherwise");
-        if (is_right) judge_task_events(task, *state, moment);
-        if (!is_right || task.has_ended() || allocation.may_end(moment.now)) continue;
-        moment.require(Rule::restart, state->restarts() == task.restarts, "task ", task.name(),
-                       " is reported with a wrong number of restarts");
+        context.require(Rule::restart, is_right, "task ", task.name(), " is ", state_of(task),
+                        ", but is reported otherwise");
+        if (is_right) judge_task_events(task, *state, context);
+        if (!is_right || task.has_ended() || allocation.may_end(context.now)) continue;
+        context.require(Rule::restart, state->restarts() == task.restarts, "task ", task.name(),
+                        " is reported with a wrong number of restarts");
     }
-    moment.require(Rule::restart,
-                   is_right_status(allocation, report.client_status(), moment.now) ||
-                       (allocation.resumes_checks && report.client_status() == "pending"),
-                   "it is reported as ", report.client_status(), ", which its tasks contradict");
+    context.require(Rule::restart,
+                    is_right_status(allocation, report.client_status(), context.now) ||
+                        (allocation.resumes_checks && report.client_status() == "pending"),
+                    "it is reported as ", report.client_status(), ", which its tasks contradict");
 }
 
 void judge_rolling_restart(Allocation& allocation, const schema::ServiceReport& report,
-                           Moment& moment) {
+                           StepContext& context) {
     const schema::Allocation& row = *allocation.row;
     if (report.restart_wish() != row.restart_granted())
         allocation.used_restart_slot = row.restart_granted();
-    if (allocation.may_end(moment.now)) return;
+    if (allocation.may_end(context.now)) return;
     const bool is_done =
         row.job_restart() != 0 && report.completed_job_restart() == row.job_restart();
     for (Task& task : allocation.tasks) {
         // A restart that only waits for other tasks goes on after a cancel has released its slot.
         if (task.serves() && task.process.has_outdated_files &&
             task.process.stop_cause == StopCause::none) {
-            moment.require(Rule::due, report.restart_wish() != 0, "task ", task.name(),
-                           " has a changed template, but does not ask for a rolling restart");
+            context.require(Rule::due, report.restart_wish() != 0, "task ", task.name(),
+                            " has a changed template, but does not ask for a rolling restart");
         }
         if (task.process.template_slot != 0 && task.has_process() && is_main(*task.block)) {
-            moment.require(Rule::health, report.restart_wish() == task.process.template_slot,
-                           "it releases its restart slot while task ", task.name(), " is stopping");
+            context.require(Rule::health, report.restart_wish() == task.process.template_slot,
+                            "it releases its restart slot while task ", task.name(),
+                            " is stopping");
         }
         if (!is_done) continue;
-        moment.require(Rule::due, !task.process.predates_job_restart,
-                       "the job's restart is reported as done, but task ", task.name(),
-                       " has not restarted");
+        context.require(Rule::due, !task.process.predates_job_restart,
+                        "the job's restart is reported as done, but task ", task.name(),
+                        " has not restarted");
         task.owes_job_restart = false;
     }
 }
 
 // The servers learn from these results whether the allocation serves.
 void judge_check_results(const Allocation& allocation, const schema::Allocation& report,
-                         Moment& moment) {
-    if (allocation.may_end(moment.now) || allocation.checks.empty() ||
+                         StepContext& context) {
+    if (allocation.may_end(context.now) || allocation.checks.empty() ||
         !std::ranges::all_of(allocation.tasks, [](const Task& task) {
             return task.serves() || (task.block->has_lifecycle() && !is_sidecar(*task.block));
         }))
@@ -88,21 +89,21 @@ void judge_check_results(const Allocation& allocation, const schema::Allocation&
             return;
         passes = passes && check.history.counts_as_healthy();
     }
-    moment.require(Rule::health,
-                   report.has_check_results() && report.check_results().pass() == passes,
-                   passes ? "its checks pass" : "a check fails", ", but it is reported otherwise");
+    context.require(Rule::health,
+                    report.has_check_results() && report.check_results().pass() == passes,
+                    passes ? "its checks pass" : "a check fails", ", but it is reported otherwise");
 }
 
 }  // namespace
 
-void judge_report(Allocation& allocation, const schema::Allocation& report, Moment& moment) {
+void judge_report(Allocation& allocation, const schema::Allocation& report, StepContext& context) {
     allocation.report_due = never;
-    moment.require(Rule::restart, report.report_sequence() != 0,
-                   "its report has no sequence number, so the servers cannot order it");
+    context.require(Rule::restart, report.report_sequence() != 0,
+                    "its report has no sequence number, so the servers cannot order it");
     if (report.has_service_report()) {
         allocation.has_registered_services = !report.service_report().instances().empty();
-        judge_registrations(allocation, report.service_report(), moment);
-        judge_rolling_restart(allocation, report.service_report(), moment);
+        judge_registrations(allocation, report.service_report(), context);
+        judge_rolling_restart(allocation, report.service_report(), context);
     }
     // Until its end is on disk, an allocation keeps its earlier report.
     const bool is_terminal =
@@ -114,16 +115,16 @@ void judge_report(Allocation& allocation, const schema::Allocation& report, Mome
         is_terminal && std::ranges::all_of(report.task_states(),
                                            [](const auto& task) { return task.state() == "dead"; });
     if (is_over && !tells_end) return;
-    judge_task_states(allocation, report, moment);
-    judge_check_results(allocation, report, moment);
-    if (!allocation.address.empty() && !allocation.may_end(moment.now))
-        moment.require(Rule::start, report.network_status().address() == allocation.address,
-                       "it is reported without the address of its network");
+    judge_task_states(allocation, report, context);
+    judge_check_results(allocation, report, context);
+    if (!allocation.address.empty() && !allocation.may_end(context.now))
+        context.require(Rule::start, report.network_status().address() == allocation.address,
+                        "it is reported without the address of its network");
     // An allocation that has ended may repeat its verdict for the earlier deployment that it names.
     const bool repeats_verdict = report.deployment_status().has_healthy() &&
                                  !allocation.any_task(&Task::has_work) &&
                                  report.deployment_id() != allocation.row->deployment_id();
-    if (!repeats_verdict) judge_health(allocation, report.deployment_status(), moment);
+    if (!repeats_verdict) judge_health(allocation, report.deployment_status(), context);
     allocation.is_end_reported = tells_end;
 }
 

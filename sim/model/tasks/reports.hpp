@@ -5,6 +5,6 @@
 
 namespace drover::sim::task_model {
 
-void judge_report(Allocation& allocation, const schema::Allocation& report, Moment& moment);
+void judge_report(Allocation& allocation, const schema::Allocation& report, StepContext& context);
 
 }  // namespace drover::sim::task_model

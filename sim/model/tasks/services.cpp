@@ -168,7 +168,7 @@ bool may_be_registered(const Allocation& allocation, const std::string& owner, I
            !(owner.empty() && allocation.must_end(now));
 }
 
-void follow_tasks(Allocation& allocation, const Moment& moment) {
+void follow_tasks(Allocation& allocation, const StepContext& context) {
     if (allocation.any_task([](const Task& task) { return task.phase == Phase::recovering; }))
         return;
     const bool resumes = std::exchange(allocation.resumes_checks, false);
@@ -184,17 +184,17 @@ void follow_tasks(Allocation& allocation, const Moment& moment) {
             check.history.stop();
             check.id.clear();
         } else if (resumes) {
-            check.history.resume(moment.now);
+            check.history.resume(context.now);
         } else if (before == 0) {
-            check.history.start(moment.now);
+            check.history.start(context.now);
         } else {
-            check.history.begin_grace(moment.now);
+            check.history.begin_grace(context.now);
         }
     }
 }
 
 // The agent gives a check a new ID, and starts it again, if its address or its Consul changes.
-void judge_probe(Allocation& allocation, const ProbeRequest& probe, Moment& moment) {
+void judge_probe(Allocation& allocation, const ProbeRequest& probe, StepContext& context) {
     Check* found = nullptr;
     for (Check& check : allocation.checks) {
         if (!is_probe_of(check, probe) || !has_right_target(*allocation.row, check, probe))
@@ -202,21 +202,21 @@ void judge_probe(Allocation& allocation, const ProbeRequest& probe, Moment& mome
         if (found == nullptr || check.id == probe.id || (check.id.empty() && found->id != probe.id))
             found = &check;
     }
-    moment.require(Rule::health, found != nullptr, "check ", probe.check.name(),
-                   " differs from the job's");
+    context.require(Rule::health, found != nullptr, "check ", probe.check.name(),
+                    " differs from the job's");
     if (found == nullptr) return;
-    if (!found->id.empty() && found->id != probe.id) found->history.start(moment.now);
+    if (!found->id.empty() && found->id != probe.id) found->history.start(context.now);
     found->id = probe.id;
-    if (allocation.may_end(moment.now)) found->history.allow_early_probe();
-    found->history.probe_sent(probe.number, probe.asks_consul, moment);
+    if (allocation.may_end(context.now)) found->history.allow_early_probe();
+    found->history.probe_sent(probe.number, probe.asks_consul, context);
 }
 
 // A check of the whole group restarts nothing while only hooks and sidecars run.
 void probe_ended(Allocation& allocation, const std::string& id, std::uint64_t number, Probe result,
-                 const Moment& moment) {
+                 const StepContext& context) {
     const auto check = std::ranges::find(allocation.checks, id, &Check::id);
     if (check == allocation.checks.end()) return;
-    check->history.probe_ended(number, result, moment);
+    check->history.probe_ended(number, result, context);
     const auto is_serving_main = [](const Task& task) {
         return task.serves() && is_main(*task.block);
     };
@@ -225,25 +225,25 @@ void probe_ended(Allocation& allocation, const std::string& id, std::uint64_t nu
         return;
     for (Task& task : allocation.tasks) {
         Instant& due = task.process.restart.latest;
-        if (task.serves() && is_subject(*check, task)) due = std::min(due, moment.now);
+        if (task.serves() && is_subject(*check, task)) due = std::min(due, context.now);
     }
 }
 
 void judge_consul_service(const Allocation& allocation, const std::string& owner,
                           const schema::Service& sent, const std::string& address, int port,
-                          Moment& moment) {
+                          StepContext& context) {
     bool is_written = false;
     for_each_service(*allocation.group, [&](const std::string& task, const auto& service) {
         is_written = is_written || (task == owner && service.provider() != "nomad" &&
                                     has_right_consul_fields(*allocation.row, service, sent) &&
                                     is_right_endpoint(*allocation.row, service, address, port));
     });
-    moment.require(Rule::start, is_written, "service ", sent.name(),
-                   " goes to Consul with other values than the job's");
+    context.require(Rule::start, is_written, "service ", sent.name(),
+                    " goes to Consul with other values than the job's");
 }
 
 void judge_registrations(const Allocation& allocation, const schema::ServiceReport& report,
-                         Moment& moment) {
+                         StepContext& context) {
     const schema::TaskGroup& group = *std::ranges::find(
         allocation.first_job->task_groups(), allocation.group->name(), &schema::TaskGroup::name);
     const std::string prefix = "_nomad-task-" + Uuid::from_raw(allocation.row->id())->text() + "-";
@@ -252,10 +252,10 @@ void judge_registrations(const Allocation& allocation, const schema::ServiceRepo
                                service.name() + "-" + service.port_label();
         if (service.provider() != "nomad" || is_interpolated(id)) return;
         const auto require = [&](Rule rule, bool holds, const char* otherwise) {
-            moment.require(rule, holds, "service ", service.name(), otherwise);
+            context.require(rule, holds, "service ", service.name(), otherwise);
         };
-        const bool is_allowed = may_be_registered(allocation, owner, moment.now);
-        const bool is_steady = !allocation.may_end(moment.now) && allocation.prepared_at != never;
+        const bool is_allowed = may_be_registered(allocation, owner, context.now);
+        const bool is_steady = !allocation.may_end(context.now) && allocation.prepared_at != never;
         const auto instance = std::ranges::find(report.instances(), id, &Registration::id);
         if (instance == report.instances().end())
             return require(Rule::start, !is_allowed || !is_steady || !has_host_address(service),

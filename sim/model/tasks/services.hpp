@@ -25,15 +25,15 @@ struct ProbeRequest {
                                      Instant now);
 
 // Starts and stops the checks after the tasks have changed.
-void follow_tasks(Allocation& allocation, const Moment& moment);
-void judge_probe(Allocation& allocation, const ProbeRequest& probe, Moment& moment);
+void follow_tasks(Allocation& allocation, const StepContext& context);
+void judge_probe(Allocation& allocation, const ProbeRequest& probe, StepContext& context);
 void probe_ended(Allocation& allocation, const std::string& id, std::uint64_t number, Probe result,
-                 const Moment& moment);
+                 const StepContext& context);
 // `sent` is the service as Consul gets it.
 void judge_consul_service(const Allocation& allocation, const std::string& owner,
                           const schema::Service& sent, const std::string& address, int port,
-                          Moment& moment);
+                          StepContext& context);
 void judge_registrations(const Allocation& allocation, const schema::ServiceReport& report,
-                         Moment& moment);
+                         StepContext& context);
 
 }  // namespace drover::sim::task_model

@@ -25,7 +25,7 @@ struct Window {
 };
 
 // Holds the earliest of the actions that the agent owes.
-struct Duty {
+struct Obligation {
     Instant due = never;
     const char* action = "";
     std::string_view task{};
@@ -57,7 +57,7 @@ struct Agent {
     std::map<std::string, int> volume_failures{};
 };
 
-struct Moment {
+struct StepContext {
     Instant now;
     WallTime wall;
     const Agent& agent;

@@ -178,21 +178,21 @@ void follow_host_volumes(Allocation& allocation, const schema::AllocationList& l
 }
 
 // An allocation that waits for the restore of a volume fails after five attempts.
-void follow_volume_plugins(Allocation& allocation, const Moment& moment) {
+void follow_volume_plugins(Allocation& allocation, const StepContext& context) {
     constexpr int attempts_awaited = 5;
-    for (const auto& [volume, failures] : moment.agent.volume_failures) {
+    for (const auto& [volume, failures] : context.agent.volume_failures) {
         if (failures < attempts_awaited || allocation.any_task(&Task::has_process)) continue;
         const auto& bindings = allocation.row->allocated_resources().shared().volumes();
         if (std::ranges::count(bindings, volume, &schema::VolumeBinding::volume_id) != 0)
-            allow_abrupt_end(allocation, OrderKind::setup_failed, moment.now);
+            allow_abrupt_end(allocation, OrderKind::setup_failed, context.now);
     }
 }
 
 // An agent that starts or wakes up close to the limit gives the servers a last few seconds.
-void follow_silence(Allocation& allocation, const Moment& moment) {
+void follow_silence(Allocation& allocation, const StepContext& context) {
     const Duration limit = stop_on_client_after(*allocation.group);
-    const Agent& agent = moment.agent;
-    const Instant now = moment.now;
+    const Agent& agent = context.agent;
+    const Instant now = context.now;
     const Instant returned_at = std::max(agent.started_at, agent.clock_jumped_at);
     const Duration left = limit - agent.silence_max;
     if (limit <= 0s || left > (returned_at == now ? 5s : 0s)) return;
@@ -234,11 +234,11 @@ void follow_run_limit(Allocation& allocation) {
                                                .ends_poststop = true};
 }
 
-void judge_leaving(const Allocation& allocation, Task& task, Moment& moment) {
+void judge_leaving(const Allocation& allocation, Task& task, StepContext& context) {
     const bool is_resumed = task.process.stop_cause != StopCause::none;
-    moment.require(Rule::stop_cause, is_resumed || has_restart_slot(allocation, task), "task ",
-                   task.name(), " begins a rolling restart that the servers have not granted");
-    const Instant end = later(moment.now, rolling_delay(allocation, task));
+    context.require(Rule::stop_cause, is_resumed || has_restart_slot(allocation, task), "task ",
+                    task.name(), " begins a rolling restart that the servers have not granted");
+    const Instant end = later(context.now, rolling_delay(allocation, task));
     task.process.stop_cause = StopCause::restart;
     task.process.restart = {end, end};
     task.is_leaving = true;
@@ -246,28 +246,28 @@ void judge_leaving(const Allocation& allocation, Task& task, Moment& moment) {
 }
 
 void judge_stop(const Allocation& allocation, Task& task, const std::string& signal,
-                Duration timeout, Moment& moment) {
+                Duration timeout, StepContext& context) {
     Process& process = task.process;
     const bool is_kill = timeout == 0s && allocation.orders.contains(OrderKind::forced);
-    moment.require(
+    context.require(
         Rule::stop,
         signal == task.block->kill_signal() && (timeout == kill_timeout(*task.block) || is_kill),
         "task ", task.name(), " is not stopped with its kill_signal and kill_timeout");
     if (is_kill) process.is_kill_sent = task.was_forced = true;
-    const Instant now = moment.now, sent_at = std::exchange(process.stop_sent_at, now);
+    const Instant now = context.now, sent_at = std::exchange(process.stop_sent_at, now);
     if (std::exchange(process.is_stop_sent, true)) {
-        return moment.require(Rule::stop, now >= later(sent_at, timeout), "task ", task.name(),
-                              " is stopped again before its kill_timeout");
+        return context.require(Rule::stop, now >= later(sent_at, timeout), "task ", task.name(),
+                               " is stopped again before its kill_timeout");
     }
     const StopCause cause = cause_of_stop(allocation, task, now);
     const bool is_allowed = cause != StopCause::none;
     const bool is_coming = allocation.may_end(now) || process.restart.earliest != never ||
                            has_restart_slot(allocation, task);
-    moment.require(Rule::stop_cause, is_allowed || is_coming, "task ", task.name(),
-                   " is stopped without a cause");
-    moment.require(Rule::stop, is_allowed, "task ", task.name(),
-                   " is stopped before its turn, or before the end of its shutdown_delay");
-    moment.count(Rule::due);
+    context.require(Rule::stop_cause, is_allowed || is_coming, "task ", task.name(),
+                    " is stopped without a cause");
+    context.require(Rule::stop, is_allowed, "task ", task.name(),
+                    " is stopped before its turn, or before the end of its shutdown_delay");
+    context.count(Rule::due);
     if (cause == StopCause::restart && process.restart.earliest == never)
         begin_rolling_restart(allocation, task);
     if (cause != StopCause::order) process.restart = {now, now};
@@ -275,27 +275,27 @@ void judge_stop(const Allocation& allocation, Task& task, const std::string& sig
     if (cause == StopCause::order) task.expect_event("Killing");
 }
 
-void add_stop_duty(const Allocation& allocation, const Task& task, const Moment& moment,
-                   Duty& duty) {
+void add_stop_obligation(const Allocation& allocation, const Task& task, const StepContext& context,
+                         Obligation& obligation) {
     const Process& process = task.process;
     const auto forced = allocation.orders.find(OrderKind::forced);
     if (forced != allocation.orders.end() && task.phase == Phase::running && !process.is_kill_sent)
-        duty.add(std::max(forced->second.window.latest, process.running_since), "the forced stop",
-                 task.name());
+        obligation.add(std::max(forced->second.window.latest, process.running_since),
+                       "the forced stop", task.name());
     if (task.phase != Phase::running || process.is_stop_sent) return;
-    const Instant ordered = ordered_stop(allocation, task, moment.agent.stalled_until).latest;
-    duty.add(task.is_leaving ? std::max(ordered, process.restart.latest) : ordered, "the stop",
-             task.name());
-    duty.add(later(std::max(process.script_failed_at, process.running_since),
-                   Duration{task.block->shutdown_delay()}),
-             "the stop after the failed script", task.name());
+    const Instant ordered = ordered_stop(allocation, task, context.agent.stalled_until).latest;
+    obligation.add(task.is_leaving ? std::max(ordered, process.restart.latest) : ordered,
+                   "the stop", task.name());
+    obligation.add(later(std::max(process.script_failed_at, process.running_since),
+                         Duration{task.block->shutdown_delay()}),
+                   "the stop after the failed script", task.name());
     const bool awaits_others = allocation.any_task([&](const Task& other) {
         return stop_rank(*other.block) < stop_rank(*task.block) && other.has_process() &&
                other.process.stop_cause != StopCause::none;
     });
-    if (!allocation.may_end(moment.now) && !awaits_others)
-        duty.add(std::max(process.restart.latest, process.running_since), "the restart or pause",
-                 task.name());
+    if (!allocation.may_end(context.now) && !awaits_others)
+        obligation.add(std::max(process.restart.latest, process.running_since),
+                       "the restart or pause", task.name());
 }
 
 }  // namespace drover::sim::task_model

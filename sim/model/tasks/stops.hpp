@@ -12,17 +12,17 @@ void follow_desired_status(Allocation& allocation, Instant now);
 void allow_abrupt_end(Allocation& allocation, StopOrder::Kind kind, Instant now);
 void follow_client_status(Allocation& allocation, const std::string& status, Instant now);
 void follow_host_volumes(Allocation& allocation, const schema::AllocationList& list, Instant now);
-void follow_volume_plugins(Allocation& allocation, const Moment& moment);
+void follow_volume_plugins(Allocation& allocation, const StepContext& context);
 void follow_claims(Allocation& allocation, const schema::CsiWork& work, Instant now);
-void follow_silence(Allocation& allocation, const Moment& moment);
+void follow_silence(Allocation& allocation, const StepContext& context);
 void follow_ended_tasks(Allocation& allocation, Instant now);
 void follow_run_limit(Allocation& allocation);
 
 // The agent has deregistered the task for a rolling restart.
-void judge_leaving(const Allocation& allocation, Task& task, Moment& moment);
+void judge_leaving(const Allocation& allocation, Task& task, StepContext& context);
 void judge_stop(const Allocation& allocation, Task& task, const std::string& signal,
-                Duration timeout, Moment& moment);
-void add_stop_duty(const Allocation& allocation, const Task& task, const Moment& moment,
-                   Duty& duty);
+                Duration timeout, StepContext& context);
+void add_stop_obligation(const Allocation& allocation, const Task& task, const StepContext& context,
+                         Obligation& obligation);
 
 }  // namespace drover::sim::task_model

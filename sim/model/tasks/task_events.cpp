@@ -53,20 +53,20 @@ std::string_view missing_event(const Task& task, const schema::TaskState& state)
 
 }  // namespace
 
-void judge_task_events(const Task& task, const schema::TaskState& state, Moment& moment) {
+void judge_task_events(const Task& task, const schema::TaskState& state, StepContext& context) {
     const std::string_view missing = missing_event(task, state);
-    moment.require(Rule::restart, missing.empty(), "task ", task.name(),
-                   " is reported without its event ", missing);
-    moment.require(Rule::restart, state.events_size() <= events_kept, "task ", task.name(),
-                   " keeps too many events");
+    context.require(Rule::restart, missing.empty(), "task ", task.name(),
+                    " is reported without its event ", missing);
+    context.require(Rule::restart, state.events_size() <= events_kept, "task ", task.name(),
+                    " keeps too many events");
     for (const schema::TaskEvent& event : state.events())
-        moment.require(Rule::restart, is_complete(task, event), "task ", task.name(),
-                       " has an incomplete event ", event.type());
-    moment.require(Rule::restart,
-                   (state.finished_at() != 0) == task.has_ended() &&
-                       (state.started_at() != 0 || !task.has_run) &&
-                       (state.last_restart() != 0) == (state.restarts() != 0),
-                   "task ", task.name(), " is reported with wrong times");
+        context.require(Rule::restart, is_complete(task, event), "task ", task.name(),
+                        " has an incomplete event ", event.type());
+    context.require(Rule::restart,
+                    (state.finished_at() != 0) == task.has_ended() &&
+                        (state.started_at() != 0 || !task.has_run) &&
+                        (state.last_restart() != 0) == (state.restarts() != 0),
+                    "task ", task.name(), " is reported with wrong times");
 }
 
 }  // namespace drover::sim::task_model

@@ -5,6 +5,6 @@
 
 namespace drover::sim::task_model {
 
-void judge_task_events(const Task& task, const schema::TaskState& state, Moment& moment);
+void judge_task_events(const Task& task, const schema::TaskState& state, StepContext& context);
 
 }  // namespace drover::sim::task_model

@@ -57,9 +57,9 @@ Duration holds_name_until(const Job& job, const Instance& instance) {
 }
 
 // One moment of a job's life.
-class Moment {
+class JobSample {
 public:
-    Moment(const Job& job, const JobRecord& record, const Order& order, Duration at)
+    JobSample(const Job& job, const JobRecord& record, const Order& order, Duration at)
         : job_{job}, record_{record}, order_{order}, at_{at} {
         for (const Instance& instance : record.instances) {
             if (serves(instance, at)) serving_.push_back(&instance);
@@ -142,7 +142,7 @@ Shortage shortage_of(const Job& job, const JobRecord& record, Measure measure, D
     for (Duration at{}; at < end; at += tick) {
         const auto next = std::ranges::upper_bound(record.orders, at, {}, &Order::at);
         if (next == record.orders.begin() || std::prev(next)->count == 0) continue;
-        const Moment moment{job, record, *std::prev(next), at};
+        const JobSample moment{job, record, *std::prev(next), at};
         const auto reason =
             measure == Measure::instances ? moment.lack_of_instances() : moment.lack_of_version();
         if (!reason) continue;

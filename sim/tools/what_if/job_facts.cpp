@@ -8,7 +8,7 @@ namespace drover::sim {
 
 JobFacts facts_of_job(const state::StateView& view, const state::JobPtr& original,
                       const TaskBehaviour& behaviour) {
-    JobFacts facts{behaviour.trouble_of(original), behaviour.has_started(*original),
+    JobFacts facts{behaviour.failure_mode_of(original), behaviour.has_started(*original),
                    behaviour.has_completed(*original)};
     for (const schema::TaskGroup& group : original->task_groups()) {
         const auto add_services = [&](const auto& owner) {

@@ -9,7 +9,7 @@
 namespace drover::sim {
 
 struct JobFacts {
-    Trouble trouble{};
+    FailureMode failure_mode{};
     bool has_started{}, has_completed{};
     std::multimap<std::string, std::string> services{};  // the groups that provide each one
     std::set<std::string> reads{};                       // see services_read_by()

@@ -64,12 +64,13 @@ bool is_slow_to_start(const state::StateView& view, const state::AllocationRow& 
            !views::holder_wait(view, row);
 }
 
-Trouble trouble_in(const state::StateView& view, const state::AllocationRow& row, WallTime now) {
+FailureMode failure_mode_in(const state::StateView& view, const state::AllocationRow& row,
+                            WallTime now) {
     const auto tasks = row.body.task_states();
     if (std::ranges::any_of(tasks, [&](const auto& one) { return is_crashing(one, now); }))
-        return Trouble::crashes;
-    if (fails_checks(view, row, now)) return Trouble::fails_checks;
-    if (is_slow_to_start(view, row, now)) return Trouble::unclear;
+        return FailureMode::crashes;
+    if (fails_checks(view, row, now)) return FailureMode::fails_checks;
+    if (is_slow_to_start(view, row, now)) return FailureMode::unclear;
     const bool has_results = !state::instances_of(view.tables(), row.id).empty();
     const auto health = row.body.deployment_status();
     const auto waits_for_data = [](const schema::TaskState& task) {
@@ -77,8 +78,8 @@ Trouble trouble_in(const state::StateView& view, const state::AllocationRow& row
                task.events().rbegin()->display_message().starts_with("Missing: ");
     };
     const bool is_unhealthy = health.has_healthy() && !health.healthy() && !has_results;
-    return is_unhealthy || std::ranges::any_of(tasks, waits_for_data) ? Trouble::unclear
-                                                                      : Trouble::none;
+    return is_unhealthy || std::ranges::any_of(tasks, waits_for_data) ? FailureMode::unclear
+                                                                      : FailureMode::none;
 }
 
 // A replacement that has only just started says less than the failure before it.
@@ -112,9 +113,10 @@ TaskBehaviour::TaskBehaviour(const state::StateView& view, WallTime now) {
             return one.job == row->job || !scheduler::needs_replacement(one.job, row->job, name);
         });
         if (version == group.versions.end()) version = group.versions.insert(version, {row->job});
-        const Trouble trouble = trouble_in(view, witness_for(view, *row, now), now);
-        ++version->instances[trouble];
-        if (trouble != Trouble::none && !state::serves(view.tables(), *row)) stuck_.insert(row->id);
+        const FailureMode failure_mode = failure_mode_in(view, witness_for(view, *row, now), now);
+        ++version->instances[failure_mode];
+        if (failure_mode != FailureMode::none && !state::serves(view.tables(), *row))
+            stuck_.insert(row->id);
     }
     for (auto& [key, group] : groups_) {
         for (auto& [name, times] : group.tasks) std::ranges::sort(times.runs);
@@ -160,23 +162,25 @@ const TaskBehaviour::Group& TaskBehaviour::find(const schema::Job& job,
     return found == groups_.end() ? unknown : found->second;
 }
 
-Trouble TaskBehaviour::trouble_of(const state::JobPtr& job, const std::string& name) const {
-    bool has_trouble = false;
+FailureMode TaskBehaviour::failure_mode_of(const state::JobPtr& job,
+                                           const std::string& name) const {
+    bool has_failure = false;
     for (const Version& one : find(*job, name).versions) {
-        const Trouble trouble =
-            one.instances.size() == 1 ? one.instances.begin()->first : Trouble::unclear;
-        if (!scheduler::needs_replacement(one.job, job, name)) return trouble;
-        has_trouble |= trouble != Trouble::none;
+        const FailureMode failure_mode =
+            one.instances.size() == 1 ? one.instances.begin()->first : FailureMode::unclear;
+        if (!scheduler::needs_replacement(one.job, job, name)) return failure_mode;
+        has_failure |= failure_mode != FailureMode::none;
     }
-    return has_trouble ? Trouble::unclear : Trouble::none;
+    return has_failure ? FailureMode::unclear : FailureMode::none;
 }
 
-Trouble TaskBehaviour::trouble_of(const state::JobPtr& job) const {
+FailureMode TaskBehaviour::failure_mode_of(const state::JobPtr& job) const {
     for (const schema::TaskGroup& group : job->task_groups()) {
-        if (const Trouble trouble = trouble_of(job, group.name()); trouble != Trouble::none)
-            return trouble;
+        if (const FailureMode failure_mode = failure_mode_of(job, group.name());
+            failure_mode != FailureMode::none)
+            return failure_mode;
     }
-    return Trouble::none;
+    return FailureMode::none;
 }
 
 bool TaskBehaviour::has_started(const schema::Job& job) const {
@@ -199,7 +203,7 @@ bool TaskBehaviour::has_completed(const schema::Job& job) const {
 void TaskBehaviour::apply(const state::JobPtr& original, schema::Job& copy) const {
     for (schema::TaskGroup& spec : *copy.mutable_task_groups()) {
         const Group& group = find(copy, spec.name());
-        const Trouble trouble = trouble_of(original, spec.name());
+        const FailureMode failure_mode = failure_mode_of(original, spec.name());
         for (schema::Task& task : *spec.mutable_tasks()) {
             const auto found = group.tasks.find(task.name());
             static const TaskTimes unknown;
@@ -212,8 +216,9 @@ void TaskBehaviour::apply(const state::JobPtr& original, schema::Job& copy) cons
                 task.has_lifecycle() ? !task.lifecycle().sidecar() : copy.type().ends_with("batch");
             if (ends && !times.runs.empty())
                 set_variable(task, "SIM_RUN_FOR_NS", times.runs[times.runs.size() / 2].count());
-            if (trouble == Trouble::fails_checks) set_variable(task, "SIM_HANGS_AFTER_NS", 0);
-            if (trouble != Trouble::crashes || task.has_lifecycle()) continue;
+            if (failure_mode == FailureMode::fails_checks)
+                set_variable(task, "SIM_HANGS_AFTER_NS", 0);
+            if (failure_mode != FailureMode::crashes || task.has_lifecycle()) continue;
             set_variable(task, "SIM_RUN_FOR_NS", 1);
             set_variable(task, "SIM_EXIT_CODE", 1);
         }

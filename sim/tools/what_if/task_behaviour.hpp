@@ -9,7 +9,7 @@
 
 namespace drover::sim {
 
-enum class Trouble : std::uint8_t {
+enum class FailureMode : std::uint8_t {
     none,
     crashes,       // every instance
     fails_checks,  // every instance
@@ -22,8 +22,8 @@ public:
 
     // Makes the simulated tasks of the copy take as long as the real ones, and fail like them.
     void apply(const state::JobPtr& original, schema::Job& copy) const;
-    // Returns the trouble of the job's first group that has any.
-    [[nodiscard]] Trouble trouble_of(const state::JobPtr& job) const;
+    // Returns the failure mode of the job's first group that has any.
+    [[nodiscard]] FailureMode failure_mode_of(const state::JobPtr& job) const;
     [[nodiscard]] bool has_started(const schema::Job& job) const;
     [[nodiscard]] bool has_completed(const schema::Job& job) const;
     // The allocations that do not serve, and are not just starting. Their copies would start well.
@@ -37,7 +37,7 @@ private:
     };
     struct Version {
         state::JobPtr job;  // stands for all versions that can be updated in place to it
-        std::map<Trouble, int> instances{};
+        std::map<FailureMode, int> instances{};
     };
     struct Group {
         std::map<std::string, TaskTimes> tasks;
@@ -47,7 +47,8 @@ private:
 
     static void add_times(const state::AllocationRow& row, Group& group);
     [[nodiscard]] const Group& find(const schema::Job& job, const std::string& name) const;
-    [[nodiscard]] Trouble trouble_of(const state::JobPtr& job, const std::string& name) const;
+    [[nodiscard]] FailureMode failure_mode_of(const state::JobPtr& job,
+                                              const std::string& name) const;
 
     std::map<std::pair<state::JobKey, std::string>, Group>
         groups_;  // children count for their parent

@@ -15,9 +15,9 @@ bool is_dead(const WhatIf& what_if, const schema::ServerInfo& server) {
                : server.departure() != schema::STAYS;
 }
 
-class CaseJudge {
+class CaseChecker {
 public:
-    CaseJudge(const CaseRecord& record, WhatIfOutcome& outcome)
+    CaseChecker(const CaseRecord& record, WhatIfOutcome& outcome)
         : record_{record}, what_if_{record.what_if}, changes_{record.changes}, outcome_{outcome} {}
 
     void run() {
@@ -30,7 +30,7 @@ public:
         for (const auto& [key, facts] : what_if_.jobs) {
             const state::JobPtr job = record_.after.job(key);
             if (!job) continue;
-            judge_trouble(key, facts);
+            judge_failure_mode(key, facts);
             if (changes_.changed_jobs.contains(key)) judge_rollout(job);
             if (!views::is_parent(*job) && job->status() != "dead")
                 judge_dependencies(key, facts, gone);
@@ -102,19 +102,19 @@ private:
             doubt(text + ", which is close to " + limit);
     }
 
-    void judge_trouble(const state::JobKey& key, const JobFacts& facts) {
+    void judge_failure_mode(const state::JobKey& key, const JobFacts& facts) {
         const bool starts = record_.instances.of(key).has_new;
         const std::string name = job_label(key);
         if (starts && facts.lacks_variable)
             doubt("A template of " + name +
                   " reads a variable that does not exist, so new instances may wait.");
-        if (facts.trouble == Trouble::none) return;
-        if (facts.trouble == Trouble::unclear) {
+        if (facts.failure_mode == FailureMode::none) return;
+        if (facts.failure_mode == FailureMode::unclear) {
             if (record_.instances.of(key).has_changed || changes_.changed_jobs.contains(key))
                 doubt("Instances of " + name + " fail or wait today, and new ones may do so too.");
             return;
         }
-        const bool crashes = facts.trouble == Trouble::crashes;
+        const bool crashes = facts.failure_mode == FailureMode::crashes;
         assumed_[crashes ? "These jobs crash today, and keep crashing"
                          : "The checks of these jobs fail today, and keep failing"]
             .push_back(key);
@@ -130,14 +130,15 @@ private:
             return;
         if (own != outcome_.jobs.end() && own->missing > 0)
             return fail("The job " + job_label(key) + " still lacks instances.");
-        if (record_.instances.of(key).has_new && what_if_.jobs.at(key).trouble == Trouble::none)
+        if (record_.instances.of(key).has_new &&
+            what_if_.jobs.at(key).failure_mode == FailureMode::none)
             assumed_["The new instances of these jobs start, and pass their checks"].push_back(key);
         for (const auto& one : record_.after.deployments_of(key)) {
             if (one->create_index() <= record_.before.applied_index()) continue;
             if (one->status() == "failed")
                 return fail("The rollout of " + job_label(key) + " fails.");
             if (one->status() != "running") continue;
-            if (what_if_.jobs.at(key).trouble == Trouble::fails_checks)
+            if (what_if_.jobs.at(key).failure_mode == FailureMode::fails_checks)
                 return fail("The rollout of " + job_label(key) + " fails its checks.");
             doubt("The rollout of " + job_label(key) + " does not end by itself.");
         }
@@ -233,7 +234,7 @@ Quorum quorum_after(const WhatIf& what_if, const WhatIfCase& changes) {
 
 void judge_case(const CaseRecord& record, WhatIfOutcome& outcome) {
     outcome.jobs = job_outcomes(record, outcome.keeps_quorum());
-    CaseJudge{record, outcome}.run();
+    CaseChecker{record, outcome}.run();
 }
 
 }  // namespace drover::sim

@@ -35,9 +35,9 @@ TEST(TaskModel, check_restart_counts_only_the_failures_after_its_grace) {
     const Agent agent;
     for (const Duration time : {0s, 2s, 4s, 6s}) {
         EXPECT_FALSE(check.allows_restart());
-        Moment moment{Instant{time}, {}, agent};
-        check.probe_sent(1, false, moment);
-        check.probe_ended(1, Probe::failed, moment);
+        StepContext context{Instant{time}, {}, agent};
+        check.probe_sent(1, false, context);
+        check.probe_ended(1, Probe::failed, context);
     }
     EXPECT_TRUE(check.allows_restart());
     EXPECT_TRUE(check.demands_restart());
