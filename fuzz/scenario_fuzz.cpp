@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "engine/base/ensure.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 
 namespace {
 

@@ -8,7 +8,7 @@
 #include "engine/schema/json_value.hpp"
 #include "sim/cli/commands.hpp"
 #include "sim/cli/shared.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "sim/scenario/vocabulary.hpp"
 #include "sim/tools/explore/explore.hpp"
 #include "sim/tools/shrink/expand.hpp"

@@ -7,8 +7,14 @@
 #include "sim/run/job_check.hpp"
 #include "sim/scenario/reader/scenario_reader.hpp"
 #include "sim/script/draw/draw.hpp"
+#include "sim/script/verbs/verbs.hpp"
 
 namespace drover::sim {
+
+Result<Scenario> read_scenario(std::string_view text, const std::string& file,
+                               std::shared_ptr<const ImportedState> state) {
+    return read_scenario(all_verbs(), text, file, std::move(state));
+}
 
 std::filesystem::path find_scenario_file(const std::filesystem::path& file) {
     namespace fs = std::filesystem;

@@ -14,11 +14,15 @@ struct ScenarioFile {
     Scenario scenario;
 };
 
-// An error message names the file and, where it applies, the line and column.
+// Reads a scenario's text with the simulator's verbs: see scenario/reader/scenario_reader.hpp.
+[[nodiscard]] Result<Scenario> read_scenario(std::string_view text, const std::string& file,
+                                             std::shared_ptr<const ImportedState> state = {});
+
 // Releases up to 0.5.0 kept all scenarios in one folder, and scripts name them so. If
 // scenarios/NAME.yaml is missing and exactly one sub-folder has that name, this returns its file.
 [[nodiscard]] std::filesystem::path find_scenario_file(const std::filesystem::path& file);
 
+// An error message names the file and, where it applies, the line and column.
 [[nodiscard]] Result<ScenarioFile> read_scenario_file(const std::string& file);
 
 // Returns the scenario that a file with `draw: everything` stands for with this seed.

@@ -115,7 +115,7 @@ struct Swarm {
     bool unlimited{};  // no fault is kept recoverable, so only safety is judged
     Duration stability_min{std::chrono::milliseconds{200}};
     Duration stability_max{std::chrono::seconds{20}};
-    std::string draw;                   // not empty: each seed draws a whole scenario; see sim/script/draw
+    std::string draw;  // not empty: each seed draws a whole scenario; see sim/script/draw
     std::vector<std::string> releases;  // that a drawn cluster may start with
     bool operator==(const Swarm&) const = default;
 };
@@ -194,6 +194,7 @@ struct Scenario {
     std::vector<JobLoad> jobs;
     bool has_job_files{};
     std::vector<ClientLoad> clients;
+    VerbTable verbs;  // all that a step may name
     std::vector<Step> timeline;
     Phases phases;
     Checks checks;

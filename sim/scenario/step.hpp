@@ -1,10 +1,14 @@
 // One step of a scenario's timeline, as plain data.
 #pragma once
 
+#include <any>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "engine/base/time.hpp"
@@ -46,119 +50,6 @@ struct Selector {
     [[nodiscard]] bool means_nodes() const { return kind >= Kind::node; }
 };
 
-enum class Verb : std::uint8_t {
-    crash,
-    stop,
-    restart,
-    kill,
-    pause,
-    partition,
-    heal,
-    lose,
-    drain,
-    undrain,
-    upgrade,
-    downgrade,
-    finalize,
-    rehearse,
-    pause_evaluations,
-    resume_evaluations,
-    corrupt_version_file,
-    suspect,
-    register_job,
-    stop_job,
-    promote,
-    fail_deployment,
-    pause_deployment,
-    resume_deployment,
-    revert_job,
-    scale_job,
-    note_scaling,
-    dispatch,
-    force_launch,
-    collect_garbage,
-    mark_healthy,
-    mark_unhealthy,
-    make_eligible,
-    make_ineligible,
-    delete_evaluations,
-    reject_jobs,
-    accept_jobs,
-    hold_cluster,
-    release_cluster,
-    create_pool,
-    delete_pool,
-    create_namespace,
-    delete_namespace,
-    crash_after_append,
-    remove_server,
-    add_server,
-    loss,
-    delay,
-    move,
-    change_templates,
-    restart_engine,
-    fill_disk,
-    fail_checks,
-    save_snapshot,
-    replace_servers,
-    restore_snapshot,
-    abandon_cluster,
-    stop_allocations,
-    purge_node,
-    fence_node,
-    poison_job,
-    restart_tasks,
-    signal_tasks,
-    pause_tasks,
-    collect_allocations,
-    disk_pressure,
-    renew_identity,
-    damage_snapshot,
-    fail_write,
-    fail_snapshots,
-    rotate_key,
-    add_key_file,
-    fail_vault,
-    fail_consul,
-    jump_clock,
-    drift_clock,
-    strobe_clock,
-    suspend,
-    slow,
-    crash_in_write,
-    crash_at,
-    exit_tasks,
-    tear_write,
-    rot,
-    misdirect,
-    lose_write,
-    fail_read,
-    wipe,
-    fsync_lie,
-    rollback_disk,
-    swap_disks,
-    stall_disk,
-    drop,
-    hold,
-    release,
-    replay,
-    limit_rate,
-    clog,
-    swizzle,
-    dup,
-    reorder,
-    restart_job,
-    cancel_restart,
-    set_quota,
-    delete_quota,
-    rebalance,
-    cancel_rebalance,
-    allow_overlap,
-    disallow_overlap,
-    end_wait,
-};
-
 // How Vault or Consul fails. `sealed` applies only to Vault.
 enum class Outage : std::uint8_t { down, no_leader, flaky, data_loss, sealed };
 
@@ -171,8 +62,21 @@ enum class ChangeMode : std::uint8_t { restart, signal, script };
 // Follows the id of a step with a gap, in `after` and in its mark: its first target is meant.
 inline constexpr std::string_view step_start = ".started";
 
-// How a partition divides its targets.
-enum class PartitionShape : std::uint8_t { split, ring, bridge, groups };
+struct StepInput;  // reader/step_keys.hpp
+struct Verb;       // verb.hpp
+
+// The reader is handed the verbs, because their actions lie above the world: see sim/script/verbs.
+using VerbTable = std::span<const Verb* const>;
+
+// A key that some verbs take. `read` checks what the file says and supplies the default, and its
+// result is the type of the key's value.
+template <auto read>
+struct StepKey {
+    using Value = decltype(read(std::declval<const StepInput&>()));
+
+    const char* name;
+    const char* hint = "";  // ends the error for a step that needs the key and lacks it
+};
 
 struct Step {
     Position position;
@@ -185,52 +89,24 @@ struct Step {
     std::optional<Duration> every;
     std::optional<std::string> after;  // id of another step
     Duration after_delay{};
-    Verb verb{};
+    const Verb* verb{};
     std::vector<Selector> targets;
     std::optional<Duration> lasting;  // `for`
     std::optional<Duration> restart;  // back after this time; crash and lose call it `for` as well
     std::optional<Duration> gap;      // rolling: the targets one after the other, this far apart
-    std::vector<Selector> from, to;   // one-way partition: nothing passes from these to those
-    std::optional<std::uint32_t> raft_protocol;
-    std::optional<bool> acl;
-    std::optional<std::uint32_t> level;
-    std::optional<std::string> release;  // empty: this build's
-    std::optional<Duration> deadline;    // drain; absent: none, 0: at once
-    bool ignore_system{};                // drain
-    Persist persist{};
+    std::vector<Selector> from, to;   // the senders and receivers whose messages it affects
+    bool is_optional{};               // the run is not vacuous if the step finds nothing to act on
+    std::map<std::string_view, std::any> values;  // of the verb's other keys
+
     [[nodiscard]] bool one_way() const { return !from.empty(); }
-    std::string content;  // corrupt-version-file; dispatch: the token
-    std::string job;
-    std::string name;  // of a pool or namespace
-    std::string pool;  // register-job: where it is to run from now on; empty: where it does
-    std::optional<std::uint32_t> count;
-    std::string group;        // promote: this one alone
-    std::string task;         // of a request to a node; empty: all tasks
-    std::uint64_t version{};  // revert-job
-    bool broken{};            // register-job: its tasks fail; change-templates: their checks
-    ChangeMode mode{};        // change-templates
-    Outage outage{};          // fail-vault, fail-consul
-    bool full{};              // rotate-key: re-encrypts all variables
-    bool purge{};             // stop-job
-    std::string change;       // register-job: the only attribute that changes
-    bool in_place{};          // register-job: the change replaces no task
-    bool is_optional{};       // the run is not vacuous if the step finds nothing to act on
-    bool all_tasks{};         // restart-tasks: also those that have ended
-    bool is_exclusive{true};  // no other fault restarts the machine before this one ends
-    bool is_unsafe{};         // the disk forgets writes even if no other server has them
-    PartitionShape shape{};
-    Duration offset{}, period{};  // of a clock
-    std::int64_t drift_ppm{};
-    std::uint64_t point{}, kept_writes{};  // crash-at
-    std::int64_t cpu_mhz{}, memory_mb{};   // set-quota
-    std::string goal;                      // rebalance
-    std::string wait_kind;                 // end-wait; empty: any
-    bool force{};                          // stop-allocations
-    int exit_code{};
-    MessageKinds messages;
-    std::uint64_t bytes_per_second{}, queue_bytes{};
-    Chance chance;
-    std::optional<Distribution> distribution;
+
+    // Returns an empty value, and not the key's default, if the step's verb does not take the key.
+    template <auto read>
+    [[nodiscard]] auto operator[](const StepKey<read>& key) const {
+        using Value = typename StepKey<read>::Value;
+        const auto found = values.find(key.name);
+        return found == values.end() ? Value{} : std::any_cast<Value>(found->second);
+    }
 };
 
 }  // namespace drover::sim

@@ -8,7 +8,6 @@
 
 #include "sim/run/run.hpp"
 #include "sim/run/scenario_file.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
 
 namespace drover::sim {
 namespace {

@@ -61,7 +61,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
          "what_if upgrade_plan replay real explore > upgrade_proof shrink timeline crash_points "
          "coverage > downtime"},
         {"sim/run/", ". > regions > narration"},
-        {"sim/script/", "faults > workloads draw"},
+        {"sim/script/", "verbs > faults > workloads draw"},
         {"sim/model/", "jobs > placement tasks access > ."},
         {"sim/checks/", ". > data > decisions rollouts tasks > placement raft"},
         {"sim/script/workloads/", "tenants waits > ."},

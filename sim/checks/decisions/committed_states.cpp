@@ -2,6 +2,7 @@
 
 #include "engine/schema/entry.pb.h"
 #include "sim/checks/decisions/model_reader.hpp"
+#include "sim/scenario/verb.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -31,10 +32,8 @@ bool has_tenants(const Scenario& scenario) {
 }
 
 CommittedStates::CommittedStates(const Scenario& scenario)
-    : is_always_active_{
-          has_tenants(scenario) ||
-          (!scenario.large &&
-           std::ranges::count(scenario.timeline, Verb::restore_snapshot, &Step::verb) != 0)} {}
+    : is_always_active_{has_tenants(scenario) ||
+                        (!scenario.large && has_step(scenario, Impact::restore))} {}
 
 void CommittedStates::server_stepped(World& world, const ServerProcess& server,
                                      const std::vector<server::Effect>& effects) {

@@ -16,6 +16,8 @@
 #include "sim/checks/placement/failure_log.hpp"
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/placement/quotas.hpp"
+#include "sim/scenario/reader/step_keys.hpp"
+#include "sim/scenario/verb.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -166,7 +168,7 @@ void DueChecker::poll(World& world) {
 }
 
 void DueChecker::step_performed(World& world, const Step& step, std::optional<std::uint32_t>) {
-    if (step.verb == Verb::delete_evaluations) deletions_[step.job] = world.now();
+    if (step.verb->impact == Impact::evaluation_deletion) deletions_[step[job_key]] = world.now();
 }
 
 void DueChecker::note_clock_steps(const World& world) {

@@ -8,6 +8,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/state/rules/group_index.hpp"
+#include "sim/scenario/verb.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -35,7 +36,7 @@ bool is_still_broken(const state::StateView& view, const Uuid& first, state::All
 }
 
 bool may_restart_jobs(const Scenario& scenario) {
-    return std::ranges::count(scenario.timeline, Verb::restart_job, &Step::verb) != 0 ||
+    return has_step(scenario, Impact::rolling_restart) ||
            std::ranges::count(scenario.clients, "administrator", &ClientLoad::kind) != 0;
 }
 

@@ -2,6 +2,7 @@
 
 #include "engine/base/duration.hpp"
 #include "sim/scenario/reader/timeline_reader.hpp"
+#include "sim/scenario/verb.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -110,7 +111,7 @@ void Narrator::step_performed(World& world, const Step& step,
     note.length = step.lasting.value_or(step.restart.value_or(Duration{}));
     faults_[machine] = add(world, std::move(note));
     follow_partitions(world);
-    if (step.verb == Verb::partition) new_partition_ = faults_[machine];
+    if (step.verb->impact == Impact::partition) new_partition_ = faults_[machine];
 }
 
 void Narrator::swarm_struck(World& world, const std::string& text) {

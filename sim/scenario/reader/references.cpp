@@ -10,6 +10,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/views/waits/wait_kinds.hpp"
 #include "sim/scenario/names.hpp"
+#include "sim/scenario/reader/step_keys.hpp"
 #include "sim/scenario/regions.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/suggestion.hpp"
@@ -20,7 +21,7 @@ namespace drover::sim {
 std::set<std::string> Scenario::releases() const {
     std::set<std::string> named{cluster.release};
     for (const auto& nodes : cluster.nodes) named.insert(nodes.release);
-    for (const auto& step : timeline) named.insert(step.release.value_or(""));
+    for (const auto& step : timeline) named.insert(step[release_key].value_or(""));
     named.insert(swarm.releases.begin(), swarm.releases.end());
     if (regions) {
         for (const RegionSpec& region : regions->regions) named.merge(region.scenario.releases());
@@ -188,20 +189,6 @@ void check_jobs_and_steps_happen(const Scenario& scenario) {
     }
 }
 
-// An outage of a product that no job uses would do nothing.
-void check_outage(const Scenario& scenario, const Step& step) {
-    const auto uses_vault = [](const JobLoad& job) { return job.vault.has_value(); };
-    const auto uses_consul = [](const JobLoad& job) {
-        return job.service && job.service->is_in_consul;
-    };
-    if (step.verb == Verb::fail_vault && std::ranges::none_of(scenario.jobs, uses_vault))
-        throw ReadingError{step.position, "no job uses Vault; give a job under load the key vault"};
-    if (step.verb == Verb::fail_consul && std::ranges::none_of(scenario.jobs, uses_consul)) {
-        throw ReadingError{step.position,
-                           "no job uses Consul; give a job under load service: {provider: consul}"};
-    }
-}
-
 }  // namespace
 
 void check_target(const Scenario& scenario, const Selector& target, Position position) {
@@ -247,8 +234,7 @@ void check_references(const Scenario& scenario) {
     if (scenario.swarm.enabled && !scenario.phases.later_rounds.empty())
         throw ReadingError{{}, "a swarm's faults go on during a phase rest; remove one of the two"};
     for (const auto& step : scenario.timeline) {
-        if (!step.job.empty()) check_job(scenario, step.job, step.position);
-        check_outage(scenario, step);
+        if (!step[job_key].empty()) check_job(scenario, step[job_key], step.position);
         if (step.when) check_condition(scenario, *step.when, step.when_position);
     }
     for (const auto* list :

@@ -11,12 +11,14 @@
 #include "sim/scenario/reader/references.hpp"
 #include "sim/scenario/reader/regions_reader.hpp"
 #include "sim/scenario/reader/section.hpp"
+#include "sim/scenario/reader/step_keys.hpp"
 #include "sim/scenario/reader/timeline_reader.hpp"
 #include "sim/scenario/reader/vault_reader.hpp"
 #include "sim/scenario/reader/world_reader.hpp"
 #include "sim/scenario/reader/yaml_document.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/suggestion.hpp"
+#include "sim/scenario/verb.hpp"
 #include "sim/scenario/vocabulary.hpp"
 
 namespace drover::sim {
@@ -513,16 +515,17 @@ void start_below_upgrades(Scenario& scenario) {
     if (cluster.level != 0 || !cluster.release.empty() || cluster.state) return;
     for (const Step& step : scenario.timeline) {
         const std::uint32_t start = cluster.level != 0 ? cluster.level : state::newest_level;
-        if (step.verb == Verb::upgrade && step.level.value_or(start) < start)
-            cluster.level = step.level.value_or(start);
+        const std::uint32_t level = step[level_key].value_or(start);
+        if (step.verb->impact == Impact::upgrade && level < start) cluster.level = level;
     }
 }
 
-Scenario read_document(const YAML::Node& document, const std::string& file,
+Scenario read_document(VerbTable verbs, const YAML::Node& document, const std::string& file,
                        const ImportedStatePtr& state) {
     Section section{document, "scenario"};
     Scenario scenario;
     scenario.file = file;
+    scenario.verbs = verbs;
     if (const auto format = section.required_text("format"); format != "sim/1") {
         section.refuse("format", "unknown format \"" + format + "\"; this release reads sim/1");
     }
@@ -560,14 +563,14 @@ Error located(const std::string& file, Position position, const std::string& mes
 
 }  // namespace
 
-Result<Scenario> read_scenario(std::string_view text, const std::string& file,
+Result<Scenario> read_scenario(VerbTable verbs, std::string_view text, const std::string& file,
                                ImportedStatePtr state) {
     if (text.size() > text_size_max) {
         return fail(Errc::invalid_argument,
                     file + ": larger than 1 MiB; split it or shorten it");
     }
     try {
-        return read_document(load_document(std::string{text}), file, state);
+        return read_document(verbs, load_document(std::string{text}), file, state);
     } catch (const ReadingError& error) {
         return tl::unexpected{located(file, error.position, error.message)};
     } catch (const YAML::Exception& error) {

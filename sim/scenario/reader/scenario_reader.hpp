@@ -12,7 +12,8 @@
 namespace drover::sim {
 
 // If `state` is not null, it stands for the file that `cluster.state` names.
-[[nodiscard]] Result<Scenario> read_scenario(std::string_view text, const std::string& file,
-                                             std::shared_ptr<const ImportedState> state = {});
+[[nodiscard]] Result<Scenario> read_scenario(VerbTable verbs, std::string_view text,
+                                             const std::string& file,
+                                             std::shared_ptr<const ImportedState> state);
 
 }  // namespace drover::sim

@@ -2,7 +2,6 @@
 // and only the scenario reader uses them.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,13 +9,10 @@
 
 namespace drover::sim {
 
-// `known` is the part of the scenario that has been read so far: its cluster and its load.
+// `known` is the part of the scenario that has been read so far: its verbs, cluster and load.
 std::vector<Step> read_timeline(const YAML::Node& list, const Scenario& known);
 // Reads a step that the simulator has written itself, such as "pause, target: node(1), for: 2s".
 Step read_own_step(const std::string& verb_and_keys, const Scenario& known);
 Predicate read_predicate(const YAML::Node& node, std::string_view text);
-// Returns a version such as "0.2.0", an empty string for HEAD (this build), or nullopt if the key
-// `release` is absent.
-std::optional<std::string> read_release(Section& section);
 
 }  // namespace drover::sim

@@ -87,7 +87,7 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
             text +=
                 "  - client: {kind: " + std::string{kind} + ", " + drawer(kind).text(keys) + "}\n";
     }
-    return tidied(text + draw_timeline(drawer("timeline"), cluster, jobs));
+    return tidied(text + draw_timeline(drawer("timeline"), swarm.verbs, cluster, jobs));
 }
 
 }  // namespace drover::sim

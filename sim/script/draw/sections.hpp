@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/scenario/step.hpp"
 #include "sim/script/draw/pattern.hpp"
 
 namespace drover::sim {
@@ -46,7 +47,7 @@ struct DrawnJob {
 // Returns all sections of a small scenario in which hooks, templates, checks and stops never end.
 [[nodiscard]] std::string draw_waits(Drawer draw);
 // Returns the sections `timeline` and `phases`.
-[[nodiscard]] std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
+[[nodiscard]] std::string draw_timeline(Drawer draw, VerbTable verbs, const DrawnCluster& cluster,
                                         const std::vector<DrawnJob>& jobs);
 
 }  // namespace drover::sim

@@ -1,40 +1,18 @@
 #include "sim/script/draw/step_kinds.hpp"
 
+#include <algorithm>
+
 namespace drover::sim {
 namespace {
 
-constexpr StepKind step_table[]{
-    {4, "", "crash, target: <@server>, restart: <@time>"},
-    {1, "", "crash, target: servers, restart: <@time>, persist: <any|none>"},
-    {3, "", "kill, target: <<@server>|leader>, restart: <<10..3000>ms|<@time>>"},
-    {1, "", "stop, target: <@server>, restart: <@time>"},
-    {2, "", "crash-after-append, target: <@server>, restart: <@time>"},
-    {4, "", "pause, target: <@server>, for: <@time>"},
-    {3, "peers", "partition, target: <<@server>|minority>, for: <@time>"},
-    {2, "peers", "partition, from: <@server>, to: <servers|<@server>>, for: <@time>"},
+constexpr StepKind combination_table[]{
     {3, "peers", "suspect, target: <leader|<@server>><50% + suspect, target: servers>"},
-    {1, "peers,current", "move, target: <@server><50%, restart: <@time>>"},
-    {1, "current", "fail-write, target: <@server>, restart: <@time>"},
-    {1, "current", "fail-snapshots, target: <@server>, for: <@time>"},
     {1, "current", "damage-snapshot, target: <@server> & restart, target: <@server>"},
     {1, "", "corrupt-version-file, target: <@server> & restart, target: <@server>"},
-    {3, "variable-writer", "rotate-key, target: <@server>, full: <true|false>"},
-    {3, "variable-writer", "add-key-file, target: <servers|<@server>>"},
-    {2, "", "loss, p: <2..40>%, for: <@time>"},
-    {2, "", "delay, delay: <20..1500>ms, for: <@time>"},
-    {5, "", "partition, target: <@node>, for: <@time>"},
-    {1, "", "partition, <from: <@node>, to: servers|from: servers, to: <@node>>, for: <@time>"},
-    {4, "", "crash, target: <@node>, restart: <@time>"},
-    {5, "", "kill, target: <@node>, restart: <<10..3000>ms|<10..3000>ms|<@time>>"},
-    {1, "", "move, target: <@node>"},
-    {1, "", "restart-engine, target: <@node>, for: <@time>"},
-    {3, "", "fill-disk, target: <@node>, for: <@time>"},
-    {4, "", "disk-pressure, target: <<@node>|nodes>, for: <@time>"},
     {40, "migrating,level 2",
      "drain, target: <@holder>, for: 40s <+|&> <disk-pressure, for: 40s|kill>, target: nodes"},
     {45, "catalog",
      "fail-checks, target: nodes, for: <16..50>s<30% ~ <kill|pause, for: 9s>, target: nodes>"},
-    {10, "consul", "fail-checks, target: nodes, for: <8..50>s"},
     {30, "catalog",
      "fail-checks, target: nodes, for: <10..50>s + register-job, job: <@job><30%, in_place: true>"},
     {8, "",
@@ -42,37 +20,17 @@ constexpr StepKind step_table[]{
      "<+|&> kill, target: nodes>"},
     {6, "",
      "exit-tasks, target: <@holder> & exit-tasks, target: nodes & exit-tasks, target: nodes"},
-    {20, "prestart", "restart-tasks, target: nodes, all_tasks: true"},
     {4, "current", "<50%register-job, job: <@job> + >rot, target: nodes"},
     {15, "poststop", "register-job, job: <@job> + crash, target: nodes, restart: <1..3>s"},
     {2, "", "<restart-tasks|restart-tasks|signal-tasks|renew-identity>, target: <@node>"},
-    {1, "", "pause-tasks, target: <@node>, for: <@time>"},
-    {2, "", "collect-allocations, target: <@node>"},
-    {4, "level 2",
-     "drain, target: <@node><60%, deadline: <0..60>s><30%, ignore_system: true><70%, for: "
-     "<@time>>"},
-    {1, "level 2", "undrain, target: <@node>"},
     {1, "", "<make-ineligible|make-eligible>, target: <@node>"},
-    {6, "", "register-job, job: <@job>"},
-    {2, "", "register-job, job: <@job>, in_place: true"},
-    {25, "",
-     "register-job, job: <@job>, change: "
-     "<cpu|memory|disk|port|user|meta|artifact|logs|action|constraint>"},
-    {3, "counted", "register-job, job: <@job>, count: <0|1|2|3|4|5>, in_place: <true|true|false>"},
     {12, "!finite", "register-job, job: <@job>, broken: true<70% & register-job, job: <@job>>"},
     {4, "", "stop-job, job: <@job>, purge: <true|false><70% & register-job, job: <@job>>"},
-    {3, "service", "scale-job, job: <@job>, count: <0|1|2|3|4|5>"},
-    {1, "service,level 2", "note-scaling, job: <@job>"},
-    {2, "", "revert-job, job: <@job>, version: <0..3>"},
     {6, "canary", "register-job, job: <@job> & promote, job: <@job><20%, group: main>"},
     {2, "!finite",
      "register-job, job: <@job> & <fail-deployment|mark-healthy|mark-unhealthy>, job: <@job>"},
     {2, "!finite", "pause-deployment, job: <@job> & resume-deployment, job: <@job>"},
-    {20, "parameterized", "dispatch, job: <@job>, token: t<1..9>"},
-    {4, "periodic", "force-launch, job: <@job>"},
-    // A register is a dead job, which garbage collection would remove.
-    {3, "!cas-register", "collect-garbage"},
-    {20, "!level 2,!cas-register", "collect-garbage"},
+    // Garbage collection would remove a register, which is a dead job.
     {25, "rolling,catalog,!cas-register",
      "change-templates, job: <@job>, broken: true ~ collect-garbage ~ collect-garbage ~ "
      "change-templates, job: <@job>"},
@@ -80,9 +38,7 @@ constexpr StepKind step_table[]{
     {8, "service",
      "change-templates, job: <@job>, for: <0..5>s, mode: <restart|signal|script><30% + kill, "
      "target: nodes>"},
-    {12, "rolling", "change-templates, job: <@job>"},
     {1, "current", "<create|create|delete>-<pool|namespace>, name: spare"},
-    {1, "current", "save-snapshot"},
     // A restored hold would never end.
     {4, "current,!restores",
      "<|register-job, job: <@job> + |drain, target: <@holder>, deadline: 30s, for: 90s + >"
@@ -92,35 +48,20 @@ constexpr StepKind step_table[]{
      "<|register-job, job: <@job> + |stop-job, job: <@job> + >stop-allocations, force: true, "
      "target: <<@node>|nodes><30% + kill, target: nodes> & register-job, job: <@job>, in_place: "
      "true"},
-    {12, "vault", "fail-vault, outage: <data-loss|<down|no-leader|flaky|sealed>, for: <@time>>"},
-    {12, "consul", "fail-consul, outage: <data-loss|<down|no-leader|flaky>, for: <@time>>"},
-    {2, "", "crash-in-write, target: <@machine>, restart: <10..2000>ms"},
     {4, "", "exit-tasks, target: <@node>, code: <0|1|1|137><50% & exit-tasks, target: nodes>"},
-    {1, "", "restart-tasks, target: <@node>, all_tasks: true"},
     {2, "", "<pause|suspend>, target: <@machine>, for: <@time>"},
-    {1, "", "slow, target: <@machine>, delay: uniform(0s..<10..300>ms), for: <@time>"},
     {3, "!cas-register",
      "<jump|jump|jump|strobe>-clock, target: <@machine>, by: <|-><24h|<1..600>s>, for: <@time>"},
-    {10, "periodic,!cas-register",
-     "jump-clock, target: leader, by: <24h|24h|-24h|10m>, for: <10..70>s"},
-    {1, "", "drift-clock, target: <@machine>, ppm: <|-><100..20000>, for: <@time>"},
-    {2, "", "stall-disk, target: <@machine>, for: <@time><50%, delay: <10..900>ms>"},
-    {1, "current", "fill-disk, target: <@server>, for: <@time>"},
     // A node that these clients have purged does not return once all its servers are replaced.
     {4, "peers,current,!spare server,!administrator,!operator",
      "<tear-write|rot|misdirect|lose-write|fail-read|wipe|swap-disks>, target: <@server>"},
     {1, "peers,current,!spare server",
      "<fsync-lie|rollback-disk>, target: <@server>, for: <@time>"},
-    {20, "spare server", "remove-server, target: server(<1|5>), for: <@time>"},
     {3, "peers", "<drop|hold>, messages: <@message><50%, <from|to>: <@server>>, for: <@time>"},
     {3, "",
      "<drop|hold>, messages: <allocation-report|node-heartbeat|query|response>, for: <@time>"},
-    {2, "peers", "hold, messages: forwarded-request, from: follower, for: <@time>"},
-    {2, "peers", "replay, from: <@server>, delay: uniform(0s..<1..30>s), for: <@time>"},
     {2, "", "<clog, target: <@machine>|swizzle, target: [servers, nodes]>, for: <@time>"},
-    {1, "", "limit-rate, from: <@machine>, bytes: <2..200>k, for: <@time>"},
     {1, "peers", "<dup|reorder>, p: <5..50>%, for: <@time>"},
-    {2, "peers", "partition, shape: <ring|bridge>, target: servers, for: <@time>"},
     {1, "", "<crash|partition>, target: datacenter(dc1), for: <@time>"},
     // These faults hit the same object while it is still affected by the first one.
     {25, "lock-holder,peers",
@@ -161,7 +102,6 @@ constexpr StepKind step_table[]{
      "save-snapshot + drain, target: <@writer>, ignore_system: true, for: 10s ~ restore-snapshot"},
     {15, "administrator,current",
      "partition, target: <@node>, for: <60..200>s ~ purge-node, target: <@node>"},
-    {40, "disconnect", "partition, target: <@holder>, for: <40..200>s"},
     {6, "disconnect",
      "partition, target: <@holder>, for: <60..240>s & kill, target: nodes & kill, target: nodes"},
     {4, "",
@@ -223,11 +163,9 @@ constexpr StepKind step_table[]{
      "count: 4|register-job, job: major, change: memory> ~ set-quota, name: rivals, job: major, "
      "memory: 750 ~ <rebalance, goal: empty|exit-tasks, target: 'holder(alloc=major[0])', code: "
      "1|collect-allocations, target: nodes> ~ set-quota, name: rivals, job: major, memory: 3000"},
-    {3, "quotas", "delete-quota, name: <main|side>"},
     {20, "service,current",
      "drain, target: <@holder>, for: 10s ~ rebalance<60%, goal: empty><60% <+|&> "
      "<cancel-rebalance|<@upset>|<@upset>>>"},
-    {12, "service,current", "rebalance, goal: <empty|blocked>"},
     // These faults call for replacements while a rollout is under way or halted.
     {14, "!finite,level 2",
      "register-job, job: <@job><60% + <fail|pause>-deployment, job: <@job>> <+|&> <exit-tasks, "
@@ -276,7 +214,16 @@ constexpr StepKind handover_table[]{
 
 }  // namespace
 
-std::span<const StepKind> step_kinds() { return step_table; }
+std::vector<StepKind> step_kinds(VerbTable verbs) {
+    std::vector<StepKind> singles, all{std::begin(combination_table), std::end(combination_table)};
+    for (const Verb* verb : verbs) singles.insert(singles.end(), verb->draws);
+    std::ranges::stable_sort(singles, {}, &StepKind::rank);
+    for (const StepKind& kind : singles) {
+        const std::size_t before = std::min(kind.rank - 1, all.size());
+        all.insert(all.begin() + static_cast<std::ptrdiff_t>(before), kind);
+    }
+    return all;
+}
 
 std::span<const StepKind> handover_kinds() { return handover_table; }
 

@@ -1,23 +1,16 @@
-// The faults and requests from which timelines are drawn. A new verb gets a row in this table.
+// The faults and requests from which timelines are drawn. The steps of a pattern are separated by
+// " & ", by " + " if the next follows within a second, or by " ~ " if it follows after 12 to 30 s.
 #pragma once
 
-#include <cstdint>
 #include <span>
-#include <string_view>
+#include <vector>
+
+#include "sim/scenario/verb.hpp"
 
 namespace drover::sim {
 
-struct StepKind {
-    std::uint8_t weight{};
-    // The traits of a job or the cluster that the row needs: see meets().
-    std::string_view needs;
-    // A pattern for the verb and its keys. Steps that belong together are separated by " & ", by "
-    // + " if the next follows within a second, or by " ~ " if it follows after 12 to 30 seconds. A
-    // fault should end by itself, so that any subset of a timeline is a scenario that passes.
-    std::string_view pattern;
-};
-
-[[nodiscard]] std::span<const StepKind> step_kinds();
+// Returns the patterns that combine verbs or steps, and at their ranks those of single verbs.
+[[nodiscard]] std::vector<StepKind> step_kinds(VerbTable verbs);
 // These steps take something exclusive from its holder. They need only traits of the cluster.
 [[nodiscard]] std::span<const StepKind> handover_kinds();
 

@@ -54,8 +54,8 @@ public:
         now_ms_ += draw_.number(0, 120'000);
     }
 
-    void add_steps() {
-        const auto weighted = weighted_kinds(step_kinds(), focus_.traits);
+    void add_steps(std::span<const StepKind> kinds) {
+        const auto weighted = weighted_kinds(kinds, focus_.traits);
         std::vector<const StepKind*> chosen;
         for (auto left = draw_.number(2, 7); left > 0; --left)
             chosen.push_back(draw_.one_of(weighted));
@@ -157,7 +157,7 @@ private:
 
 }  // namespace
 
-std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
+std::string draw_timeline(Drawer draw, VerbTable verbs, const DrawnCluster& cluster,
                           const std::vector<DrawnJob>& jobs) {
     draw.define("machine", "<<@server>|<@node>>");
     draw.define("holder", "'holder(alloc=<@job>[0])'");
@@ -169,13 +169,14 @@ std::string draw_timeline(Drawer draw, const DrawnCluster& cluster,
     std::string timeline = "timeline:\n", phases = "phases:\n";
     // A node without its CSI plugin gives up a mount after 10 minutes, and an unmount after 5 more.
     const char* const limit = cluster.traits.contains("csi-operator") ? "30m" : "15m";
+    const std::vector<StepKind> kinds = step_kinds(verbs);
     const std::uint64_t rounds = draw.number(2, 3);
     const std::uint64_t upgrade_round =
         cluster.traits.contains("upgrade") ? draw.number(1, rounds) : 0;
     for (std::uint64_t number = 1; number <= rounds; ++number) {
         RoundDrawer round{draw, cluster, jobs, number};
         if (number == 1) round.add_handover();
-        round.add_steps();
+        round.add_steps(kinds);
         if (number == upgrade_round) round.add_upgrade();
         round.stop_runaway_jobs();
         timeline += round.steps();

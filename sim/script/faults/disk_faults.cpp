@@ -11,7 +11,7 @@ namespace {
 using DiskHealth = ServerProcess::DiskHealth;
 
 constexpr Duration repair_interval = std::chrono::seconds{1};
-constexpr Duration usual_disk_fault_time = std::chrono::seconds{5};
+constexpr Duration removal_timeout = std::chrono::seconds{5};
 
 // No consensus protocol notices that a disk has gone back in time. That is harmless only if the
 // disk forgets no vote, and all other servers have synced what it forgets.
@@ -26,48 +26,27 @@ bool is_safe_to_forget(const World& world, const Disk& disk, const Disk& image) 
 
 }  // namespace
 
-std::optional<bool> DiskFaults::perform(World& world, const Step& step, std::uint32_t server) {
-    ServerProcess& process = world.servers[server];
-    const Duration downtime = step.restart.value_or(repair_interval);
-    const Instant end = world.now() + step.lasting.value_or(usual_disk_fault_time);
-    switch (step.verb) {
-        case Verb::fill_disk:
-            process.fill_disk(std::max(end, process.disk_full_until()));
-            return true;
-        case Verb::tear_write:
-            if (may_damage(world, server)) tears_[server] = downtime;
-            return tears_.contains(server);
-        case Verb::rot:
-        case Verb::misdirect:
-        case Verb::lose_write:
-        case Verb::fail_read:
-        case Verb::wipe:
-            if (!may_damage(world, server)) return false;
-            take_down(world, server, downtime);
-            process.disk().damage(step.verb, prng_);
-            if (step.verb == Verb::wipe) process.start_afresh(world);
-            return true;
-        case Verb::fsync_lie:
-        case Verb::rollback_disk:
-            world.at(end, [server, step, id = process.raft_id(),
-                           image = std::make_shared<const Disk>(process.disk())](World& later) {
-                if (later.servers[server].raft_id() == id)
-                    later.part<DiskFaults>().roll_back(later, server, *image, step);
-            });
-            return step.is_unsafe || may_damage(world, server);
-        case Verb::swap_disks: {
-            ServerProcess& next = world.servers[(server + 1) % world.servers.size()];
-            if (&next == &process) return false;
-            world.connections.begin(world);
-            for (const std::uint32_t one : {server, next.number()})
-                world.part<Faults>().crash(world, one, Persist::all, downtime);
-            process.swap_disk_with(next);
-            world.marks.add("disk.swapped");
-            return true;
-        }
-        default:
-            return std::nullopt;
-    }
+bool DiskFaults::damage(World& world, std::uint32_t server, Disk::Damage kind, Duration downtime) {
+    if (!may_damage(world, server)) return false;
+    take_down(world, server, downtime);
+    world.servers[server].disk().damage(kind, prng_);
+    if (kind == Disk::Damage::wipe) world.servers[server].start_afresh(world);
+    return true;
+}
+
+bool DiskFaults::tear_next_append(const World& world, std::uint32_t server, Duration downtime) {
+    if (may_damage(world, server)) tears_[server] = downtime;
+    return tears_.contains(server);
+}
+
+bool DiskFaults::roll_back_after(World& world, std::uint32_t server, Duration delay, Rollback how) {
+    const ServerProcess& process = world.servers[server];
+    world.after(delay, [server, how, id = process.raft_id(),
+                        image = std::make_shared<const Disk>(process.disk())](World& later) {
+        if (later.servers[server].raft_id() == id)
+            later.part<DiskFaults>().roll_back(later, server, *image, how);
+    });
+    return how.is_unsafe || may_damage(world, server);
 }
 
 bool DiskFaults::may_damage(const World& world, std::uint32_t server) const {
@@ -118,19 +97,16 @@ void DiskFaults::log_written(World& world, const ServerProcess& server,
     });
 }
 
-// After lying syncs, the power failure may spare the snapshot files.
-void DiskFaults::roll_back(World& world, std::uint32_t server, const Disk& image,
-                           const Step& step) {
+void DiskFaults::roll_back(World& world, std::uint32_t server, const Disk& image, Rollback how) {
     Disk& disk = world.servers[server].disk();
-    if (!step.is_unsafe &&
+    if (!how.is_unsafe &&
         !(may_damage(world, server) && damaged_.empty() && is_safe_to_forget(world, disk, image)))
         return;
     take_down(world, server, repair_interval);
     const auto snapshot = disk.snapshot();
     disk = image;
     disk.keep_unsynced(0);
-    if (step.verb == Verb::fsync_lie && snapshot && prng_.chance(1, 2))
-        disk.save_snapshot(*snapshot);
+    if (how.may_keep_snapshot && snapshot && prng_.chance(1, 2)) disk.save_snapshot(*snapshot);
     world.marks.add("disk.rolled_back");
 }
 
@@ -147,7 +123,7 @@ void DiskFaults::repair(World& world, std::uint32_t server) {
     } else if (process.raft_id() != former && leader->conf().contains(former)) {
         world.requests.ask(world, std::nullopt, leader->number(),
                            remove_peer_request(Uuid::mint(world.wall(), prng_), damaged.identity),
-                           usual_disk_fault_time, [](World&, const Answer&) {});
+                           removal_timeout, [](World&, const Answer&) {});
     } else if (world.frozen(server) ||
                (process.runs() && process.conf().votes(process.raft_id()) &&
                 process.conf() == leader->conf() &&

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 
 #include "engine/schema/server.pb.h"
 #include "sim/world/observer.hpp"
@@ -17,8 +16,21 @@ class DiskFaults final : public Observer {
 public:
     explicit DiskFaults(const Prng& root) : prng_{root.stream("disk faults")} {}
 
-    // Returns whether the step has had an effect, or nothing if its verb is not a disk fault.
-    [[nodiscard]] std::optional<bool> perform(World& world, const Step& step, std::uint32_t server);
+    // What a disk forgets when it goes back in time.
+    struct Rollback {
+        bool may_keep_snapshot{};  // after lying syncs, the power failure may spare those files
+        bool is_unsafe{};          // it forgets writes even if no other server has them
+    };
+
+    // These three return false if the other servers have no healthy majority.
+    [[nodiscard]] bool damage(World& world, std::uint32_t server, Disk::Damage kind,
+                              Duration downtime);
+    [[nodiscard]] bool tear_next_append(const World& world, std::uint32_t server,
+                                        Duration downtime);
+    // After the delay, the disk returns to what it holds now.
+    [[nodiscard]] bool roll_back_after(World& world, std::uint32_t server, Duration delay,
+                                       Rollback how);
+
     void log_written(World& world, const ServerProcess& server,
                      const raft::WriteLog& write) override;
     void heal(World& world);
@@ -33,7 +45,7 @@ private:
     [[nodiscard]] bool may_damage(const World& world, std::uint32_t server) const;
     // Crashes the server, and watches it until it is a healthy voter again.
     void take_down(World& world, std::uint32_t server, Duration downtime);
-    void roll_back(World& world, std::uint32_t server, const Disk& image, const Step& step);
+    void roll_back(World& world, std::uint32_t server, const Disk& image, Rollback how);
     void repair(World& world, std::uint32_t server);
 
     Prng prng_;

@@ -1,5 +1,5 @@
-// The scripted part of a scenario: when each step of the timeline is due, whom it means, and what
-// it does. Random faults (swarm.hpp) use the same deeds.
+// The scripted part of a scenario: when each step of the timeline is due, and whom it means.
+// What it does is in sim/script/verbs. Verbs and random faults (swarm.hpp) use the same deeds.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,6 @@
 #include <vector>
 
 #include "engine/base/prng.hpp"
-#include "engine/server/boundary.hpp"
-#include "sim/scenario/names.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/script/faults/step_progress.hpp"
 #include "sim/world/network/network.hpp"
@@ -21,6 +19,7 @@
 namespace drover::sim {
 
 class World;
+struct Invocation;
 
 class Faults final : public FaultInjector {
 public:
@@ -49,9 +48,29 @@ public:
     void switch_off(World& world, std::uint32_t node, Duration back_after) override;
     void cut(World& world, std::set<Endpoint> from, std::set<Endpoint> to, bool one_way,
              std::optional<Duration> lasting);
-    // Performs a step that is not in the timeline: a fault of the network or of the hardware.
+    // Performs a step that is not in the timeline. Its action must not be left pending.
     void strike(World& world, const Step& step);
     void restart_server(World& world, std::uint32_t server, Duration delay);
+    // Like kill_agent(), and no other fault's restart brings the agent back earlier.
+    void kill_agent_for(World& world, std::uint32_t node, Duration back_after);
+    void stop_in_order(World& world, std::uint32_t server, std::function<void(World&)> then);
+    // A step may say how long a machine is dead; no time: for as long as the faults last. Whatever
+    // would start it earlier does not, but for a step that restarts it.
+    void keep_dead(const World& world, Endpoint machine, std::optional<Duration> time);
+    // Forgets how long the machine's agent was to stay down.
+    void cancel_downtime(const World& world, Endpoint machine);
+
+    // ---- for the actions of verbs
+
+    std::set<Endpoint> select_endpoints(World& world, const std::vector<Selector>& selectors,
+                                        bool& lacks_target);
+    void finish_target(StepProgress::RoundId round) { rounds_.finish_target(round, true); }
+    [[nodiscard]] Prng& prng() { return prng_; }
+    [[nodiscard]] bool is_over() const { return over_; }
+    // The target is finished when the server has crashed.
+    void crash_after_append(std::uint32_t server, StepProgress::RoundId round, Duration downtime) {
+        append_crashes_.emplace(server, AppendCrash{round, downtime});
+    }
 
     [[nodiscard]] std::optional<Duration> take_append_crash(std::uint32_t server) override;
 
@@ -68,49 +87,28 @@ private:
     struct Target {
         std::size_t step{};
         StepProgress::RoundId round{};
-        std::uint32_t number{};
-        bool is_node{};
+        Endpoint machine{};
         bool is_last{};
     };
-    // A step may say how long a machine is dead; no time: for as long as the faults last. Whatever
-    // would start it earlier does not, but for a step that restarts it.
-    void keep_dead(const World& world, Endpoint machine, std::optional<Duration> time);
+    struct AppendCrash {
+        StepProgress::RoundId round{};
+        Duration downtime{};
+    };
     [[nodiscard]] bool stays_dead(const World& world, Endpoint machine) const;
 
     void due(World& world, std::size_t step);
     void perform(World& world, std::size_t step);
     void perform_on_targets(World& world, std::size_t step);
     void perform_on_target(World& world, const Target& target);
-    void perform_on_server(World& world, const Step& step, const Target& target);
-    void crash_like_a_swarm(World& world, const Step& step, const Target& target);
-    void upgrade_server(World& world, const Step& step, std::uint32_t server);
-    void stop_server(World& world, const Step& step, const Target& target);
-    void perform_on_node(World& world, const Step& step, const Target& target);
-    // Like kill_agent(), and no other fault's restart brings the agent back earlier.
-    void kill_agent_for(World& world, std::uint32_t node, Duration back_after);
     void start_machine(World& world, std::uint32_t node);
-    void stop_in_order(World& world, std::uint32_t server, std::function<void(World&)> then);
-    // These two return whether the step has had an effect, or nothing if the verb is another kind.
-    std::optional<bool> perform_on_hardware(World& world, const Step& step, Endpoint machine);
-    std::optional<bool> perform_on_network(World& world, const Step& step, bool& lacks_target);
-    bool perform_shaped_partition(World& world, const Step& step, bool& lacks_target);
-    void clog(World& world, const Step& step, Endpoint machine);
-    // False if one side is empty.
-    bool perform_partition(World& world, const Step& step, bool& lacks_target);
-    void perform_disturbance(World& world, const Step& step);
-    void ask_about_level(World& world, std::uint32_t server, server::RequestPtr request,
-                         MarkName mark);
     void started(World& world, std::size_t step);
     void done(World& world, std::size_t step);
-
-    std::set<Endpoint> select_endpoints(World& world, const std::vector<Selector>& selectors,
-                                        bool& lacks_target);
 
     const Scenario* scenario_;
     Prng prng_;
     std::vector<Progress> progress_;
     StepProgress rounds_;
-    std::multimap<std::uint32_t, Target> append_crashes_;  // by server
+    std::multimap<std::uint32_t, AppendCrash> append_crashes_;  // by server
     std::map<Endpoint, Instant> dead_until_;
     std::map<std::uint32_t, Instant> agent_dead_until_;  // by node
     bool over_{};

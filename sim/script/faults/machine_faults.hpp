@@ -1,5 +1,4 @@
-// The faults that hit servers and nodes alike: wrong clocks, pauses, slow hardware and planned
-// crashes.
+// Sets the clocks of servers and nodes wrong, and ends their faults of time when the chaos ends.
 #pragma once
 
 #include <optional>
@@ -14,18 +13,14 @@ class MachineFaults final : public Part {
 public:
     // Gives each machine the clock that `world.clock` asks for.
     void start(World& world) override;
-    // Returns whether the step has had an effect, or nothing if its verb is not one of these
-    // faults.
-    [[nodiscard]] static std::optional<bool> perform(World& world, const Step& step,
-                                                     Endpoint machine);
     void heal(World& world);
 
-private:
-    static void jump(World& world, Endpoint machine, Duration by);
-    static void strobe(World& world, Endpoint machine, const Step& step, Instant end);
-    // Runs `undo` after the step's `for`, unless heal() has come first.
+    // Returns false if the machine's agent does not run.
+    static bool pause(World& world, Endpoint machine, Duration time);
+    // Runs `undo` after the delay, if there is one, unless heal() has come first.
     static void undo_later(World& world, std::optional<Duration> delay, Action undo);
 
+private:
     bool is_healed_{};
 };
 

@@ -1,5 +1,7 @@
 #include "sim/script/faults/step_progress.hpp"
 
+#include "sim/scenario/verb.hpp"
+
 namespace drover::sim {
 
 StepProgress::StepProgress(const std::vector<Step>& steps)
@@ -19,9 +21,8 @@ void StepProgress::finish_target(RoundId id, bool affected) {
     if (round.lacks_target) {
         outcome.problem = "one of its targets did not exist at that moment; choose another moment";
     } else if (!round.has_effect) {
-        const Verb verb = (*steps_)[round.step].verb;
         outcome.problem =
-            verb >= Verb::tear_write && verb <= Verb::rollback_disk
+            (*steps_)[round.step].verb->impact == Impact::disk_damage
                 ? "the other servers had no healthy majority; choose another moment, or write "
                   "swarm: {faults: unlimited}"
                 : "it had no effect, because no target was running; choose another moment";
@@ -36,7 +37,7 @@ std::string StepProgress::problem_of(std::size_t step) const {
         if (round.step != step) continue;
         const std::string reached = "it reached " + std::to_string(round.finished) + " of " +
                                     std::to_string(round.targets) + " targets";
-        if ((*steps_)[step].verb == Verb::crash_after_append)
+        if ((*steps_)[step].verb->impact == Impact::append_crash)
             return reached + "; a server must write entries to crash, so add load";
         return reached + " before the phase chaos ended; make the phase longer" +
                ((*steps_)[step].gap ? " or the gap shorter" : "");

@@ -19,7 +19,7 @@ class World;
 
 // The other families change settings for the whole run.
 [[nodiscard]] bool strikes_at_moments(Family family);
-// Returns the pattern (see sim/script/draw/pattern.hpp) of a family that strikes with a step, or "".
+// Returns the pattern (see draw/pattern.hpp) of a family that strikes with a step, or "".
 [[nodiscard]] std::string_view step_pattern(Family family);
 
 class SwarmFaults final : public Perturbations {
@@ -60,6 +60,8 @@ private:
     void draw(const Scenario& scenario, Prng prng);
     void strike_later(World& world, Family family);
     void strike(World& world, Family family);
+    // Reports and performs a step such as "clog, target: node(1), for: 2s".
+    static void strike_as(World& world, const std::string& step);
     void strike_with_step(World& world, Family family, Duration lasting);
     void strike_server(World& world, Family family, std::uint32_t server, Duration lasting);
     void strike_agent(World& world);

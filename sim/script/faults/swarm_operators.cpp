@@ -5,12 +5,13 @@
 
 #include "engine/schema/job.pb.h"
 #include "engine/schema/json_value.hpp"
-#include "sim/scenario/verbs.hpp"
+#include "sim/scenario/verb.hpp"
 #include "sim/scenario/vocabulary.hpp"
 #include "sim/script/faults/faults.hpp"
 #include "sim/script/faults/step_text.hpp"
 #include "sim/script/faults/swarm.hpp"
 #include "sim/script/workloads/drains.hpp"
+#include "sim/script/workloads/job_builder.hpp"
 #include "sim/script/workloads/rollouts.hpp"
 #include "sim/script/workloads/variables.hpp"
 #include "sim/world/world.hpp"
@@ -37,43 +38,23 @@ bool is_for(const JobLoad& load, Family family) {
     }
 }
 
-Verb verb_of(Family family) {
-    switch (family) {
-        case Family::scale:
-            return Verb::scale_job;
-        case Family::revert:
-            return Verb::revert_job;
-        case Family::dispatch:
-            return Verb::dispatch;
-        default:
-            return Verb::collect_garbage;
-    }
-}
-
-std::string job_key(const JobLoad& load) { return ", job: " + schema::print_json(load.id); }
+std::string job_text(const JobLoad& load) { return ", job: " + schema::print_json(load.id); }
 
 }  // namespace
 
 void SwarmFaults::strike_job(World& world, Family family) {
-    Step step;
-    step.verb = verb_of(family);
-    if (family == Family::garbage) {
-        report_step(world, "collect-garbage");
-        (void)world.part<Rollouts>().wish(world, step);
-        return;
-    }
+    if (family == Family::garbage) return strike_as(world, "collect-garbage");
     std::vector<const JobLoad*> loads;
     for (const JobLoad& load : world.scenario.jobs) {
         if (is_for(load, family)) loads.push_back(&load);
     }
     if (loads.empty()) return;
     const JobLoad& load = *loads[prng_.below(loads.size())];
-    step.job = load.id;
-    step.count = static_cast<std::uint32_t>(prng_.below(2ULL * load.count + 1));
+    const auto count = static_cast<std::uint32_t>(prng_.below(2ULL * load.count + 1));
     const std::uint64_t draw = prng_.next();
     if (family == Family::template_change) {
         const Duration splay{std::chrono::milliseconds{draw % 5000}};
-        report_step(world, "change-templates" + job_key(load) + time_key("for", splay));
+        report_step(world, "change-templates" + job_text(load) + time_key("for", splay));
         for (NodeProcess& node : world.nodes)
             node.driver.change_templates(world, load.id, splay, ChangeMode::restart);
         return;
@@ -81,14 +62,16 @@ void SwarmFaults::strike_job(World& world, Family family) {
     const ServerProcess* const server = world.most_advanced();
     const auto job = server == nullptr ? nullptr : server->view().job(world.key_of(load.id));
     if (!job) return;
-    step.version = job->version() == 0 ? 0 : draw % job->version();
-    step.content = std::to_string(draw);
-    const std::string key = family == Family::scale ? ", count: " + std::to_string(*step.count)
-                            : family == Family::revert
-                                ? ", version: " + std::to_string(step.version)
-                                : ", token: " + step.content;
-    report_step(world, std::string{verb_name(step.verb)} + job_key(load) + key);
-    (void)world.part<Rollouts>().wish(world, step);
+    if (family == Family::dispatch)
+        return strike_as(world, "dispatch" + job_text(load) + ", token: " + std::to_string(draw));
+    if (family == Family::revert) {
+        const std::uint64_t version = job->version() == 0 ? 0 : draw % job->version();
+        return strike_as(world,
+                         "revert-job" + job_text(load) + ", version: " + std::to_string(version));
+    }
+    // The count may exceed what a step allows.
+    report_step(world, "scale-job" + job_text(load) + ", count: " + std::to_string(count));
+    world.part<Rollouts>().wish(world, scale_request(*job, count), "job.scaled", load.id);
 }
 
 void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
@@ -143,25 +126,22 @@ void SwarmFaults::strike_tasks(World& world, Family family, Duration lasting) {
     if (world.nodes.empty()) return;
     const std::uint64_t number = prng_.below(world.nodes.size());
     NodeProcess& node = world.nodes[number];
-    const auto operate = [&](Verb verb) {
-        const bool lasts = verb == Verb::disk_pressure || verb == Verb::pause_tasks;
-        report_step(world, verb_name(verb), world.endpoint_of_node(number),
-                    lasts ? time_key("for", lasting) : "");
-        if (verb == Verb::disk_pressure) return node.disk.press(world, lasting);
-        (void)node.requests.operate(world, verb, lasting);
+    const auto operate = [&](const std::string& verb) {
+        const bool lasts = find_verb(world.scenario.verbs, verb)->form.takes("for");
+        strike_as(world, verb +
+                             ", target: " + target_text(world, {world.endpoint_of_node(number)}) +
+                             (lasts ? time_key("for", lasting) : ""));
     };
-    if (family == Family::node_garbage) {
-        return operate(prng_.chance(1, 3) ? Verb::disk_pressure : Verb::collect_allocations);
-    }
+    if (family == Family::node_garbage)
+        return operate(prng_.chance(1, 3) ? "disk-pressure" : "collect-allocations");
     if (!world.scenario.jobs.empty() && prng_.chance(1, 4)) {
         const JobLoad& load = world.scenario.jobs[prng_.below(world.scenario.jobs.size())];
         const ChangeMode mode = prng_.chance(1, 2) ? ChangeMode::signal : ChangeMode::script;
-        report_step(world, "change-templates" + job_key(load) + time_key("for", lasting) +
+        report_step(world, "change-templates" + job_text(load) + time_key("for", lasting) +
                                ", mode: " + std::string{word_of(change_mode_words, mode)});
         return node.driver.change_templates(world, load.id, lasting, mode);
     }
-    constexpr std::array verbs{Verb::restart_tasks, Verb::signal_tasks, Verb::pause_tasks,
-                               Verb::renew_identity};
+    constexpr std::array verbs{"restart-tasks", "signal-tasks", "pause-tasks", "renew-identity"};
     operate(verbs.at(prng_.below(verbs.size())));
 }
 

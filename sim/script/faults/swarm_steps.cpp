@@ -60,7 +60,10 @@ void SwarmFaults::strike_with_step(World& world, Family family, Duration lasting
                                : "<<@server>|" + numbered("node(", world.nodes.size(), ")") + ">");
     draw.define("message", std::string{draw.one_of(message_kind_names)});
     draw.define("time", exact_seconds(lasting));
-    const std::string step = draw.text(step_pattern(family));
+    strike_as(world, draw.text(step_pattern(family)));
+}
+
+void SwarmFaults::strike_as(World& world, const std::string& step) {
     report_step(world, step);
     world.part<Faults>().strike(world, read_own_step(step, world.scenario));
 }

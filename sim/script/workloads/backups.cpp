@@ -4,6 +4,7 @@
 
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
+#include "sim/scenario/verb.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -39,12 +40,6 @@ void Backups::server_stepped(World& world, const ServerProcess& server,
     ++restore_count_;
     restored_at_ = world.now();
     world.marks.add("cluster.restored");  // a node may act on it before the operator's response
-}
-
-void Backups::perform(World& world, Verb verb) {
-    if (verb == Verb::save_snapshot) return save(world);
-    if (verb == Verb::replace_servers) return replace_servers(world);
-    restore(world);
 }
 
 void Backups::save(World& world) {
@@ -101,7 +96,7 @@ void Backups::note_allocations(const World& world) {
 }
 
 void Backups::step_performed(World& world, const Step& step, std::optional<std::uint32_t> machine) {
-    if (step.verb != Verb::collect_allocations || !machine) return;
+    if (step.verb->impact != Impact::allocation_collection || !machine) return;
     const NodeProcess& node = world.nodes[*machine - world.servers.size()];
     if (!node.agent_runs()) return;
     const ServerProcess* const server = world.most_advanced();

@@ -19,8 +19,11 @@ class World;
 
 class Backups final : public Observer {
 public:
-    // `verb` is save-snapshot, replace-servers or restore-snapshot.
-    void perform(World& world, Verb verb);
+    // Both functions retry until a leader reports success.
+    void save(World& world);
+    void restore(World& world);
+    // All servers lose their disks and start empty at the same addresses.
+    void replace_servers(World& world);
 
     // A restore undoes acknowledged writes, so clients must not rely on those before this index.
     [[nodiscard]] std::uint64_t restore_index() const { return restore_index_; }
@@ -36,11 +39,6 @@ public:
                         std::optional<std::uint32_t> machine) override;
 
 private:
-    // Both functions retry until a leader reports success.
-    void save(World& world);
-    void restore(World& world);
-    // All servers lose their disks and start empty at the same addresses.
-    void replace_servers(World& world);
     void note_allocations(const World& world);
     void restored(World& world);
 

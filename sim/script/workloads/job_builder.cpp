@@ -6,6 +6,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/schema/value.pb.h"
+#include "sim/scenario/reader/step_keys.hpp"
 #include "sim/scenario/task_environment.hpp"
 #include "sim/world/job_revision.hpp"
 #include "sim/world/nodes/node_templates.hpp"
@@ -278,20 +279,18 @@ server::RequestPtr rehearse_request(const Scenario& scenario) {
     request->mutable_rehearse();
     // A scenario of an earlier release calls a level "the next" that is a real one by now.
     std::uint32_t highest = 0;
-    for (const Step& step : scenario.timeline) highest = std::max(highest, step.level.value_or(0));
+    for (const Step& step : scenario.timeline)
+        highest = std::max(highest, step[level_key].value_or(0));
     const std::uint32_t first = scenario.cluster.level;
     if (first != 0 && highest > first) request->set_rehearsed_level(highest);
     return request;
 }
 
-server::RequestPtr deployment_request(const Uuid& deployment, Verb verb) {
-    using Update = schema::UpdateDeploymentRequest;
+server::RequestPtr deployment_request(const Uuid& deployment,
+                                      schema::UpdateDeploymentRequest::Action action) {
     auto request = envelope({});
-    Update& update = *request->mutable_update_deployment();
-    update.set_deployment_id(deployment.raw());
-    update.set_action(verb == Verb::fail_deployment    ? Update::FAIL
-                      : verb == Verb::pause_deployment ? Update::PAUSE
-                                                       : Update::RESUME);
+    request->mutable_update_deployment()->set_deployment_id(deployment.raw());
+    request->mutable_update_deployment()->set_action(action);
     return request;
 }
 
@@ -391,12 +390,17 @@ server::RequestPtr force_launch_request(const std::string& job) {
     return request;
 }
 
-server::RequestPtr name_request(Verb verb, const std::string& name) {
+server::RequestPtr pool_request(const std::string& name, bool creates) {
     auto request = envelope({});
-    if (verb == Verb::create_pool) request->mutable_upsert_node_pool()->set_name(name);
-    if (verb == Verb::delete_pool) request->set_delete_node_pool(name);
-    if (verb == Verb::create_namespace) request->mutable_upsert_namespace()->set_name(name);
-    if (verb == Verb::delete_namespace) request->set_delete_namespace(name);
+    if (creates) request->mutable_upsert_node_pool()->set_name(name);
+    if (!creates) request->set_delete_node_pool(name);
+    return request;
+}
+
+server::RequestPtr namespace_request(const std::string& name, bool creates) {
+    auto request = envelope({});
+    if (creates) request->mutable_upsert_namespace()->set_name(name);
+    if (!creates) request->set_delete_namespace(name);
     return request;
 }
 

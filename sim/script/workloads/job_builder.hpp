@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/base/uuid.hpp"
+#include "engine/schema/request.pb.h"
 #include "engine/server/boundary.hpp"
 #include "engine/state/types.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -26,7 +27,8 @@ server::RequestPtr remove_peer_request(const Uuid& id, const schema::ServerInfo&
 server::RequestPtr register_server_request(const Uuid& id, const schema::ServerInfo& server);
 server::RequestPtr drain_request(const Uuid& id, const Uuid& node, const DrainWish& wish);
 // Fail, pause or resume.
-server::RequestPtr deployment_request(const Uuid& deployment, Verb verb);
+server::RequestPtr deployment_request(const Uuid& deployment,
+                                      schema::UpdateDeploymentRequest::Action action);
 // Every group where none is named.
 server::RequestPtr promote_request(const Uuid& deployment, const std::string& group);
 server::RequestPtr health_request(const Uuid& deployment, const std::vector<Uuid>& allocations,
@@ -37,7 +39,8 @@ server::RequestPtr revert_request(const std::string& job, std::uint64_t version,
                                   std::uint64_t prior);
 server::RequestPtr scale_request(const schema::Job& job, std::uint32_t count);
 // Creates or deletes the pool or namespace of this name.
-[[nodiscard]] server::RequestPtr name_request(Verb verb, const std::string& name);
+[[nodiscard]] server::RequestPtr pool_request(const std::string& name, bool creates);
+[[nodiscard]] server::RequestPtr namespace_request(const std::string& name, bool creates);
 // Leaves the count as it is, and has an error noted.
 server::RequestPtr note_scaling_request(const schema::Job& job);
 // Of the scheduler's configuration: no job is registered, or jobs are again.

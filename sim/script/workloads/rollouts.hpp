@@ -16,16 +16,14 @@ namespace drover::sim {
 
 class World;
 
-// Returns the mark that counts a request of this verb.
-[[nodiscard]] MarkName mark_of(Verb verb);
-
 class Rollouts final : public Part {
 public:
     explicit Rollouts(const Prng& root) : prng_{root.stream("rollouts")} {}
 
-    // A verb of deployments and versions, for the job that the step names. False where there is
-    // nothing that it could be about: no deployment, no such job.
-    bool wish(World& world, const Step& step);
+    // The request goes to the namespace of `job`, which may be empty. `release_after` is the length
+    // of a hold on the cluster.
+    void wish(World& world, server::RequestPtr request, MarkName mark, const std::string& job,
+              std::optional<Duration> release_after = {});
 
     // Whether a node is to take new work.
     void wish_eligibility(World& world, std::uint32_t node, bool eligible);

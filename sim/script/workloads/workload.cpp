@@ -100,36 +100,36 @@ void Workload::wish(World& world, std::size_t load) {
     }
 }
 
-void Workload::register_again(World& world, const Step& step) {
-    const std::size_t load = load_of(step.job);
-    jobs_[load].count = step.count.value_or(jobs_[load].count);
+void Workload::register_again(World& world, const std::string& job, const JobUpdate& update) {
+    const std::size_t load = load_of(job);
+    jobs_[load].count = update.count.value_or(jobs_[load].count);
     jobs_[load].stopped = false;
-    if (step.in_place || !step.change.empty()) ++jobs_[load].in_place;
-    if (!step.change.empty()) ++jobs_[load].edits[step.change];
-    jobs_[load].broken = step.broken;
+    if (update.is_in_place || !update.change.empty()) ++jobs_[load].in_place;
+    if (!update.change.empty()) ++jobs_[load].edits[update.change];
+    jobs_[load].broken = update.is_broken;
     ++jobs_[load].revision;
-    if (!step.pool.empty()) jobs_[load].pool = step.pool;
+    if (!update.pool.empty()) jobs_[load].pool = update.pool;
     try_job(world, load, jobs_[load].revision);
 }
 
-void Workload::stop_job(World& world, const Step& step) {
-    const std::size_t load = load_of(step.job);
+void Workload::stop_job(World& world, const std::string& job, bool purge) {
+    const std::size_t load = load_of(job);
     jobs_[load].stopped = true;
-    jobs_[load].purged = step.purge;
-    jobs_[load].was_purged |= step.purge;
+    jobs_[load].purged = purge;
+    jobs_[load].was_purged |= purge;
     ++jobs_[load].revision;
     try_job(world, load, jobs_[load].revision);
 }
 
 // A job file's user has created its namespace and its node pool before.
 void Workload::create_names(World& world, const JobLoad& load) {
-    const auto create = [&](Verb verb, const std::string& name) {
+    const auto create = [&](auto request, const std::string& name) {
         if (name == "default" || name == "all") return;
-        world.requests.ask(world, std::nullopt, pick_server(world), name_request(verb, name),
+        world.requests.ask(world, std::nullopt, pick_server(world), request(name, true),
                            job_timeout, [](World&, const Answer&) {});
     };
-    create(Verb::create_namespace, load.namespace_);
-    create(Verb::create_pool, load.pool);
+    create(namespace_request, load.namespace_);
+    create(pool_request, load.pool);
 }
 
 void Workload::try_job(World& world, std::size_t load, std::uint64_t revision) {

@@ -19,6 +19,15 @@ namespace drover::sim {
 
 class World;
 
+// How a job's next version differs from its current one.
+struct JobUpdate {
+    std::optional<std::uint32_t> count{};
+    std::string pool{};    // empty: it stays in its pool
+    std::string change{};  // the only attribute that changes
+    bool is_broken{};      // its tasks fail
+    bool is_in_place{};    // the change replaces no task
+};
+
 class Workload final : public Part {
 public:
     Workload(const Scenario& scenario, const Prng& root);
@@ -36,12 +45,10 @@ public:
     void pause_clients() { are_clients_paused_ = true; }
     [[nodiscard]] bool resting() const { return resting_; }
 
-    // Registers a job of the scenario again, with another count where one is given.
-    // Broken: its tasks fail from now on. It moves to another pool where one is named.
-    void register_again(World& world, const Step& step);
+    void register_again(World& world, const std::string& job, const JobUpdate& update);
     // Somebody else changed the count.
     void scaled(const std::string& job, std::uint32_t count) { jobs_[load_of(job)].count = count; }
-    void stop_job(World& world, const Step& step);
+    void stop_job(World& world, const std::string& job, bool purge);
 
     // The job was registered with a count above 0, and no stop has followed.
     [[nodiscard]] bool must_exist(const std::string& job) const;

@@ -4,7 +4,7 @@
 
 #include "engine/base/prng.hpp"
 #include "engine/state/features.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "sim/world/releases/releases.hpp"
 
 namespace drover::sim::downtime {

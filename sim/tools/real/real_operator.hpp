@@ -1,4 +1,4 @@
-// Registers a scenario's jobs, and carries out the steps that are HTTP requests.
+// Registers a scenario's jobs, and sends the HTTP requests of its steps.
 #pragma once
 
 #include <list>
@@ -13,9 +13,11 @@ public:
 
     void start();
     void stop() { is_stopped_ = true; }
-    // Returns false if the step's job or deployment does not exist.
-    bool perform(const Step& step);
-    void perform_on_node(const Step& step, std::uint32_t node);
+    // RealCluster describes these four.
+    void enqueue(HttpCall call, MarkName mark) { waiting_.push_back({std::move(call), mark}); }
+    void register_again(const std::string& id, const JobUpdate& update);
+    void stop_job(const std::string& id, bool purge);
+    void note_count(const std::string& id, std::uint32_t count) { jobs_[id].load.count = count; }
     // Sends the waiting requests in their order. One without a decision waits for the next call.
     void send();
     // Returns an empty string if no request waits.
@@ -37,8 +39,6 @@ private:
     void register_periodically(const std::string& id);
     void register_job(JobState& job);
     void replace_registration(Waiting request);
-    [[nodiscard]] std::optional<HttpCall> call_about_job(const Step& step) const;
-    [[nodiscard]] std::string job_path(const std::string& id, const char* action) const;
 
     RealWorld& world_;
     std::list<Waiting> waiting_;

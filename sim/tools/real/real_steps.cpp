@@ -48,15 +48,8 @@ std::set<Endpoint> RealSteps::select(const std::vector<Selector>& selectors) {
 }
 
 void RealSteps::perform(const Step& step) {
-    if (step.verb == Verb::partition) return partition(step);
-    if (!step.targets.empty()) return perform_on_targets(step);
-    if (step.verb == Verb::heal) {
-        cuts_.clear();
-        apply_cuts();
-    } else if (!requests_.perform(step)) {
-        return;
-    }
-    reach(step.id);
+    if (acts_on_each_target(step)) return perform_on_targets(step);
+    if (invoke(step)) reach(step.id);
 }
 
 void RealSteps::perform_on_targets(const Step& step) {
@@ -69,57 +62,37 @@ void RealSteps::perform_on_targets(const Step& step) {
         Duration& next = machine < world_.servers.size() ? next_server : next_node;
         world_.after(next, [this, &step, machine, left](World&) {
             if (is_healed_) return;
-            perform_on(step, machine);
+            invoke(step, machine);
             if (--*left == 0) reach(step.id);
         });
         if (next <= world_.scenario.phases.chaos) next += step.gap.value_or(0s);
     }
 }
 
-void RealSteps::perform_on(const Step& step, Endpoint machine) {
-    switch (step.verb) {
-        case Verb::pause:
-            world_.site.signal(machine, SIGSTOP);
-            return world_.after(step.lasting.value_or(1s),
-                                [this, machine](World&) { world_.site.signal(machine, SIGCONT); });
-        case Verb::drain:
-        case Verb::undrain:
-        case Verb::make_eligible:
-        case Verb::make_ineligible:
-            return requests_.perform_on_node(step, machine - world_.endpoint_of_node(0));
-        case Verb::finalize:
-        case Verb::pause_evaluations:
-        case Verb::resume_evaluations:
-            requests_.perform(step);
-            return;
-        default:
-            return end_agent(step, machine);
-    }
+bool RealSteps::invoke(const Step& step, Endpoint machine) {
+    Invocation call{.world = world_, .step = step, .machine = machine, .view = &world_.view()};
+    step.verb->real(call, *this);
+    return !call.is_skipped;
 }
 
-void RealSteps::end_agent(const Step& step, Endpoint machine) {
+void RealSteps::pause(Endpoint machine, Duration time) {
+    world_.site.signal(machine, SIGSTOP);
+    world_.after(time, [this, machine](World&) { world_.site.signal(machine, SIGCONT); });
+}
+
+void RealSteps::end_agent(Endpoint machine, AgentEnd how, std::optional<Duration> downtime) {
     const bool is_server = machine < world_.servers.size();
-    const bool changes_release = step.verb == Verb::upgrade || step.verb == Verb::downgrade;
-    std::optional<Duration> downtime = step.restart;
-    if (!is_server && (step.verb == Verb::lose || step.verb == Verb::crash)) {
+    if (!is_server && how == AgentEnd::crash) {
         world_.site.lose(machine);
         world_.marks.add("node.lost");
     } else {
         if (world_.site.is_lost(machine)) return;
         if (is_server && world_.site.runs(machine)) world_.marks.add("server.crashed");
-        world_.site.signal(machine, step.verb == Verb::stop ? SIGTERM : SIGKILL);
-        if (changes_release) downtime = downtime.value_or(500ms);
-        if (!is_server || step.verb == Verb::restart)
+        world_.site.signal(machine, how == AgentEnd::stop ? SIGTERM : SIGKILL);
+        if (!is_server || how == AgentEnd::restart)
             downtime = downtime.value_or(is_server ? 0s : 1s);
     }
-    if (is_server && changes_release) {
-        world_.marks.add(step.verb == Verb::upgrade ? MarkName{"server.upgraded"}
-                                                    : MarkName{"server.downgraded"});
-        if (step.level) world_.servers[machine].configure_level(*step.level);
-        if (step.raft_protocol)
-            world_.servers[machine].configure_raft_protocol(*step.raft_protocol);
-    }
-    if (step.verb == Verb::restart) down_until_.erase(machine);
+    if (how == AgentEnd::restart) down_until_.erase(machine);
     Instant& until = down_until_[machine];
     until = std::max(until, downtime ? world_.now() + *downtime : Instant::max());
     if (downtime) world_.after(*downtime, [this, machine](World&) { restart(machine); });
@@ -135,21 +108,26 @@ void RealSteps::restart(Endpoint machine) {
     if (machine < world_.servers.size()) world_.marks.add("server.restarted");
 }
 
-void RealSteps::partition(const Step& step) {
+bool RealSteps::partition(const Step& step) {
     Cut cut{select(step.one_way() ? step.from : step.targets), select(step.to), step.one_way()};
     for (Endpoint other = 0; !cut.is_one_way && other < world_.hardware.size(); ++other) {
         if (!cut.from.contains(other)) cut.to.insert(other);
     }
-    if (cut.from.empty() || cut.to.empty()) return;
+    if (cut.from.empty() || cut.to.empty()) return false;
     world_.marks.add(cut.is_one_way ? MarkName{"network.cut.one_way"} : MarkName{"network.cut"});
     cuts_[++cut_count_] = std::move(cut);
     apply_cuts();
-    reach(step.id);
-    if (!step.lasting) return;
+    if (!step.lasting) return true;
     world_.after(*step.lasting, [this, number = cut_count_](World&) {
         cuts_.erase(number);
         apply_cuts();
     });
+    return true;
+}
+
+void RealSteps::end_partitions() {
+    cuts_.clear();
+    apply_cuts();
 }
 
 void RealSteps::apply_cuts() {
@@ -166,8 +144,7 @@ void RealSteps::apply_cuts() {
 
 void RealSteps::heal() {
     is_healed_ = true;
-    cuts_.clear();
-    apply_cuts();
+    end_partitions();
     for (Endpoint server = 0; server < world_.servers.size(); ++server) {
         if (world_.site.runs(server) && !down_until_.contains(server)) continue;
         down_until_[server] = {};

@@ -5,7 +5,7 @@
 
 namespace drover::sim {
 
-class RealSteps {
+class RealSteps final : RealCluster {
 public:
     RealSteps(RealWorld& world, RealOperator& requests);
 
@@ -24,10 +24,25 @@ private:
     void schedule(const Step& step, Duration delay);
     void perform(const Step& step);
     void perform_on_targets(const Step& step);
-    void perform_on(const Step& step, Endpoint machine);
-    void end_agent(const Step& step, Endpoint machine);
+    // Returns false if the verb has skipped the step.
+    bool invoke(const Step& step, Endpoint machine = 0);
+
+    void enqueue(HttpCall http, MarkName mark) override {
+        requests_.enqueue(std::move(http), mark);
+    }
+    void register_again(const std::string& job, const JobUpdate& update) override {
+        requests_.register_again(job, update);
+    }
+    void stop_job(const std::string& job, bool purge) override { requests_.stop_job(job, purge); }
+    void note_count(const std::string& job, std::uint32_t count) override {
+        requests_.note_count(job, count);
+    }
+    void end_agent(Endpoint machine, AgentEnd how, std::optional<Duration> downtime) override;
+    void pause(Endpoint machine, Duration time) override;
+    bool partition(const Step& step) override;
+    void end_partitions() override;
+
     void restart(Endpoint machine);
-    void partition(const Step& step);
     void apply_cuts();
     void reach(const std::string& name);
     [[nodiscard]] std::set<Endpoint> select(const std::vector<Selector>& selectors);

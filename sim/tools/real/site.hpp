@@ -10,17 +10,12 @@
 
 #include "engine/schema/json_value.hpp"
 #include "io/http/http.hpp"
+#include "sim/script/verbs/real_cluster.hpp"
 
 namespace drover::sim {
 
 // Gives this process a network and mounts of its own. Its next child begins a PID namespace.
 [[nodiscard]] Result<void> leave_host_namespaces();
-
-struct HttpCall {
-    std::string path;
-    schema::JsonValue::Object body{};
-    std::string method{"PUT"};
-};
 
 class Site {
 public:

@@ -3,21 +3,15 @@
 #include "engine/base/strings.hpp"
 #include "engine/schema/request.pb.h"
 #include "sim/scenario/names.hpp"
+#include "sim/scenario/reader/step_keys.hpp"
 #include "sim/scenario/task_environment.hpp"
-#include "sim/scenario/verbs.hpp"
+#include "sim/scenario/verb.hpp"
 #include "sim/script/workloads/job_builder.hpp"
 
 namespace drover::sim {
 namespace {
 
 constexpr std::uint64_t real_machines_max = 100, real_allocations_max = 1000;
-
-constexpr std::string_view real_verbs =
-    "crash kill stop restart pause lose partition heal upgrade downgrade finalize drain undrain "
-    "make-eligible make-ineligible pause-evaluations resume-evaluations reject-jobs accept-jobs "
-    "register-job stop-job scale-job revert-job dispatch force-launch promote fail-deployment "
-    "pause-deployment resume-deployment collect-garbage create-pool delete-pool create-namespace "
-    "delete-namespace";
 
 constexpr std::string_view real_marks =
     "task.started task.completed task.failed task.stopped raft.leader.elected server.crashed "
@@ -57,12 +51,11 @@ public:
     }
 
     void add(const Step& step) {
-        const std::string verb{verb_name(step.verb)};
-        refuse_if(!lists(real_verbs, verb), "the verb " + verb);
-        refuse_if(step.shape != PartitionShape::split, "a partition's shape");
-        refuse_if(step.acl.has_value(), "ACLs");
-        replace_if(step.persist == Persist::none, "persist: none");
-        replace_if(!step.is_exclusive, "exclusive: false");
+        refuse_if(step.verb->real == nullptr, "the verb " + std::string{step.verb->form.name});
+        refuse_if(step[shape_key] != PartitionShape::split, "a partition's shape");
+        refuse_if(step[acl_key].has_value(), "ACLs");
+        replace_if(step[persist_key] == Persist::none, "persist: none");
+        replace_if(step[exclusive_key] == false, "exclusive: false");
         if (step.when) add(*step.when);
     }
 

@@ -5,7 +5,7 @@
 #include "sim/scenario/reader/job_source.hpp"
 #include "sim/scenario/reader/regions_reader.hpp"
 #include "sim/scenario/reader/yaml_document.hpp"
-#include "sim/scenario/verbs.hpp"
+#include "sim/scenario/verb.hpp"
 #include "sim/scenario/vocabulary.hpp"
 #include "sim/script/faults/step_text.hpp"
 #include "sim/script/faults/swarm.hpp"
@@ -26,7 +26,7 @@ public:
         if (at > world.scenario.phases.chaos) return;
         Document plain =
             Document::parse("{at: " + exact_seconds(at) + ", do: " + step + ", optional: true}");
-        if (find_form(verb_forms, plain.at("do").value)->takes("exclusive"))
+        if (find_verb(world.scenario.verbs, plain.at("do").value)->form.takes("exclusive"))
             plain.at("exclusive").value = "false";
         (*strikes_)[std::string{world.trace.region()}].push_back(std::move(plain));
     }

@@ -4,7 +4,7 @@
 #include <sstream>
 
 #include "sim/run/job_check.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/world/kernel/trace.hpp"
 

@@ -6,9 +6,9 @@
 #include <numeric>
 
 #include "engine/state/features.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "sim/scenario/import/imported_state.hpp"
 #include "sim/scenario/reader/job_source.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
 #include "sim/scenario/reader/yaml_document.hpp"
 #include "sim/world/releases/releases.hpp"
 

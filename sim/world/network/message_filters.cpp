@@ -35,32 +35,31 @@ MessageKind message_kind(const schema::Request& request) {
 }
 
 bool MessageFilters::Rule::matches(Route route) const {
-    return step.messages.test(static_cast<std::size_t>(route.kind)) &&
+    return messages.test(static_cast<std::size_t>(route.kind)) &&
            (from.empty() || from.contains(route.from)) && (to.empty() || to.contains(route.to));
 }
 
 std::optional<Duration> MessageFilters::Rule::enqueue(Route route, std::size_t bytes, Instant now) {
     const auto time_for = [&](std::uint64_t size) {
-        return Duration{static_cast<std::int64_t>(size * 1'000'000'000 / step.bytes_per_second)};
+        return Duration{static_cast<std::int64_t>(size * 1'000'000'000 / bytes_per_second)};
     };
     Instant& until = busy_until[{route.from, route.to}];
-    if (until - now > time_for(step.queue_bytes)) return std::nullopt;
+    if (until - now > time_for(queue_bytes)) return std::nullopt;
     until = std::max(until, now) + time_for(bytes);
     return until - now;
 }
 
-void MessageFilters::add(World& world, const Step& step, std::set<Endpoint> from,
-                         std::set<Endpoint> to) {
-    rules_.emplace(++next_rule_, Rule{step, std::move(from), std::move(to)});
-    if (!step.lasting) return;
-    world.after(*step.lasting, [id = next_rule_](World& later) {
+void MessageFilters::add(World& world, MessageFilter filter, std::optional<Duration> lasting) {
+    rules_.emplace(++next_rule_, Rule{std::move(filter)});
+    if (!lasting) return;
+    world.after(*lasting, [id = next_rule_](World& later) {
         later.filters.rules_.erase(id);
         later.filters.retry_held(later);
     });
 }
 
 void MessageFilters::release(World& world) {
-    std::erase_if(rules_, [](const auto& rule) { return rule.second.step.verb == Verb::hold; });
+    std::erase_if(rules_, [](const auto& rule) { return rule.second.kind == Rule::hold; });
     retry_held(world);
 }
 
@@ -77,19 +76,18 @@ void MessageFilters::retry_held(World& world) {
 Arrivals MessageFilters::send(World& world, Route route, const std::function<std::size_t()>& size) {
     Arrivals arrivals = world.network.send(route.from, route.to);
     for (auto& [id, rule] : rules_) {
-        const Step& step = rule.step;
-        if (arrivals.empty() || step.verb == Verb::hold || !rule.matches(route) ||
-            !step.chance.happens(prng_))
+        if (arrivals.empty() || rule.kind == Rule::hold || !rule.matches(route) ||
+            !rule.chance.happens(prng_))
             continue;
-        if (step.verb == Verb::replay) {
+        if (rule.kind == Rule::replay) {
             if (!may_repeat(route.kind)) continue;
             arrivals.drop_repetition();
-            arrivals.add(arrivals.front() + step.distribution->draw(prng_));
+            arrivals.add(arrivals.front() + rule.delay.draw(prng_));
             world.marks.add("message.replayed");
             continue;
         }
         const auto wait =
-            step.verb == Verb::drop ? std::nullopt : rule.enqueue(route, size(), world.now());
+            rule.kind == Rule::drop ? std::nullopt : rule.enqueue(route, size(), world.now());
         arrivals = wait ? Arrivals{arrivals.front() + *wait} : Arrivals{};
         world.marks.add(wait ? MarkName{"message.throttled"} : MarkName{"message.dropped"});
     }
@@ -98,7 +96,7 @@ Arrivals MessageFilters::send(World& world, Route route, const std::function<std
 
 void MessageFilters::deliver(World& world, Route route, Duration delay, Action arrive) {
     for (const auto& [id, rule] : rules_) {
-        if (rule.step.verb != Verb::hold || !rule.matches(route)) continue;
+        if (rule.kind != Rule::hold || !rule.matches(route)) continue;
         world.marks.add("message.held");
         return held_.push_back({route, std::move(arrive)});
     }

@@ -22,13 +22,23 @@ struct Route {
 [[nodiscard]] MessageKind message_kind(const server::PeerMessage& message);
 [[nodiscard]] MessageKind message_kind(const schema::Request& request);
 
+struct MessageFilter {
+    enum Kind : std::uint8_t { drop, hold, replay, limit_rate };
+
+    Kind kind{};
+    MessageKinds messages = MessageKinds{}.set();
+    std::set<Endpoint> from{}, to{};  // an empty set stands for all machines
+    Chance chance{1'000'000};
+    Distribution delay{};                             // of a replayed copy
+    std::uint64_t bytes_per_second{}, queue_bytes{};  // of limit_rate
+};
+
 class MessageFilters {
 public:
     MessageFilters(Prng prng, bool encodes) : prng_{prng}, encodes_{encodes} {}
 
-    // The step's verb is drop, hold, replay or limit_rate. An empty set stands for all machines.
-    // The rule ends after the step's `for`.
-    void add(World& world, const Step& step, std::set<Endpoint> from, std::set<Endpoint> to);
+    // Without a time, the filter lasts until heal().
+    void add(World& world, MessageFilter filter, std::optional<Duration> lasting);
     // Ends all holds. The held messages arrive at once, in their order.
     void release(World& world);
     void heal(World& world);
@@ -46,9 +56,7 @@ public:
     void pass_wire(World& world, server::ResponsePtr& response) const;
 
 private:
-    struct Rule {
-        Step step;
-        std::set<Endpoint> from, to;
+    struct Rule : MessageFilter {
         std::map<std::pair<Endpoint, Endpoint>, Instant> busy_until{};  // of limit_rate
 
         [[nodiscard]] bool matches(Route route) const;

@@ -7,6 +7,7 @@
 
 #include "engine/schema/request.pb.h"
 
+#include "sim/scenario/reader/step_keys.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -30,7 +31,7 @@ std::string_view outcome_of(const Answer& answer) {
 }
 
 bool has_access_control(const World& world) {
-    const auto closes = [](const Step& step) { return step.acl.value_or(false); };
+    const auto closes = [](const Step& step) { return step[acl_key].value_or(false); };
     return world.scenario.cluster.knobs.acl.value_or(false) ||
            std::ranges::any_of(world.scenario.timeline, closes);
 }

@@ -36,34 +36,51 @@ void NodeRequests::abandon_cluster(World& world) {
     if (node.agent_runs()) node.tell(world, client::AbandonClusterAsked{open()});
 }
 
-bool NodeRequests::operate(World& world, Verb verb, Duration lasting, bool all_tasks,
-                           const std::string& task) {
+bool NodeRequests::send_for_each(World& world,
+                                 const std::function<client::Input(const Uuid&)>& request) {
     NodeProcess& node = world.nodes[node_];
     if (!node.agent_runs()) return false;
-    const auto ask = [&](client::Input input) {
-        node.tell_later(world, Duration{}, std::move(input));
-    };
-    if (verb == Verb::renew_identity) {
-        ask(client::NodeIdentityAsked{open(), true});
-        return node.is_current();
-    }
     const std::vector<client::AllocationSummary> all = node.allocations();
-    for (const client::AllocationSummary& one : all) {
-        if (verb == Verb::restart_tasks) ask(client::RestartAsked{open(), one.id, task, all_tasks});
-        if (verb == Verb::signal_tasks) ask(client::SignalAsked{open(), one.id, task, "SIGUSR1"});
-        if (verb == Verb::collect_allocations) ask(client::GarbageAsked{open(), one.id});
-        if (verb != Verb::pause_tasks) continue;
-        ask(client::HoursAsked{open(), one.id, task, PauseState::pause});
-        paused_.insert(one.id);
-    }
-    if (verb == Verb::collect_allocations) ask(client::GarbageAsked{open()});
-    if (verb == Verb::pause_tasks) {
-        paused_until_ = std::max(paused_until_, world.now() + lasting);
-        world.at(paused_until_, [number = node_](World& later) {
-            later.nodes[number].requests.resume_tasks(later);
-        });
-    }
+    for (const auto& one : all) node.tell_later(world, Duration{}, request(one.id));
     return !all.empty();
+}
+
+bool NodeRequests::restart_tasks(World& world, const std::string& task, bool includes_ended) {
+    return send_for_each(world, [&](const Uuid& id) {
+        return client::RestartAsked{open(), id, task, includes_ended};
+    });
+}
+
+bool NodeRequests::signal_tasks(World& world, const std::string& task) {
+    return send_for_each(
+        world, [&](const Uuid& id) { return client::SignalAsked{open(), id, task, "SIGUSR1"}; });
+}
+
+bool NodeRequests::pause_tasks(World& world, const std::string& task, Duration lasting) {
+    if (!world.nodes[node_].agent_runs()) return false;
+    const bool has_any = send_for_each(world, [&](const Uuid& id) {
+        paused_.insert(id);
+        return client::HoursAsked{open(), id, task, PauseState::pause};
+    });
+    paused_until_ = std::max(paused_until_, world.now() + lasting);
+    world.at(paused_until_,
+             [number = node_](World& later) { later.nodes[number].requests.resume_tasks(later); });
+    return has_any;
+}
+
+bool NodeRequests::collect_allocations(World& world) {
+    if (!world.nodes[node_].agent_runs()) return false;
+    const bool has_any =
+        send_for_each(world, [&](const Uuid& id) { return client::GarbageAsked{open(), id}; });
+    world.nodes[node_].tell_later(world, Duration{}, client::GarbageAsked{open()});
+    return has_any;
+}
+
+bool NodeRequests::renew_identity(World& world) {
+    NodeProcess& node = world.nodes[node_];
+    if (!node.agent_runs()) return false;
+    node.tell_later(world, Duration{}, client::NodeIdentityAsked{open(), true});
+    return node.is_current();
 }
 
 // The operator asks again after each start of the agent, which may have died before it stored the

@@ -6,9 +6,9 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <string>
 
 #include "engine/client/boundary.hpp"
-#include "sim/scenario/step.hpp"
 
 namespace drover::sim {
 
@@ -18,10 +18,13 @@ class NodeRequests {
 public:
     explicit NodeRequests(std::uint32_t node) : node_{node} {}
 
-    // Sends a request about each allocation: restart_tasks, signal_tasks, pause_tasks (for
-    // `lasting`), collect_allocations or renew_identity. Returns false if nothing is affected.
-    bool operate(World& world, Verb verb, Duration lasting, bool all_tasks = false,
-                 const std::string& task = {});
+    // These send a request about each allocation, and return false if nothing is affected. An
+    // empty `task` stands for all tasks.
+    bool restart_tasks(World& world, const std::string& task, bool includes_ended);
+    bool signal_tasks(World& world, const std::string& task);
+    bool pause_tasks(World& world, const std::string& task, Duration lasting);
+    bool collect_allocations(World& world);
+    bool renew_identity(World& world);
     // Sends `alloc pause -state=run`. The agent must run. If it ends first, `then` is not called.
     using OnDecision = std::function<void(World&, bool is_refused)>;
     void run_task(World& world, const Uuid& allocation, const std::string& task, OnDecision then);
@@ -37,6 +40,7 @@ public:
 
 private:
     [[nodiscard]] client::AskId open();
+    bool send_for_each(World& world, const std::function<client::Input(const Uuid&)>& request);
 
     std::uint32_t node_;
     std::set<client::AskId> open_;

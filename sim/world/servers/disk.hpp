@@ -51,8 +51,9 @@ public:
     // An operator restores the damaged files from a copy. Returns false if none was damaged.
     bool repair_snapshots();
     // ---- disk_damage.cpp
-    // The verb is rot, misdirect, lose_write, fail_read or wipe. The server must be down.
-    void damage(Verb verb, Prng& prng);
+    enum class Damage : std::uint8_t { rot, misdirect, lose_write, fail_read, wipe };
+    // The server must be down.
+    void damage(Damage kind, Prng& prng);
     // The oldest unsynced batch reaches the disk without the end of its last entry.
     void tear(Prng& prng);
     // Where the synced log ends, as the durability mark says.

@@ -6,9 +6,9 @@
 
 namespace drover::sim {
 
-void Disk::damage(Verb verb, Prng& prng) {
-    if (verb == Verb::wipe) *this = {};
-    if (verb == Verb::fail_read) is_unreadable_ = true;
+void Disk::damage(Damage kind, Prng& prng) {
+    if (kind == Damage::wipe) *this = {};
+    if (kind == Damage::fail_read) is_unreadable_ = true;
     if (durable_.empty() || is_unreadable_) return;
     // The keys end with the newest entries, where recovery has the hardest decisions.
     const auto pick = [&] {
@@ -18,9 +18,9 @@ void Disk::damage(Verb verb, Prng& prng) {
     };
     const auto record = pick();
     std::string& value = record->second;
-    if (verb == Verb::misdirect) {
+    if (kind == Damage::misdirect) {
         value = pick()->second;
-    } else if (verb == Verb::lose_write) {
+    } else if (kind == Damage::lose_write) {
         durable_.erase(record);
     } else if (!value.empty()) {
         const std::uint64_t bit = prng.below(value.size() * 8);

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "sim/run/run.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 
 namespace drover::sim {
 namespace {

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "sim/run/assembly.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "sim/script/workloads/workload.hpp"
 #include "sim/world/world.hpp"
 
@@ -35,10 +35,7 @@ TEST(IdleCheck, reports_an_entry_without_a_cause) {
     EXPECT_EQ(rest.work_done(world), "");
     // The check does not know about this request, so the entry looks like the work of a loop in the
     // engine.
-    Step step;
-    step.job = "web";
-    step.count = 0;
-    world.part<Workload>().register_again(world, step);
+    world.part<Workload>().register_again(world, "web", {.count = 0});
     live_for(world, std::chrono::seconds{1});
     EXPECT_EQ(rest.work_done(world).substr(0, 12), "register_job");
 }

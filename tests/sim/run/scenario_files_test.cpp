@@ -19,7 +19,6 @@
 #include "engine/views/waits/wait_kinds.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "sim/run/sweep.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
 #include "sim/tools/coverage/boundary_coverage.hpp"
 #include "tests/long_form.hpp"
 

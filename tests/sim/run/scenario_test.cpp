@@ -8,7 +8,6 @@
 
 #include "sim/run/scenario_file.hpp"
 #include "sim/run/sweep.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
 #include "tests/long_form.hpp"
 
 namespace drover::sim {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "sim/run/run.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 
 namespace drover::sim {
 namespace {

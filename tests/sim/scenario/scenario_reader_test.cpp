@@ -1,5 +1,5 @@
 // Scenario files: what they mean, and how errors are told.
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 
 #include <gtest/gtest.h>
 

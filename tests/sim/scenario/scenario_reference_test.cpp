@@ -10,12 +10,13 @@
 #include <set>
 
 #include "sim/run/run.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/predicate.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
 #include "sim/scenario/targets.hpp"
-#include "sim/scenario/verbs.hpp"
+#include "sim/scenario/verb.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/script/verbs/verbs.hpp"
 
 namespace drover::sim {
 namespace {
@@ -119,8 +120,8 @@ std::vector<std::string> companions_at(const std::string& place) {
     if (place == "timeline.shape") return {"kind: isolate"};
     if (place != "timeline") return {""};
     std::vector<std::string> steps{"do: partition, target: leader, at: 1s"};
-    for (const auto& verb : verb_forms)
-        steps.push_back("do: " + std::string{verb.name} + ", at: 1s");
+    for (const Verb* verb : all_verbs())
+        steps.push_back("do: " + std::string{verb->form.name} + ", at: 1s");
     return steps;
 }
 
@@ -299,24 +300,27 @@ TEST(ScenarioReference, gives_the_default_of_each_key) {
     EXPECT_GT(count, 80U);
 }
 
-TEST(ScenarioReference, has_every_verb_with_its_targets_and_keys) {
-    Words verbs;
-    for (const auto& verb : verb_forms) verbs.emplace(verb.name);
-    expect_same("verb", words_of("Verb"), verbs);
+std::vector<std::string> reference_cells(const Verb& verb) {
+    constexpr std::array actors{"", "servers", "nodes", "servers, nodes"};
+    std::string keys;
+    for (const KeyForm& key : verb.form.keys)
+        keys.append(keys.empty() ? "`" : ", `").append(key.name) += '`';
+    return {"`" + std::string{verb.form.name} + "`",
+            actors.at(static_cast<std::size_t>(verb.form.actors)), keys, std::string{verb.summary}};
+}
+
+TEST(ScenarioReference, has_the_line_of_every_verb) {
+    std::multiset<std::vector<std::string>> lines;
     for (const Row& row : page()) {
-        if (row.kind != "Verb") continue;
-        const std::string name = *quoted_words(row.cells[0]).begin();
-        const VerbForm* const verb = find_form(verb_forms, name);
-        if (verb == nullptr) continue;
-        Words keys{verb->keys.begin(), verb->keys.end()};
-        keys.erase("");
-        expect_same(name + ": key", quoted_words(row.cells.at(2)), keys);
-        const std::map<Actors, std::string> actors{{Actors::nobody, ""},
-                                                   {Actors::servers, "servers"},
-                                                   {Actors::nodes, "nodes"},
-                                                   {Actors::both, "servers, nodes"}};
-        EXPECT_EQ(row.cells.at(1), actors.at(verb->actors)) << name;
+        if (row.kind == "Verb") lines.insert(row.cells);
     }
+    for (const Verb* verb : all_verbs()) {
+        const auto cells = reference_cells(*verb);
+        EXPECT_EQ(lines.erase(cells), 1U)
+            << "the page needs this line once:\n| " << cells[0] << " | " << cells[1] << " | "
+            << cells[2] << " | " << cells[3] << " |";
+    }
+    for (const auto& cells : lines) ADD_FAILURE() << "no verb has the line of " << cells.at(0);
 }
 
 TEST(ScenarioReference, has_every_target_family_and_condition) {

@@ -4,7 +4,7 @@
 
 #include "sim/run/job_check.hpp"
 #include "sim/run/run.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 
 namespace drover::sim {
 namespace {

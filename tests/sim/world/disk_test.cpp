@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "sim/run/run.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 
 namespace drover::sim {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/run/assembly.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 
 namespace drover::sim {
 namespace {

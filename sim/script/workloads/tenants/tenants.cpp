@@ -1,5 +1,6 @@
 #include "sim/script/workloads/tenants/tenants.hpp"
 
+#include "sim/scenario/reader/step_keys.hpp"
 #include "sim/script/workloads/tenants/drawn_requests.hpp"
 #include "sim/script/workloads/tenants/stored_objects.hpp"
 #include "sim/script/workloads/workload.hpp"
@@ -38,7 +39,7 @@ bool is_heartbeat(const schema::Request& request) {
 bool always_has_acl(const Scenario& scenario) {
     return scenario.cluster.knobs.acl.value_or(false) &&
            std::ranges::none_of(scenario.timeline,
-                                [](const Step& step) { return step.acl == false; });
+                                [](const Step& step) { return step[acl_key] == false; });
 }
 
 Tenants::Tenants(const Scenario& scenario, const Prng& root)

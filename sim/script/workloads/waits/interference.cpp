@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/state/view.hpp"
+#include "sim/scenario/verb.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -10,16 +11,6 @@ namespace {
 
 // It exceeds the time between a command and its verdict.
 constexpr Duration change_memory = std::chrono::hours{1};
-
-// Crashes, pauses and partitions are missing here, because the world shows them.
-bool slows_work(Verb verb) {
-    constexpr std::array verbs{Verb::loss,           Verb::delay,      Verb::drop,
-                               Verb::hold,           Verb::limit_rate, Verb::clog,
-                               Verb::swizzle,        Verb::slow,       Verb::stall_disk,
-                               Verb::restart_engine, Verb::fill_disk,  Verb::jump_clock,
-                               Verb::strobe_clock,   Verb::fail_vault, Verb::fail_consul};
-    return std::ranges::count(verbs, verb) > 0;
-}
 
 // Returns the job on which the request may impose a wait again, or an empty text for any job.
 std::optional<std::string> job_changed_by(const World& world, const schema::Request& request) {
@@ -53,8 +44,8 @@ std::optional<std::string> job_changed_by(const World& world, const schema::Requ
 
 void Interference::note_step(const World& world, const Step& step,
                              std::optional<std::uint32_t> machine) {
-    if (step.verb == Verb::pause_tasks) tasks_paused_at_ = world.now();
-    if (!slows_work(step.verb)) return;
+    if (step.verb->impact == Impact::task_pause) tasks_paused_at_ = world.now();
+    if (step.verb->impact != Impact::slowdown) return;
     Instant& until = slowed_until_[machine];
     until = std::max(until, world.now() + step.lasting.value_or(world.scenario.phases.chaos));
 }

@@ -104,12 +104,11 @@ std::string WaitOperator::unfinished() const {
     return {};
 }
 
-bool WaitOperator::end_wait(World& world, const Step& step) {
+bool WaitOperator::end_wait(World& world, const std::string& job, const std::string& kind) {
     if (!offers_remedies(world)) return false;
     std::vector<schema::Wait> waits = all_waits(world.leader()->view());
     std::erase_if(waits, [&](const schema::Wait& wait) {
-        return (!step.job.empty() && wait.job_id() != step.job) ||
-               (!step.wait_kind.empty() && wait.kind() != step.wait_kind);
+        return (!job.empty() && wait.job_id() != job) || (!kind.empty() && wait.kind() != kind);
     });
     if (waits.empty()) return false;
     begin(world, *std::ranges::min_element(waits, {}, &schema::Wait::since), world.now());

@@ -33,8 +33,9 @@ public:
                       std::uint32_t server, const schema::Request& request) override;
     void request_closed(World& world, std::uint64_t id, const schema::Response* response) override;
 
-    // Runs the command of the oldest wait that the step selects. Returns false if there is none.
-    bool end_wait(World& world, const Step& step);
+    // Runs the command of the oldest wait of this job and kind; an empty text matches any.
+    // Returns false if there is no such wait.
+    bool end_wait(World& world, const std::string& job, const std::string& kind);
     // Names a wait that the operator has yet to end. It is empty if there is none.
     [[nodiscard]] std::string unfinished() const;
 

@@ -3,7 +3,7 @@
 
 #include "engine/server/snapshots/snapshot.hpp"
 #include "sim/run/run.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {

@@ -1,9 +1,8 @@
 // Tests what the swarm of everything draws.
 #include <gtest/gtest.h>
-#include <set>
 
 #include "sim/run/scenario_file.hpp"
-#include "sim/scenario/verbs.hpp"
+#include "sim/scenario/verb.hpp"
 #include "sim/script/draw/draw.hpp"
 
 namespace drover::sim {
@@ -33,23 +32,12 @@ TEST(Draw, ScenariosOfWaitsAreValid) {
 }
 
 TEST(Draw, EveryVerbIsDrawnOrHasAReason) {
-    const std::set<std::string_view> excused{
-        // Another verb, or the key `for`, does the same.
-        "lose", "heal", "release", "add-server", "crash-at",
-        // These faults do not end by themselves.
-        "pause-evaluations", "resume-evaluations", "reject-jobs", "accept-jobs", "poison-job",
-        // These lose acknowledged writes on purpose. swarm-of-disasters.yaml has them.
-        "replace-servers", "abandon-cluster",
-        // A drawn hold ends by its `for`. swarm-of-moves.yaml has this one.
-        "release-cluster",
-        // It needs the feature level of a future release.
-        "rehearse"};
     const Scenario swarm = everything();
     std::string texts;
     for (std::uint64_t seed = 1; seed <= 1000; ++seed) texts += draw_scenario(swarm, seed);
-    for (const VerbForm& verb : verb_forms) {
-        const bool is_drawn = texts.find("do: " + std::string{verb.name} + ",") != texts.npos;
-        EXPECT_NE(is_drawn, excused.contains(verb.name)) << verb.name;
+    for (const Verb* verb : swarm.verbs) {
+        const std::string name{verb->form.name};
+        EXPECT_EQ(texts.find("do: " + name + ",") != texts.npos, verb->not_drawn.empty()) << name;
     }
 }
 

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <set>
 
+#include "sim/scenario/reader/step_keys.hpp"
 #include "sim/tools/upgrade_proof/report.hpp"
 #include "sim/tools/upgrade_proof/schemas.hpp"
 #include "sim/world/releases/releases.hpp"
@@ -77,7 +78,7 @@ TEST(UpgradeProof, every_path_has_time_to_upgrade_every_machine_and_checks_it) {
                 EXPECT_GE(*step.at, agents_back) << one.name << ": " << step.id;
                 if (!step.targets.at(0).means_nodes()) continue;
                 agents_back = *step.at + *step.gap * (nodes - 1) + *step.restart;
-                release = *step.release;
+                release = *step[release_key];
             }
             EXPECT_EQ(release, "") << one.name;
             EXPECT_LE(agents_back, one.scenario.phases.chaos) << one.name;

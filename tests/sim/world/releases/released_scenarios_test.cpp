@@ -12,7 +12,7 @@
 #include <string>
 
 #include "sim/run/run.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "tests/long_form.hpp"
 
 namespace drover::sim {

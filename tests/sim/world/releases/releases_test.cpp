@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "sim/run/run.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
+#include "sim/run/scenario_file.hpp"
 #include "tests/long_form.hpp"
 #include "tests/sim/world/releases/sanitized.hpp"
 
