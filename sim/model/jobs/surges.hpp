@@ -1,7 +1,7 @@
 // "The old allocation stops when its replacement is healthy." See max_surge in the manual.
 #pragma once
 
-#include "sim/model/jobs/duties.hpp"
+#include "sim/model/jobs/obligations.hpp"
 
 namespace drover::sim::model {
 
@@ -14,6 +14,6 @@ namespace drover::sim::model {
 // Whether the drain, move or rollout that the surge belongs to still goes on.
 [[nodiscard]] bool has_purpose(const Fleet& fleet, const JobRecords& records,
                                const Instance& surge);
-[[nodiscard]] Duties surge_duties(const Fleet& fleet, const JobRecords& records);
+[[nodiscard]] Obligations surge_obligations(const Fleet& fleet, const JobRecords& records);
 
 }  // namespace drover::sim::model
