@@ -7,8 +7,8 @@
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
 #include "sim/checks/decisions/plan_checker.hpp"
-#include "sim/model/jobs/obligations.hpp"
 #include "sim/model/jobs/failures.hpp"
+#include "sim/model/jobs/obligations.hpp"
 #include "sim/model/jobs/surges.hpp"
 #include "sim/model/placement/resources.hpp"
 

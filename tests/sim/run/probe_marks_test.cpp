@@ -3,8 +3,8 @@
 
 #include <string>
 
+#include "sim/run/scenario_file.hpp"
 #include "sim/run/sweep.hpp"
-#include "sim/scenario/reader/scenario_reader.hpp"
 
 namespace drover::sim {
 namespace {
