@@ -56,6 +56,7 @@ public:
         refuse_if(step[acl_key].has_value(), "ACLs");
         replace_if(step[persist_key] == Persist::none, "persist: none");
         replace_if(step[exclusive_key] == false, "exclusive: false");
+        replace_if(step.values.contains("change"), "the change of register-job");
         if (step.when) add(*step.when);
     }
 
