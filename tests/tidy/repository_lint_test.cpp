@@ -94,11 +94,10 @@ TEST(Lint, files_stay_short) {
     for (const auto& file : code()) EXPECT_LE(file.lines.size(), file_lines_max) << file.path;
 }
 
-TEST(Lint, folders_of_the_engine_and_the_simulator_stay_small) {
+TEST(Lint, source_folders_stay_small) {
     std::map<fs::path, std::size_t> counts;
     for (const auto& file : code()) {
-        if (file.path.starts_with("engine/") || file.path.starts_with("sim/"))
-            ++counts[fs::path{file.path}.parent_path()];
+        if (!file.path.starts_with("tests/")) ++counts[fs::path{file.path}.parent_path()];
     }
     for (const auto& [folder, count] : counts) EXPECT_LE(count, folder_files_max) << folder;
 }
