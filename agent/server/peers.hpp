@@ -75,7 +75,7 @@ private:
     const std::uint64_t raft_id_;
     std::atomic<std::uint64_t> leader_{0};
 
-    // The mutex guards the members below. It is held while the transport is told what to do, so
+    // The mutex guards the members below. It is held during calls to the transport, so
     // that connections and nodes learn of the book's changes in their order.
     mutable std::mutex mutex_;
     server::ServerInfoPtr self_;

@@ -56,7 +56,7 @@ public:
     [[nodiscard]] Thread& thread() const { return *thread_; }
 
 private:
-    // start() writes this pointer before the flags, so whoever sees a flag may read it.
+    // start() writes this pointer before the flags, so a thread that sees a flag may read it.
     std::unique_ptr<Thread> thread_;
     std::atomic<bool> has_started_{false};  // stays set after a halt
     std::atomic<bool> running_{false};
