@@ -3,6 +3,7 @@
 // them.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
@@ -16,6 +17,7 @@
 #include "engine/state/query/acl_filter.hpp"
 #include "engine/state/query/filter.hpp"
 #include "engine/state/query/job_stub.hpp"
+#include "engine/state/query/listing.hpp"
 #include "engine/state/view.hpp"
 #include "engine/state/watch.hpp"
 
@@ -29,6 +31,9 @@ struct ReadRequest {
 
     [[nodiscard]] JobKey job(const std::string& id) const {
         return JobKey{std::string{namespace_}, id};
+    }
+    [[nodiscard]] bool selects(std::string_view name) const {
+        return namespace_ == "*" || namespace_ == name;
     }
 };
 
@@ -44,6 +49,17 @@ struct ReadContext : ReadRequest {
     // Whether the row belongs in the list: the caller may see it, and the filter matches.
     template <class Row>
     [[nodiscard]] bool passes(const Row& row) const;
+
+    // Copies one page of the `wanted` rows to `out`, in the order of their IDs.
+    void copy_page(const auto& rows, auto wanted, auto& out) const {
+        response.set_next_token(
+            list_by_id(rows, query, wanted, [&out](const auto& row) { *out.Add() = *row; }));
+    }
+    // Calls `add` for one page of the rows that pass, in the order of their names.
+    void list_names(const auto& rows, auto add) const {
+        response.set_next_token(
+            list_by_name(rows, query, [this](const auto& row) { return this->passes(row); }, add));
+    }
 };
 
 // The index of a response. `table` is set if the index is a whole table's, because the query lists
@@ -133,18 +149,40 @@ bool ReadContext::passes(const Row& row) const {
     return of_table(view, table);
 }
 
-// Returns the index of a whole table.
-template <Table table>
-IndexSource index_of_all(const StateView& view, const ReadRequest&) {
-    return of_table(view, table);
-}
-template <Table table>
-std::vector<WatchKey> any_of(const ReadRequest&) {
-    return {watch_any(table)};
-}
 template <class Row>
 const google::protobuf::Descriptor* rows_of() {
     return Row::descriptor();
+}
+
+// ---- reads of whole tables
+
+// The answer may change with any row of these tables.
+template <Table... tables>
+constexpr Read read_tables(Query::KindCase kind, void (*answer)(const ReadContext&),
+                           const google::protobuf::Descriptor* (*listed)() = nullptr) {
+    return {kind, answer,
+            [](const StateView& view, const ReadRequest&) -> IndexSource {
+                return {std::max({view.table_index(tables)...})};
+            },
+            [](const ReadRequest&) -> std::vector<WatchKey> { return {watch_any(tables)...}; },
+            listed};
+}
+
+// The same for the tables that `tables_for` returns for the request.
+template <std::vector<Table> (*tables_for)(const ReadRequest&)>
+constexpr Read read_tables_of(Query::KindCase kind, void (*answer)(const ReadContext&)) {
+    return {kind, answer,
+            [](const StateView& view, const ReadRequest& question) {
+                IndexSource source;
+                for (const Table table : tables_for(question))
+                    source.index = std::max(source.index, view.table_index(table));
+                return source;
+            },
+            [](const ReadRequest& question) {
+                std::vector<WatchKey> keys;
+                for (const Table table : tables_for(question)) keys.push_back(watch_any(table));
+                return keys;
+            }};
 }
 
 // ---- reads of a single object
@@ -162,23 +200,26 @@ typename Kind::Key key_in(const ReadRequest& question) {
     }
 }
 
-// `Into` selects the response field. `noun` names the object in the "not found" error.
-template <Plain Kind, auto Named, auto Into, const char* noun>
-constexpr Read read_one(Query::KindCase kind) {
-    return {kind,
-            [](const ReadContext& context) {
-                const auto row = context.view.find<Kind>(key_in<Kind, Named>(context));
-                if (row)
-                    *(context.response.*Into)() = *row;
-                else
-                    refuse(context.response, Errc::not_found, std::string{noun} + " not found");
-            },
+// The answer changes only with the row that the query's field `Named` names.
+template <Plain Kind, auto Named>
+constexpr Read read_row(Query::KindCase kind, void (*answer)(const ReadContext&)) {
+    return {kind, answer,
             [](const StateView& view, const ReadRequest& question) {
                 return of_row(view, Kind::table, view.find<Kind>(key_in<Kind, Named>(question)));
             },
             [](const ReadRequest& question) -> std::vector<WatchKey> {
                 return {watch_row(Kind::table, key_in<Kind, Named>(question))};
             }};
+}
+
+// `Into` selects the response field. `noun` names the object in the "not found" error.
+template <Plain Kind, auto Named, auto Into, const char* noun>
+constexpr Read read_one(Query::KindCase kind) {
+    return read_row<Kind, Named>(kind, [](const ReadContext& context) {
+        const auto row = context.view.find<Kind>(key_in<Kind, Named>(context));
+        if (!row) return refuse(context.response, Errc::not_found, std::string{noun} + " not found");
+        *(context.response.*Into)() = *row;
+    });
 }
 
 }  // namespace drover::state

@@ -1,6 +1,7 @@
 // Reads of policies, roles, tokens, auth methods and binding rules. Lists never include secrets.
 #include <array>
 
+#include "engine/state/copied.hpp"
 #include "engine/state/query/listing.hpp"
 #include "engine/state/query/read.hpp"
 #include "engine/state/query/shown_acl.hpp"
@@ -12,13 +13,8 @@ using Objects = schema::AclObjects;
 
 template <Plain Kind, class Add>
 void list_named(const ReadContext& context, Add add) {
-    std::vector<typename Kind::Pointer> rows;
-    for (const typename Kind::Pointer& row : context.view.tables().of<Kind>().all())
-        rows.push_back(row);
     Objects& out = *context.response.mutable_acl();
-    context.response.set_next_token(list_by_name(
-        rows, context.query, [&](const auto& row) { return context.passes(row); },
-        [&](const auto& row) { add(out, *row); }));
+    context.list_names(copied(context.view.tables().of<Kind>().all()), [&](const auto& row) { add(out, *row); });
 }
 
 template <Plain Kind, class Wanted, class Add>
@@ -26,7 +22,7 @@ void list_with_ids(const ReadContext& context, Wanted wanted, Add add) {
     Objects& out = *context.response.mutable_acl();
     context.response.set_next_token(list_by_id(
         context.view.tables().of<Kind>(), context.query,
-        [&](const typename Kind::Pointer& row) { return wanted(row); },
+        wanted,
         [&](const typename Kind::Pointer& row) { add(out, *row); }));
 }
 
@@ -120,9 +116,7 @@ void show_auth_method(const ReadContext& context) {
 }
 
 void list_binding_rules(const ReadContext& context) {
-    list_with_ids<BindingRules>(
-        context, [&](const auto& row) { return context.passes(row); },
-        [](Objects& out, const auto& row) { *out.add_binding_rules() = row; });
+    context.copy_page(context.view.tables().of<BindingRules>(), [&](const auto& row) { return context.passes(row); }, *context.response.mutable_acl()->mutable_binding_rules());
 }
 
 void show_binding_rule(const ReadContext& context) {
@@ -168,59 +162,31 @@ void show_checked_allocation(const ReadContext& context) {
     }
 }
 
-// ACL objects rarely change, so a blocking query simply watches the whole table.
-template <Table table>
-constexpr Read of(Query::KindCase kind, void (*answer)(const ReadContext&),
-                  const google::protobuf::Descriptor* (*listed)() = nullptr) {
-    return {kind, answer, index_of_all<table>, any_of<table>, listed};
-}
-
-// A token shows the names of its roles, and a role shows the policies that still exist. So the
-// answer changes with the table that it links to.
-template <Table table, Table linked>
-constexpr Read of_linked(Query::KindCase kind, void (*answer)(const ReadContext&),
-                         const google::protobuf::Descriptor* (*listed)() = nullptr) {
-    return {kind, answer,
-            [](const StateView& view, const ReadRequest&) -> IndexSource {
-                return {std::max(view.table_index(table), view.table_index(linked))};
-            },
-            [](const ReadRequest&) -> std::vector<WatchKey> {
-                return {watch_any(table), watch_any(linked)};
-            },
-            listed};
-}
-
+// ACL objects rarely change, so a blocking query simply watches the whole table. A token shows the
+// names of its roles, and a role shows the policies that still exist. So their answers also change
+// with the table that they link to.
 constexpr std::array acl_read_table{
-    of<Table::acl_policies>(Query::kListAclPolicies, list_acl_policies, rows_of<schema::AclPolicy>),
-    of<Table::acl_policies>(Query::kOwnAclPolicies, list_own_policies),
-    of<Table::acl_policies>(Query::kAclPolicy, show_acl_policy),
-    of_linked<Table::acl_roles, Table::acl_policies>(Query::kListAclRoles, list_roles,
+    read_tables<Table::acl_policies>(Query::kListAclPolicies, list_acl_policies, rows_of<schema::AclPolicy>),
+    read_tables<Table::acl_policies>(Query::kOwnAclPolicies, list_own_policies),
+    read_tables<Table::acl_policies>(Query::kAclPolicy, show_acl_policy),
+    read_tables<Table::acl_roles, Table::acl_policies>(Query::kListAclRoles, list_roles,
                                                      rows_of<schema::AclRole>),
-    of_linked<Table::acl_roles, Table::acl_policies>(Query::kAclRole, show_role),
-    of_linked<Table::acl_roles, Table::acl_policies>(Query::kAclRoleByName, show_role),
-    of_linked<Table::acl_tokens, Table::acl_roles>(Query::kListAclTokens, list_tokens,
+    read_tables<Table::acl_roles, Table::acl_policies>(Query::kAclRole, show_role),
+    read_tables<Table::acl_roles, Table::acl_policies>(Query::kAclRoleByName, show_role),
+    read_tables<Table::acl_tokens, Table::acl_roles>(Query::kListAclTokens, list_tokens,
                                                    rows_of<schema::AclToken>),
-    of_linked<Table::acl_tokens, Table::acl_roles>(Query::kAclToken, show_token),
-    of_linked<Table::acl_tokens, Table::acl_roles>(Query::kOwnAclToken, show_token),
+    read_tables<Table::acl_tokens, Table::acl_roles>(Query::kAclToken, show_token),
+    read_tables<Table::acl_tokens, Table::acl_roles>(Query::kOwnAclToken, show_token),
     // Auth methods can be listed without a token, so filters on their configuration are not
     // allowed.
-    of<Table::auth_methods>(Query::kListAuthMethods, list_auth_methods),
-    of<Table::auth_methods>(Query::kAuthMethod, show_auth_method),
-    of<Table::binding_rules>(Query::kListBindingRules, list_binding_rules,
+    read_tables<Table::auth_methods>(Query::kListAuthMethods, list_auth_methods),
+    read_tables<Table::auth_methods>(Query::kAuthMethod, show_auth_method),
+    read_tables<Table::binding_rules>(Query::kListBindingRules, list_binding_rules,
                              rows_of<schema::AclBindingRule>),
-    of<Table::binding_rules>(Query::kBindingRule, show_binding_rule),
+    read_tables<Table::binding_rules>(Query::kBindingRule, show_binding_rule),
     // A blocking access check watches the ACL tables, so that it fails as soon as access is
     // revoked.
-    Read{Query::kCheckAccess, show_checked_allocation,
-         [](const StateView& view, const ReadRequest&) -> IndexSource {
-             return {
-                 std::max({view.table_index(Table::acl_tokens), view.table_index(Table::acl_roles),
-                           view.table_index(Table::acl_policies)})};
-         },
-         [](const ReadRequest&) -> std::vector<WatchKey> {
-             return {watch_any(Table::acl_tokens), watch_any(Table::acl_roles),
-                     watch_any(Table::acl_policies)};
-         }},
+    read_tables<Table::acl_tokens, Table::acl_roles, Table::acl_policies>(Query::kCheckAccess, show_checked_allocation),
 };
 
 }  // namespace

@@ -80,7 +80,7 @@ void list_all(const ReadContext& context) {
     Collector out{context};
     const bool needs_job = context.filter != nullptr && may_select_job(context.query.filter());
     const auto wanted = [&](const AllocationPtr& row) {
-        return (context.namespace_ == "*" || row->body.namespace_() == context.namespace_) &&
+        return context.selects(row->body.namespace_()) &&
                (needs_job ? passes_with_job(context, row) : context.passes(row));
     };
     context.response.set_next_token(
@@ -119,11 +119,26 @@ void list_without_metrics(const ReadContext& context, const std::vector<Allocati
     for (const AllocationPtr& row : rows) out.add_without_metrics(row);
 }
 
-std::vector<AllocationPtr> of_evaluation(const StateView& view, const Query& query) {
-    return view.allocations_by_evaluation(to_uuid(query.evaluation_allocations()));
+// The answer changes with the `Rows` of the owner whose ID is in the query's field `Named`.
+template <WatchScope scope, auto Named, auto Rows>
+constexpr Read read_owned(Query::KindCase kind, void (*answer)(const ReadContext&)) {
+    return {kind, answer,
+            [](const StateView& view, const ReadRequest& question) {
+                return of_rows(view, Table::allocations, (view.*Rows)(to_uuid((question.query.*Named)())));
+            },
+            [](const ReadRequest& question) -> std::vector<WatchKey> {
+                return {watch_by(Table::allocations, scope, to_uuid((question.query.*Named)()))};
+            }};
 }
-std::vector<AllocationPtr> of_deployment(const StateView& view, const Query& query) {
-    return view.allocations_by_deployment(to_uuid(query.deployment_allocations()));
+
+void list_of_evaluation(const ReadContext& context) {
+    const Uuid id = to_uuid(context.query.evaluation_allocations());
+    list_without_metrics(context, context.view.allocations_by_evaluation(id));
+}
+
+void list_of_deployment(const ReadContext& context) {
+    const Uuid id = to_uuid(context.query.deployment_allocations());
+    list_without_metrics(context, context.view.allocations_by_deployment(id));
 }
 
 // The index of the restoration_pieces table changes only when a restore is staged or applied.
@@ -215,8 +230,7 @@ std::vector<WatchKey> work_keys(const ReadRequest& question) {
 }
 
 constexpr std::array allocation_read_table{
-    Read{Query::kListAllocations, list_all, index_of_all<Table::allocations>,
-         any_of<Table::allocations>, rows_of<schema::Allocation>},
+    read_tables<Table::allocations>(Query::kListAllocations, list_all, rows_of<schema::Allocation>),
     Read{Query::kAllocation, show_one,
          [](const StateView& view, const ReadRequest& question) -> IndexSource {
              const AllocationPtr row = view.allocation(to_uuid(question.query.allocation()));
@@ -235,37 +249,9 @@ constexpr std::array allocation_read_table{
              return {watch_of_job(Table::allocations,
                                   question.job(question.query.job_allocations().job_id()))};
          }},
-    Read{Query::kNodeAllocations, list_of_node,
-         [](const StateView& view, const ReadRequest& question) {
-             return of_rows(view, Table::allocations,
-                            view.allocations_on(to_uuid(question.query.node_allocations())));
-         },
-         [](const ReadRequest& question) -> std::vector<WatchKey> {
-             return {watch_by(Table::allocations, WatchScope::node,
-                              to_uuid(question.query.node_allocations()))};
-         }},
-    Read{Query::kEvaluationAllocations,
-         [](const ReadContext& context) {
-             list_without_metrics(context, of_evaluation(context.view, context.query));
-         },
-         [](const StateView& view, const ReadRequest& question) {
-             return of_rows(view, Table::allocations, of_evaluation(view, question.query));
-         },
-         [](const ReadRequest& question) -> std::vector<WatchKey> {
-             return {watch_by(Table::allocations, WatchScope::evaluation,
-                              to_uuid(question.query.evaluation_allocations()))};
-         }},
-    Read{Query::kDeploymentAllocations,
-         [](const ReadContext& context) {
-             list_without_metrics(context, of_deployment(context.view, context.query));
-         },
-         [](const StateView& view, const ReadRequest& question) {
-             return of_rows(view, Table::allocations, of_deployment(view, question.query));
-         },
-         [](const ReadRequest& question) -> std::vector<WatchKey> {
-             return {watch_by(Table::allocations, WatchScope::deployment,
-                              to_uuid(question.query.deployment_allocations()))};
-         }},
+    read_owned<WatchScope::node, &Query::node_allocations, &StateView::allocations_on>(Query::kNodeAllocations, list_of_node),
+    read_owned<WatchScope::evaluation, &Query::evaluation_allocations, &StateView::allocations_by_evaluation>(Query::kEvaluationAllocations, list_of_evaluation),
+    read_owned<WatchScope::deployment, &Query::deployment_allocations, &StateView::allocations_by_deployment>(Query::kDeploymentAllocations, list_of_deployment),
     // Only server-side changes raise this index, so a client's own reports do not wake its watch.
     Read{Query::kNodeWork, list_work_and_waits,
          [](const StateView& view, const ReadRequest& question) -> IndexSource {

@@ -1,8 +1,6 @@
 // Reads of nodes, servers and cluster-wide settings.
-#include <algorithm>
 #include <array>
 
-#include "engine/state/query/listing.hpp"
 #include "engine/state/query/read.hpp"
 #include "engine/state/rules/scheduler_configuration.hpp"
 
@@ -12,11 +10,8 @@ namespace {
 constexpr char node[] = "node";
 
 void list_nodes(const ReadContext& context) {
-    auto& out = *context.response.mutable_nodes();
-    context.response.set_next_token(list_by_id(
-        context.view.tables().of<Nodes>(), context.query,
-        [&context](const NodePtr& row) { return context.passes(row); },
-        [&out](const NodePtr& row) { *out.add_nodes() = *row; }));
+    const auto wanted = [&](const NodePtr& row) { return context.passes(row); };
+    context.copy_page(context.view.tables().of<Nodes>(), wanted, *context.response.mutable_nodes()->mutable_nodes());
 }
 
 void list_servers(const ReadContext& context) {
@@ -25,19 +20,15 @@ void list_servers(const ReadContext& context) {
 }
 
 constexpr std::array of_nodes{
-    Read{Query::kListNodes, list_nodes, index_of_all<Table::nodes>, any_of<Table::nodes>,
-         rows_of<schema::Node>},
+    read_tables<Table::nodes>(Query::kListNodes, list_nodes,
+         rows_of<schema::Node>),
     read_one<Nodes, &Query::node, &schema::Response::mutable_node, node>(Query::kNode),
 };
 
 constexpr std::array of_cluster{
-    Read{Query::kListServers, list_servers, index_of_all<Table::servers>, any_of<Table::servers>},
-    Read{Query::kSchedulerConfiguration,
-         [](const ReadContext& context) {
-             *context.response.mutable_scheduler_configuration() =
-                 effective_scheduler_configuration(context.view);
-         },
-         index_of_all<Table::settings>, any_of<Table::settings>},
+    read_tables<Table::servers>(Query::kListServers, list_servers),
+    read_tables<Table::settings>(Query::kSchedulerConfiguration, [](const ReadContext& context) {
+ *context.response.mutable_scheduler_configuration() = effective_scheduler_configuration(context.view); }),
 };
 
 }  // namespace

@@ -76,32 +76,18 @@ void read_csi_operation(const ReadContext& context) {
     show_csi_operation(context.view, *operation, *context.response.mutable_csi());
 }
 
-IndexSource index_of_csi(const StateView& view, const ReadRequest&) {
-    return {
-        std::max({view.table_index(Table::csi_volumes), view.table_index(Table::csi_attachments),
-                  view.table_index(Table::csi_nodes)})};
-}
-
-std::vector<WatchKey> any_csi_change(const ReadRequest&) {
-    return {watch_any(Table::csi_volumes), watch_any(Table::csi_attachments),
-            watch_any(Table::csi_nodes)};
+constexpr Read read_csi(Query::KindCase kind, void (*answer)(const ReadContext&), const google::protobuf::Descriptor* (*listed)() = nullptr) {
+    return read_tables<Table::csi_volumes, Table::csi_attachments, Table::csi_nodes>(kind, answer, listed);
 }
 
 constexpr std::array csi_read_table{
-    Read{Query::kListCsiVolumes, list_csi_volumes, index_of_csi, any_csi_change,
-         rows_of<schema::CsiVolume>},
-    Read{Query::kCsiVolume, show_csi_volume, index_of_csi, any_csi_change},
-    Read{Query::kListCsiPlugins, list_csi_plugins, index_of_csi, any_csi_change,
-         rows_of<schema::CsiPlugin>},
-    Read{Query::kCsiPlugin, show_csi_plugin, index_of_csi, any_csi_change},
-    Read{Query::kCsiOperation, read_csi_operation,
-         [](const StateView& view, const ReadRequest& request) {
-             return of_row(view, Table::csi_operations,
-                           view.find<CsiOperations>(to_uuid(request.query.csi_operation())));
-         },
-         [](const ReadRequest& request) -> std::vector<WatchKey> {
-             return {watch_row(Table::csi_operations, to_uuid(request.query.csi_operation()))};
-         }},
+    read_csi(Query::kListCsiVolumes, list_csi_volumes,
+         rows_of<schema::CsiVolume>),
+    read_csi(Query::kCsiVolume, show_csi_volume),
+    read_csi(Query::kListCsiPlugins, list_csi_plugins,
+         rows_of<schema::CsiPlugin>),
+    read_csi(Query::kCsiPlugin, show_csi_plugin),
+    read_row<CsiOperations, &Query::csi_operation>(Query::kCsiOperation, read_csi_operation),
 };
 
 }  // namespace

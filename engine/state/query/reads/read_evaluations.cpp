@@ -1,8 +1,6 @@
 // Reads of evaluations and deployments: the list, a single one, and those of a job.
-#include <algorithm>
 #include <array>
 
-#include "engine/state/query/listing.hpp"
 #include "engine/state/query/read.hpp"
 
 namespace drover::state {
@@ -11,26 +9,20 @@ namespace {
 constexpr char evaluation[] = "eval";
 constexpr char deployment[] = "deployment";
 
-template <Plain Kind, class Add>
-void list_evaluations_everywhere(const ReadContext& context, Add add) {
+template <Plain Kind>
+void list_in_namespace(const ReadContext& context, auto& out) {
     const auto wanted = [&](const typename Kind::Pointer& row) {
-        return (context.namespace_ == "*" || row->namespace_() == context.namespace_) &&
-               context.passes(row);
+        return context.selects(row->namespace_()) && context.passes(row);
     };
-    context.response.set_next_token(
-        list_by_id(context.view.tables().of<Kind>(), context.query, wanted, add));
+    context.copy_page(context.view.tables().of<Kind>(), wanted, out);
 }
 
 void list_evaluations(const ReadContext& context) {
-    auto& out = *context.response.mutable_evaluations();
-    list_evaluations_everywhere<Evaluations>(
-        context, [&out](const EvaluationPtr& row) { *out.add_evaluations() = *row; });
+    list_in_namespace<Evaluations>(context, *context.response.mutable_evaluations()->mutable_evaluations());
 }
 
 void list_deployments(const ReadContext& context) {
-    auto& out = *context.response.mutable_deployments();
-    list_evaluations_everywhere<Deployments>(
-        context, [&out](const DeploymentPtr& row) { *out.add_deployments() = *row; });
+    list_in_namespace<Deployments>(context, *context.response.mutable_deployments()->mutable_deployments());
 }
 
 void list_evaluations_of_job(const ReadContext& context) {
@@ -58,8 +50,7 @@ void show_latest_deployment(const ReadContext& context) {
 }
 
 constexpr std::array evaluation_read_table{
-    Read{Query::kListEvaluations, list_evaluations, index_of_all<Table::evaluations>,
-         any_of<Table::evaluations>, rows_of<schema::Evaluation>},
+    read_tables<Table::evaluations>(Query::kListEvaluations, list_evaluations, rows_of<schema::Evaluation>),
     read_one<Evaluations, &Query::evaluation, &schema::Response::mutable_evaluation, evaluation>(
         Query::kEvaluation),
     Read{Query::kJobEvaluations, list_evaluations_of_job,
@@ -71,8 +62,7 @@ constexpr std::array evaluation_read_table{
              return {
                  watch_of_job(Table::evaluations, question.job(question.query.job_evaluations()))};
          }},
-    Read{Query::kListDeployments, list_deployments, index_of_all<Table::deployments>,
-         any_of<Table::deployments>, rows_of<schema::Deployment>},
+    read_tables<Table::deployments>(Query::kListDeployments, list_deployments, rows_of<schema::Deployment>),
     read_one<Deployments, &Query::deployment, &schema::Response::mutable_deployment, deployment>(
         Query::kDeployment),
     Read{Query::kJobDeployments, list_deployments_of_job,

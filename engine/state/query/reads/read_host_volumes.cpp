@@ -20,7 +20,7 @@ void list_host_volumes(const ReadContext& context) {
     const std::string& prefix = context.query.prefix();
     const auto wanted = [&](const HostVolumes::Pointer& row) {
         return !schema::has_failed(*row) &&
-               (context.namespace_ == "*" || row->namespace_() == context.namespace_) &&
+               context.selects(row->namespace_()) &&
                is_empty_or(only.node_id(), row->node_id()) &&
                is_empty_or(only.node_pool(), row->node_pool()) &&
                (row->name().starts_with(prefix) || to_uuid(row->id()).text().starts_with(prefix)) &&
@@ -50,30 +50,18 @@ void show_host_volume(const ReadContext& context) {
 void list_volume_claims(const ReadContext& context) {
     const schema::ListHostVolumeClaims& only = context.query.list_volume_claims();
     const auto wanted = [&](const VolumeClaims::Pointer& row) {
-        return (context.namespace_ == "*" || row->namespace_() == context.namespace_) &&
+        return context.selects(row->namespace_()) &&
                is_empty_or(only.job_id(), row->job_id()) &&
                is_empty_or(only.task_group(), row->task_group_name()) &&
                is_empty_or(only.volume_name(), row->volume_name()) && context.passes(row);
     };
-    auto& out = *context.response.mutable_host_volumes();
-    context.response.set_next_token(list_by_id(context.view.tables().of<VolumeClaims>(),
-                                               context.query, wanted,
-                                               [&](const auto& row) { *out.add_claims() = *row; }));
+    context.copy_page(context.view.tables().of<VolumeClaims>(), wanted, *context.response.mutable_host_volumes()->mutable_claims());
 }
 
 constexpr std::array host_volume_read_table{
-    Read{Query::kListHostVolumes, list_host_volumes, index_of_all<Table::host_volumes>,
-         any_of<Table::host_volumes>, rows_of<schema::HostVolume>},
-    Read{Query::kHostVolume, show_host_volume,
-         [](const StateView& view, const ReadRequest& request) {
-             return of_row(view, Table::host_volumes,
-                           view.find<HostVolumes>(to_uuid(request.query.host_volume())));
-         },
-         [](const ReadRequest& request) -> std::vector<WatchKey> {
-             return {watch_row(Table::host_volumes, to_uuid(request.query.host_volume()))};
-         }},
-    Read{Query::kListVolumeClaims, list_volume_claims, index_of_all<Table::volume_claims>,
-         any_of<Table::volume_claims>, rows_of<schema::HostVolumeClaim>},
+    read_tables<Table::host_volumes>(Query::kListHostVolumes, list_host_volumes, rows_of<schema::HostVolume>),
+    read_row<HostVolumes, &Query::host_volume>(Query::kHostVolume, show_host_volume),
+    read_tables<Table::volume_claims>(Query::kListVolumeClaims, list_volume_claims, rows_of<schema::HostVolumeClaim>),
 };
 
 }  // namespace

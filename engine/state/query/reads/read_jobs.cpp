@@ -68,15 +68,7 @@ JobSubmissions::Pointer submission_of(const StateView& view, const ReadRequest& 
 }
 
 constexpr std::array job_read_table{
-    Read{Query::kListJobs, list_jobs,
-         [](const StateView& view, const ReadRequest&) -> IndexSource {
-             return {
-                 std::max(view.table_index(Table::jobs), view.table_index(Table::job_summaries))};
-         },
-         [](const ReadRequest&) -> std::vector<WatchKey> {
-             return {watch_any(Table::jobs), watch_any(Table::job_summaries)};
-         },
-         rows_of<schema::Job>},
+    read_tables<Table::jobs, Table::job_summaries>(Query::kListJobs, list_jobs, rows_of<schema::Job>),
     Read{Query::kJob, show_job, job_read.index, job_read.wakes},
     read_one<JobSummaries, &Query::job_summary, &schema::Response::mutable_job_summary, noun>(
         Query::kJobSummary),

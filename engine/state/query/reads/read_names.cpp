@@ -1,6 +1,5 @@
 // Reads of node pools, their nodes and jobs, and namespaces. Built-in pools and namespaces are not
 // stored.
-#include <algorithm>
 #include <array>
 
 #include "engine/state/query/job_list.hpp"
@@ -11,21 +10,15 @@
 namespace drover::state {
 namespace {
 
-template <class Rows, class Add>
-void list_names(const ReadContext& context, const Rows& rows, Add add) {
-    context.response.set_next_token(list_by_name(
-        rows, context.query, [&context](const auto& row) { return context.passes(row); }, add));
-}
-
 void list_pools(const ReadContext& context) {
     auto& out = *context.response.mutable_node_pools();
-    list_names(context, all_node_pools(context.view.tables()),
+    context.list_names(all_node_pools(context.view.tables()),
                [&out](const NodePoolPtr& row) { *out.add_pools() = *row; });
 }
 
 void list_namespaces(const ReadContext& context) {
     auto& out = *context.response.mutable_namespaces();
-    list_names(context, all_namespaces(context.view.tables()),
+    context.list_names(all_namespaces(context.view.tables()),
                [&out](const NamespacePtr& row) { *out.add_namespaces() = *row; });
 }
 
@@ -50,13 +43,10 @@ void show_namespace(const ReadContext& context) {
 void list_nodes_of_pool(const ReadContext& context) {
     const std::string& pool = context.query.node_pool_nodes();
     if (!existing_pool(context, pool)) return;
-    auto& out = *context.response.mutable_nodes();
     const auto is_in = [&](const NodePtr& row) {
         return (pool == all_nodes || row->node_pool() == pool) && context.passes(row);
     };
-    context.response.set_next_token(
-        list_by_id(context.view.tables().of<Nodes>(), context.query, is_in,
-                   [&out](const NodePtr& row) { *out.add_nodes() = *row; }));
+    context.copy_page(context.view.tables().of<Nodes>(), is_in, *context.response.mutable_nodes()->mutable_nodes());
 }
 
 // Lists the jobs that name the pool. For the pool `all`, these are the jobs that may use every
@@ -72,8 +62,7 @@ void list_jobs_of_pool(const ReadContext& context) {
 }
 
 constexpr std::array name_read_table{
-    Read{Query::kListNodePools, list_pools, index_of_all<Table::node_pools>,
-         any_of<Table::node_pools>, rows_of<schema::NodePool>},
+    read_tables<Table::node_pools>(Query::kListNodePools, list_pools, rows_of<schema::NodePool>),
     Read{Query::kNodePool, show_pool,
          [](const StateView& view, const ReadRequest& question) {
              return of_row(view, Table::node_pools,
@@ -82,26 +71,9 @@ constexpr std::array name_read_table{
          [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_row(Table::node_pools, question.query.node_pool())};
          }},
-    Read{Query::kNodePoolNodes, list_nodes_of_pool,
-         [](const StateView& view, const ReadRequest&) -> IndexSource {
-             return {std::max(view.table_index(Table::node_pools), view.table_index(Table::nodes))};
-         },
-         [](const ReadRequest&) -> std::vector<WatchKey> {
-             return {watch_any(Table::nodes), watch_any(Table::node_pools)};
-         },
-         rows_of<schema::Node>},
-    Read{Query::kNodePoolJobs, list_jobs_of_pool,
-         [](const StateView& view, const ReadRequest&) -> IndexSource {
-             return {std::max({view.table_index(Table::node_pools), view.table_index(Table::jobs),
-                               view.table_index(Table::job_summaries)})};
-         },
-         [](const ReadRequest&) -> std::vector<WatchKey> {
-             return {watch_any(Table::jobs), watch_any(Table::job_summaries),
-                     watch_any(Table::node_pools)};
-         },
-         rows_of<schema::Job>},
-    Read{Query::kListNamespaces, list_namespaces, index_of_all<Table::namespaces>,
-         any_of<Table::namespaces>, rows_of<schema::Namespace>},
+    read_tables<Table::nodes, Table::node_pools>(Query::kNodePoolNodes, list_nodes_of_pool, rows_of<schema::Node>),
+read_tables<Table::jobs, Table::job_summaries, Table::node_pools>(Query::kNodePoolJobs, list_jobs_of_pool, rows_of<schema::Job>),
+    read_tables<Table::namespaces>(Query::kListNamespaces, list_namespaces, rows_of<schema::Namespace>),
     Read{Query::kNamespace, show_namespace,
          [](const StateView& view, const ReadRequest& question) {
              return of_row(view, Table::namespaces,

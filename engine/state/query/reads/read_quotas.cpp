@@ -1,7 +1,7 @@
 // Reads of quotas and of their usage.
 #include <array>
 
-#include "engine/state/query/listing.hpp"
+#include "engine/state/copied.hpp"
 #include "engine/state/query/read.hpp"
 #include "engine/state/quotas/quota_jobs.hpp"
 
@@ -9,22 +9,15 @@ namespace drover::state {
 namespace {
 
 constexpr char quota_noun[] = "Quota";
-constexpr std::array usage_tables{Table::quotas,      Table::namespaces,   Table::allocations,
-                                  Table::variables,   Table::host_volumes, Table::jobs,
-                                  Table::deployments, Table::nodes,        Table::evaluations};
 
 void list_quotas(const ReadContext& context) {
-    std::vector<Quotas::Pointer> rows;
-    for (const auto& row : context.view.tables().of<Quotas>().all()) rows.push_back(row);
     schema::QuotaList& list = *context.response.mutable_quotas();
-    context.response.set_next_token(list_by_name(
-        rows, context.query, [&](const auto& row) { return context.passes(row); },
-        [&](const Quotas::Pointer& row) {
+    const auto quotas = copied(context.view.tables().of<Quotas>().all());
+context.list_names(quotas, [&](const Quotas::Pointer& row) {
             if (context.query.has_list_quotas())
                 *list.add_quotas() = *row;
             else
-                *list.add_usages() = quota_usage(context.view.tables(), *row);
-        }));
+                *list.add_usages() = quota_usage(context.view.tables(), *row); });
 }
 
 void show_quota_usage(const ReadContext& context) {
@@ -38,30 +31,21 @@ void show_quota_usage(const ReadContext& context) {
     usage.mutable_waiters()->Swap(&jobs.waiters);
 }
 
-IndexSource index_of_usage(const StateView& view, const ReadRequest&) {
-    IndexSource source;
-    for (const Table table : usage_tables)
-        source.index = std::max(source.index, view.table_index(table));
-    return source;
-}
-
-std::vector<WatchKey> wakes_of_usage(const ReadRequest&) {
-    std::vector<WatchKey> keys;
-    std::ranges::transform(usage_tables, std::back_inserter(keys), watch_any);
-    return keys;
+constexpr Read read_usage(Query::KindCase kind, void (*answer)(const ReadContext&), const google::protobuf::Descriptor* (*listed)() = nullptr) {
+    return read_tables<Table::quotas, Table::namespaces, Table::allocations, Table::variables, Table::host_volumes, Table::jobs, Table::deployments, Table::nodes, Table::evaluations>(kind, answer, listed);
 }
 
 }  // namespace
 
 std::span<const Read> quota_reads() {
     static constexpr std::array table{
-        Read{Query::kListQuotas, list_quotas, index_of_all<Table::quotas>, any_of<Table::quotas>,
-             rows_of<schema::QuotaSpec>},
+        read_tables<Table::quotas>(Query::kListQuotas, list_quotas,
+             rows_of<schema::QuotaSpec>),
         read_one<Quotas, &Query::quota, &schema::Response::mutable_quota, quota_noun>(
             Query::kQuota),
-        Read{Query::kListQuotaUsages, list_quotas, index_of_usage, wakes_of_usage,
-             rows_of<schema::QuotaSpec>},
-        Read{Query::kQuotaUsage, show_quota_usage, index_of_usage, wakes_of_usage}};
+        read_usage(Query::kListQuotaUsages, list_quotas,
+             rows_of<schema::QuotaSpec>),
+        read_usage(Query::kQuotaUsage, show_quota_usage)};
     return table;
 }
 

@@ -18,11 +18,9 @@ void list_moves(const ReadContext& context) {
 
 std::span<const Read> rebalance_reads() {
     static constexpr std::array table{
-        Read{Query::kRebalance, list_moves, index_of_all<Table::moves>, any_of<Table::moves>,
-             rows_of<schema::Move>},
-        Read{Query::kRebalancePlan,
-             [](const ReadContext& context) { context.response.mutable_rebalance(); },
-             index_of_all<Table::allocations>, any_of<Table::allocations>}};
+        read_tables<Table::moves>(Query::kRebalance, list_moves,
+             rows_of<schema::Move>),
+        read_tables<Table::allocations>(Query::kRebalancePlan, [](const ReadContext& context) { context.response.mutable_rebalance(); })};
     return table;
 }
 

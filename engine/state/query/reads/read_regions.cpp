@@ -38,17 +38,10 @@ void read_replication(const ReadContext& context) {
     });
 }
 
-std::vector<WatchKey> wakes_of_replication(const ReadRequest&) {
-    std::vector<WatchKey> keys{watch_any(Table::region)};
-    for_each_global_kind([&](auto kind) { keys.push_back(watch_any(kind.table)); });
-    return keys;
-}
-
-IndexSource index_of_replication(const StateView& view, const ReadRequest& request) {
-    std::uint64_t index = 0;
-    for (const WatchKey& key : wakes_of_replication(request))
-        index = std::max(index, view.table_index(key.table));
-    return {index};
+std::vector<Table> replicated_tables(const ReadRequest&) {
+    std::vector<Table> tables{Table::region};
+    for_each_global_kind([&](auto kind) { tables.push_back(kind.table); });
+    return tables;
 }
 
 RegionRollout::State rollout_state_of(const schema::Deployment& deployment) {
@@ -80,9 +73,8 @@ void read_rollouts(const ReadContext& context) {
 }
 
 constexpr std::array region_read_table{
-    Read{Query::kReplication, read_replication, index_of_replication, wakes_of_replication},
-    Read{Query::kRollouts, read_rollouts, index_of_all<Table::deployments>,
-         any_of<Table::deployments>}};
+    read_tables_of<replicated_tables>(Query::kReplication, read_replication),
+    read_tables<Table::deployments>(Query::kRollouts, read_rollouts)};
 
 }  // namespace
 

@@ -3,7 +3,6 @@
 #include <array>
 #include <string_view>
 
-#include "engine/state/query/listing.hpp"
 #include "engine/state/query/read.hpp"
 #include "engine/state/query/scale_status.hpp"
 
@@ -26,14 +25,11 @@ std::string_view target_of(const schema::ScalingPolicy& policy, std::string_view
 void list_policies(const ReadContext& context) {
     const schema::ListScalingPolicies& options = context.query.list_scaling_policies();
     const auto wanted = [&](const ScalingPolicyPtr& row) {
-        return (context.namespace_ == "*" || target_of(*row, "Namespace") == context.namespace_) &&
+        return context.selects(target_of(*row, "Namespace")) &&
                (options.job_id().empty() || target_of(*row, "Job") == options.job_id()) &&
                row->type().starts_with(options.type()) && context.acl_filter.sees(*row);
     };
-    auto& out = *context.response.mutable_scaling_policies();
-    context.response.set_next_token(
-        list_by_id(context.view.scaling_policies(), context.query, wanted,
-                   [&out](const ScalingPolicyPtr& row) { *out.add_policies() = *row; }));
+    context.copy_page(context.view.scaling_policies(), wanted, *context.response.mutable_scaling_policies()->mutable_policies());
 }
 
 void show_policy(const ReadContext& context) {
@@ -56,14 +52,13 @@ constexpr std::array scaling_read_table{
              return {watch_row(Table::jobs, key), watch_row(Table::scaling_events, key),
                      watch_of_job(Table::allocations, key)};
          }},
-    Read{Query::kListScalingPolicies, list_policies, index_of_all<Table::jobs>,
-         any_of<Table::jobs>},
+    read_tables<Table::jobs>(Query::kListScalingPolicies, list_policies),
     Read{Query::kScalingPolicy, show_policy,
          [](const StateView& view, const ReadRequest& question) {
              return of_row(view, Table::jobs,
                            view.scaling_policy(to_uuid(question.query.scaling_policy())));
          },
-         any_of<Table::jobs>},
+         [](const ReadRequest&) -> std::vector<WatchKey> { return {watch_any(Table::jobs)}; }},
 };
 
 }  // namespace

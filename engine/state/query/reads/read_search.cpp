@@ -36,10 +36,6 @@ public:
           options_{question.query.fuzzy_search()},
           text_{in_lower_case(options_.text())} {}
 
-    [[nodiscard]] bool is_in_namespace(std::string_view namespace_) const {
-        return read.namespace_ == "*" || namespace_ == read.namespace_;
-    }
-
     // Rows hidden from the caller do not count towards the limit, or truncation would reveal them.
     template <class Rows, class Wanted, class Look>
     void scan_rows(const char* context, const Rows& rows, Wanted wanted, Look visit) {
@@ -83,7 +79,7 @@ public:
         const std::string next = list_by_id(
             tree, page,
             [&](const auto& row) {
-                return is_in_namespace(namespace_of(*row)) && read.acl_filter.sees(*row);
+                return read.selects(namespace_of(*row)) && read.acl_filter.sees(*row);
             },
             [&](const auto& row) { found.matches.push_back({0, found_id(*row), {}}); });
         found.is_truncated = !next.empty();
@@ -112,7 +108,7 @@ public:
 private:
     template <class Row>
     [[nodiscard]] bool is_in_scope([[maybe_unused]] const Row& row) const {
-        if constexpr (requires { row.namespace_(); }) return is_in_namespace(row.namespace_());
+        if constexpr (requires { row.namespace_(); }) return read.selects(row.namespace_());
         return true;
     }
 
@@ -168,7 +164,7 @@ void search_job(SearchResults& findings, const schema::Job& job) {
 void search_table(SearchResults& findings, const char* context, Jobs) {
     // Searching inside a job needs read-job; list-jobs is not enough.
     const auto is_readable = [&](const schema::Job& job) {
-        return findings.is_in_namespace(job.namespace_()) &&
+        return findings.read.selects(job.namespace_()) &&
                findings.read.acl_filter.may_read_jobs(job.namespace_());
     };
     findings.scan_rows(context, findings.read.view.jobs(), is_readable,
@@ -178,7 +174,7 @@ void search_table(SearchResults& findings, const char* context, Jobs) {
 void search_table(SearchResults& findings, const char* context, Allocations) {
     findings.scan_rows(
         context, findings.read.view.allocations(),
-        [&](const AllocationRow& row) { return findings.is_in_namespace(row.body.namespace_()); },
+        [&](const AllocationRow& row) { return findings.read.selects(row.body.namespace_()); },
         [&](const AllocationRow& row) {
             findings.offer(context, row.body.name(), {row.body.namespace_(), row.id.text()});
         });
@@ -264,26 +260,14 @@ void search_names(const ReadContext& read) {
     findings.write_response();
 }
 
-std::vector<Table> searched_tables() {
+std::vector<Table> searched_tables(const ReadRequest&) {
     std::vector<Table> tables;
     for_each_searched_kind([&]<class Kind>(Kind) { tables.push_back(Kind::table); });
     return tables;
 }
 
 constexpr std::array search_read_table{
-    Read{Query::kFuzzySearch, search_names,
-         [](const StateView& view, const ReadRequest&) -> IndexSource {
-             std::uint64_t index = 0;
-             for (const Table table : searched_tables())
-                 index = std::max(index, view.table_index(table));
-             return {index};
-         },
-         [](const ReadRequest&) {
-             std::vector<WatchKey> keys;
-             for (const Table table : searched_tables()) keys.push_back(watch_any(table));
-             return keys;
-         }},
-};
+    read_tables_of<searched_tables>(Query::kFuzzySearch, search_names)};
 
 }  // namespace
 

@@ -92,29 +92,17 @@ void list_instances_of_allocation(const ReadContext& context) {
     add_instances_of(context, id);
 }
 
-// The response also changes when the owning job or allocation is created or deleted.
-template <Table Owners>
-IndexSource index_with_owners(const StateView& view, const ReadRequest& /*question*/) {
-    return {std::max(view.table_index(Table::services), view.table_index(Owners))};
-}
-template <Table Owners>
-std::vector<WatchKey> wakes_with_owners(const ReadRequest& /*question*/) {
-    return {watch_any(Table::services), watch_any(Owners)};
-}
-
 constexpr std::array service_read_table{
-    Read{Query::kListServices, list_service_names, index_of_all<Table::services>,
-         any_of<Table::services>, rows_of<schema::ServiceRegistration>},
+    read_tables<Table::services>(Query::kListServices, list_service_names, rows_of<schema::ServiceRegistration>),
     Read{Query::kService, list_instances, index_of_service,
          [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_row(Table::services, question.job(question.query.service())),
                      watch_any(Table::settings)};
          },
          rows_of<schema::ServiceRegistration>},
-    Read{Query::kJobServices, list_instances_of_job, index_with_owners<Table::jobs>,
-         wakes_with_owners<Table::jobs>},
-    Read{Query::kAllocationServices, list_instances_of_allocation,
-         index_with_owners<Table::allocations>, wakes_with_owners<Table::allocations>},
+    // These responses also change when the owning job or allocation is created or deleted.
+read_tables<Table::services, Table::jobs>(Query::kJobServices, list_instances_of_job),
+read_tables<Table::services, Table::allocations>(Query::kAllocationServices, list_instances_of_allocation),
 };
 
 }  // namespace

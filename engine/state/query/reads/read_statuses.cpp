@@ -38,7 +38,7 @@ std::vector<JobPtr> jobs_asked_for(const ReadContext& context) {
     const schema::JobStatusQuery& options = context.query.job_statuses();
     std::vector<JobPtr> jobs;
     const auto offer = [&](const JobPtr& job) {
-        if (!job || (context.namespace_ != "*" && job->namespace_() != context.namespace_)) return;
+        if (!job || !context.selects(job->namespace_())) return;
         if (!options.include_children() && !job->parent_id().empty()) return;
         if (job->id().starts_with(context.query.prefix()) && context.passes(job) &&
             context.acl_filter.may_read_jobs(job->namespace_()))
@@ -115,16 +115,7 @@ void list_statuses(const ReadContext& context) {
 }
 
 constexpr std::array status_read_table{
-    Read{Query::kJobStatuses, list_statuses,
-         [](const StateView& view, const ReadRequest&) -> IndexSource {
-             return {std::max({view.table_index(Table::jobs), view.table_index(Table::allocations),
-                               view.table_index(Table::deployments)})};
-         },
-         [](const ReadRequest&) -> std::vector<WatchKey> {
-             return {watch_any(Table::jobs), watch_any(Table::allocations),
-                     watch_any(Table::deployments)};
-         },
-         rows_of<schema::Job>},
+    read_tables<Table::jobs, Table::allocations, Table::deployments>(Query::kJobStatuses, list_statuses, rows_of<schema::Job>),
 };
 
 }  // namespace

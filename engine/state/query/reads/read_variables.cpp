@@ -64,18 +64,9 @@ void list_root_keys(const ReadContext& context) {
 }
 
 constexpr std::array variable_read_table{
-    Read{Query::kListVariables, list_variables, index_of_all<Table::variables>,
-         any_of<Table::variables>, rows_of<schema::Variable>},
-    Read{Query::kVariable, show_variable,
-         [](const StateView& view, const ReadRequest& question) {
-             return of_row(view, Table::variables,
-                           view.find<Variables>(question.job(question.query.variable())));
-         },
-         [](const ReadRequest& question) -> std::vector<WatchKey> {
-             return {watch_row(Table::variables, question.job(question.query.variable()))};
-         }},
-    Read{Query::kListRootKeys, list_root_keys, index_of_all<Table::root_keys>,
-         any_of<Table::root_keys>},
+    read_tables<Table::variables>(Query::kListVariables, list_variables, rows_of<schema::Variable>),
+    read_row<Variables, &Query::variable>(Query::kVariable, show_variable),
+    read_tables<Table::root_keys>(Query::kListRootKeys, list_root_keys),
 };
 
 }  // namespace

@@ -37,23 +37,11 @@ std::vector<Table> tables_of_view(const ReadRequest& request) {
     return tables;
 }
 
-constexpr std::array view_read_table{
-    Read{Query::kView,
-         [](const ReadContext& context) {
-             refuse(context.response, Errc::internal, "a view must be computed by views::answer");
-         },
-         [](const StateView& view, const ReadRequest& request) {
-             IndexSource source;
-             for (const Table table : tables_of_view(request))
-                 source.index = std::max(source.index, view.table_index(table));
-             return source;
-         },
-         [](const ReadRequest& request) {
-             std::vector<WatchKey> keys;
-             for (const Table table : tables_of_view(request)) keys.push_back(watch_any(table));
-             return keys;
-         }},
-};
+void refuse_view(const ReadContext& context) {
+    refuse(context.response, Errc::internal, "a view must be computed by views::answer");
+}
+
+constexpr std::array view_read_table{read_tables_of<tables_of_view>(Query::kView, refuse_view)};
 
 }  // namespace
 
