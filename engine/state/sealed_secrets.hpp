@@ -2,7 +2,9 @@
 // variables and the secrets of auth methods.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -19,6 +21,10 @@ namespace drover::state {
     if (config.has_sealed_client_secret()) found.push_back(&config.sealed_client_secret());
     if (config.has_sealed_pem_key()) found.push_back(&config.sealed_pem_key());
     return found;
+}
+
+[[nodiscard]] inline bool has_secret_sealed_by(const schema::AclAuthMethod& method, const std::string& key_id) {
+return std::ranges::count(sealed_secrets_of(method), key_id, &schema::SealedSecret::key_id) != 0;
 }
 
 // A write encrypted with an outdated key is rejected with Errc::overloaded and a message that ends

@@ -99,7 +99,7 @@ private:
         if (!listed) return tl::unexpected{listed.error()};
         secrets::KeySet keys;
         for (const schema::RootKey& stored : (*listed)->root_keys().keys()) {
-            if (control::has_secret_sealed_by(method, stored.id()))
+            if (state::has_secret_sealed_by(method, stored.id()))
                 keys.unwrapped.emplace(stored.id(), secrets::unwrap_root_key(stored, protection_));
         }
         const auto done = secrets::open_secrets(keys, method);

@@ -7,7 +7,6 @@
 #include "engine/base/duration.hpp"
 #include "engine/schema/node_pool.pb.h"
 #include "engine/state/query/shown_acl.hpp"
-#include "engine/state/sealed_secrets.hpp"
 
 namespace drover::control {
 namespace {
@@ -107,11 +106,6 @@ bool is_plain_secret(const std::string& text) {
 bool has_plain_secrets(const schema::AclAuthMethod& method) {
     return is_plain_secret(method.config().oidc_client_secret()) ||
            is_plain_secret(method.config().oidc_client_assertion().private_key().pem_key());
-}
-
-bool has_secret_sealed_by(const schema::AclAuthMethod& method, const std::string& key_id) {
-    return std::ranges::any_of(state::sealed_secrets_of(method),
-                               [&](const auto* secret) { return secret->key_id() == key_id; });
 }
 
 Duration node_identity_ttl_in(const schema::NodePool& pool) {

@@ -62,8 +62,6 @@ struct KeyAction {
 // The value "redacted" does not count as a secret: it tells the leader to keep the stored one.
 [[nodiscard]] bool is_plain_secret(const std::string& text);
 [[nodiscard]] bool has_plain_secrets(const schema::AclAuthMethod& method);
-[[nodiscard]] bool has_secret_sealed_by(const schema::AclAuthMethod& method,
-                                        const std::string& key_id);
 [[nodiscard]] Duration node_identity_ttl_in(const schema::NodePool& pool);
 
 }  // namespace drover::control

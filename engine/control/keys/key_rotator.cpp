@@ -197,7 +197,7 @@ void KeyRotator::plan_resealing(const std::string& key_id, const Turn& turn) {
     const KeyAction of_key{ActionKind::rekey, key_id};
     plan_volumes(of_key, turn);
     for (const auto& method : turn.view.tables().of<state::AuthMethods>().all()) {
-        if (has_secret_sealed_by(*method, key_id))
+        if (state::has_secret_sealed_by(*method, key_id))
             round_.push_back({.action = of_key, .method = method->name()});
     }
     for (const auto& variable : turn.view.tables().of<state::Variables>().all()) {
@@ -235,7 +235,7 @@ std::optional<KeyRotator::Write> KeyRotator::write_for(const Item& item, const T
                                 " are encrypted now; older log entries and snapshots hold them in "
                                 "plain text, so replace them at the provider"}};
     }
-    if (!method || !has_secret_sealed_by(*method, item.action.key_id)) return std::nullopt;
+    if (!method || !state::has_secret_sealed_by(*method, item.action.key_id)) return std::nullopt;
     return Write{resealing_of(*method)};
 }
 

@@ -6,6 +6,7 @@
 #include "engine/schema/acl.pb.h"
 #include "engine/schema/node_pool.pb.h"
 #include "engine/state/rules/sealed_volumes.hpp"
+#include "engine/state/sealed_secrets.hpp"
 
 namespace drover::control {
 namespace {
@@ -25,7 +26,7 @@ bool encrypts_a_secret(const state::StateView& view, const std::string& key_id) 
         if (variable->key_id() == key_id) return true;
     }
     for (const auto& method : view.tables().of<state::AuthMethods>().all()) {
-        if (has_secret_sealed_by(*method, key_id)) return true;
+        if (state::has_secret_sealed_by(*method, key_id)) return true;
     }
     return state::seals_a_volume(view.tables(), key_id);
 }

@@ -38,9 +38,32 @@ public:
 
     [[nodiscard]] const Tables& tables() const { return write.tables(); }
     [[nodiscard]] std::uint64_t index() const { return write.index(); }
-    [[nodiscard]] JobPtr job(const JobKey& key) const;
-    [[nodiscard]] NodePtr node(const Uuid& id) const;
-    [[nodiscard]] AllocationPtr allocation(const Uuid& id) const;
+    [[nodiscard]] StateView view() const { return borrowed_view(tables()); }
+    [[nodiscard]] JobPtr job(const JobKey& key) const { return find<Jobs>(key); }
+    [[nodiscard]] NodePtr node(const Uuid& id) const { return find<Nodes>(id); }
+    [[nodiscard]] AllocationPtr allocation(const Uuid& id) const {
+const AllocationPtr* const row = tables().of<Allocations>().find(id);
+return row != nullptr ? *row : nullptr;
+}
+    template <Plain Kind>
+    [[nodiscard]] typename Kind::Pointer find(const typename Kind::Key& key) const {
+        const auto* const stored = tables().of<Kind>().find(key);
+return stored != nullptr ? stored->row : nullptr;
+    }
+
+    // Stores the row with this entry's index as its modify index.
+    template <Plain Kind>
+    void put(typename Kind::Row row) {
+        row.set_modify_index(index());
+        write.put<Kind>(std::make_shared<typename Kind::Row>(std::move(row)));
+    }
+    // Also sets the create index, which a row that replaces another one takes over.
+    template <Plain Kind>
+    void upsert(typename Kind::Row row) {
+        const auto stored = find<Kind>(Kind::key(row));
+        row.set_create_index(stored ? stored->create_index() : index());
+        put<Kind>(std::move(row));
+    }
 
     // The row as this entry has made it so far; null where there is none. A change is stored when
     // the entry ends.

@@ -5,6 +5,7 @@
 
 #include "engine/schema/acl.pb.h"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/copied.hpp"
 #include "engine/state/rules/bootstrap.hpp"
 #include "engine/state/sealed_secrets.hpp"
 
@@ -18,13 +19,9 @@ template <Plain Kind>
 Result<void> store(Context& context, const typename Kind::Row& requested, const char* noun) {
     if (!Kind::is_sound(requested))
         return fail(Errc::invalid_argument, std::string{noun} + " has no id");
-    const auto* const stored = context.tables().of<Kind>().find(Kind::key(requested));
-    if (stored == nullptr && requested.create_index() != 0)
+    if (requested.create_index() != 0 && !context.find<Kind>(Kind::key(requested)))
         return fail(Errc::not_found, std::string{noun} + " not found");
-    auto row = std::make_shared<typename Kind::Row>(requested);
-    row->set_create_index(stored != nullptr ? (*stored)->create_index() : context.index());
-    row->set_modify_index(context.index());
-    context.write.put<Kind>(std::move(row));
+    context.upsert<Kind>(requested);
     return {};
 }
 
@@ -38,11 +35,7 @@ Result<void> drop(Context& context, const typename Kind::Key& key, const char* n
 
 template <Plain Kind, class Goes>
 void drop_if(Context& context, Goes goes) {
-    std::vector<typename Kind::Key> keys;
-    for (const auto& row : context.tables().of<Kind>().all()) {
-        if (goes(*row)) keys.push_back(Kind::key(*row));
-    }
-    for (const auto& key : keys) context.write.erase<Kind>(key);
+    for (const auto& row : copied(context.tables().of<Kind>().all(), goes)) context.write.erase<Kind>(Kind::key(*row));
 }
 
 Result<void> put_token(Context& context, const schema::AclToken& token) {
@@ -55,9 +48,7 @@ Result<void> put_token(Context& context, const schema::AclToken& token) {
 Result<void> bootstrap(Context& context, const Change::Bootstrap& body) {
     if (auto open = check_bootstrap(context.tables(), body.reset_index()); !open) return open;
     if (auto stored = put_token(context, body.token()); !stored) return stored;
-    auto row = std::make_shared<schema::AclBootstrap>();
-    row->set_modify_index(context.index());
-    context.write.put<AclBootstraps>(std::move(row));
+    context.put<AclBootstraps>({});
     return {};
 }
 

@@ -303,7 +303,7 @@ private:
 bool has_fenced(const Context& context, const CsiAttachment& attachment,
                 const schema::CsiResult& result) {
     const auto volume =
-        borrowed_view(context.tables()).find<CsiVolumes>(CsiAttachments::key(attachment).first);
+        context.find<CsiVolumes>(CsiAttachments::key(attachment).first);
     const schema::CsiInfo* const plugin =
         volume ? healthy_plugin(context.tables(), to_uuid(attachment.controller_id()),
                                 volume->plugin_id(), CsiRole::controller)
@@ -324,7 +324,7 @@ void hold_claims_again(CsiAttachment& attachment) {
 
 void put_attachment(Context& context, CsiAttachment attachment) {
     const CsiAttachments::Key key = CsiAttachments::key(attachment);
-    if (const auto before = borrowed_view(context.tables()).find<CsiAttachments>(key)) {
+    if (const auto before = context.find<CsiAttachments>(key)) {
         if (before->SerializeAsString() == attachment.SerializeAsString()) return;
         wake_csi_node(context, before->controller_id());
         keep_controller(context, *before, attachment);
@@ -333,8 +333,7 @@ void put_attachment(Context& context, CsiAttachment attachment) {
     wake_csi_node(context, attachment.controller_id());
     if (attachment.claims().empty() && attachment.state() == CsiAttachment::DETACHED)
         return context.write.erase<CsiAttachments>(key);
-    attachment.set_modify_index(context.index());
-    context.write.put<CsiAttachments>(std::make_shared<CsiAttachment>(std::move(attachment)));
+    context.put<CsiAttachments>(std::move(attachment));
 }
 
 void revoke_claims(CsiAttachment& attachment) {
@@ -352,10 +351,9 @@ void add_csi_claims(Context& context, const schema::Allocation& allocation,
                     const std::string& node_id) {
     for (const schema::VolumeBinding& binding :
          allocation.allocated_resources().shared().volumes()) {
-        const StateView view = borrowed_view(context.tables());
         const CsiAttachments::Key key{{allocation.namespace_(), binding.csi().volume_id()},
                                       to_uuid(node_id)};
-        const auto volume = view.find<CsiVolumes>(key.first);
+        const auto volume = context.find<CsiVolumes>(key.first);
         if (!volume || volume->uid() != binding.volume_id()) continue;
         CsiClaim claim;
         claim.set_alloc_id(allocation.id());
@@ -368,7 +366,7 @@ void add_csi_claims(Context& context, const schema::Allocation& allocation,
 
 void store_csi_claims(Context& context, const CsiAttachments::Key& key,
                       std::vector<CsiClaim> claims) {
-    const auto stored = borrowed_view(context.tables()).find<CsiAttachments>(key);
+    const auto stored = context.find<CsiAttachments>(key);
     CsiAttachment attachment = stored ? *stored : CsiAttachment{};
     std::set<std::string> allocations;
     for (const CsiClaim& claim : attachment.claims()) allocations.insert(claim.alloc_id());
@@ -396,7 +394,7 @@ void review_csi_claims(Context& context, const AllocationRow& row) {
 void apply_mount_report(Context& context, const Uuid& node,
                         const schema::CsiReport::Mount& report) {
     const CsiAttachments::Key key{{report.namespace_(), report.volume_id()}, node};
-    const auto stored = borrowed_view(context.tables()).find<CsiAttachments>(key);
+    const auto stored = context.find<CsiAttachments>(key);
     if (!stored || std::ranges::none_of(stored->claims(), schema::is_held)) return;
     CsiAttachment attachment = *stored;
     if (report.modify_index() == attachment.modify_index()) {
@@ -420,7 +418,7 @@ void apply_attachment_report(Context& context, const Uuid& node,
                              const schema::CsiReport::Attachment& report) {
     const CsiAttachments::Key key{{report.namespace_(), report.volume_id()},
                                   to_uuid(report.node_id())};
-    const auto stored = borrowed_view(context.tables()).find<CsiAttachments>(key);
+    const auto stored = context.find<CsiAttachments>(key);
     if (!stored || stored->controller_id() != node.raw() ||
         stored->assigned_index() != report.assigned_index())
         return;
@@ -442,7 +440,7 @@ void apply_attachment_report(Context& context, const Uuid& node,
 }
 
 void settle_csi_volume(Context& context, const JobKey& key, const std::set<Uuid>& changed) {
-    const auto volume = borrowed_view(context.tables()).find<CsiVolumes>(key);
+    const auto volume = context.find<CsiVolumes>(key);
     if (!volume) return;
     VolumeSettlement settlement{context, volume};
     settlement.review(changed);

@@ -4,6 +4,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/state/apply/apply_csi.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/rules/group_index.hpp"
 
 namespace drover::state {
 namespace {
@@ -17,15 +18,13 @@ bool was_placed_there(const Context& context, const Uuid& node, const schema::Cs
         return task.has_csi_plugin_config() && plugin.id() == info.plugin_id() &&
                info.has_controller_info() == (plugin.type() != "node");
     };
-    return std::ranges::any_of(row->job->task_groups(), [&](const schema::TaskGroup& group) {
-        return group.name() == row->body.task_group() &&
-               std::ranges::any_of(group.tasks(), runs_it);
-    });
+    const schema::TaskGroup* const group = indexed_group(row->job, row->body.task_group());
+return group != nullptr && std::ranges::any_of(group->tasks(), runs_it);
 }
 
 void replace_csi_plugins(Context& context, const schema::CsiReport& report) {
     const Uuid id = to_uuid(report.node_id());
-    const auto stored = borrowed_view(context.tables()).find<CsiNodes>(id);
+    const auto stored = context.find<CsiNodes>(id);
     auto row = std::make_shared<schema::CsiNode>(stored ? *stored : schema::CsiNode{});
     row->clear_plugins();
     for (const schema::CsiInfo& info : report.plugins()) {
@@ -45,7 +44,7 @@ void replace_csi_plugins(Context& context, const schema::CsiReport& report) {
 }  // namespace
 
 void wake_csi_node(Context& context, const std::string& node_id) {
-    const auto stored = borrowed_view(context.tables()).find<CsiNodes>(to_uuid(node_id));
+    const auto stored = context.find<CsiNodes>(to_uuid(node_id));
     if (!stored || stored->work_index() == context.index()) return;
     auto row = std::make_shared<schema::CsiNode>(*stored);
     row->set_work_index(context.index());
@@ -90,7 +89,7 @@ Result<void> apply_body(Context& context, const schema::CsiChange& body) {
     for (const auto& one : report.mounts()) apply_mount_report(context, node, one);
     for (const auto& one : report.attachments()) apply_attachment_report(context, node, one);
     for (const auto& one : report.operations()) {
-        const auto stored = borrowed_view(context.tables()).find<CsiOperations>(to_uuid(one.id()));
+        const auto stored = context.find<CsiOperations>(to_uuid(one.id()));
         if (stored && stored->controller_id() == report.node_id())
             finish_csi_operation(context, *stored, one.result());
     }

@@ -4,6 +4,7 @@
 
 #include "engine/base/saturating.hpp"
 #include "engine/state/apply/apply_csi.hpp"
+#include "engine/state/copied.hpp"
 #include "engine/state/rules/csi_admission.hpp"
 #include "engine/state/rules/csi_fan_out.hpp"
 #include "engine/state/rules/names.hpp"
@@ -17,18 +18,13 @@ constexpr std::size_t csi_operations_max = 256;  // pending ones, and as many th
 constexpr Duration csi_result_lifetime = std::chrono::minutes{1};
 
 void put_csi_operation(Context& context, schema::CsiOperation operation) {
-    operation.set_modify_index(context.index());
     operation.set_modify_time(context.wall_ns);
     wake_csi_node(context, operation.controller_id());
-    context.write.put<CsiOperations>(std::make_shared<schema::CsiOperation>(std::move(operation)));
+    context.put<CsiOperations>(std::move(operation));
 }
 
 std::vector<CsiOperations::Pointer> csi_operations(const Context& context, bool ended) {
-    std::vector<CsiOperations::Pointer> found;
-    for (const auto& one : context.tables().of<CsiOperations>().all()) {
-        if (one->has_result() == ended) found.push_back(one);
-    }
-    return found;
+    return copied(context.tables().of<CsiOperations>().all(), [&](const auto& one) { return one.has_result() == ended; });
 }
 
 void prune_csi_results(Context& context) {
@@ -39,12 +35,6 @@ void prune_csi_results(Context& context) {
             saturating_add(ended[i]->modify_time(), csi_result_lifetime.count()) < context.wall_ns)
             context.write.erase<CsiOperations>(to_uuid(ended[i]->id()));
     }
-}
-
-std::vector<schema::CsiAttachment> copy_attachments(const Context& context, const JobKey& volume) {
-    std::vector<schema::CsiAttachment> copies;
-    for (const auto& one : attachments_of(context.tables(), volume)) copies.push_back(*one);
-    return copies;
 }
 
 Result<void> put_csi_volume(Context& context, const schema::CsiOperation& operation) {
@@ -65,20 +55,21 @@ Result<void> put_csi_volume(Context& context, const schema::CsiOperation& operat
     }
     if (!find_namespace(context.tables(), volume->namespace_()))
         return fail(Errc::conflict, "the volume's namespace was deleted meanwhile");
-    if (auto unique = check_external_id(borrowed_view(context.tables()), *volume); !unique)
+    if (auto unique = check_external_id(context.view(), *volume); !unique)
         return unique;
     volume->set_modify_index(context.index());
     volume->set_modify_time(context.wall_ns);
-    for (const auto& attachment : copy_attachments(context, CsiVolumes::key(*volume))) {
-        wake_csi_node(context, attachment.node_id());
-        wake_csi_node(context, attachment.controller_id());
+    for (const auto& attachment : attachments_of(context.tables(), CsiVolumes::key(*volume))) {
+wake_csi_node(context, attachment->node_id());
+wake_csi_node(context, attachment->controller_id());
     }
     context.write.put<CsiVolumes>(std::move(volume));
     return {};
 }
 
 void erase_csi_volume(Context& context, const JobKey& key) {
-    for (schema::CsiAttachment& attachment : copy_attachments(context, key)) {
+    for (const auto& stored : copied(attachments_of(context.tables(), key))) {
+schema::CsiAttachment attachment = *stored;
         attachment.clear_claims();
         attachment.clear_state();
         put_attachment(context, std::move(attachment));
@@ -108,7 +99,7 @@ Result<void> commit_csi_operation(Context& context, const schema::CsiOperation& 
 // A key may have been replaced since the leader checked it.
 Result<void> check_sealing_keys(const Context& context, const schema::CsiVolume& volume) {
     for (const std::string& id : sealing_keys_of(volume)) {
-        const auto key = borrowed_view(context.tables()).find<RootKeys>(to_uuid(id));
+        const auto key = context.find<RootKeys>(to_uuid(id));
         if (!key || key->state() != "active")
             return fail(Errc::overloaded,
                         "the active root key has changed" + std::string{seal_again_text});
@@ -122,7 +113,7 @@ Result<void> check_sealing_keys(const Context& context, const schema::CsiVolume&
 // restored.
 void detach_by_force(Context& context, const schema::CsiVolume& volume, const Uuid& node) {
     const auto stored =
-        borrowed_view(context.tables()).find<CsiAttachments>({CsiVolumes::key(volume), node});
+        context.find<CsiAttachments>({CsiVolumes::key(volume), node});
     schema::CsiAttachment attachment = stored ? *stored : schema::CsiAttachment{};
     if (attachment.state() == schema::CsiAttachment::DETACHED) {
         const schema::CsiInfo* const plugin =
@@ -140,11 +131,10 @@ void detach_by_force(Context& context, const schema::CsiVolume& volume, const Uu
 
 Result<void> reseal_csi_volume(Context& context, schema::CsiVolume volume) {
     if (auto checked = check_sealing_keys(context, volume); !checked) return checked;
-    const auto stored = borrowed_view(context.tables()).find<CsiVolumes>(CsiVolumes::key(volume));
+    const auto stored = context.find<CsiVolumes>(CsiVolumes::key(volume));
     if (!stored || stored->modify_index() != volume.modify_index())
         return fail(Errc::conflict, "a CSI volume has changed while its secrets were encrypted");
-    volume.set_modify_index(context.index());
-    context.write.put<CsiVolumes>(std::make_shared<schema::CsiVolume>(std::move(volume)));
+    context.put<CsiVolumes>(std::move(volume));
     return {};
 }
 
@@ -153,7 +143,7 @@ Result<void> start_csi_operation(Context& context, schema::CsiOperation operatio
     if (auto checked = check_sealing_keys(context, operation.request().volume()); !checked)
         return checked;
     const auto controller =
-        admit_csi_request(borrowed_view(context.tables()), *operation.mutable_request());
+        admit_csi_request(context.view(), *operation.mutable_request());
     if (!controller) return tl::unexpected{controller.error()};
     if (!controller->empty() && csi_operations(context, false).size() >= csi_operations_max)
         return fail(Errc::conflict, std::to_string(csi_operations_max) +

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "engine/state/apply/apply_csi.hpp"
+#include "engine/state/copied.hpp"
 #include "engine/state/rules/holding.hpp"
 
 namespace drover::state {
@@ -9,13 +10,10 @@ namespace {
 
 // A granted claim stays: its allocation has not been stopped, and goes on if the node returns.
 void revoke_ended_claims(Context& context, const Uuid& node) {
-    std::vector<schema::CsiAttachment> ended;
-    for (const auto& one : attachments_on(context.tables(), node)) {
-        const bool is_in_use = std::ranges::count(one->claims(), schema::CsiClaim::GRANTED,
-                                                  &schema::CsiClaim::state) != 0;
-        if (!is_in_use && one->state() != schema::CsiAttachment::DETACHED) ended.push_back(*one);
-    }
-    for (schema::CsiAttachment& attachment : ended) {
+    for (const auto& one : copied(attachments_on(context.tables(), node))) {
+const bool is_in_use = std::ranges::count(one->claims(), schema::CsiClaim::GRANTED, &schema::CsiClaim::state) != 0;
+if (is_in_use || one->state() == schema::CsiAttachment::DETACHED) continue;
+schema::CsiAttachment attachment = *one;
         revoke_claims(attachment);
         context.touch_csi(CsiAttachments::key(attachment));
         put_attachment(context, std::move(attachment));
@@ -24,9 +22,8 @@ void revoke_ended_claims(Context& context, const Uuid& node) {
 
 // Other controllers take over the calls of a purged node.
 void withdraw_calls(Context& context, const Uuid& node) {
-    std::vector<schema::CsiAttachment> open;
-    for (const auto& one : attachments_assigned_to(context.tables(), node)) open.push_back(*one);
-    for (schema::CsiAttachment& attachment : open) {
+    for (const auto& one : copied(attachments_assigned_to(context.tables(), node))) {
+schema::CsiAttachment attachment = *one;
         attachment.clear_controller_id();
         context.touch_csi(CsiAttachments::key(attachment));
         put_attachment(context, std::move(attachment));
@@ -37,7 +34,7 @@ void withdraw_calls(Context& context, const Uuid& node) {
 // The released claim keeps other nodes waiting until the volume is detached from this one.
 void detach_unclaimed(Context& context, const schema::CsiVolume& volume, const Uuid& node) {
     const CsiAttachments::Key key{CsiVolumes::key(volume), node};
-    const auto stored = [&] { return borrowed_view(context.tables()).find<CsiAttachments>(key); };
+    const auto stored = [&] { return context.find<CsiAttachments>(key); };
     if (stored() && stored()->state() != schema::CsiAttachment::DETACHED) return;
     detach_by_force(context, volume, node);
     if (!stored() || stored()->state() != schema::CsiAttachment::DETACHING) return;
@@ -82,7 +79,7 @@ Result<void> apply_body(Context& context, const schema::NodeFence& body) {
     if (body.evidence() == schema::NodeFence::POWERED_OFF && is_away(context.tables(), id))
         revoke_ended_claims(context, id);
     if (!context.node(id)) withdraw_calls(context, id);
-    const auto node = borrowed_view(context.tables()).find<UnconfirmedNodes>(id);
+    const auto node = context.find<UnconfirmedNodes>(id);
     if (node && node->restore_index() == body.restore_index())
         end_restore_waits(context, node, body);
     return {};

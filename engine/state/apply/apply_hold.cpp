@@ -7,6 +7,7 @@
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/statuses.hpp"
+#include "engine/state/copied.hpp"
 
 namespace drover::state {
 namespace {
@@ -23,14 +24,10 @@ struct EndedHold {
 };
 
 void postpone_deployments(Context& context, EndedHold hold) {
-    std::vector<Uuid> running;
-    for (const auto& row : context.tables().of<Deployments>().all()) {
-        if (status_of(*row) == schema::DeploymentStatus::running)
-            running.push_back(to_uuid(row->id()));
-    }
-    for (const Uuid& id : running) {
+    for (const auto& stored : context.tables().of<Deployments>().all()) {
+if (status_of(*stored) != schema::DeploymentStatus::running) continue;
         SOMETIMES("state.release_postpones_deployment");
-        schema::Deployment& row = *context.edit_deployment(id);
+        schema::Deployment& row = *context.edit_deployment(to_uuid(stored->id()));
         for (schema::DeploymentState& group : *row.mutable_task_groups())
             group.set_require_progress_by(
                 hold.postponed(group.require_progress_by(), group.progress_deadline()));
@@ -40,17 +37,15 @@ void postpone_deployments(Context& context, EndedHold hold) {
 }
 
 void postpone_drains(Context& context, EndedHold hold) {
-    std::vector<std::shared_ptr<schema::Node>> changed;
-    for (const auto& row : context.tables().of<Nodes>().all()) {
+    for (const NodePtr& row : copied(context.tables().of<Nodes>().all())) {
         const schema::DrainStrategy& drain = row->drain_strategy();
         const std::int64_t deadline = hold.postponed(drain.force_deadline(), drain.deadline());
         if (deadline == drain.force_deadline()) continue;
         SOMETIMES("state.release_postpones_drain");
-        schema::Node& node = *changed.emplace_back(std::make_shared<schema::Node>(*row));
+        schema::Node node = *row;
         node.mutable_drain_strategy()->set_force_deadline(deadline);
-        node.set_modify_index(context.index());
-    }
-    for (auto& node : changed) context.write.put<Nodes>(std::move(node));
+        context.put<Nodes>(std::move(node));
+}
 }
 
 }  // namespace

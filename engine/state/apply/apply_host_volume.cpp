@@ -7,6 +7,7 @@
 #include "engine/schema/objects/statuses.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/apply/apply_csi.hpp"
+#include "engine/state/copied.hpp"
 #include "engine/state/quotas/ledger.hpp"
 #include "engine/state/rules/host_volumes.hpp"
 #include "engine/state/rules/names.hpp"
@@ -19,13 +20,12 @@ using VolumeOperation = schema::HostVolumeOperation;
 constexpr std::size_t failed_volumes_kept = 32;  // of each node
 
 void put_volume(Context& context, schema::HostVolume volume) {
-    volume.set_modify_index(context.index());
     volume.set_modify_time(context.wall_ns);
-    context.write.put<HostVolumes>(std::make_shared<schema::HostVolume>(std::move(volume)));
+    context.put<HostVolumes>(std::move(volume));
 }
 
 Result<void> put_within_quota(Context& context, const schema::HostVolume& volume) {
-    const auto stored = borrowed_view(context.tables()).find<HostVolumes>(to_uuid(volume.id()));
+    const auto stored = context.find<HostVolumes>(to_uuid(volume.id()));
     return check_storage_quota(context.tables(), stored.get(), volume).map([&] {
         put_volume(context, volume);
     });
@@ -41,10 +41,7 @@ void erase_volume(Context& context, const std::string& id) {
 }
 
 std::vector<HostVolumes::Pointer> copy_volumes_on(const Context& context, const std::string& node) {
-    std::vector<HostVolumes::Pointer> volumes;
-    for (const auto& volume : volumes_on(context.tables(), to_uuid(node)))
-        volumes.push_back(volume);
-    return volumes;
+    return copied(volumes_on(context.tables(), to_uuid(node)));
 }
 
 void prune_failed_volumes(Context& context, const std::string& node) {
@@ -70,10 +67,9 @@ bool can_run_plugins(const NodePtr& node) {
 }
 
 Result<schema::HostVolume> unused_volume(const Context& context, const std::string& id) {
-    const StateView view = borrowed_view(context.tables());
-    const auto volume = view.find<HostVolumes>(to_uuid(id));
+    const auto volume = context.find<HostVolumes>(to_uuid(id));
     if (!volume || schema::has_failed(*volume)) return no_such_volume();
-    const auto users = users_of(view, *volume);
+    const auto users = users_of(context.view(), *volume);
     if (users.empty()) return *volume;
     return fail(Errc::conflict, "volume " + drover::quoted(volume->name()) +
                                     " is in use by allocation " + users.front()->id.text() +
@@ -174,7 +170,7 @@ Result<void> apply_volume_reports(Context& context, const schema::HostVolumeChan
     if (auto checked = check_ids("an evaluation", change.evaluations()); !checked) return checked;
     for (const schema::HostVolumeReport& report : change.report().reports()) {
         const auto volume =
-            borrowed_view(context.tables()).find<HostVolumes>(to_uuid(report.volume_id()));
+            context.find<HostVolumes>(to_uuid(report.volume_id()));
         if (volume && volume->node_id() == node && !schema::has_failed(*volume) &&
             volume->modify_index() == report.modify_index())
             apply_volume_report(context, *volume, report);
@@ -221,7 +217,7 @@ void record_claims(Context& context, const schema::Allocation& allocation) {
     for (const schema::VolumeBinding& binding :
          allocation.allocated_resources().shared().volumes()) {
         const auto volume =
-            borrowed_view(context.tables()).find<HostVolumes>(to_uuid(binding.volume_id()));
+            context.find<HostVolumes>(to_uuid(binding.volume_id()));
         if (!volume || !Uuid::from_raw(binding.claim_id())) continue;
         const auto stored = find_claim(context.tables(), job, allocation.name(), volume->name());
         if (stored && stored->volume_id() != volume->id()) continue;
@@ -241,9 +237,7 @@ void record_claims(Context& context, const schema::Allocation& allocation) {
 }
 
 void erase_claims(Context& context, const JobKey& job) {
-    std::vector<Uuid> ids;
-    for (const auto& claim : claims_of(context.tables(), job)) ids.push_back(to_uuid(claim->id()));
-    for (const Uuid& id : ids) context.write.erase<VolumeClaims>(id);
+    for (const auto& claim : copied(claims_of(context.tables(), job))) context.write.erase<VolumeClaims>(to_uuid(claim->id()));
 }
 
 std::span<const Applier> host_volume_appliers() {

@@ -6,6 +6,7 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/state/allocation_range.hpp"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/copied.hpp"
 
 namespace drover::state {
 
@@ -13,11 +14,8 @@ Result<void> apply_body(Context& context, const schema::JobRestart& body) {
     using schema::Allocation;
     const JobKey key{body.namespace_(), body.job_id()};
     const std::set<std::string_view> groups{body.groups().begin(), body.groups().end()};
-    std::vector<AllocationPtr> rows;
-    for (const AllocationPtr& row : allocations_of(context.tables(), key)) {
-        if (groups.empty() || groups.contains(row->body.task_group())) rows.push_back(row);
-    }
-    for (const AllocationPtr& row : rows) {
+    for (const AllocationPtr& row : copied(allocations_of(context.tables(), key))) {
+if (!groups.empty() && !groups.contains(row->body.task_group())) continue;
         const bool was_marked = row->body.job_restart() != 0;
         const bool restarts = !body.cancel() && !row->terminal() &&
                               (was_marked || row->client_status == ClientStatus::running);

@@ -11,16 +11,6 @@
 namespace drover::state {
 namespace {
 
-// As it is stored: the indexes are the servers' to say.
-template <class Row>
-std::shared_ptr<Row> indexed(const Row& wanted, const std::shared_ptr<const Row>& stored,
-                             std::uint64_t index) {
-    auto row = std::make_shared<Row>(wanted);
-    row->set_create_index(stored ? stored->create_index() : index);
-    row->set_modify_index(index);
-    return row;
-}
-
 bool is_over(const schema::Job& job) { return job.status() == "dead"; }
 
 tl::unexpected<Error> in_use(const std::string& what, const std::string& by,
@@ -120,15 +110,13 @@ Result<void> apply_body(Context& context, const schema::NodePoolChange& body) {
     if (name.empty() || is_built_in_pool(name)) {
         return fail(Errc::invalid_argument, "node pool " + quoted(name) + " cannot be changed");
     }
-    const auto* stored = context.tables().of<NodePools>().find(name);
-    context.write.put<NodePools>(
-        indexed(body.pool(), stored != nullptr ? stored->row : nullptr, context.index()));
+    context.upsert<NodePools>(body.pool());
     return {};
 }
 
 Result<void> apply_body(Context& context, const schema::NamespaceChange& body) {
     if (!body.has_namespace_()) return remove_namespace(context, body.remove());
-    const schema::Namespace& wanted = body.namespace_();
+    schema::Namespace wanted = body.namespace_();
     if (wanted.name().empty()) return fail(Errc::invalid_argument, "a namespace needs a name");
     if (!wanted.quota().empty() && !context.tables().of<Quotas>().contains(wanted.quota())) {
         return fail(Errc::invalid_argument,
@@ -136,7 +124,8 @@ Result<void> apply_body(Context& context, const schema::NamespaceChange& body) {
                         " does not exist: create it with `drover quota apply`, or leave it out");
     }
     const auto before = find_namespace(context.tables(), wanted.name());
-    context.write.put<Namespaces>(indexed(wanted, before, context.index()));
+    wanted.set_create_index(before ? before->create_index() : context.index());
+    context.put<Namespaces>(std::move(wanted));
     return {};
 }
 

@@ -10,8 +10,7 @@ namespace {
 
 void put_move(Context& context, schema::Move move) {
     if (move.create_index() == 0) move.set_create_index(context.index());
-    move.set_modify_index(context.index());
-    context.write.put<Moves>(std::make_shared<schema::Move>(std::move(move)));
+    context.put<Moves>(std::move(move));
 }
 
 // A surge can still be called off. An allocation that was told to migrate goes on to its target.

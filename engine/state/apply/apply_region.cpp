@@ -24,19 +24,7 @@ void put_replicated(Context& context, const typename Kind::Row& received) {
             context.tables().derived.accessors_by_secret.find(received.secret_id());
         if (owner != nullptr && *owner != Kind::key(received)) return;
     }
-    const auto* const stored = context.tables().of<Kind>().find(Kind::key(received));
-    auto row = std::make_shared<typename Kind::Row>(received);
-    row->set_create_index(stored != nullptr ? (*stored)->create_index() : context.index());
-    row->set_modify_index(context.index());
-    context.write.put<Kind>(std::move(row));
-}
-
-// Without this row, a replica that becomes the authority would accept a second ACL bootstrap.
-void close_bootstrap(Context& context) {
-    if (context.tables().of<AclBootstraps>().contains(OnlyRow::only)) return;
-    auto row = std::make_shared<schema::AclBootstrap>();
-    row->set_modify_index(context.index());
-    context.write.put<AclBootstraps>(std::move(row));
+    context.upsert<Kind>(received);
 }
 
 }  // namespace
@@ -53,10 +41,9 @@ Result<void> apply_body(Context& context, const schema::RegionChange& body) {
         for (const auto* row : global_rows_of<Kind>(body.rows()))
             put_replicated<Kind>(context, *row);
     });
-    if (!body.rows().tokens().empty()) close_bootstrap(context);
-    auto row = std::make_shared<schema::Region>(body.region());
-    row->set_modify_index(context.index());
-    context.write.put<OwnRegion>(std::move(row));
+    // Without this row, a replica that becomes the authority would accept a second ACL bootstrap.
+if (!body.rows().tokens().empty() && !context.find<AclBootstraps>(OnlyRow::only)) context.put<AclBootstraps>({});
+context.put<OwnRegion>(body.region());
     return {};
 }
 

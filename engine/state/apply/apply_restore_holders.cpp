@@ -105,12 +105,6 @@ void keep_attachments(Context& context, const Tables& before, const Tables& snap
     }
 }
 
-template <class Kind, class Row>
-void keep_row(Context& context, Row row) {
-    row.set_modify_index(context.index());
-    context.write.put<Kind>(std::make_shared<Row>(std::move(row)));
-}
-
 // Without its row, the storage could be registered again and get a second writer.
 void keep_volume(Context& context, const Tables& before, const schema::CsiVolume& volume) {
     SOMETIMES("state.restore_keeps_later_volume");
@@ -118,8 +112,8 @@ void keep_volume(Context& context, const Tables& before, const schema::CsiVolume
         context.write.erase<CsiOperations>(to_uuid(creation->id()));
     const auto home = find_namespace(before, volume.namespace_());
     if (home && !find_namespace(context.tables(), home->name()))
-        keep_row<Namespaces>(context, *home);
-    keep_row<CsiVolumes>(context, volume);
+        context.put<Namespaces>(*home);
+    context.put<CsiVolumes>(volume);
 }
 
 // If the snapshot has no key to which the secrets could move, the newest kept key becomes active.
@@ -132,7 +126,7 @@ void keep_root_keys(Context& context, const Tables& before, const std::set<Uuid>
         if (is_only_key) SOMETIMES("state.restore_activates_kept_key");
         if (is_only_key && ids.size() > 1) SOMETIMES("state.restore_chooses_among_kept_keys");
         outdated.set_state(is_only_key ? "active" : "rekeying");
-        keep_row<RootKeys>(context, std::move(outdated));
+        context.put<RootKeys>(std::move(outdated));
     }
 }
 

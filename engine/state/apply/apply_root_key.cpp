@@ -6,6 +6,8 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/variable.pb.h"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/copied.hpp"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/sealed_volumes.hpp"
 #include "engine/state/sealed_secrets.hpp"
 
@@ -14,20 +16,14 @@ namespace {
 
 using Change = schema::RootKeyChange;
 
-void put_with_state(Context& context, const schema::RootKey& key, const char* state) {
-    auto row = std::make_shared<schema::RootKey>(key);
-    row->set_state(state);
-    if (row->create_index() == 0) row->set_create_index(context.index());
-    row->set_modify_index(context.index());
-    context.write.put<RootKeys>(std::move(row));
+void put_with_state(Context& context, schema::RootKey key, const char* state) {
+key.set_state(state);
+if (key.create_index() == 0) key.set_create_index(context.index());
+context.put<RootKeys>(std::move(key));
 }
 
 std::vector<RootKeys::Pointer> keys_in(const Tables& tables, std::string_view state) {
-    std::vector<RootKeys::Pointer> found;
-    for (const RootKeys::Pointer& key : tables.of<RootKeys>().all()) {
-        if (key->state() == state) found.push_back(key);
-    }
-    return found;
+    return copied(tables.of<RootKeys>().all(), [&](const auto& key) { return key.state() == state; });
 }
 
 void activate(Context& context, const schema::RootKey& key, bool full) {
@@ -56,17 +52,12 @@ Result<void> add(Context& context, const Change& change) {
 
 // A scan of all variables is acceptable, because a key is retired only about once a month.
 bool seals_a_variable(const Tables& tables, const schema::RootKey& key) {
-    for (const auto& variable : tables.of<Variables>().all()) {
-        if (variable->key_id() == key.id()) return true;
-    }
-    return false;
+    return std::ranges::any_of(tables.of<Variables>().all(), [&](const auto& variable) { return variable->key_id() == key.id(); });
 }
 
 AuthMethods::Pointer method_sealed_by(const Tables& tables, const schema::RootKey& key) {
     for (const AuthMethods::Pointer& method : tables.of<AuthMethods>().all()) {
-        for (const schema::SealedSecret* secret : sealed_secrets_of(*method)) {
-            if (secret->key_id() == key.id()) return method;
-        }
+        if (has_secret_sealed_by(*method, key.id())) return method;
     }
     return nullptr;
 }
@@ -83,11 +74,8 @@ AllocationPtr maybe_signed_for(const Tables& tables, const schema::RootKey& key)
     for (const AllocationPtr& row : tables.of<Allocations>().all()) {
         if (row->client_terminal() || !row->job || row->body.create_index() > key.modify_index())
             continue;
-        for (const schema::TaskGroup& group : row->job->task_groups()) {
-            if (group.name() == row->body.task_group() &&
-                std::ranges::any_of(group.tasks(), is_given_an_identity))
-                return row;
-        }
+        const schema::TaskGroup* const group = indexed_group(row->job, row->body.task_group());
+if (group != nullptr && std::ranges::any_of(group->tasks(), is_given_an_identity)) return row;
     }
     return nullptr;
 }
@@ -129,9 +117,8 @@ Result<void> apply_body(Context& context, const schema::RootKeyChange& body) {
     if (body.has_add()) return add(context, body);
     // Exactly one of these four IDs is set.
     const Uuid id = to_uuid(body.activate() + body.retire() + body.remove() + body.rewrap().id());
-    const auto* const found = context.tables().of<RootKeys>().find(id);
-    if (found == nullptr) return fail(Errc::not_found, "root key not found: " + id.text());
-    const RootKeys::Pointer key = found->row;
+    const auto key = context.find<RootKeys>(id);
+if (!key) return fail(Errc::not_found, "root key not found: " + id.text());
     if (body.has_remove()) return remove(context, *key, body.force());
     if (body.has_activate() && key->state() == "prepublished") {
         // Move the publish time up to now: the previous key has signed until now, which after an

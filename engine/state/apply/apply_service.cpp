@@ -8,6 +8,7 @@
 #include "engine/schema/objects/services.hpp"
 #include "engine/schema/objects/statuses.hpp"
 #include "engine/state/apply/apply.hpp"
+#include "engine/state/copied.hpp"
 #include "engine/state/rules/catalog.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/view.hpp"
@@ -38,8 +39,7 @@ bool is_same_place(const Instance& one, const Instance& other) {
 }
 
 void put_instance(Context& context, Instance instance) {
-    const auto* const found = context.tables().of<Services>().find(Services::key(instance));
-    const Instance* const stored = found != nullptr ? found->row.get() : nullptr;
+    const auto stored = context.find<Services>(Services::key(instance));
     if (instance.health() == Instance::UNCHANGED) {
         instance.set_health(stored != nullptr ? stored->health() : Instance::PENDING);
     }
@@ -51,14 +51,6 @@ void put_instance(Context& context, Instance instance) {
     instance.set_modify_index(stays ? stored->modify_index() : context.index());
     instance.set_changed_index(context.index());
     context.write.put<Services>(std::make_shared<const Instance>(std::move(instance)));
-}
-
-std::vector<InstanceKey> instance_keys(const Context& context, const Uuid& allocation) {
-    std::vector<InstanceKey> keys;
-    for (const Services::Pointer& one : instances_of(context.tables(), allocation)) {
-        keys.push_back(Services::key(*one));
-    }
-    return keys;
 }
 
 }  // namespace
@@ -80,7 +72,8 @@ void register_services(Context& context, const AllocationRow& row,
         InstanceKey key = Services::key(one);
         offered.insert_or_assign(std::move(key), std::move(one));
     }
-    for (const InstanceKey& key : instance_keys(context, row.id)) {
+    for (const auto& stored : copied(instances_of(context.tables(), row.id))) {
+const InstanceKey key = Services::key(*stored);
         if (!offered.contains(key)) erase_instance(context, key);
     }
     for (auto& [key, one] : offered) put_instance(context, std::move(one));
@@ -93,12 +86,12 @@ void review_services(Context& context, const AllocationRow& row) {
 
 void deregister_services(Context& context, const Uuid& allocation) {
     if (context.tables().of<Services>().size() == 0) return;
-    for (const InstanceKey& key : instance_keys(context, allocation)) erase_instance(context, key);
+    for (const auto& stored : copied(instances_of(context.tables(), allocation))) erase_instance(context, Services::key(*stored));
 }
 
 void deregister_services_of_node(Context& context, const Uuid& node) {
     if (context.tables().of<Services>().size() == 0) return;
-    for (const AllocationPtr& row : borrowed_view(context.tables()).allocations_on(node)) {
+    for (const AllocationPtr& row : context.view().allocations_on(node)) {
         deregister_services(context, row->id);
     }
 }

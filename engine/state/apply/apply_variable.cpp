@@ -61,10 +61,9 @@ Result<void> set(Context& context, const Change& change, const schema::Variable*
 Result<void> release(Context& context, const schema::Variable* stored) {
     if (stored == nullptr) return fail(Errc::not_found, "variable doesn't exist");
     if (!stored->has_lock()) return fail(Errc::conflict, "variable doesn't hold a lock");
-    auto row = std::make_shared<schema::Variable>(*stored);
-    row->clear_lock();
-    row->set_modify_index(context.index());
-    context.write.put<Variables>(std::move(row));
+    schema::Variable row = *stored;
+row.clear_lock();
+context.put<Variables>(std::move(row));
     return {};
 }
 
@@ -83,8 +82,7 @@ Result<void> rekey(Context& context, const Change& change, const schema::Variabl
 
 Result<void> apply_body(Context& context, const schema::VariableChange& body) {
     const Variables::Key key = Variables::key(body.variable());
-    const auto* const found = context.tables().of<Variables>().find(key);
-    const Variables::Pointer stored = found != nullptr ? found->row : nullptr;
+    const auto stored = context.find<Variables>(key);
     if (auto won = check_race(body, stored.get()); !won) return won;
     switch (body.operation()) {
         case Change::SET:

@@ -12,12 +12,6 @@ namespace drover::state {
 
 namespace {
 
-template <class Pointer, class Tree, class Key>
-Pointer row_or_null(const Tree& tree, const Key& key) {
-    const auto* row = tree.find(key);
-    return row != nullptr ? Pointer{*row} : nullptr;
-}
-
 template <class Tree>
 auto of_job(const Tree& tree, const JobKey& key) {
     Uuid greatest;
@@ -57,16 +51,6 @@ Result<void> check_id(const char* what, const std::string& raw) {
     if (Uuid::from_raw(raw)) return {};
     return fail(Errc::invalid_argument, std::string{what} + " needs an ID of 16 bytes; it has " +
                                             std::to_string(raw.size()));
-}
-
-JobPtr Context::job(const JobKey& key) const {
-    return row_or_null<JobPtr>(tables().of<Jobs>(), key);
-}
-NodePtr Context::node(const Uuid& id) const {
-    return row_or_null<NodePtr>(tables().of<Nodes>(), id);
-}
-AllocationPtr Context::allocation(const Uuid& id) const {
-    return row_or_null<AllocationPtr>(tables().of<Allocations>(), id);
 }
 
 const schema::Deployment* Context::deployment(const Uuid& id) const {

@@ -119,7 +119,7 @@ void grant_in_group(Context& context, const JobPtr& job, const std::string& name
         return std::tuple{row->body.restart_wish(), row->id};
     });
     if (context.tables().feature_level >= holders_level) {
-        if (!budget) budget.emplace(borrowed_view(context.tables()), job, Disruption::restart);
+        if (!budget) budget.emplace(context.view(), job, Disruption::restart);
         pass_on_slots(context, turns, *budget);
         prefer_leaving(context, *job, turns.waiting);
         budget->sort(turns.waiting);
@@ -166,9 +166,9 @@ bool TurnRecords::contains(const AllocationRow& row) {
 
 void grant_turns(Context& context, const JobKey& key) {
     const JobPtr job = context.job(key);
-    if (!job || is_held(borrowed_view(context.tables()))) return;
+    if (!job || is_held(context.view())) return;
     std::map<std::string, GroupTurns> groups;
-    const StateView view = borrowed_view(context.tables());
+    const StateView view = context.view();
     for (const AllocationPtr& row : view.allocations_of(key)) {
         const std::uint64_t request_id = row->body.restart_wish();
         if (request_id == 0 || row->body.job_create_index() != job->create_index()) continue;

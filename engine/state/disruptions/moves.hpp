@@ -6,6 +6,7 @@
 
 #include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/rebalance.pb.h"
+#include "engine/state/copied.hpp"
 #include "engine/state/tables.hpp"
 
 namespace drover::state {
@@ -17,8 +18,7 @@ inline constexpr std::uint32_t moves_max = 10'000;  // in one rebalance
 }
 
 [[nodiscard]] inline std::vector<Moves::Pointer> moves_in_order(const Tables& tables) {
-    std::vector<Moves::Pointer> moves;
-    for (const auto& row : tables.of<Moves>().all()) moves.push_back(row);
+    std::vector<Moves::Pointer> moves = copied(tables.of<Moves>().all());
     std::ranges::sort(moves, {}, &schema::Move::position);
     return moves;
 }

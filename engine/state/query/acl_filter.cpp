@@ -6,11 +6,9 @@ namespace drover::state {
 
 using Capability = acl::NamespaceCapability;
 
-std::string_view namespace_of_target(const schema::ScalingPolicy& policy) {
-    for (const auto& pair : policy.target()) {
-        if (pair.key() == "Namespace") return pair.value();
-    }
-    return {};
+std::string_view target_of(const schema::ScalingPolicy& policy, std::string_view key) {
+const auto found = std::ranges::find(policy.target(), key, &schema::StringPair::key);
+return found == policy.target().end() ? std::string_view{} : std::string_view{found->value()};
 }
 
 bool AclFilter::allows(const schema::Job& row) const {

@@ -82,7 +82,10 @@ private:
     bool shows_whole_jobs_;
 };
 
-// The namespace that a scaling policy's target names.
-[[nodiscard]] std::string_view namespace_of_target(const schema::ScalingPolicy& policy);
+// Returns a member of a scaling policy's target, or an empty string.
+[[nodiscard]] std::string_view target_of(const schema::ScalingPolicy& policy, std::string_view key);
+[[nodiscard]] inline std::string_view namespace_of_target(const schema::ScalingPolicy& policy) {
+return target_of(policy, "Namespace");
+}
 
 }  // namespace drover::state

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/pattern.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
 #include "engine/state/query/filter_literals.hpp"
 
@@ -229,15 +230,10 @@ private:
         return rest_of_selector(take_value("a selector"));
     }
 
-    // An unquoted value may look like a selector, such as 1.5 or web.example.com.
-    static std::string dotted(const std::vector<std::string>& parts) {
-        std::string text = parts.front();
-        for (std::size_t i = 1; i < parts.size(); ++i) text.append(".").append(parts[i]);
-        return text;
-    }
     std::string take_operand(const char* what = "a value") {
         if (token_.kind == Token::Kind::text) return take_value(what);
-        return dotted(rest_of_selector(take_value(what)));
+        // An unquoted value may look like a selector, such as 1.5 or web.example.com.
+return drover::joined(rest_of_selector(take_value(what)), ".");
     }
     std::string take_pattern() {
         if (token_.kind == Token::Kind::text) token_.value = token_.pattern;
@@ -251,7 +247,7 @@ private:
         if (!is_text) first = rest_of_selector(first.front());
         const bool negative = takes("not");
         if (takes("in"))
-            return turned_if(negative, make({Kind::contains, {}, take_selector(), dotted(first)}));
+            return turned_if(negative, make({Kind::contains, {}, take_selector(), drover::joined(first, ".")}));
         if (is_text && !is_pointer) refuse("in");
         if (is_pointer) first = pointer(first.front());
         return turned_if(negative, operation(std::move(first), negative));

@@ -19,8 +19,6 @@ std::string fence_remedy(const Uuid& node) {
     return "; if it is off, run `drover node fence " + node.text() + "`";
 }
 
-bool has_one_name_per_node(const AllocationRow& row) { return runs_on_every_node(*row.job); }
-
 schema::NameUse name_use_of(const StateView& view, const AllocationRow& row) {
     const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
     const bool is_extra =
@@ -33,7 +31,7 @@ schema::NameUse name_use_of(const StateView& view, const AllocationRow& row) {
 
 AllocationPtr earlier_holder(const StateView& view, const AllocationRow& row) {
     const AllocationsByName& ending = view.tables().derived.ending_by_name;
-    if (ending.empty() || row.client_status == ClientStatus::running || has_one_name_per_node(row))
+    if (ending.empty() || row.client_status == ClientStatus::running || runs_on_every_node(*row.job))
         return nullptr;
     const auto candidates = owned(ending, name_hash(row));
     for (auto at = candidates.begin(); at != candidates.end(); ++at) {
@@ -66,7 +64,7 @@ UnconfirmedNodes::Pointer unconfirmed_holder(const StateView& view, const Alloca
     const auto key = [](const auto& one) { return decltype(job){one.namespace_(), one.id()}; };
     for (const auto& node : nodes.all()) {
         if (is_exclusive && node->may_hold_any_volume()) return node;
-        if (has_one_name_per_node(row) || to_uuid(node->id()) == row.node_id) continue;
+        if (runs_on_every_node(*row.job) || to_uuid(node->id()) == row.node_id) continue;
         if ((runs_alone && node->may_run_any_job()) ||
             ((needs_name || runs_alone) && std::ranges::binary_search(node->jobs(), job, {}, key)))
             return node;

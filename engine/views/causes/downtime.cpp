@@ -1,7 +1,9 @@
 #include "engine/views/causes/downtime.hpp"
 
 #include <algorithm>
+#include <ranges>
 
+#include "engine/state/copied.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/serving.hpp"
 
@@ -16,11 +18,9 @@ struct DesiredRun {
 
 DesiredRun desired_run(const state::StateView& view, const state::JobPtr& job,
                        std::string_view group) {
-    std::vector<state::JobPtr> versions;
-    for (const state::JobPtr& one : view.job_versions(state::key_of(*job))) versions.push_back(one);
-    std::ranges::sort(versions, std::greater{}, [](const auto& one) { return one->version(); });
+    const std::vector<state::JobPtr> versions = state::copied(view.job_versions(state::key_of(*job)));
     DesiredRun run{WallTime{job->submit_time()}};
-    for (const state::JobPtr& version : versions) {
+    for (const state::JobPtr& version : std::views::reverse(versions)) {
         const schema::TaskGroup* const spec = state::indexed_group(version, group);
         if (version->stop() || spec == nullptr || spec->count() <= 0) return {run.began, true};
         run = {WallTime{version->submit_time()}, version->version() == 0};

@@ -15,12 +15,6 @@ void show_scale(const ReadContext& context) {
     *context.response.mutable_job_scale() = scale_status(context.view, *job);
 }
 
-std::string_view target_of(const schema::ScalingPolicy& policy, std::string_view key) {
-    const auto found =
-        std::ranges::find_if(policy.target(), [key](const auto& one) { return one.key() == key; });
-    return found == policy.target().end() ? std::string_view{} : std::string_view{found->value()};
-}
-
 // The type is matched by prefix, so "vertical" selects both vertical types.
 void list_policies(const ReadContext& context) {
     const schema::ListScalingPolicies& options = context.query.list_scaling_policies();
