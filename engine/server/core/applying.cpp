@@ -13,8 +13,8 @@ namespace {
 constexpr std::size_t many_entries = 256;
 
 // The proposer has decoded its own entry in propose(). Every other server decodes it here.
-control::EntryPtr command_of(Step& step, const raft::Entry& entry, const ProposalTracker& slots) {
-    if (control::EntryPtr own = slots.entry_at(entry)) return own;
+control::EntryPtr command_of(StepContext& step, const raft::Entry& entry) {
+    if (control::EntryPtr own = step.proposals.entry_at(entry)) return own;
     auto parsed = std::make_shared<schema::Entry>();
     const std::string_view bytes = entry.payload();
     const schema::Decoded decoded = schema::decode(bytes, *parsed);
@@ -48,19 +48,19 @@ bool Server::Core::is_watched() const { return leadership_ || requests_.table().
 void Server::Core::apply_one(StepContext& step, const raft::Entry& entry) {
     const std::uint64_t index = entry.index.value();
     snapshots_.applied(entry.payload().size());
-    WritePath::retry_disproved(step, requests_, entry.term);
+    retry_disproved(step, requests_, entry.term);
     const bool is_conf_change = entry.kind == raft::EntryKind::conf_change;
     if (!is_conf_change && !entry.payload().empty()) return apply_command(step, entry);
     again_ = again_ || leadership_.has_value();
     if (is_conf_change) return apply_conf_change(step, entry);
     state_.apply_empty(index);
     if (leadership_) leadership_->leader().applied_empty(index);
-    writes_.applied_empty(step, requests_, entry);
+    settle_entry(step, requests_, entry);
 }
 
 void Server::Core::apply_command(StepContext& step, const raft::Entry& entry) {
     const std::uint64_t index = entry.index.value();
-    const control::EntryPtr command = command_of(step, entry, writes_.proposals());
+    const control::EntryPtr command = command_of(step, entry);
     if (!command) {
         return halt(step, "entry " + std::to_string(index) +
                               " cannot be read; restore this server from its peers");
@@ -87,7 +87,7 @@ void Server::Core::apply_command(StepContext& step, const raft::Entry& entry) {
     // Any other entry may have given the leader something to do. Expiries have their own deadline.
     if (leadership_ && (!holds_secrets(*command) || leadership_->leader().broker().has_work()))
         again_ = true;
-    writes_.applied(step, requests_, acting_leader(), entry, *command, result);
+    settle_command(step, requests_, acting_leader(), entry, *command, result);
     if (!result.changes.of<state::Servers>().empty()) servers_changed(step);
     reads_.applied(step, entry, *command, std::move(result.changes));
     if (!command->has_change_feature_level()) return;
@@ -111,7 +111,7 @@ void Server::Core::apply_conf_change(StepContext& step, const raft::Entry& entry
     requests_.parked().changed(changes);
     if (leadership_) leadership_->leader().applied_empty(entry.index.value());
     servers_changed(step);
-    writes_.applied_conf_change(step, requests_, entry, change->context, outcome);
+    settle_conf_change(step, requests_, entry, change->context, outcome);
     if (members_.conf_changed(step.now, before.contains(raft_.id()), raft_, view()))
         requests_.refuse_waiting(step);
 }
@@ -137,7 +137,7 @@ void Server::Core::install(StepContext& step, const raft::Snapshot& snapshot) {
     reads_.state_replaced(view());
     snapshots_.installed(snapshot.meta.index, snapshot.data);
     members_.snapshot_installed(group());
-    writes_.log_replaced(step, requests_, snapshots_.index());
+    log_replaced(step, requests_, snapshots_.index());
     requests_.state_replaced();
     servers_changed(step);
 }

@@ -11,7 +11,7 @@
 
 namespace drover::server {
 
-Result<raft::Receipt> Leadership::take_out(StepContext& step, ProposalTracker& proposals,
+Result<raft::Receipt> Leadership::take_out(StepContext& step,
                                            const Removal& removal, std::optional<RequestKey> asked,
                                            const std::string& request_id) {
     const raft::RaftId id = removal.id;
@@ -35,20 +35,20 @@ Result<raft::Receipt> Leadership::take_out(StepContext& step, ProposalTracker& p
         }
         if (!member && asked) entry->set_request_id(change.context);
         control::seal(*entry);
-        const auto noted = propose(step, proposals, entry, member ? std::nullopt : asked);
+        const auto noted = propose(step, entry, member ? std::nullopt : asked);
         if (!noted || !member) return noted;
     }
     const auto receipt = step.raft.propose_conf_change(step.now, change);
-    if (receipt && asked) proposals.put(*receipt, nullptr, asked);
+    if (receipt && asked) step.proposals.put(*receipt, nullptr, asked);
     return receipt;
 }
 
 // What is refused comes up again.
-void Leadership::steer_members(StepContext& step, ProposalTracker& proposals) {
+void Leadership::steer_members(StepContext& step) {
     const auto change = [&](const std::optional<MemberChange>& wanted) {
         if (!wanted) return;
         if (wanted->kind == raft::ConfChangeKind::remove) {
-            (void)take_out(step, proposals,
+            (void)take_out(step,
                            {Removal::Way::row_first, wanted->id, wanted->departure});
             return;
         }

@@ -122,7 +122,7 @@ private:
     AccessControl access_;
     OpenRequests requests_;
     ReadPath reads_;  // it copies prng_ after requests_ has drawn, so no number is used twice
-    WritePath writes_;
+    ProposalTracker proposals_;
     Planning planning_;
     std::optional<Leadership> leadership_;
     Snapshots snapshots_;

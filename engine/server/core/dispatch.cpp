@@ -27,7 +27,7 @@ void Server::Core::route(StepContext& step, RequestKey key) {
         case Route::Way::read:
             return requests_.ask_read_index(step, key);
         case Route::Way::write:
-            return writes_.execute(step, requests_, *leadership_, key);
+            return execute_write(step, requests_, *leadership_, key);
         case Route::Way::hand_over:
             return hand_over(step, requests_, key);
         case Route::Way::name_leader:

@@ -4,14 +4,13 @@
 #include <utility>
 
 #include "engine/base/sometimes.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::server {
 namespace {
 
 bool nothing_was_proposed(const schema::Response& response) {
-    if (!response.has_failure()) return false;
-    const auto code = static_cast<Errc>(response.failure().code());
-    return code == Errc::not_leader || code == Errc::no_leader;
+    return schema::has_failed_with(response, Errc::not_leader) || schema::has_failed_with(response, Errc::no_leader);
 }
 
 void time_out_by(Requests& requests, RequestKey key, Instant latest) {

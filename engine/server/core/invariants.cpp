@@ -12,7 +12,7 @@ BrokenInvariant Server::Core::broken_invariant() const {
     if (view().applied_index() > raft_.commit_index().value())
         return "the state holds an entry that is not committed";
     if (auto broken = requests_.broken_invariant()) return broken;
-    if (auto broken = writes_.proposals().broken_invariant(requests_.table())) return broken;
+    if (auto broken = proposals_.broken_invariant(requests_.table())) return broken;
     if (!leadership_) return std::nullopt;
     if (!raft_.leads() || leadership_->term() != raft_.term())
         return "the leader's work has outlived its term";

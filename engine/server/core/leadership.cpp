@@ -75,17 +75,17 @@ Instant Leadership::next_deadline() const {
     return next;
 }
 
-void Leadership::work(StepContext& step, ProposalTracker& proposals, Planning& planning) {
-    steer_members(step, proposals);
-    raise_level(step, proposals);
+void Leadership::work(StepContext& step, Planning& planning) {
+    steer_members(step);
+    raise_level(step);
     // What is not proposed now is due again later.
     for (const auto& entry : expiries_.due(step.view(), step.now, step.mint()))
-        (void)propose(step, proposals, entry, std::nullopt);
+        (void)propose(step, entry, std::nullopt);
     while (true) {
         control::Orders orders = leader_.work(step.view(), step.moment());
         if (orders.empty()) return;
         for (const control::EntryPtr& entry : orders.proposals) {
-            if (!propose(step, proposals, entry, std::nullopt))
+            if (!propose(step, entry, std::nullopt))
                 leader_.refused(entry, step.moment());
         }
         if (orders.plan) planning.order_plan(step, leader_, term_, *orders.plan);
@@ -104,7 +104,7 @@ const char* Leadership::reason_to_hold(const StepContext& step,
     return nullptr;
 }
 
-Result<raft::Receipt> Leadership::propose(StepContext& step, ProposalTracker& proposals,
+Result<raft::Receipt> Leadership::propose(StepContext& step,
                                           const control::EntryPtr& drafted,
                                           std::optional<RequestKey> request) {
     // The leader has decided on a state that is about to be replaced.
@@ -126,7 +126,7 @@ Result<raft::Receipt> Leadership::propose(StepContext& step, ProposalTracker& pr
     }
     const auto receipt = step.raft.propose(step.now, raft::SharedBytes{std::move(payload)});
     if (!receipt) return receipt;
-    proposals.put(*receipt, entry, request);
+    step.proposals.put(*receipt, entry, request);
     leader_.proposed(receipt->index.value(), entry);
     if (entry->has_restore_state()) restore_index_ = receipt->index.value();
     return receipt;
@@ -173,7 +173,7 @@ void Leadership::on(const PlanResponse& response) {
 // A new cluster begins at the level that all of its servers support: there is nothing yet that
 // going back could lose. From then on it rises at an operator's word, or where the configuration
 // says so.
-void Leadership::raise_level(StepContext& step, ProposalTracker& proposals) {
+void Leadership::raise_level(StepContext& step) {
     if (!next_level_check_ || step.now < *next_level_check_) return;
     next_level_check_.reset();
     if (step.view().feature_level() != 0 && !step.config.finalize_upgrades) return;
@@ -184,7 +184,7 @@ void Leadership::raise_level(StepContext& step, ProposalTracker& proposals) {
     const auto entry = control::new_entry(step.mint());
     entry->mutable_change_feature_level()->set_level(*level);
     control::seal(*entry);
-    if (!propose(step, proposals, entry, std::nullopt))
+    if (!propose(step, entry, std::nullopt))
         next_level_check_ = step.now + level_retry_interval;
 }
 

@@ -14,7 +14,6 @@
 #include "engine/server/members/member_reconciler.hpp"
 #include "engine/server/members/removal.hpp"
 #include "engine/server/tracking/expiries.hpp"
-#include "engine/server/tracking/proposal_tracker.hpp"
 
 namespace drover::server {
 
@@ -26,16 +25,16 @@ public:
     [[nodiscard]] const char* reason_to_hold(const StepContext& step,
                                              const schema::Request& request) const;
     // `request` is empty for the leader's own entries.
-    [[nodiscard]] Result<raft::Receipt> propose(StepContext& step, ProposalTracker& proposals,
+    [[nodiscard]] Result<raft::Receipt> propose(StepContext& step,
                                                 const control::EntryPtr& drafted,
                                                 std::optional<RequestKey> request);
-    [[nodiscard]] Result<raft::Receipt> take_out(StepContext& step, ProposalTracker& proposals,
+    [[nodiscard]] Result<raft::Receipt> take_out(StepContext& step,
                                                  const Removal& removal,
                                                  std::optional<RequestKey> asked = std::nullopt,
                                                  const std::string& request_id = {});
 
     // Proposes what is due: changes of members and of the level, expiries, and the leader's orders.
-    void work(StepContext& step, ProposalTracker& proposals, Planning& planning);
+    void work(StepContext& step, Planning& planning);
     [[nodiscard]] Instant next_deadline() const;
 
     void applied(const StepContext& step, std::uint64_t index, const schema::Entry& command,
@@ -51,8 +50,8 @@ public:
     [[nodiscard]] const control::Autopilot& autopilot() const { return steering_.autopilot(); }
 
 private:
-    void steer_members(StepContext& step, ProposalTracker& proposals);
-    void raise_level(StepContext& step, ProposalTracker& proposals);
+    void steer_members(StepContext& step);
+    void raise_level(StepContext& step);
 
     raft::Term term_;
     control::Leader leader_;

@@ -8,6 +8,7 @@
 #include "engine/server/members/group_membership.hpp"
 #include "engine/server/snapshots/applied_state.hpp"
 #include "engine/server/step.hpp"
+#include "engine/server/tracking/proposal_tracker.hpp"
 
 namespace drover::server {
 
@@ -16,6 +17,8 @@ struct StepContext : Step {
     raft::Raft& raft;
     const AppliedState& state;  // only Server::Core applies entries
     GroupMembership& members;
+    // They outlive the leadership that made them, because a later leader may still commit them.
+    ProposalTracker& proposals;
     Prng& ids;
     std::uint64_t& last_work;
 

@@ -178,9 +178,64 @@ Result<LeaderDraft> draft_write(StepContext& step, control::Leader& leader, cons
                            {step.config, step.view(), leader, step.mint(), can_catch_up});
 }
 
+void propose_write(StepContext& step, OpenRequests& requests, Leadership& leadership,
+                        RequestKey key, const control::EntryPtr& entry) {
+    const Pending& pending = requests.at(key);
+    // A heartbeat counts from its arrival, because its request may time out before the commit.
+    const auto node = Uuid::from_raw(pending.request->update_node_status().node_id());
+    if (node) leadership.leader().postpone_expiry(*node, step.now);
+    const auto receipt = leadership.propose(step, entry, key);
+    if (receipt) {
+        requests.table().move(key, Phase::proposed);
+        if (std::holds_alternative<PeerTicket>(pending.origin))
+            step.raft.expedite_commit(receipt->index);
+    } else if (receipt.error().code == Errc::unsupported && step.view().feature_level() == 0) {
+        requests.hold(step, key, receipt.error());  // a new cluster is about to agree on its level
+    } else if (receipt.error().code == Errc::unsupported ||
+               receipt.error().code == Errc::invalid_argument) {
+        requests.refuse(step, key, receipt.error());
+    } else if (receipt.error().code == Errc::overloaded) {
+        requests.refuse(step, key,
+                        {Errc::overloaded, "too much is waiting to be committed; try again later"});
+    } else {
+        requests.hold(step, key);
+    }
+}
+
+void remove_peer(StepContext& step, OpenRequests& requests, Leadership& leadership,
+                            RequestKey key) {
+    requests.table().take_up(key);
+    Pending& pending = requests.at(key);
+    const auto removal = decide_removal(step.group(), step.now, *pending.request);
+    if (!removal) return requests.refuse(step, key, removal.error());
+    if (removal->way == Removal::Way::done) {
+        SOMETIMES("server.peer_already_removed");
+        return answer_done(step, requests, key);
+    }
+    std::optional<Error> why = removal->why;
+    if (removal->way == Removal::Way::hand_over) {
+        SOMETIMES("server.leader_hands_over_before_removal");
+        // A transfer takes less time than the election that would follow the removal.
+        const auto successor = best_successor(step.raft);
+        if (successor) (void)step.raft.transfer_leadership(step.now, *successor);
+        why = {Errc::conflict,
+               "the leader would be removed, and no other voter can be reached to take over; start "
+               "one, then try again"};
+    }
+    if (!why) {
+        const auto receipt =
+            leadership.take_out(step, *removal, key, pending.request->request_id());
+        if (receipt) return requests.table().move(key, Phase::proposed);
+        why = receipt.error();
+    }
+    // Another change or a transfer is under way, so the removal is retried until its deadline.
+    requests.hold(step, key, std::move(why));
+    pending.hold_until = pending.deadline;
+}
+
 }  // namespace
 
-void WritePath::execute(StepContext& step, OpenRequests& requests, Leadership& leadership,
+void execute_write(StepContext& step, OpenRequests& requests, Leadership& leadership,
                         RequestKey key) {
     Pending& pending = requests.at(key);
     const RequestPtr request = pending.request;
@@ -226,73 +281,16 @@ void WritePath::execute(StepContext& step, OpenRequests& requests, Leadership& l
     if (request->check_only())
         return pending.has_caught_up ? answer_check(step, requests, key, *entry) : catch_up();
     if (drafted->must_catch_up) return catch_up();
-    propose(step, requests, leadership, key, entry);
+    propose_write(step, requests, leadership, key, entry);
 }
 
-void WritePath::propose(StepContext& step, OpenRequests& requests, Leadership& leadership,
-                        RequestKey key, const control::EntryPtr& entry) {
-    const Pending& pending = requests.at(key);
-    // A heartbeat counts from its arrival, because its request may time out before the commit.
-    const auto node = Uuid::from_raw(pending.request->update_node_status().node_id());
-    if (node) leadership.leader().postpone_expiry(*node, step.now);
-    const auto receipt = leadership.propose(step, proposals_, entry, key);
-    if (receipt) {
-        requests.table().move(key, Phase::proposed);
-        if (std::holds_alternative<PeerTicket>(pending.origin))
-            step.raft.expedite_commit(receipt->index);
-    } else if (receipt.error().code == Errc::unsupported && step.view().feature_level() == 0) {
-        requests.hold(step, key, receipt.error());  // a new cluster is about to agree on its level
-    } else if (receipt.error().code == Errc::unsupported ||
-               receipt.error().code == Errc::invalid_argument) {
-        requests.refuse(step, key, receipt.error());
-    } else if (receipt.error().code == Errc::overloaded) {
-        requests.refuse(step, key,
-                        {Errc::overloaded, "too much is waiting to be committed; try again later"});
-    } else {
-        requests.hold(step, key);
-    }
-}
-
-void WritePath::remove_peer(StepContext& step, OpenRequests& requests, Leadership& leadership,
-                            RequestKey key) {
-    requests.table().take_up(key);
-    Pending& pending = requests.at(key);
-    const auto removal = decide_removal(step.group(), step.now, *pending.request);
-    if (!removal) return requests.refuse(step, key, removal.error());
-    if (removal->way == Removal::Way::done) {
-        SOMETIMES("server.peer_already_removed");
-        return answer_done(step, requests, key);
-    }
-    std::optional<Error> why = removal->why;
-    if (removal->way == Removal::Way::hand_over) {
-        SOMETIMES("server.leader_hands_over_before_removal");
-        // A transfer takes less time than the election that would follow the removal.
-        const auto successor = best_successor(step.raft);
-        if (successor) (void)step.raft.transfer_leadership(step.now, *successor);
-        why = {Errc::conflict,
-               "the leader would be removed, and no other voter can be reached to take over; start "
-               "one, then try again"};
-    }
-    if (!why) {
-        const auto receipt =
-            leadership.take_out(step, proposals_, *removal, key, pending.request->request_id());
-        if (receipt) return requests.table().move(key, Phase::proposed);
-        why = receipt.error();
-    }
-    // Another change or a transfer is under way, so the removal is retried until its deadline.
-    requests.hold(step, key, std::move(why));
-    pending.hold_until = pending.deadline;
-}
-
-void WritePath::retry_disproved(StepContext& step, OpenRequests& requests, raft::Term term) {
+void retry_disproved(StepContext& step, OpenRequests& requests, raft::Term term) {
     for (const RequestKey key : requests.table().disproved_by(term)) resend(step, requests, key);
 }
 
-// Returns the request whose entry this is, for its answer. Writes that can never commit are
-// retried.
-std::optional<RequestKey> WritePath::settle(StepContext& step, OpenRequests& requests,
+std::optional<RequestKey> settle_entry(StepContext& step, OpenRequests& requests,
                                             const raft::Entry& entry) {
-    const ProposalTracker::Settled settled = proposals_.settle(entry);
+    const ProposalTracker::Settled settled = step.proposals.settle(entry);
     for (const RequestKey key : settled.never) {
         if (requests.table().find(key) != nullptr) resend(step, requests, key);
     }
@@ -303,19 +301,15 @@ std::optional<RequestKey> WritePath::settle(StepContext& step, OpenRequests& req
     return std::nullopt;
 }
 
-void WritePath::applied(StepContext& step, OpenRequests& requests, control::Leader* leader,
+void settle_command(StepContext& step, OpenRequests& requests, control::Leader* leader,
                         const raft::Entry& entry, const schema::Entry& command,
                         const state::ApplyResult& result) {
     learn_outcome(step, requests, leader, command, result);
-    if (const auto key = settle(step, requests, entry))
+    if (const auto key = settle_entry(step, requests, entry))
         answer_written(step, requests, leader, *key, command, result);
 }
 
-void WritePath::applied_empty(StepContext& step, OpenRequests& requests, const raft::Entry& entry) {
-    (void)settle(step, requests, entry);
-}
-
-void WritePath::applied_conf_change(StepContext& step, OpenRequests& requests,
+void settle_conf_change(StepContext& step, OpenRequests& requests,
                                     const raft::Entry& entry, const std::string& request_id,
                                     const Result<raft::ConfState>& outcome) {
     const auto answer = [&](const std::optional<RequestKey>& key) {
@@ -324,12 +318,12 @@ void WritePath::applied_conf_change(StepContext& step, OpenRequests& requests,
         answer_done(step, requests, *key);
     };
     answer(requests.table().forwarded_with_id(request_id));
-    answer(settle(step, requests, entry));
+    answer(settle_entry(step, requests, entry));
 }
 
 // The entries are gone that would have proved the outcome of these writes.
-void WritePath::log_replaced(StepContext& step, OpenRequests& requests, std::uint64_t index) {
-    for (const RequestKey key : proposals_.drop_through(index)) {
+void log_replaced(StepContext& step, OpenRequests& requests, std::uint64_t index) {
+    for (const RequestKey key : step.proposals.drop_through(index)) {
         requests.refuse(
             step, key,
             {Errc::unknown_outcome,
