@@ -42,8 +42,7 @@ Duration Group::last_contact(Instant now) const {
 }
 
 bool everybody_speaks_protocol_3(const state::StateView& view) {
-    const auto servers = view.servers();
-    return std::all_of(servers.begin(), servers.end(), [](const state::ServerPtr& server) {
+    return std::ranges::all_of(view.servers(), [](const state::ServerPtr& server) {
         return server->raft_protocol() >= 3 || server->departure() != schema::STAYS;
     });
 }

@@ -50,47 +50,23 @@ struct Draft {
 
 [[nodiscard]] Result<Draft> draft(const DraftContext& context);
 
-// ---- one for each kind of thing
+// ---- the drafts that another file's table of writes names
 
-[[nodiscard]] Result<Draft> draft_register_job(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_deregister_job(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_evaluate_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_restart_job(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_stop_allocation(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_update_allocations(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_remove_service(const RequestContext& context);
-[[nodiscard]] Result<Draft> draft_register_node(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_node_status(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_node_eligibility(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_purge_node(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_fence_node(const DraftContext& context);
 // The entry is null unless this heartbeat confirms a restore.
 [[nodiscard]] Draft draft_restore_confirmation(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_evaluate_node(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_change_autopilot(const RequestContext& context);
-[[nodiscard]] Result<Draft> draft_node_drain(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_update_deployment(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_register_server(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_finalize_upgrade(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_rehearsal(const RequestContext& context);
-[[nodiscard]] Result<Draft> draft_scheduler_configuration(const RequestContext& context);
 [[nodiscard]] Result<Draft> draft_revert_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_set_job_stability(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_scale_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_tag_job_version(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_dispatch_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_force_periodic_job(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_collect_garbage(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_delete_evaluations(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_reconcile_summaries(const RequestContext& context);
-[[nodiscard]] Result<Draft> draft_upsert_node_pool(const RequestContext& context);
-[[nodiscard]] Result<Draft> draft_delete_node_pool(const RequestContext& context);
-[[nodiscard]] Result<Draft> draft_upsert_namespace(const RequestContext& context);
-[[nodiscard]] Result<Draft> draft_delete_namespace(const RequestContext& context);
 [[nodiscard]] Result<Draft> draft_restore_snapshot(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_stage_restoration(const RequestContext& context);
-[[nodiscard]] Result<Draft> draft_change_variable(const DraftContext& context);
-[[nodiscard]] Result<Draft> draft_change_root_key(const RequestContext& context);
 // Each checks what a request wrote and completes it for the log; draft_login.cpp.
 [[nodiscard]] Result<void> complete_auth_method(const DraftContext& context,
                                                 schema::AclAuthMethod& method);

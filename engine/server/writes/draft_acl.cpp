@@ -125,9 +125,7 @@ Result<void> complete_new_token(const DraftContext& context, schema::AclToken& t
 
 // Other callers can read accessors, and a node knows its own secret.
 Result<void> check_chosen_secret(const state::StateView& view, const Uuid& secret) {
-    const auto nodes = view.nodes();
-    const bool is_of_node = std::any_of(
-        nodes.begin(), nodes.end(),
+    const bool is_of_node = std::ranges::any_of(view.nodes(),
         [&](const state::NodePtr& node) { return Uuid::from_text(node->secret_id()) == secret; });
     if (secret != Uuid{} && !is_of_node && !view.node(secret) &&
         !view.find<state::AclTokens>(secret))
@@ -265,10 +263,10 @@ Result<void> complete(const DraftContext& context, AclChange& change) {
     return fail(Errc::invalid_argument, "the change of access control names nothing to change");
 }
 
-// Calls `add` with the row as stored after the write, if it exists.
-template <state::Plain Kind, class Add>
-void add_stored_row(const AppliedWrite& written, const typename Kind::Row& requested, Add add) {
-    if (const auto row = written.after.find<Kind>(Kind::key(requested))) add(*row);
+// Returns the row as it is stored after the write, or null.
+template <state::Plain Kind>
+typename Kind::Pointer stored_row(const AppliedWrite& written, const typename Kind::Row& requested) {
+return written.after.find<Kind>(Kind::key(requested));
 }
 
 Result<Draft> draft_change_acl(const DraftContext& context) {
@@ -291,20 +289,13 @@ void fill_acl_response(const AppliedWrite& written) {
     if (change.has_exchange_one_time_token())
         add_token(change.exchange_one_time_token().accessor_id());
     if (change.has_put_role()) {
-        add_stored_row<state::AclRoles>(written, change.put_role(),
-                                        [&](const auto& row) { *out.add_roles() = row; });
-    } else if (change.has_put_one_time_token()) {
-        add_stored_row<state::OneTimeTokens>(
-            written, change.put_one_time_token(),
-            [&](const auto& row) { *out.add_one_time_tokens() = row; });
-    } else if (change.has_put_auth_method()) {
-        add_stored_row<state::AuthMethods>(written, change.put_auth_method(), [&](const auto& row) {
-            *out.add_auth_methods() = state::redacted(row);
-        });
-    } else if (change.has_put_binding_rule()) {
-        add_stored_row<state::BindingRules>(
-            written, change.put_binding_rule(),
-            [&](const auto& row) { *out.add_binding_rules() = row; });
+        if (const auto row = stored_row<state::AclRoles>(written, change.put_role())) *out.add_roles() = *row;
+} else if (change.has_put_one_time_token()) {
+if (const auto row = stored_row<state::OneTimeTokens>(written, change.put_one_time_token())) *out.add_one_time_tokens() = *row;
+} else if (change.has_put_auth_method()) {
+if (const auto row = stored_row<state::AuthMethods>(written, change.put_auth_method())) *out.add_auth_methods() = state::redacted(*row);
+} else if (change.has_put_binding_rule()) {
+if (const auto row = stored_row<state::BindingRules>(written, change.put_binding_rule())) *out.add_binding_rules() = *row;
     }
 }
 

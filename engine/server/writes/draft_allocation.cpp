@@ -251,8 +251,6 @@ void fill_stop_response(const AppliedWrite& written) {
     }
 }
 
-}  // namespace
-
 Result<Draft> draft_stop_allocation(const DraftContext& context) {
     const auto& request = context.request.stop_allocation();
     const Uuid id = state::to_uuid(request.allocation_id());
@@ -320,6 +318,8 @@ Result<Draft> draft_update_allocations(const DraftContext& context) {
     if (body.allocations().empty() && body.with_known_tasks().empty()) return Draft{nullptr};
     return Draft{sealed(std::move(entry))};
 }
+
+}  // namespace
 
 std::span<const Write> allocation_writes() {
     static constexpr std::array table{

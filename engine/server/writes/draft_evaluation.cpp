@@ -16,8 +16,6 @@ Result<void> check_paused(const state::StateView& view) {
                 "eval broker is enabled; eval broker must be paused to delete evals");
 }
 
-}  // namespace
-
 Result<Draft> draft_delete_evaluations(const DraftContext& context) {
     const auto& request = context.request.delete_evaluations();
     if (auto paused = check_paused(context.view); !paused) return tl::unexpected{paused.error()};
@@ -44,6 +42,8 @@ Result<Draft> draft_delete_evaluations(const DraftContext& context) {
     if (ids.empty()) return Draft{nullptr};
     return Draft{sealed(std::move(entry))};
 }
+
+}  // namespace
 
 std::span<const Write> evaluation_writes() {
     static constexpr std::array table{

@@ -300,6 +300,8 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
     return admitted;
 }
 
+namespace {
+
 Result<Draft> draft_register_job(const DraftContext& context) {
     const auto& request = context.request.register_job();
     if (!request.has_job()) return fail(Errc::invalid_argument, "job is missing");
@@ -408,6 +410,8 @@ Result<Draft> draft_evaluate_job(const DraftContext& context) {
     *body.add_evaluations() = std::move(evaluation);
     return Draft{sealed(std::move(entry))};
 }
+
+}  // namespace
 
 std::span<const Write> job_writes() {
     static constexpr std::array table{

@@ -189,6 +189,8 @@ Result<void> check_capabilities(const state::StateView& view, const schema::Job&
     return {};
 }
 
+namespace {
+
 Result<Draft> draft_upsert_node_pool(const RequestContext& context) {
     const schema::NodePool& pool = context.request.upsert_node_pool();
     if (auto checked = check_pool(pool); !checked) return tl::unexpected{checked.error()};
@@ -225,6 +227,8 @@ Result<Draft> draft_delete_namespace(const RequestContext& context) {
     entry->mutable_change_namespace()->set_remove(context.request.delete_namespace());
     return Draft{sealed(std::move(entry))};
 }
+
+}  // namespace
 
 std::span<const Write> name_writes() {
     static constexpr std::array table{

@@ -174,8 +174,6 @@ bool known_status(const std::string& status) {
            status == "disconnected";
 }
 
-}  // namespace
-
 Result<Draft> draft_register_node(const DraftContext& context) {
     const auto& request = context.request.register_node();
     if (const auto checked = check_registration(request.node()); !checked) {
@@ -286,8 +284,6 @@ Result<Draft> draft_node_status(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-namespace {
-
 const char* drain_event(const schema::Node& node, bool begins) {
     if (!begins) return "Node drain disabled";
     return node.has_drain_strategy() ? "Node drain strategy updated" : "Node drain strategy set";
@@ -305,8 +301,6 @@ void fill_strategy(schema::DrainStrategy& strategy, const schema::DrainSpec& spe
         strategy.set_force_deadline((wall + Duration{spec.deadline()}).value());
     }
 }
-
-}  // namespace
 
 Result<Draft> draft_node_drain(const DraftContext& context) {
     const auto& request = context.request.update_node_drain();
@@ -362,6 +356,8 @@ Result<Draft> draft_node_eligibility(const DraftContext& context) {
     }
     return Draft{sealed(std::move(entry))};
 }
+
+}  // namespace
 
 std::span<const Write> node_writes() {
     static constexpr std::array table{

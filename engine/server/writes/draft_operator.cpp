@@ -5,6 +5,7 @@
 #include "engine/state/rules/scheduler_configuration.hpp"
 
 namespace drover::server {
+namespace {
 
 Result<Draft> draft_scheduler_configuration(const RequestContext& context) {
     const auto& request = context.request.set_scheduler_configuration();
@@ -45,6 +46,8 @@ Result<Draft> draft_reconcile_summaries(const RequestContext& context) {
     entry->mutable_reconcile_summaries();
     return Draft{sealed(std::move(entry))};
 }
+
+}  // namespace
 
 // No token is told from another yet, so nobody is exempt.
 Result<void> check_registration_allowed(const state::StateView& view) {

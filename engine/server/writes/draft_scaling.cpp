@@ -112,8 +112,6 @@ schema::ScalingNote note_of(const DraftContext& context) {
     return note;
 }
 
-}  // namespace
-
 Result<Draft> draft_scale_job(const DraftContext& context) {
     const auto& request = context.request.scale_job();
     const state::JobKey key{namespace_of(context.request), request.job_id()};
@@ -160,6 +158,8 @@ Result<Draft> draft_scale_job(const DraftContext& context) {
     }
     return Draft{sealed(std::move(entry))};
 }
+
+}  // namespace
 
 std::span<const Write> scaling_writes() {
     static constexpr std::array table{

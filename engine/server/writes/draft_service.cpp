@@ -68,6 +68,14 @@ void require_attribute(schema::TaskGroup& group, const std::string& attribute) {
     constraint.set_operand("is_set");
 }
 
+Result<Draft> draft_remove_service(const RequestContext& context) {
+    auto entry = entry_for(context);
+    schema::ServiceRemoval& body = *entry->mutable_remove_service();
+    body = context.request.remove_service();
+    body.set_namespace_(namespace_of(context.request));
+    return Draft{sealed(std::move(entry))};
+}
+
 }  // namespace
 
 void require_external_servers(const state::StateView& view, schema::Job& job,
@@ -85,14 +93,6 @@ void require_external_servers(const state::StateView& view, schema::Job& job,
             }
         }
     }
-}
-
-Result<Draft> draft_remove_service(const RequestContext& context) {
-    auto entry = entry_for(context);
-    schema::ServiceRemoval& body = *entry->mutable_remove_service();
-    body = context.request.remove_service();
-    body.set_namespace_(namespace_of(context.request));
-    return Draft{sealed(std::move(entry))};
 }
 
 std::span<const Write> service_writes() {

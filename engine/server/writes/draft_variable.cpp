@@ -90,8 +90,6 @@ bool brings_sealed_items(const VariableChange& change) {
             operation == VariableChange::REKEY);
 }
 
-}  // namespace
-
 Result<Draft> draft_change_variable(const DraftContext& context) {
     auto entry = entry_for(context);
     VariableChange& change = *entry->mutable_change_variable() = context.request.change_variable();
@@ -121,22 +119,6 @@ void fill_variable_response(const AppliedWrite& written) {
         out.mutable_variable()->clear_sealed();
 }
 
-void fill_variable_conflict_response(const AppliedWrite& written, const acl::Caller& caller) {
-    const schema::Variable& requested = written.entry.change_variable().variable();
-    written.response.mutable_variable_written()->set_conflict(true);
-    schema::Variable& out = *written.response.mutable_variable_written()->mutable_variable();
-    const auto row = written.after.find<state::Variables>(state::Variables::key(requested));
-    if (!row || (row->has_lock() && row->lock().id() != requested.lock().id())) {
-        out.set_namespace_(requested.namespace_());
-        out.set_path(requested.path());
-        return;
-    }
-    out = *row;
-    if (!caller.permissions->allows_variable(row->namespace_(), row->path(),
-                                             acl::VariableCapability::read))
-        out.clear_sealed();
-}
-
 Result<Draft> draft_change_root_key(const RequestContext& context) {
     auto entry = entry_for(context);
     schema::RootKeyChange& change = *entry->mutable_change_root_key() =
@@ -161,6 +143,24 @@ void fill_root_key_response(const AppliedWrite& written) {
     const Uuid id = state::RootKeys::key(written.entry.change_root_key().add());
     if (const auto row = written.after.find<state::RootKeys>(id))
         (*out.add_keys() = *row).clear_material();
+}
+
+}  // namespace
+
+void fill_variable_conflict_response(const AppliedWrite& written, const acl::Caller& caller) {
+    const schema::Variable& requested = written.entry.change_variable().variable();
+    written.response.mutable_variable_written()->set_conflict(true);
+    schema::Variable& out = *written.response.mutable_variable_written()->mutable_variable();
+    const auto row = written.after.find<state::Variables>(state::Variables::key(requested));
+    if (!row || (row->has_lock() && row->lock().id() != requested.lock().id())) {
+        out.set_namespace_(requested.namespace_());
+        out.set_path(requested.path());
+        return;
+    }
+    out = *row;
+    if (!caller.permissions->allows_variable(row->namespace_(), row->path(),
+                                             acl::VariableCapability::read))
+        out.clear_sealed();
 }
 
 std::span<const Write> variable_writes() {

@@ -21,8 +21,7 @@ void require_release(const state::StateView& view, schema::TaskGroup& group, int
         return schema::predates(*node, minor) && !schema::predates(*node, first);
     };
     if (std::ranges::any_of(group.constraints(), is_enough)) return;
-    const auto nodes = view.nodes();
-    if (std::none_of(nodes.begin(), nodes.end(), is_older)) return;
+    if (std::ranges::none_of(view.nodes(), is_older)) return;
     schema::Constraint& constraint = *group.add_constraints();
     constraint.set_l_target(target);
     constraint.set_operand("semver");

@@ -60,10 +60,8 @@ void fill_dispatched_job_response(const AppliedWrite& written);
 void fill_tagged_version_response(const AppliedWrite& written);
 void fill_stopped_allocation_response(const AppliedWrite& written);
 void fill_deployment_response(const AppliedWrite& written);
-void fill_variable_response(const AppliedWrite& written);  // draft_variable.cpp, like the next two
-void fill_root_key_response(const AppliedWrite& written);
 // Builds the response to a check-and-set or lock conflict, with as much of the stored variable as
-// the caller may see.
+// the caller may see. It is defined in draft_variable.cpp.
 void fill_variable_conflict_response(const AppliedWrite& written, const acl::Caller& caller);
 template <class Evaluations>
 void fill_node_response(const AppliedWrite& written, const Evaluations& evaluations) {
