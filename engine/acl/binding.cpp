@@ -7,6 +7,8 @@
 
 #include "engine/acl/selector.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
+#include "engine/base/text.hpp"
 #include "engine/policy/limits.hpp"
 #include "engine/schema/json/json_text.hpp"
 #include "engine/state/types.hpp"
@@ -61,8 +63,7 @@ bool is_mapped(const schema::AclAuthMethodConfig& config, std::string_view claim
     const auto& mappings =
         claim.starts_with(value_prefix) ? config.claim_mappings() : config.list_claim_mappings();
     const std::string_view name = claim.substr(claim.find('.') + 1);
-    return std::any_of(mappings.begin(), mappings.end(),
-                       [&](const schema::StringPair& one) { return one.value() == name; });
+    return std::ranges::count(mappings, name, &schema::StringPair::value) != 0;
 }
 
 // `variable` is "value.NAME".
@@ -81,10 +82,7 @@ Result<std::string> fill_in_variables(
     for (std::size_t open = text.find("${"); open != text.npos; open = text.find("${")) {
         const std::size_t close = text.find('}', open);
         if (close == text.npos) return binding_error("a ${ is not closed with }");
-        std::string variable{text.substr(open + 2, close - open - 2)};
-        variable.erase(0, variable.find_first_not_of(' '));
-        variable.erase(variable.find_last_not_of(' ') + 1);
-        auto value = value_of(variable);
+        auto value = value_of(std::string{trimmed(text.substr(open + 2, close - open - 2), " ")});
         if (!value) return value;
         filled.append(text.substr(0, open)).append(*value);
         text.remove_prefix(close + 1);
@@ -208,10 +206,7 @@ std::string token_name_for(const schema::AclAuthMethod& method, const JsonValue&
     // claim.
     std::ranges::replace_if(
         name, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }, '?');
-    std::size_t end = std::min(name.size(), name_template_bytes_max);
-    while (end < name.size() && (static_cast<unsigned char>(name[end]) & 0xc0U) == 0x80U) --end;
-    name.resize(end);
-    return name;
+    return std::string{cut_text(name, name_template_bytes_max)};
 }
 
 Result<void> check_binding_rule(const schema::AclBindingRule& rule) {

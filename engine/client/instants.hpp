@@ -1,8 +1,7 @@
 // Sums of instants with durations that users wrote: however long, they end at the end of time.
 #pragma once
 
-#include <optional>
-
+#include "engine/base/deadline.hpp"
 #include "engine/base/time.hpp"
 
 namespace drover::client {
@@ -12,11 +11,6 @@ constexpr Instant after(Instant from, Duration by) {
     return from + by;
 }
 
-// The earlier of two deadlines, either of which may be absent.
-constexpr std::optional<Instant> earlier(std::optional<Instant> one, std::optional<Instant> other) {
-    if (!one) return other;
-    if (!other) return one;
-    return *one < *other ? one : other;
-}
+using drover::earlier;
 
 }  // namespace drover::client

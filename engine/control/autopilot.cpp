@@ -79,8 +79,7 @@ std::vector<std::uint64_t> Autopilot::dead(const std::vector<SeenServer>& server
     }
     std::vector<std::uint64_t> removed;
     for (auto& list : lists) {
-        std::sort(list.begin(), list.end(),
-                  [](const SeenServer* a, const SeenServer* b) { return a->raft_id < b->raft_id; });
+        std::ranges::sort(list, {}, &SeenServer::raft_id);
         std::size_t left = servers.size() - removed.size();
         std::size_t most = (left - 1) / 2;
         for (const SeenServer* const server : list) {

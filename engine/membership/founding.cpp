@@ -1,10 +1,13 @@
 // Bootstrap: how servers that know no cluster form the first one. See membership.hpp. The README
 // explains why two clusters can never form.
 #include <algorithm>
+#include <functional>
+#include <ranges>
 #include <utility>
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/sometimes.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/membership/membership.hpp"
 
 namespace drover::membership {
@@ -15,26 +18,17 @@ namespace {
 constexpr int promise_timeout_retries = 5;
 
 bool contains(const std::vector<Card>& servers, const Uuid& id) {
-    return std::any_of(servers.begin(), servers.end(),
-                       [&](const Card& card) { return card.id == id; });
+    return std::ranges::count(servers, id, &Card::id) != 0;
 }
 
 bool ascending(const std::vector<Card>& servers) {
-    return std::adjacent_find(servers.begin(), servers.end(), [](const Card& a, const Card& b) {
-               return a.id >= b.id;
-           }) == servers.end();
+    return std::ranges::adjacent_find(servers, std::greater_equal{}, &Card::id) == servers.end();
 }
 
 // A coordinator numbers its attempts, and proposes one set of servers per attempt.
 bool same_attempt(const Promise& a, const Promise& b) {
     return a.attempt == b.attempt && !b.servers.empty() &&
            a.servers.front().id == b.servers.front().id;
-}
-
-std::string names(const std::vector<Card>& servers) {
-    std::string text;
-    for (const Card& card : servers) text += (text.empty() ? "" : ", ") + card.name;
-    return text;
 }
 
 }  // namespace
@@ -45,8 +39,7 @@ std::vector<Card> Membership::founders() const {
     for (const Card& card : known_.all()) {
         if (card.bootstrap_expect == config_.self.bootstrap_expect) servers.push_back(card);
     }
-    std::sort(servers.begin(), servers.end(),
-              [](const Card& a, const Card& b) { return a.id < b.id; });
+    std::ranges::sort(servers, {}, &Card::id);
     return servers;
 }
 
@@ -183,7 +176,8 @@ void Membership::form_cluster() {
     for (Card& card : servers) {
         if (card.id == config_.self.id) card = config_.self;
     }
-    report(Severity::info, "forming a cluster of " + names(servers));
+    report(Severity::info,
+           "forming a cluster of " + joined(std::views::transform(servers, &Card::name), ", "));
     effects_.push_back(FormCluster{std::move(servers)});
     tell_founders();
     say_anew();

@@ -1,7 +1,9 @@
 // Log messages for a server that belongs to no cluster: why it waits, and what the operator can do.
 // See membership.hpp.
+#include <ranges>
 #include <utility>
 
+#include "engine/base/strings.hpp"
 #include "engine/membership/membership.hpp"
 
 namespace drover::membership {
@@ -10,15 +12,7 @@ namespace {
 std::string title(const Card& card) { return card.name + " (" + card.join_address + ")"; }
 
 std::string titles(const std::vector<Card>& cards) {
-    std::string text;
-    for (const Card& card : cards) text += (text.empty() ? "" : ", ") + title(card);
-    return text;
-}
-
-std::string list(const std::vector<std::string>& addresses) {
-    std::string text;
-    for (const std::string& one : addresses) text += (text.empty() ? "" : ", ") + one;
-    return text;
+    return joined(std::views::transform(cards, title), ", ");
 }
 
 std::vector<Card> members(std::vector<Card> cards) {
@@ -83,7 +77,7 @@ std::string Membership::reason_to_wait() const {
             return "it knows no other server. Give it the address of one in retry_join";
         }
         return "no server of region \"" + config_.self.region + "\" has answered at " +
-               list(config_.join_addresses) +
+               joined(config_.join_addresses, ", ") +
                ". Start one there, or correct retry_join; the TCP port must be open both ways";
     }
     if (phase_ != Phase::gathering) {

@@ -23,8 +23,10 @@ namespace drover::state {
     return found;
 }
 
-[[nodiscard]] inline bool has_secret_sealed_by(const schema::AclAuthMethod& method, const std::string& key_id) {
-return std::ranges::count(sealed_secrets_of(method), key_id, &schema::SealedSecret::key_id) != 0;
+[[nodiscard]] inline bool has_secret_sealed_by(const schema::AclAuthMethod& method,
+                                               const std::string& key_id) {
+    return std::ranges::count(sealed_secrets_of(method), key_id, &schema::SealedSecret::key_id) !=
+           0;
 }
 
 // A write encrypted with an outdated key is rejected with Errc::overloaded and a message that ends

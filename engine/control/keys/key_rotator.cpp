@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/deadline.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/control/keys/key_usage.hpp"
 #include "engine/schema/request.pb.h"
@@ -21,10 +22,6 @@ constexpr Duration reload_retry = std::chrono::seconds{1};
 constexpr Duration survey_interval = std::chrono::seconds{1};
 constexpr Duration failed_round_retry = std::chrono::seconds{10};
 constexpr Duration reseal_gap = std::chrono::milliseconds{10};  // at most 100 variables a second
-
-std::optional<Instant> sooner(std::optional<Instant> one, std::optional<Instant> other) {
-    return one && (!other || *one < *other) ? one : other;
-}
 
 std::vector<schema::RootKey> root_keys_in(const state::StateView& view) {
     std::vector<schema::RootKey> keys;
@@ -122,7 +119,7 @@ void KeyRotator::finish(Instant now, WorkKind kind, const Result<void>& outcome,
                         std::vector<KeyEffect>& effects) {
     if (kind == WorkKind::reload) {
         is_reloading_ = false;
-        if (!outcome) reload_at_ = sooner(reload_at_, now + reload_retry);
+        if (!outcome) reload_at_ = earlier(reload_at_, now + reload_retry);
         return;
     }
     const std::optional<Write> write = std::exchange(in_flight_, std::nullopt);
@@ -133,7 +130,7 @@ void KeyRotator::finish(Instant now, WorkKind kind, const Result<void>& outcome,
         all_have_key_file_ = outcome.has_value();
         outcome ? round_at_ = now : survey_at_ = now + survey_interval;
     } else if (!outcome) {
-        round_at_ = sooner(round_at_, now + failed_round_retry);
+        round_at_ = earlier(round_at_, now + failed_round_retry);
         if (std::exchange(last_error_, outcome.error().message) != outcome.error().message)
             effects.emplace_back(Report{Severity::warning, last_error_ + "; this will be retried"});
     } else if (write && write->success) {
@@ -144,8 +141,8 @@ void KeyRotator::finish(Instant now, WorkKind kind, const Result<void>& outcome,
 std::optional<Instant> KeyRotator::next_deadline() const {
     const std::optional<Instant> reload = is_reloading_ ? std::nullopt : reload_at_;
     if (in_flight_) return reload;
-    const auto work = round_.empty() ? sooner(round_at_, survey_at_) : not_before_;
-    return work ? sooner(reload, std::max(*work, not_before_)) : reload;
+    const auto work = round_.empty() ? earlier(round_at_, survey_at_) : not_before_;
+    return work ? earlier(reload, std::max(*work, not_before_)) : reload;
 }
 
 void KeyRotator::plan_round(const Turn& turn) {

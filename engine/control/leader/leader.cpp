@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/deadline.hpp"
 #include "engine/base/saturating.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/control/evaluations/closing.hpp"
@@ -19,12 +20,6 @@ namespace {
 
 // A change this old cannot have been missed by anything that is still running.
 constexpr Duration change_memory = std::chrono::minutes{15};
-
-std::optional<Instant> earlier(std::optional<Instant> a, std::optional<Instant> b) {
-    if (!a) return b;
-    if (!b) return a;
-    return std::min(*a, *b);
-}
 
 bool is_paused(const state::StateView& view) {
     const auto& set = view.scheduler_configuration();

@@ -11,8 +11,8 @@
 
 namespace drover::server {
 
-Result<raft::Receipt> Leadership::take_out(StepContext& step,
-                                           const Removal& removal, std::optional<RequestKey> asked,
+Result<raft::Receipt> Leadership::take_out(StepContext& step, const Removal& removal,
+                                           std::optional<RequestKey> asked,
                                            const std::string& request_id) {
     const raft::RaftId id = removal.id;
     raft::ConfChange change;
@@ -48,8 +48,7 @@ void Leadership::steer_members(StepContext& step) {
     const auto change = [&](const std::optional<MemberChange>& wanted) {
         if (!wanted) return;
         if (wanted->kind == raft::ConfChangeKind::remove) {
-            (void)take_out(step,
-                           {Removal::Way::row_first, wanted->id, wanted->departure});
+            (void)take_out(step, {Removal::Way::row_first, wanted->id, wanted->departure});
             return;
         }
         raft::ConfChange added;

@@ -97,7 +97,8 @@ Result<std::unique_ptr<Server::Core>> Server::Core::recover(Config config, Durab
 void Server::Core::step(Instant now, WallTime wall, std::span<const Input> inputs,
                         std::vector<Effect>& effects) {
     if (halted_) return;
-    StepContext step{{now, wall, effects}, config_, raft_, state_, members_, proposals_, id_prng_, last_work_};
+    StepContext step{{now, wall, effects}, config_,  raft_,     state_, members_,
+                     proposals_,           id_prng_, last_work_};
     last_now_ = now;
     again_ = rested_ = false;
     if (leadership_) leadership_->leader().forget_doings();
@@ -141,7 +142,7 @@ void Server::Core::step(Instant now, WallTime wall, std::span<const Input> input
     for (const RequestKey key : requests_.table().due(now)) expire(step, key);
     if (members_.poll_registration(step, group(), *config_.self))
         accept(step, OwnWork{}, members_.begin_registration(*config_.self));
-    if (leadership_) leadership_->work(step,  planning_);
+    if (leadership_) leadership_->work(step, planning_);
     requests_.send_read_index_request(step);
     drain(step);
     end_step();

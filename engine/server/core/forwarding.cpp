@@ -10,7 +10,8 @@ namespace drover::server {
 namespace {
 
 bool nothing_was_proposed(const schema::Response& response) {
-    return schema::has_failed_with(response, Errc::not_leader) || schema::has_failed_with(response, Errc::no_leader);
+    return schema::has_failed_with(response, Errc::not_leader) ||
+           schema::has_failed_with(response, Errc::no_leader);
 }
 
 void time_out_by(Requests& requests, RequestKey key, Instant latest) {

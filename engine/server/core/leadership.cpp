@@ -85,8 +85,7 @@ void Leadership::work(StepContext& step, Planning& planning) {
         control::Orders orders = leader_.work(step.view(), step.moment());
         if (orders.empty()) return;
         for (const control::EntryPtr& entry : orders.proposals) {
-            if (!propose(step, entry, std::nullopt))
-                leader_.refused(entry, step.moment());
+            if (!propose(step, entry, std::nullopt)) leader_.refused(entry, step.moment());
         }
         if (orders.plan) planning.order_plan(step, leader_, term_, *orders.plan);
     }
@@ -104,8 +103,7 @@ const char* Leadership::reason_to_hold(const StepContext& step,
     return nullptr;
 }
 
-Result<raft::Receipt> Leadership::propose(StepContext& step,
-                                          const control::EntryPtr& drafted,
+Result<raft::Receipt> Leadership::propose(StepContext& step, const control::EntryPtr& drafted,
                                           std::optional<RequestKey> request) {
     // The leader has decided on a state that is about to be replaced.
     if (!request && step.view().applied_index() < restore_index_)
@@ -184,8 +182,7 @@ void Leadership::raise_level(StepContext& step) {
     const auto entry = control::new_entry(step.mint());
     entry->mutable_change_feature_level()->set_level(*level);
     control::seal(*entry);
-    if (!propose(step, entry, std::nullopt))
-        next_level_check_ = step.now + level_retry_interval;
+    if (!propose(step, entry, std::nullopt)) next_level_check_ = step.now + level_retry_interval;
 }
 
 }  // namespace drover::server

@@ -25,11 +25,9 @@ public:
     [[nodiscard]] const char* reason_to_hold(const StepContext& step,
                                              const schema::Request& request) const;
     // `request` is empty for the leader's own entries.
-    [[nodiscard]] Result<raft::Receipt> propose(StepContext& step,
-                                                const control::EntryPtr& drafted,
+    [[nodiscard]] Result<raft::Receipt> propose(StepContext& step, const control::EntryPtr& drafted,
                                                 std::optional<RequestKey> request);
-    [[nodiscard]] Result<raft::Receipt> take_out(StepContext& step,
-                                                 const Removal& removal,
+    [[nodiscard]] Result<raft::Receipt> take_out(StepContext& step, const Removal& removal,
                                                  std::optional<RequestKey> asked = std::nullopt,
                                                  const std::string& request_id = {});
 

@@ -3,16 +3,11 @@
 // can therefore skip all other work. See core.hpp.
 #include <algorithm>
 
+#include "engine/base/deadline.hpp"
 #include "engine/server/core/core.hpp"
 
 namespace drover::server {
 namespace {
-
-std::optional<Instant> earlier(std::optional<Instant> a, std::optional<Instant> b) {
-    if (!a) return b;
-    if (!b) return a;
-    return std::min(*a, *b);
-}
 
 bool is_from_consensus(const Input& input) {
     const auto* const heard = std::get_if<PeerMessageReceived>(&input);

@@ -179,7 +179,7 @@ Result<LeaderDraft> draft_write(StepContext& step, control::Leader& leader, cons
 }
 
 void propose_write(StepContext& step, OpenRequests& requests, Leadership& leadership,
-                        RequestKey key, const control::EntryPtr& entry) {
+                   RequestKey key, const control::EntryPtr& entry) {
     const Pending& pending = requests.at(key);
     // A heartbeat counts from its arrival, because its request may time out before the commit.
     const auto node = Uuid::from_raw(pending.request->update_node_status().node_id());
@@ -203,7 +203,7 @@ void propose_write(StepContext& step, OpenRequests& requests, Leadership& leader
 }
 
 void remove_peer(StepContext& step, OpenRequests& requests, Leadership& leadership,
-                            RequestKey key) {
+                 RequestKey key) {
     requests.table().take_up(key);
     Pending& pending = requests.at(key);
     const auto removal = decide_removal(step.group(), step.now, *pending.request);
@@ -236,7 +236,7 @@ void remove_peer(StepContext& step, OpenRequests& requests, Leadership& leadersh
 }  // namespace
 
 void execute_write(StepContext& step, OpenRequests& requests, Leadership& leadership,
-                        RequestKey key) {
+                   RequestKey key) {
     Pending& pending = requests.at(key);
     const RequestPtr request = pending.request;
     control::Leader& leader = leadership.leader();
@@ -289,7 +289,7 @@ void retry_disproved(StepContext& step, OpenRequests& requests, raft::Term term)
 }
 
 std::optional<RequestKey> settle_entry(StepContext& step, OpenRequests& requests,
-                                            const raft::Entry& entry) {
+                                       const raft::Entry& entry) {
     const ProposalTracker::Settled settled = step.proposals.settle(entry);
     for (const RequestKey key : settled.never) {
         if (requests.table().find(key) != nullptr) resend(step, requests, key);
@@ -302,16 +302,15 @@ std::optional<RequestKey> settle_entry(StepContext& step, OpenRequests& requests
 }
 
 void settle_command(StepContext& step, OpenRequests& requests, control::Leader* leader,
-                        const raft::Entry& entry, const schema::Entry& command,
-                        const state::ApplyResult& result) {
+                    const raft::Entry& entry, const schema::Entry& command,
+                    const state::ApplyResult& result) {
     learn_outcome(step, requests, leader, command, result);
     if (const auto key = settle_entry(step, requests, entry))
         answer_written(step, requests, leader, *key, command, result);
 }
 
-void settle_conf_change(StepContext& step, OpenRequests& requests,
-                                    const raft::Entry& entry, const std::string& request_id,
-                                    const Result<raft::ConfState>& outcome) {
+void settle_conf_change(StepContext& step, OpenRequests& requests, const raft::Entry& entry,
+                        const std::string& request_id, const Result<raft::ConfState>& outcome) {
     const auto answer = [&](const std::optional<RequestKey>& key) {
         if (!key) return;
         if (!outcome) return requests.refuse(step, *key, outcome.error());

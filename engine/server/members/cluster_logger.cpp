@@ -1,6 +1,7 @@
 #include "engine/server/members/cluster_logger.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "engine/base/strings.hpp"
@@ -24,9 +25,8 @@ std::string for_how_long(Duration time) {
 }
 
 std::size_t voters(const GroupStatus& status) {
-    return static_cast<std::size_t>(
-        std::count_if(status.servers.begin(), status.servers.end(),
-                      [](const auto& one) { return one.second.standing == MemberStatus::voter; }));
+    return static_cast<std::size_t>(std::ranges::count(
+        std::views::values(status.servers), MemberStatus::voter, &GroupServer::standing));
 }
 
 std::string voters_text(const GroupStatus& status) {

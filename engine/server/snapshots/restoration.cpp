@@ -59,15 +59,14 @@ SnapshotChunker::SnapshotChunker(const storage::SnapshotReader& reader, std::str
 }
 
 std::optional<schema::RestorationPiece> SnapshotChunker::next() {
-    const auto& sections = sections_;
-    if (section_ == sections.size()) return std::nullopt;
+    if (section_ == sections_.size()) return std::nullopt;
     const auto known = state::snapshot_section_names();
     schema::RestorationPiece piece;
     piece.set_restoration_id(restoration_id_);
     piece.set_number(count_++);
     std::size_t bytes = 0;
-    while (section_ < sections.size() && bytes < piece_bytes_) {
-        const storage::SnapshotSection& from = sections[section_];
+    while (section_ < sections_.size() && bytes < piece_bytes_) {
+        const storage::SnapshotSection& from = sections_[section_];
         auto& into = *piece.mutable_part()->add_sections();
         into.set_name(std::string{from.name});
         into.set_ignorable(std::ranges::find(known, from.name) == known.end());

@@ -125,8 +125,9 @@ Result<void> complete_new_token(const DraftContext& context, schema::AclToken& t
 
 // Other callers can read accessors, and a node knows its own secret.
 Result<void> check_chosen_secret(const state::StateView& view, const Uuid& secret) {
-    const bool is_of_node = std::ranges::any_of(view.nodes(),
-        [&](const state::NodePtr& node) { return Uuid::from_text(node->secret_id()) == secret; });
+    const bool is_of_node = std::ranges::any_of(view.nodes(), [&](const state::NodePtr& node) {
+        return Uuid::from_text(node->secret_id()) == secret;
+    });
     if (secret != Uuid{} && !is_of_node && !view.node(secret) &&
         !view.find<state::AclTokens>(secret))
         return {};
@@ -265,8 +266,9 @@ Result<void> complete(const DraftContext& context, AclChange& change) {
 
 // Returns the row as it is stored after the write, or null.
 template <state::Plain Kind>
-typename Kind::Pointer stored_row(const AppliedWrite& written, const typename Kind::Row& requested) {
-return written.after.find<Kind>(Kind::key(requested));
+typename Kind::Pointer stored_row(const AppliedWrite& written,
+                                  const typename Kind::Row& requested) {
+    return written.after.find<Kind>(Kind::key(requested));
 }
 
 Result<Draft> draft_change_acl(const DraftContext& context) {
@@ -289,13 +291,17 @@ void fill_acl_response(const AppliedWrite& written) {
     if (change.has_exchange_one_time_token())
         add_token(change.exchange_one_time_token().accessor_id());
     if (change.has_put_role()) {
-        if (const auto row = stored_row<state::AclRoles>(written, change.put_role())) *out.add_roles() = *row;
-} else if (change.has_put_one_time_token()) {
-if (const auto row = stored_row<state::OneTimeTokens>(written, change.put_one_time_token())) *out.add_one_time_tokens() = *row;
-} else if (change.has_put_auth_method()) {
-if (const auto row = stored_row<state::AuthMethods>(written, change.put_auth_method())) *out.add_auth_methods() = state::redacted(*row);
-} else if (change.has_put_binding_rule()) {
-if (const auto row = stored_row<state::BindingRules>(written, change.put_binding_rule())) *out.add_binding_rules() = *row;
+        if (const auto row = stored_row<state::AclRoles>(written, change.put_role()))
+            *out.add_roles() = *row;
+    } else if (change.has_put_one_time_token()) {
+        if (const auto row = stored_row<state::OneTimeTokens>(written, change.put_one_time_token()))
+            *out.add_one_time_tokens() = *row;
+    } else if (change.has_put_auth_method()) {
+        if (const auto row = stored_row<state::AuthMethods>(written, change.put_auth_method()))
+            *out.add_auth_methods() = state::redacted(*row);
+    } else if (change.has_put_binding_rule()) {
+        if (const auto row = stored_row<state::BindingRules>(written, change.put_binding_rule()))
+            *out.add_binding_rules() = *row;
     }
 }
 

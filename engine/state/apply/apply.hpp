@@ -42,13 +42,13 @@ public:
     [[nodiscard]] JobPtr job(const JobKey& key) const { return find<Jobs>(key); }
     [[nodiscard]] NodePtr node(const Uuid& id) const { return find<Nodes>(id); }
     [[nodiscard]] AllocationPtr allocation(const Uuid& id) const {
-const AllocationPtr* const row = tables().of<Allocations>().find(id);
-return row != nullptr ? *row : nullptr;
-}
+        const AllocationPtr* const row = tables().of<Allocations>().find(id);
+        return row != nullptr ? *row : nullptr;
+    }
     template <Plain Kind>
     [[nodiscard]] typename Kind::Pointer find(const typename Kind::Key& key) const {
         const auto* const stored = tables().of<Kind>().find(key);
-return stored != nullptr ? stored->row : nullptr;
+        return stored != nullptr ? stored->row : nullptr;
     }
 
     // Stores the row with this entry's index as its modify index.

@@ -35,7 +35,8 @@ Result<void> drop(Context& context, const typename Kind::Key& key, const char* n
 
 template <Plain Kind, class Goes>
 void drop_if(Context& context, Goes goes) {
-    for (const auto& row : copied(context.tables().of<Kind>().all(), goes)) context.write.erase<Kind>(Kind::key(*row));
+    for (const auto& row : copied(context.tables().of<Kind>().all(), goes))
+        context.write.erase<Kind>(Kind::key(*row));
 }
 
 Result<void> put_token(Context& context, const schema::AclToken& token) {

@@ -302,8 +302,7 @@ private:
 // NotFound fences nothing: the plugin may have lost its own record, while the node writes on.
 bool has_fenced(const Context& context, const CsiAttachment& attachment,
                 const schema::CsiResult& result) {
-    const auto volume =
-        context.find<CsiVolumes>(CsiAttachments::key(attachment).first);
+    const auto volume = context.find<CsiVolumes>(CsiAttachments::key(attachment).first);
     const schema::CsiInfo* const plugin =
         volume ? healthy_plugin(context.tables(), to_uuid(attachment.controller_id()),
                                 volume->plugin_id(), CsiRole::controller)

@@ -19,7 +19,7 @@ bool was_placed_there(const Context& context, const Uuid& node, const schema::Cs
                info.has_controller_info() == (plugin.type() != "node");
     };
     const schema::TaskGroup* const group = indexed_group(row->job, row->body.task_group());
-return group != nullptr && std::ranges::any_of(group->tasks(), runs_it);
+    return group != nullptr && std::ranges::any_of(group->tasks(), runs_it);
 }
 
 void replace_csi_plugins(Context& context, const schema::CsiReport& report) {

@@ -24,7 +24,8 @@ void put_csi_operation(Context& context, schema::CsiOperation operation) {
 }
 
 std::vector<CsiOperations::Pointer> csi_operations(const Context& context, bool ended) {
-    return copied(context.tables().of<CsiOperations>().all(), [&](const auto& one) { return one.has_result() == ended; });
+    return copied(context.tables().of<CsiOperations>().all(),
+                  [&](const auto& one) { return one.has_result() == ended; });
 }
 
 void prune_csi_results(Context& context) {
@@ -55,13 +56,12 @@ Result<void> put_csi_volume(Context& context, const schema::CsiOperation& operat
     }
     if (!find_namespace(context.tables(), volume->namespace_()))
         return fail(Errc::conflict, "the volume's namespace was deleted meanwhile");
-    if (auto unique = check_external_id(context.view(), *volume); !unique)
-        return unique;
+    if (auto unique = check_external_id(context.view(), *volume); !unique) return unique;
     volume->set_modify_index(context.index());
     volume->set_modify_time(context.wall_ns);
     for (const auto& attachment : attachments_of(context.tables(), CsiVolumes::key(*volume))) {
-wake_csi_node(context, attachment->node_id());
-wake_csi_node(context, attachment->controller_id());
+        wake_csi_node(context, attachment->node_id());
+        wake_csi_node(context, attachment->controller_id());
     }
     context.write.put<CsiVolumes>(std::move(volume));
     return {};
@@ -69,7 +69,7 @@ wake_csi_node(context, attachment->controller_id());
 
 void erase_csi_volume(Context& context, const JobKey& key) {
     for (const auto& stored : copied(attachments_of(context.tables(), key))) {
-schema::CsiAttachment attachment = *stored;
+        schema::CsiAttachment attachment = *stored;
         attachment.clear_claims();
         attachment.clear_state();
         put_attachment(context, std::move(attachment));
@@ -112,8 +112,7 @@ Result<void> check_sealing_keys(const Context& context, const schema::CsiVolume&
 // The provider may hold an attachment that the state lacks, for example after a snapshot was
 // restored.
 void detach_by_force(Context& context, const schema::CsiVolume& volume, const Uuid& node) {
-    const auto stored =
-        context.find<CsiAttachments>({CsiVolumes::key(volume), node});
+    const auto stored = context.find<CsiAttachments>({CsiVolumes::key(volume), node});
     schema::CsiAttachment attachment = stored ? *stored : schema::CsiAttachment{};
     if (attachment.state() == schema::CsiAttachment::DETACHED) {
         const schema::CsiInfo* const plugin =
@@ -142,8 +141,7 @@ Result<void> start_csi_operation(Context& context, schema::CsiOperation operatio
     if (auto checked = check_id("an operation", operation.id()); !checked) return checked;
     if (auto checked = check_sealing_keys(context, operation.request().volume()); !checked)
         return checked;
-    const auto controller =
-        admit_csi_request(context.view(), *operation.mutable_request());
+    const auto controller = admit_csi_request(context.view(), *operation.mutable_request());
     if (!controller) return tl::unexpected{controller.error()};
     if (!controller->empty() && csi_operations(context, false).size() >= csi_operations_max)
         return fail(Errc::conflict, std::to_string(csi_operations_max) +

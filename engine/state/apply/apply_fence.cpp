@@ -11,9 +11,10 @@ namespace {
 // A granted claim stays: its allocation has not been stopped, and goes on if the node returns.
 void revoke_ended_claims(Context& context, const Uuid& node) {
     for (const auto& one : copied(attachments_on(context.tables(), node))) {
-const bool is_in_use = std::ranges::count(one->claims(), schema::CsiClaim::GRANTED, &schema::CsiClaim::state) != 0;
-if (is_in_use || one->state() == schema::CsiAttachment::DETACHED) continue;
-schema::CsiAttachment attachment = *one;
+        const bool is_in_use = std::ranges::count(one->claims(), schema::CsiClaim::GRANTED,
+                                                  &schema::CsiClaim::state) != 0;
+        if (is_in_use || one->state() == schema::CsiAttachment::DETACHED) continue;
+        schema::CsiAttachment attachment = *one;
         revoke_claims(attachment);
         context.touch_csi(CsiAttachments::key(attachment));
         put_attachment(context, std::move(attachment));
@@ -23,7 +24,7 @@ schema::CsiAttachment attachment = *one;
 // Other controllers take over the calls of a purged node.
 void withdraw_calls(Context& context, const Uuid& node) {
     for (const auto& one : copied(attachments_assigned_to(context.tables(), node))) {
-schema::CsiAttachment attachment = *one;
+        schema::CsiAttachment attachment = *one;
         attachment.clear_controller_id();
         context.touch_csi(CsiAttachments::key(attachment));
         put_attachment(context, std::move(attachment));

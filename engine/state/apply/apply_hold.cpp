@@ -25,7 +25,7 @@ struct EndedHold {
 
 void postpone_deployments(Context& context, EndedHold hold) {
     for (const auto& stored : context.tables().of<Deployments>().all()) {
-if (status_of(*stored) != schema::DeploymentStatus::running) continue;
+        if (status_of(*stored) != schema::DeploymentStatus::running) continue;
         SOMETIMES("state.release_postpones_deployment");
         schema::Deployment& row = *context.edit_deployment(to_uuid(stored->id()));
         for (schema::DeploymentState& group : *row.mutable_task_groups())
@@ -45,7 +45,7 @@ void postpone_drains(Context& context, EndedHold hold) {
         schema::Node node = *row;
         node.mutable_drain_strategy()->set_force_deadline(deadline);
         context.put<Nodes>(std::move(node));
-}
+    }
 }
 
 }  // namespace

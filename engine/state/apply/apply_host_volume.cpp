@@ -169,8 +169,7 @@ Result<void> apply_volume_reports(Context& context, const schema::HostVolumeChan
         return fail(Errc::conflict, "the node counts as down; it must send a heartbeat first");
     if (auto checked = check_ids("an evaluation", change.evaluations()); !checked) return checked;
     for (const schema::HostVolumeReport& report : change.report().reports()) {
-        const auto volume =
-            context.find<HostVolumes>(to_uuid(report.volume_id()));
+        const auto volume = context.find<HostVolumes>(to_uuid(report.volume_id()));
         if (volume && volume->node_id() == node && !schema::has_failed(*volume) &&
             volume->modify_index() == report.modify_index())
             apply_volume_report(context, *volume, report);
@@ -216,8 +215,7 @@ void record_claims(Context& context, const schema::Allocation& allocation) {
     const JobKey job{allocation.namespace_(), allocation.job_id()};
     for (const schema::VolumeBinding& binding :
          allocation.allocated_resources().shared().volumes()) {
-        const auto volume =
-            context.find<HostVolumes>(to_uuid(binding.volume_id()));
+        const auto volume = context.find<HostVolumes>(to_uuid(binding.volume_id()));
         if (!volume || !Uuid::from_raw(binding.claim_id())) continue;
         const auto stored = find_claim(context.tables(), job, allocation.name(), volume->name());
         if (stored && stored->volume_id() != volume->id()) continue;
@@ -237,7 +235,8 @@ void record_claims(Context& context, const schema::Allocation& allocation) {
 }
 
 void erase_claims(Context& context, const JobKey& job) {
-    for (const auto& claim : copied(claims_of(context.tables(), job))) context.write.erase<VolumeClaims>(to_uuid(claim->id()));
+    for (const auto& claim : copied(claims_of(context.tables(), job)))
+        context.write.erase<VolumeClaims>(to_uuid(claim->id()));
 }
 
 std::span<const Applier> host_volume_appliers() {

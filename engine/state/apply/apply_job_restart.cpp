@@ -15,7 +15,7 @@ Result<void> apply_body(Context& context, const schema::JobRestart& body) {
     const JobKey key{body.namespace_(), body.job_id()};
     const std::set<std::string_view> groups{body.groups().begin(), body.groups().end()};
     for (const AllocationPtr& row : copied(allocations_of(context.tables(), key))) {
-if (!groups.empty() && !groups.contains(row->body.task_group())) continue;
+        if (!groups.empty() && !groups.contains(row->body.task_group())) continue;
         const bool was_marked = row->body.job_restart() != 0;
         const bool restarts = !body.cancel() && !row->terminal() &&
                               (was_marked || row->client_status == ClientStatus::running);

@@ -42,8 +42,9 @@ Result<void> apply_body(Context& context, const schema::RegionChange& body) {
             put_replicated<Kind>(context, *row);
     });
     // Without this row, a replica that becomes the authority would accept a second ACL bootstrap.
-if (!body.rows().tokens().empty() && !context.find<AclBootstraps>(OnlyRow::only)) context.put<AclBootstraps>({});
-context.put<OwnRegion>(body.region());
+    if (!body.rows().tokens().empty() && !context.find<AclBootstraps>(OnlyRow::only))
+        context.put<AclBootstraps>({});
+    context.put<OwnRegion>(body.region());
     return {};
 }
 

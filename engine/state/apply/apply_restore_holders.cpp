@@ -111,8 +111,7 @@ void keep_volume(Context& context, const Tables& before, const schema::CsiVolume
     if (const auto creation = pending_change(context.tables(), CsiVolumes::key(volume)))
         context.write.erase<CsiOperations>(to_uuid(creation->id()));
     const auto home = find_namespace(before, volume.namespace_());
-    if (home && !find_namespace(context.tables(), home->name()))
-        context.put<Namespaces>(*home);
+    if (home && !find_namespace(context.tables(), home->name())) context.put<Namespaces>(*home);
     context.put<CsiVolumes>(volume);
 }
 
@@ -145,10 +144,9 @@ void drop_past_deletions(Context& context, const Tables& before, const Tables& s
 }
 
 bool share_a_server(const Tables& one, const Tables& other) {
-    for (const auto& server : one.of<Servers>().all()) {
-        if (other.of<Servers>().contains(server->raft_id())) return true;
-    }
-    return false;
+    return std::ranges::any_of(one.of<Servers>().all(), [&](const auto& server) {
+        return other.of<Servers>().contains(server->raft_id());
+    });
 }
 
 }  // namespace

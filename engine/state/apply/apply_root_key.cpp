@@ -17,13 +17,14 @@ namespace {
 using Change = schema::RootKeyChange;
 
 void put_with_state(Context& context, schema::RootKey key, const char* state) {
-key.set_state(state);
-if (key.create_index() == 0) key.set_create_index(context.index());
-context.put<RootKeys>(std::move(key));
+    key.set_state(state);
+    if (key.create_index() == 0) key.set_create_index(context.index());
+    context.put<RootKeys>(std::move(key));
 }
 
 std::vector<RootKeys::Pointer> keys_in(const Tables& tables, std::string_view state) {
-    return copied(tables.of<RootKeys>().all(), [&](const auto& key) { return key.state() == state; });
+    return copied(tables.of<RootKeys>().all(),
+                  [&](const auto& key) { return key.state() == state; });
 }
 
 void activate(Context& context, const schema::RootKey& key, bool full) {
@@ -52,7 +53,9 @@ Result<void> add(Context& context, const Change& change) {
 
 // A scan of all variables is acceptable, because a key is retired only about once a month.
 bool seals_a_variable(const Tables& tables, const schema::RootKey& key) {
-    return std::ranges::any_of(tables.of<Variables>().all(), [&](const auto& variable) { return variable->key_id() == key.id(); });
+    return std::ranges::any_of(tables.of<Variables>().all(), [&](const auto& variable) {
+        return variable->key_id() == key.id();
+    });
 }
 
 AuthMethods::Pointer method_sealed_by(const Tables& tables, const schema::RootKey& key) {
@@ -75,7 +78,8 @@ AllocationPtr maybe_signed_for(const Tables& tables, const schema::RootKey& key)
         if (row->client_terminal() || !row->job || row->body.create_index() > key.modify_index())
             continue;
         const schema::TaskGroup* const group = indexed_group(row->job, row->body.task_group());
-if (group != nullptr && std::ranges::any_of(group->tasks(), is_given_an_identity)) return row;
+        if (group != nullptr && std::ranges::any_of(group->tasks(), is_given_an_identity))
+            return row;
     }
     return nullptr;
 }
@@ -118,7 +122,7 @@ Result<void> apply_body(Context& context, const schema::RootKeyChange& body) {
     // Exactly one of these four IDs is set.
     const Uuid id = to_uuid(body.activate() + body.retire() + body.remove() + body.rewrap().id());
     const auto key = context.find<RootKeys>(id);
-if (!key) return fail(Errc::not_found, "root key not found: " + id.text());
+    if (!key) return fail(Errc::not_found, "root key not found: " + id.text());
     if (body.has_remove()) return remove(context, *key, body.force());
     if (body.has_activate() && key->state() == "prepublished") {
         // Move the publish time up to now: the previous key has signed until now, which after an

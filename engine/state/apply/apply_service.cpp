@@ -73,7 +73,7 @@ void register_services(Context& context, const AllocationRow& row,
         offered.insert_or_assign(std::move(key), std::move(one));
     }
     for (const auto& stored : copied(instances_of(context.tables(), row.id))) {
-const InstanceKey key = Services::key(*stored);
+        const InstanceKey key = Services::key(*stored);
         if (!offered.contains(key)) erase_instance(context, key);
     }
     for (auto& [key, one] : offered) put_instance(context, std::move(one));
@@ -86,7 +86,8 @@ void review_services(Context& context, const AllocationRow& row) {
 
 void deregister_services(Context& context, const Uuid& allocation) {
     if (context.tables().of<Services>().size() == 0) return;
-    for (const auto& stored : copied(instances_of(context.tables(), allocation))) erase_instance(context, Services::key(*stored));
+    for (const auto& stored : copied(instances_of(context.tables(), allocation)))
+        erase_instance(context, Services::key(*stored));
 }
 
 void deregister_services_of_node(Context& context, const Uuid& node) {

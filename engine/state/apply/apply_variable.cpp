@@ -62,8 +62,8 @@ Result<void> release(Context& context, const schema::Variable* stored) {
     if (stored == nullptr) return fail(Errc::not_found, "variable doesn't exist");
     if (!stored->has_lock()) return fail(Errc::conflict, "variable doesn't hold a lock");
     schema::Variable row = *stored;
-row.clear_lock();
-context.put<Variables>(std::move(row));
+    row.clear_lock();
+    context.put<Variables>(std::move(row));
     return {};
 }
 

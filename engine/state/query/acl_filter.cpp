@@ -7,8 +7,8 @@ namespace drover::state {
 using Capability = acl::NamespaceCapability;
 
 std::string_view target_of(const schema::ScalingPolicy& policy, std::string_view key) {
-const auto found = std::ranges::find(policy.target(), key, &schema::StringPair::key);
-return found == policy.target().end() ? std::string_view{} : std::string_view{found->value()};
+    const auto found = std::ranges::find(policy.target(), key, &schema::StringPair::key);
+    return found == policy.target().end() ? std::string_view{} : std::string_view{found->value()};
 }
 
 bool AclFilter::allows(const schema::Job& row) const {

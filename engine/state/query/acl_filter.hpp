@@ -85,7 +85,7 @@ private:
 // Returns a member of a scaling policy's target, or an empty string.
 [[nodiscard]] std::string_view target_of(const schema::ScalingPolicy& policy, std::string_view key);
 [[nodiscard]] inline std::string_view namespace_of_target(const schema::ScalingPolicy& policy) {
-return target_of(policy, "Namespace");
+    return target_of(policy, "Namespace");
 }
 
 }  // namespace drover::state

@@ -233,7 +233,7 @@ private:
     std::string take_operand(const char* what = "a value") {
         if (token_.kind == Token::Kind::text) return take_value(what);
         // An unquoted value may look like a selector, such as 1.5 or web.example.com.
-return drover::joined(rest_of_selector(take_value(what)), ".");
+        return drover::joined(rest_of_selector(take_value(what)), ".");
     }
     std::string take_pattern() {
         if (token_.kind == Token::Kind::text) token_.value = token_.pattern;
@@ -247,7 +247,8 @@ return drover::joined(rest_of_selector(take_value(what)), ".");
         if (!is_text) first = rest_of_selector(first.front());
         const bool negative = takes("not");
         if (takes("in"))
-            return turned_if(negative, make({Kind::contains, {}, take_selector(), drover::joined(first, ".")}));
+            return turned_if(
+                negative, make({Kind::contains, {}, take_selector(), drover::joined(first, ".")}));
         if (is_text && !is_pointer) refuse("in");
         if (is_pointer) first = pointer(first.front());
         return turned_if(negative, operation(std::move(first), negative));

@@ -217,7 +217,8 @@ template <Plain Kind, auto Named, auto Into, const char* noun>
 constexpr Read read_one(Query::KindCase kind) {
     return read_row<Kind, Named>(kind, [](const ReadContext& context) {
         const auto row = context.view.find<Kind>(key_in<Kind, Named>(context));
-        if (!row) return refuse(context.response, Errc::not_found, std::string{noun} + " not found");
+        if (!row)
+            return refuse(context.response, Errc::not_found, std::string{noun} + " not found");
         *(context.response.*Into)() = *row;
     });
 }

@@ -25,7 +25,8 @@ namespace drover::state {
 // result does not depend on that order.
 template <class Rows>
 [[nodiscard]] auto row_of_group(Rows& rows, std::string_view name) -> decltype(&*rows.begin()) {
-    auto low = std::partition_point(rows.begin(), rows.end(), [name](const auto& row) { return row.group() < name; });
+    auto low = std::partition_point(rows.begin(), rows.end(),
+                                    [name](const auto& row) { return row.group() < name; });
     const auto is_it = [name](const auto& row) { return row.group() == name; };
     if (low == rows.end() || !is_it(*low)) low = std::find_if(rows.begin(), rows.end(), is_it);
     return low == rows.end() ? nullptr : &*low;

@@ -31,7 +31,8 @@ schema::NameUse name_use_of(const StateView& view, const AllocationRow& row) {
 
 AllocationPtr earlier_holder(const StateView& view, const AllocationRow& row) {
     const AllocationsByName& ending = view.tables().derived.ending_by_name;
-    if (ending.empty() || row.client_status == ClientStatus::running || runs_on_every_node(*row.job))
+    if (ending.empty() || row.client_status == ClientStatus::running ||
+        runs_on_every_node(*row.job))
         return nullptr;
     const auto candidates = owned(ending, name_hash(row));
     for (auto at = candidates.begin(); at != candidates.end(); ++at) {

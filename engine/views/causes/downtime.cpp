@@ -18,7 +18,8 @@ struct DesiredRun {
 
 DesiredRun desired_run(const state::StateView& view, const state::JobPtr& job,
                        std::string_view group) {
-    const std::vector<state::JobPtr> versions = state::copied(view.job_versions(state::key_of(*job)));
+    const std::vector<state::JobPtr> versions =
+        state::copied(view.job_versions(state::key_of(*job)));
     DesiredRun run{WallTime{job->submit_time()}};
     for (const state::JobPtr& version : std::views::reverse(versions)) {
         const schema::TaskGroup* const spec = state::indexed_group(version, group);

@@ -14,16 +14,16 @@ using Objects = schema::AclObjects;
 template <Plain Kind, class Add>
 void list_named(const ReadContext& context, Add add) {
     Objects& out = *context.response.mutable_acl();
-    context.list_names(copied(context.view.tables().of<Kind>().all()), [&](const auto& row) { add(out, *row); });
+    context.list_names(copied(context.view.tables().of<Kind>().all()),
+                       [&](const auto& row) { add(out, *row); });
 }
 
 template <Plain Kind, class Wanted, class Add>
 void list_with_ids(const ReadContext& context, Wanted wanted, Add add) {
     Objects& out = *context.response.mutable_acl();
-    context.response.set_next_token(list_by_id(
-        context.view.tables().of<Kind>(), context.query,
-        wanted,
-        [&](const typename Kind::Pointer& row) { add(out, *row); }));
+    context.response.set_next_token(
+        list_by_id(context.view.tables().of<Kind>(), context.query, wanted,
+                   [&](const typename Kind::Pointer& row) { add(out, *row); }));
 }
 
 void add_policy_stub(Objects& out, const schema::AclPolicy& policy) {
@@ -116,7 +116,10 @@ void show_auth_method(const ReadContext& context) {
 }
 
 void list_binding_rules(const ReadContext& context) {
-    context.copy_page(context.view.tables().of<BindingRules>(), [&](const auto& row) { return context.passes(row); }, *context.response.mutable_acl()->mutable_binding_rules());
+    context.copy_page(
+        context.view.tables().of<BindingRules>(),
+        [&](const auto& row) { return context.passes(row); },
+        *context.response.mutable_acl()->mutable_binding_rules());
 }
 
 void show_binding_rule(const ReadContext& context) {
@@ -166,15 +169,16 @@ void show_checked_allocation(const ReadContext& context) {
 // names of its roles, and a role shows the policies that still exist. So their answers also change
 // with the table that they link to.
 constexpr std::array acl_read_table{
-    read_tables<Table::acl_policies>(Query::kListAclPolicies, list_acl_policies, rows_of<schema::AclPolicy>),
+    read_tables<Table::acl_policies>(Query::kListAclPolicies, list_acl_policies,
+                                     rows_of<schema::AclPolicy>),
     read_tables<Table::acl_policies>(Query::kOwnAclPolicies, list_own_policies),
     read_tables<Table::acl_policies>(Query::kAclPolicy, show_acl_policy),
     read_tables<Table::acl_roles, Table::acl_policies>(Query::kListAclRoles, list_roles,
-                                                     rows_of<schema::AclRole>),
+                                                       rows_of<schema::AclRole>),
     read_tables<Table::acl_roles, Table::acl_policies>(Query::kAclRole, show_role),
     read_tables<Table::acl_roles, Table::acl_policies>(Query::kAclRoleByName, show_role),
     read_tables<Table::acl_tokens, Table::acl_roles>(Query::kListAclTokens, list_tokens,
-                                                   rows_of<schema::AclToken>),
+                                                     rows_of<schema::AclToken>),
     read_tables<Table::acl_tokens, Table::acl_roles>(Query::kAclToken, show_token),
     read_tables<Table::acl_tokens, Table::acl_roles>(Query::kOwnAclToken, show_token),
     // Auth methods can be listed without a token, so filters on their configuration are not
@@ -182,11 +186,12 @@ constexpr std::array acl_read_table{
     read_tables<Table::auth_methods>(Query::kListAuthMethods, list_auth_methods),
     read_tables<Table::auth_methods>(Query::kAuthMethod, show_auth_method),
     read_tables<Table::binding_rules>(Query::kListBindingRules, list_binding_rules,
-                             rows_of<schema::AclBindingRule>),
+                                      rows_of<schema::AclBindingRule>),
     read_tables<Table::binding_rules>(Query::kBindingRule, show_binding_rule),
     // A blocking access check watches the ACL tables, so that it fails as soon as access is
     // revoked.
-    read_tables<Table::acl_tokens, Table::acl_roles, Table::acl_policies>(Query::kCheckAccess, show_checked_allocation),
+    read_tables<Table::acl_tokens, Table::acl_roles, Table::acl_policies>(Query::kCheckAccess,
+                                                                          show_checked_allocation),
 };
 
 }  // namespace

@@ -124,7 +124,8 @@ template <WatchScope scope, auto Named, auto Rows>
 constexpr Read read_owned(Query::KindCase kind, void (*answer)(const ReadContext&)) {
     return {kind, answer,
             [](const StateView& view, const ReadRequest& question) {
-                return of_rows(view, Table::allocations, (view.*Rows)(to_uuid((question.query.*Named)())));
+                return of_rows(view, Table::allocations,
+                               (view.*Rows)(to_uuid((question.query.*Named)())));
             },
             [](const ReadRequest& question) -> std::vector<WatchKey> {
                 return {watch_by(Table::allocations, scope, to_uuid((question.query.*Named)()))};
@@ -249,9 +250,14 @@ constexpr std::array allocation_read_table{
              return {watch_of_job(Table::allocations,
                                   question.job(question.query.job_allocations().job_id()))};
          }},
-    read_owned<WatchScope::node, &Query::node_allocations, &StateView::allocations_on>(Query::kNodeAllocations, list_of_node),
-    read_owned<WatchScope::evaluation, &Query::evaluation_allocations, &StateView::allocations_by_evaluation>(Query::kEvaluationAllocations, list_of_evaluation),
-    read_owned<WatchScope::deployment, &Query::deployment_allocations, &StateView::allocations_by_deployment>(Query::kDeploymentAllocations, list_of_deployment),
+    read_owned<WatchScope::node, &Query::node_allocations, &StateView::allocations_on>(
+        Query::kNodeAllocations, list_of_node),
+    read_owned<WatchScope::evaluation, &Query::evaluation_allocations,
+               &StateView::allocations_by_evaluation>(Query::kEvaluationAllocations,
+                                                      list_of_evaluation),
+    read_owned<WatchScope::deployment, &Query::deployment_allocations,
+               &StateView::allocations_by_deployment>(Query::kDeploymentAllocations,
+                                                      list_of_deployment),
     // Only server-side changes raise this index, so a client's own reports do not wake its watch.
     Read{Query::kNodeWork, list_work_and_waits,
          [](const StateView& view, const ReadRequest& question) -> IndexSource {

@@ -11,7 +11,8 @@ constexpr char node[] = "node";
 
 void list_nodes(const ReadContext& context) {
     const auto wanted = [&](const NodePtr& row) { return context.passes(row); };
-    context.copy_page(context.view.tables().of<Nodes>(), wanted, *context.response.mutable_nodes()->mutable_nodes());
+    context.copy_page(context.view.tables().of<Nodes>(), wanted,
+                      *context.response.mutable_nodes()->mutable_nodes());
 }
 
 void list_servers(const ReadContext& context) {
@@ -20,15 +21,17 @@ void list_servers(const ReadContext& context) {
 }
 
 constexpr std::array of_nodes{
-    read_tables<Table::nodes>(Query::kListNodes, list_nodes,
-         rows_of<schema::Node>),
+    read_tables<Table::nodes>(Query::kListNodes, list_nodes, rows_of<schema::Node>),
     read_one<Nodes, &Query::node, &schema::Response::mutable_node, node>(Query::kNode),
 };
 
 constexpr std::array of_cluster{
     read_tables<Table::servers>(Query::kListServers, list_servers),
-    read_tables<Table::settings>(Query::kSchedulerConfiguration, [](const ReadContext& context) {
- *context.response.mutable_scheduler_configuration() = effective_scheduler_configuration(context.view); }),
+    read_tables<Table::settings>(Query::kSchedulerConfiguration,
+                                 [](const ReadContext& context) {
+                                     *context.response.mutable_scheduler_configuration() =
+                                         effective_scheduler_configuration(context.view);
+                                 }),
 };
 
 }  // namespace

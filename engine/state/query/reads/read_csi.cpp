@@ -76,16 +76,16 @@ void read_csi_operation(const ReadContext& context) {
     show_csi_operation(context.view, *operation, *context.response.mutable_csi());
 }
 
-constexpr Read read_csi(Query::KindCase kind, void (*answer)(const ReadContext&), const google::protobuf::Descriptor* (*listed)() = nullptr) {
-    return read_tables<Table::csi_volumes, Table::csi_attachments, Table::csi_nodes>(kind, answer, listed);
+constexpr Read read_csi(Query::KindCase kind, void (*answer)(const ReadContext&),
+                        const google::protobuf::Descriptor* (*listed)() = nullptr) {
+    return read_tables<Table::csi_volumes, Table::csi_attachments, Table::csi_nodes>(kind, answer,
+                                                                                     listed);
 }
 
 constexpr std::array csi_read_table{
-    read_csi(Query::kListCsiVolumes, list_csi_volumes,
-         rows_of<schema::CsiVolume>),
+    read_csi(Query::kListCsiVolumes, list_csi_volumes, rows_of<schema::CsiVolume>),
     read_csi(Query::kCsiVolume, show_csi_volume),
-    read_csi(Query::kListCsiPlugins, list_csi_plugins,
-         rows_of<schema::CsiPlugin>),
+    read_csi(Query::kListCsiPlugins, list_csi_plugins, rows_of<schema::CsiPlugin>),
     read_csi(Query::kCsiPlugin, show_csi_plugin),
     read_row<CsiOperations, &Query::csi_operation>(Query::kCsiOperation, read_csi_operation),
 };

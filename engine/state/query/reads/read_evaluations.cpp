@@ -18,11 +18,13 @@ void list_in_namespace(const ReadContext& context, auto& out) {
 }
 
 void list_evaluations(const ReadContext& context) {
-    list_in_namespace<Evaluations>(context, *context.response.mutable_evaluations()->mutable_evaluations());
+    list_in_namespace<Evaluations>(context,
+                                   *context.response.mutable_evaluations()->mutable_evaluations());
 }
 
 void list_deployments(const ReadContext& context) {
-    list_in_namespace<Deployments>(context, *context.response.mutable_deployments()->mutable_deployments());
+    list_in_namespace<Deployments>(context,
+                                   *context.response.mutable_deployments()->mutable_deployments());
 }
 
 void list_evaluations_of_job(const ReadContext& context) {
@@ -50,7 +52,8 @@ void show_latest_deployment(const ReadContext& context) {
 }
 
 constexpr std::array evaluation_read_table{
-    read_tables<Table::evaluations>(Query::kListEvaluations, list_evaluations, rows_of<schema::Evaluation>),
+    read_tables<Table::evaluations>(Query::kListEvaluations, list_evaluations,
+                                    rows_of<schema::Evaluation>),
     read_one<Evaluations, &Query::evaluation, &schema::Response::mutable_evaluation, evaluation>(
         Query::kEvaluation),
     Read{Query::kJobEvaluations, list_evaluations_of_job,
@@ -62,7 +65,8 @@ constexpr std::array evaluation_read_table{
              return {
                  watch_of_job(Table::evaluations, question.job(question.query.job_evaluations()))};
          }},
-    read_tables<Table::deployments>(Query::kListDeployments, list_deployments, rows_of<schema::Deployment>),
+    read_tables<Table::deployments>(Query::kListDeployments, list_deployments,
+                                    rows_of<schema::Deployment>),
     read_one<Deployments, &Query::deployment, &schema::Response::mutable_deployment, deployment>(
         Query::kDeployment),
     Read{Query::kJobDeployments, list_deployments_of_job,

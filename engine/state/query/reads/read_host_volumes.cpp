@@ -19,8 +19,7 @@ void list_host_volumes(const ReadContext& context) {
     const schema::ListHostVolumes& only = context.query.list_host_volumes();
     const std::string& prefix = context.query.prefix();
     const auto wanted = [&](const HostVolumes::Pointer& row) {
-        return !schema::has_failed(*row) &&
-               context.selects(row->namespace_()) &&
+        return !schema::has_failed(*row) && context.selects(row->namespace_()) &&
                is_empty_or(only.node_id(), row->node_id()) &&
                is_empty_or(only.node_pool(), row->node_pool()) &&
                (row->name().starts_with(prefix) || to_uuid(row->id()).text().starts_with(prefix)) &&
@@ -50,18 +49,20 @@ void show_host_volume(const ReadContext& context) {
 void list_volume_claims(const ReadContext& context) {
     const schema::ListHostVolumeClaims& only = context.query.list_volume_claims();
     const auto wanted = [&](const VolumeClaims::Pointer& row) {
-        return context.selects(row->namespace_()) &&
-               is_empty_or(only.job_id(), row->job_id()) &&
+        return context.selects(row->namespace_()) && is_empty_or(only.job_id(), row->job_id()) &&
                is_empty_or(only.task_group(), row->task_group_name()) &&
                is_empty_or(only.volume_name(), row->volume_name()) && context.passes(row);
     };
-    context.copy_page(context.view.tables().of<VolumeClaims>(), wanted, *context.response.mutable_host_volumes()->mutable_claims());
+    context.copy_page(context.view.tables().of<VolumeClaims>(), wanted,
+                      *context.response.mutable_host_volumes()->mutable_claims());
 }
 
 constexpr std::array host_volume_read_table{
-    read_tables<Table::host_volumes>(Query::kListHostVolumes, list_host_volumes, rows_of<schema::HostVolume>),
+    read_tables<Table::host_volumes>(Query::kListHostVolumes, list_host_volumes,
+                                     rows_of<schema::HostVolume>),
     read_row<HostVolumes, &Query::host_volume>(Query::kHostVolume, show_host_volume),
-    read_tables<Table::volume_claims>(Query::kListVolumeClaims, list_volume_claims, rows_of<schema::HostVolumeClaim>),
+    read_tables<Table::volume_claims>(Query::kListVolumeClaims, list_volume_claims,
+                                      rows_of<schema::HostVolumeClaim>),
 };
 
 }  // namespace

@@ -68,7 +68,8 @@ JobSubmissions::Pointer submission_of(const StateView& view, const ReadRequest& 
 }
 
 constexpr std::array job_read_table{
-    read_tables<Table::jobs, Table::job_summaries>(Query::kListJobs, list_jobs, rows_of<schema::Job>),
+    read_tables<Table::jobs, Table::job_summaries>(Query::kListJobs, list_jobs,
+                                                   rows_of<schema::Job>),
     Read{Query::kJob, show_job, job_read.index, job_read.wakes},
     read_one<JobSummaries, &Query::job_summary, &schema::Response::mutable_job_summary, noun>(
         Query::kJobSummary),

@@ -13,13 +13,13 @@ namespace {
 void list_pools(const ReadContext& context) {
     auto& out = *context.response.mutable_node_pools();
     context.list_names(all_node_pools(context.view.tables()),
-               [&out](const NodePoolPtr& row) { *out.add_pools() = *row; });
+                       [&out](const NodePoolPtr& row) { *out.add_pools() = *row; });
 }
 
 void list_namespaces(const ReadContext& context) {
     auto& out = *context.response.mutable_namespaces();
     context.list_names(all_namespaces(context.view.tables()),
-               [&out](const NamespacePtr& row) { *out.add_namespaces() = *row; });
+                       [&out](const NamespacePtr& row) { *out.add_namespaces() = *row; });
 }
 
 // If the pool does not exist, sets a "not found" error on the response and returns null.
@@ -46,7 +46,8 @@ void list_nodes_of_pool(const ReadContext& context) {
     const auto is_in = [&](const NodePtr& row) {
         return (pool == all_nodes || row->node_pool() == pool) && context.passes(row);
     };
-    context.copy_page(context.view.tables().of<Nodes>(), is_in, *context.response.mutable_nodes()->mutable_nodes());
+    context.copy_page(context.view.tables().of<Nodes>(), is_in,
+                      *context.response.mutable_nodes()->mutable_nodes());
 }
 
 // Lists the jobs that name the pool. For the pool `all`, these are the jobs that may use every
@@ -71,9 +72,12 @@ constexpr std::array name_read_table{
          [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_row(Table::node_pools, question.query.node_pool())};
          }},
-    read_tables<Table::nodes, Table::node_pools>(Query::kNodePoolNodes, list_nodes_of_pool, rows_of<schema::Node>),
-read_tables<Table::jobs, Table::job_summaries, Table::node_pools>(Query::kNodePoolJobs, list_jobs_of_pool, rows_of<schema::Job>),
-    read_tables<Table::namespaces>(Query::kListNamespaces, list_namespaces, rows_of<schema::Namespace>),
+    read_tables<Table::nodes, Table::node_pools>(Query::kNodePoolNodes, list_nodes_of_pool,
+                                                 rows_of<schema::Node>),
+    read_tables<Table::jobs, Table::job_summaries, Table::node_pools>(
+        Query::kNodePoolJobs, list_jobs_of_pool, rows_of<schema::Job>),
+    read_tables<Table::namespaces>(Query::kListNamespaces, list_namespaces,
+                                   rows_of<schema::Namespace>),
     Read{Query::kNamespace, show_namespace,
          [](const StateView& view, const ReadRequest& question) {
              return of_row(view, Table::namespaces,

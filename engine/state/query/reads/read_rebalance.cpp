@@ -18,9 +18,10 @@ void list_moves(const ReadContext& context) {
 
 std::span<const Read> rebalance_reads() {
     static constexpr std::array table{
-        read_tables<Table::moves>(Query::kRebalance, list_moves,
-             rows_of<schema::Move>),
-        read_tables<Table::allocations>(Query::kRebalancePlan, [](const ReadContext& context) { context.response.mutable_rebalance(); })};
+        read_tables<Table::moves>(Query::kRebalance, list_moves, rows_of<schema::Move>),
+        read_tables<Table::allocations>(Query::kRebalancePlan, [](const ReadContext& context) {
+            context.response.mutable_rebalance();
+        })};
     return table;
 }
 

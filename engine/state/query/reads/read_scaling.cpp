@@ -23,7 +23,8 @@ void list_policies(const ReadContext& context) {
                (options.job_id().empty() || target_of(*row, "Job") == options.job_id()) &&
                row->type().starts_with(options.type()) && context.acl_filter.sees(*row);
     };
-    context.copy_page(context.view.scaling_policies(), wanted, *context.response.mutable_scaling_policies()->mutable_policies());
+    context.copy_page(context.view.scaling_policies(), wanted,
+                      *context.response.mutable_scaling_policies()->mutable_policies());
 }
 
 void show_policy(const ReadContext& context) {

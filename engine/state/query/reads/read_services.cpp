@@ -93,7 +93,8 @@ void list_instances_of_allocation(const ReadContext& context) {
 }
 
 constexpr std::array service_read_table{
-    read_tables<Table::services>(Query::kListServices, list_service_names, rows_of<schema::ServiceRegistration>),
+    read_tables<Table::services>(Query::kListServices, list_service_names,
+                                 rows_of<schema::ServiceRegistration>),
     Read{Query::kService, list_instances, index_of_service,
          [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_row(Table::services, question.job(question.query.service())),
@@ -101,8 +102,9 @@ constexpr std::array service_read_table{
          },
          rows_of<schema::ServiceRegistration>},
     // These responses also change when the owning job or allocation is created or deleted.
-read_tables<Table::services, Table::jobs>(Query::kJobServices, list_instances_of_job),
-read_tables<Table::services, Table::allocations>(Query::kAllocationServices, list_instances_of_allocation),
+    read_tables<Table::services, Table::jobs>(Query::kJobServices, list_instances_of_job),
+    read_tables<Table::services, Table::allocations>(Query::kAllocationServices,
+                                                     list_instances_of_allocation),
 };
 
 }  // namespace

@@ -115,7 +115,8 @@ void list_statuses(const ReadContext& context) {
 }
 
 constexpr std::array status_read_table{
-    read_tables<Table::jobs, Table::allocations, Table::deployments>(Query::kJobStatuses, list_statuses, rows_of<schema::Job>),
+    read_tables<Table::jobs, Table::allocations, Table::deployments>(
+        Query::kJobStatuses, list_statuses, rows_of<schema::Job>),
 };
 
 }  // namespace
