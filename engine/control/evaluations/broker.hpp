@@ -65,7 +65,6 @@ public:
 
     [[nodiscard]] bool knows(const Uuid& id) const { return known_.contains(id); }
     [[nodiscard]] std::optional<Out> out(const Uuid& id) const;
-    [[nodiscard]] std::size_t ready_count() const { return ready_.size(); }
     [[nodiscard]] std::size_t known_count() const { return known_.size(); }
     // By the names of their gauges: "total_ready", "batch.unacked".
     [[nodiscard]] std::map<std::string, std::size_t> counts() const;

@@ -25,8 +25,15 @@ namespace drover::state {
 // result does not depend on that order.
 template <class Rows>
 [[nodiscard]] auto row_of_group(Rows& rows, std::string_view name) -> decltype(&*rows.begin()) {
-    auto low = std::partition_point(rows.begin(), rows.end(),
-                                    [name](const auto& row) { return row.group() < name; });
+    auto low = rows.begin();
+    for (auto high = rows.end(); low != high;) {
+        const auto middle = low + (high - low) / 2;
+        if (middle->group() < name) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
     const auto is_it = [name](const auto& row) { return row.group() == name; };
     if (low == rows.end() || !is_it(*low)) low = std::find_if(rows.begin(), rows.end(), is_it);
     return low == rows.end() ? nullptr : &*low;

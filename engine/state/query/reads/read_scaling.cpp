@@ -1,5 +1,4 @@
 // Reads of scaling policies and of a job's scale status.
-#include <algorithm>
 #include <array>
 #include <string_view>
 
