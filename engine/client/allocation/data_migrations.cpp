@@ -7,6 +7,7 @@
 #include "engine/client/instants.hpp"
 #include "engine/client/records/assignment.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/schema/objects/statuses.hpp"
 
 namespace drover::client {
@@ -14,10 +15,6 @@ namespace {
 
 constexpr Duration grace = std::chrono::seconds{10};
 constexpr Duration first_progress_interval = std::chrono::seconds{10};
-
-bool is(const schema::Response& response, Errc code) {
-    return response.has_failure() && response.failure().code() == static_cast<std::uint32_t>(code);
-}
 
 // A failed allocation may still be cleaning up, so all of its tasks must be dead too.
 bool has_stopped_writing(const schema::Allocation& allocation) {
@@ -122,18 +119,11 @@ DataMigrations::Move* DataMigrations::fetching(const Uuid& replacement) {
 
 // ---- responses from the servers
 
-bool DataMigrations::on(const RequestFailed& event, Turn& turn) {
-    Move* const move = find(event.ticket);
-    if (move == nullptr) return false;
-    rest(*move, retry_delay(turn.config.retry_first, turn.config.report_retry, 2, turn.prng), turn);
-    return true;
-}
-
 bool DataMigrations::on(const ResponseReceived& event, Turn& turn) {
     Move* const move = find(event.ticket);
     if (move == nullptr) return false;
     const schema::Response& response = *event.response;
-    if (response.has_failure() && !is(response, Errc::not_found)) {
+    if (response.has_failure() && !schema::has_failed_with(response, Errc::not_found)) {
         SOMETIMES("client.migration_lookup_fails");
         rest(*move, retry_delay(turn.config.retry_first, turn.config.report_retry, 2, turn.prng),
              turn);

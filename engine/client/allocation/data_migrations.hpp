@@ -31,9 +31,8 @@ public:
     void advance(bool registered, Post& post, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline(bool registered) const;
 
-    // Return true if the event belongs to a request that this class sent.
+    // Returns true if the event belongs to a request that this class sent.
     bool on(const ResponseReceived& event, Turn& turn);
-    bool on(const RequestFailed& event, Turn& turn);
     void on(const DataFetched& event, Turn& turn);
     void on(const DataFetchFailed& event, Turn& turn);
     void on(const DataProgress& event, Turn& turn);

@@ -80,13 +80,6 @@ AllocationWatch::Outcome AllocationWatch::on(const ResponseReceived& news, Turn&
     return Outcome::list;
 }
 
-bool AllocationWatch::on(const RequestFailed& news, Turn& turn) {
-    const auto* asking = std::get_if<Asking>(&phase_);
-    if (asking == nullptr || asking->ticket != news.ticket) return false;
-    failed(news.reason, turn);
-    return true;
-}
-
 void AllocationWatch::failed(const std::string& reason, Turn& turn) {
     ++failures_;
     known_ = 0;

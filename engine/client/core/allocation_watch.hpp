@@ -38,7 +38,6 @@ public:
     [[nodiscard]] std::optional<Instant> deadline() const;
 
     Outcome on(const ResponseReceived& news, Turn& turn);
-    bool on(const RequestFailed& news, Turn& turn);
 
 private:
     struct Resting {

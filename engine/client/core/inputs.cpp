@@ -7,6 +7,7 @@
 #include "engine/client/allocation/allocation_requests.hpp"
 #include "engine/client/core/core.hpp"
 #include "engine/client/records/quarantine.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::client {
 namespace {
@@ -102,8 +103,7 @@ void Client::Core::on(const ResponseReceived& input, Turn& turn) {
         return;
     }
     if (data_moves_.on(input, turn) || volumes_.on(input, turn)) return;
-    if (handovers_.on(input, turn)) return;
-    if (csi_.on_report_ended(input.ticket, !input.response->has_failure(), turn)) return;
+    if (handovers_.on(input, turn) || csi_.on(input, turn)) return;
     switch (watch_.on(input, turn)) {
         case AllocationWatch::Outcome::list:
             return take_list(input.response->allocations(), turn);
@@ -130,11 +130,10 @@ void Client::Core::on(const ResponseReceived& input, Turn& turn) {
 }
 
 void Client::Core::on(const RequestFailed& input, Turn& turn) {
-    if (registration_.on(input, turn) || watch_.on(input, turn) || levels_.on(input, turn)) return;
-    if (data_moves_.on(input, turn) || volumes_.on(input, turn)) return;
-    if (handovers_.on(input, turn)) return;
-    if (csi_.on_report_ended(input.ticket, false, turn)) return;
-    reports_.on(input, turn);
+    if (registration_.on(input, turn) || reports_.on(input, turn)) return;
+    // The other parts retry a request without a response as they retry one that has timed out.
+    on(ResponseReceived{input.ticket, schema::failed_response({Errc::timed_out, input.reason})},
+       turn);
 }
 
 bool Client::Core::on_registration(const ResponseReceived& input, Turn& turn) {

@@ -99,10 +99,6 @@ DataHandovers::Handover* DataHandovers::end_request(Ticket ticket, Duration paus
     return nullptr;
 }
 
-bool DataHandovers::on(const RequestFailed& event, Turn& turn) {
-    return end_request(event.ticket, turn.config.report_retry, turn) != nullptr;
-}
-
 bool DataHandovers::on(const ResponseReceived& event, Turn& turn) {
     const schema::Response& response = *event.response;
     // A purged node may not even read its own allocation until it has registered again.
@@ -112,7 +108,7 @@ bool DataHandovers::on(const ResponseReceived& event, Turn& turn) {
             return one.second.ticket == event.ticket && !one.second.replacement;
         });
     if (must_be_repeated(response) || is_denied_own)
-        return on(RequestFailed{event.ticket, {}}, turn);
+        return end_request(event.ticket, turn.config.report_retry, turn) != nullptr;
     Handover* const handover = end_request(event.ticket, turn.config.retry_first, turn);
     if (handover == nullptr) return false;
     handover->index = response.index();

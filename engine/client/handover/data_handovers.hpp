@@ -30,9 +30,8 @@ public:
     bool advance(Post& post, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline() const;
 
-    // Return true if the event belongs to a request that this class sent.
+    // Returns true if the event belongs to a request that this class sent.
     bool on(const ResponseReceived& event, Turn& turn);
-    bool on(const RequestFailed& event, Turn& turn);
 
     [[nodiscard]] BrokenInvariant broken_invariant() const;
 

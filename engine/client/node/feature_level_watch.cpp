@@ -28,11 +28,4 @@ bool FeatureLevelWatch::on(const ResponseReceived& event, Turn& turn) {
     return true;
 }
 
-bool FeatureLevelWatch::on(const RequestFailed& event, Turn& turn) {
-    if (asked_ != event.ticket) return false;
-    asked_.reset();
-    again_at_ = after(turn.now, turn.config.registration_retry);
-    return true;
-}
-
 }  // namespace drover::client

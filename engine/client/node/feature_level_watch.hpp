@@ -19,9 +19,8 @@ public:
     void advance(Post& post, Turn& turn);
     [[nodiscard]] bool jobs_apart() const { return jobs_apart_; }
 
-    // Return true if the event belongs to a request that this class sent.
+    // Returns true if the event belongs to a request that this class sent.
     bool on(const ResponseReceived& event, Turn& turn);
-    bool on(const RequestFailed& event, Turn& turn);
 
 private:
     bool jobs_apart_;  // stays true, because the feature level never decreases

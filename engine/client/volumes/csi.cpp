@@ -71,11 +71,11 @@ void Csi::on(const CsiCallEnded& ended, Turn& turn) {
     controller_.on(ended, turn);
 }
 
-bool Csi::on_report_ended(Ticket ticket, bool has_succeeded, Turn& turn) {
-    if (report_ != ticket) return false;
+bool Csi::on(const ResponseReceived& input, Turn& turn) {
+    if (report_ != input.ticket) return false;
     report_.reset();
-    report_failures_ = has_succeeded ? 0 : report_failures_ + 1;
-    if (has_succeeded) return true;
+    report_failures_ = input.response->has_failure() ? report_failures_ + 1 : 0;
+    if (report_failures_ == 0) return true;
     last_report_.clear();
     report_at_ = after(turn.now, retry_delay(turn.config.retry_first, turn.config.report_retry,
                                              report_failures_, turn.prng));

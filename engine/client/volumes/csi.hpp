@@ -25,7 +25,7 @@ public:
     void take_work(const schema::CsiWork& work, const Turn& turn);
     void on(const CsiCallEnded& ended, Turn& turn);
     // Returns true if the ticket is that of this class's report.
-    bool on_report_ended(Ticket ticket, bool has_succeeded, Turn& turn);
+    bool on(const ResponseReceived& input, Turn& turn);
     // The servers may have given this node's controller calls to another node if it has missed a
     // heartbeat. So it starts such a call only while it `has_lease`, and with a list from that
     // lease.

@@ -156,27 +156,14 @@ void HostVolumes::send_report(Post& post, Turn& turn) {
     report_ = post.send(std::move(request), volume_report_timeout, turn);
 }
 
-void HostVolumes::retry_report(Turn& turn) {
-    for (auto& [id, volume] : volumes_) volume.reported_index = 0;
-    report_at_ = after(turn.now, retry_delay(turn.config.retry_first, turn.config.report_retry,
-                                             ++report_failures_, turn.prng));
-}
-
 bool HostVolumes::on(const ResponseReceived& input, Turn& turn) {
     if (report_ != input.ticket) return false;
     report_.reset();
-    if (input.response->has_failure()) {
-        retry_report(turn);
-    } else {
-        report_failures_ = 0;
-    }
-    return true;
-}
-
-bool HostVolumes::on(const RequestFailed& input, Turn& turn) {
-    if (report_ != input.ticket) return false;
-    report_.reset();
-    retry_report(turn);
+    report_failures_ = input.response->has_failure() ? report_failures_ + 1 : 0;
+    if (report_failures_ == 0) return true;
+    for (auto& [id, volume] : volumes_) volume.reported_index = 0;
+    report_at_ = after(turn.now, retry_delay(turn.config.retry_first, turn.config.report_retry,
+                                             report_failures_, turn.prng));
     return true;
 }
 

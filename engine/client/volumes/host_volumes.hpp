@@ -20,9 +20,8 @@ public:
     // Returns false if the list takes a volume as known that this node does not know.
     [[nodiscard]] bool take_list(const schema::AllocationList& list);
     void on(const VolumePluginEnded& ended, Turn& turn);
-    // Both return true if the input belongs to a request that this class sent.
+    // Returns true if the input belongs to a request that this class sent.
     bool on(const ResponseReceived& input, Turn& turn);
-    bool on(const RequestFailed& input, Turn& turn);
     // Runs the plugins that are due, and reports their results.
     void advance(Post& post, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline() const { return deadline_; }
@@ -70,7 +69,6 @@ private:
     [[nodiscard]] bool is_due(Instant when, const Turn& turn);
     void run_plugin_if_due(Volume& volume, Turn& turn);
     void send_report(Post& post, Turn& turn);
-    void retry_report(Turn& turn);
 
     std::map<Uuid, Volume> volumes_;
     std::map<Uuid, User> users_;
