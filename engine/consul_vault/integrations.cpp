@@ -37,10 +37,7 @@ void Integrations::step(Instant now, WallTime wall, const Input& input, Effects&
             withdraw_all_but(turn, {});
         },
         [&](const LogIn& one) { parts_.starts.take(turn, one); },
-        [&](const CancelLogin& one) {
-            parts_.starts.take(turn, one);
-            parts_.mesh.take(turn, one);
-        },
+        [&](const CancelLogin& one) { parts_.starts.take(turn, one); },
         [&](const ProcessStarted& one) { parts_.tokens.take(turn, one); },
         [&](const ProcessFollowed& one) { parts_.tokens.take(turn, one); },
         [&](const ProcessEnded& one) { parts_.tokens.take(turn, one); },

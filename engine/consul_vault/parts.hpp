@@ -5,7 +5,6 @@
 
 #include "engine/consul_vault/consul_services.hpp"
 #include "engine/consul_vault/fingerprint.hpp"
-#include "engine/consul_vault/mesh_starts.hpp"
 #include "engine/consul_vault/record_writer.hpp"
 #include "engine/consul_vault/revocations.hpp"
 #include "engine/consul_vault/task_starts.hpp"
@@ -19,7 +18,6 @@ struct Parts {
     Fingerprinter fingerprinter;
     Revocations revocations;
     TaskStarts starts;
-    MeshStarts mesh;
     TaskTokens tokens;
     VaultSecrets secrets;
     std::map<ConsulServices::Place, ConsulServices> services;  // entries are never erased

@@ -19,7 +19,11 @@ void TaskStarts::take(Turn& turn, const LogIn& input) {
 }
 
 void TaskStarts::take(Turn& turn, const CancelLogin& input) {
-    finish(turn, {input.id, "the login was given up", true});
+    const auto found = starts_.find(input.id);
+    if (found == starts_.end()) return;
+    const bool lacks_token = found->second.open.consul || found->second.open.vault;
+    finish(turn,
+           {input.id, lacks_token ? "the login was given up" : "the start was given up", true});
 }
 
 void TaskStarts::finish(Turn& turn, LoginEnded end) {
@@ -39,8 +43,7 @@ void TaskStarts::attempt(Turn& turn, RequestId id) {
         return tokens.obtain_for_consul(turn, start.task, *start.open.consul, then);
     if (start.open.vault) return tokens.obtain_for_vault(turn, start.task, *start.open.vault, then);
     if (!start.open.mesh) return finish(turn, {id});
-    starts_.erase(id);
-    turn.parts.mesh.begin(turn, id, start.task, *start.open.mesh);
+    join_mesh(turn, id, start.task);
 }
 
 void TaskStarts::on_token(Turn& turn, RequestId id, const Result<Token>& token) {
