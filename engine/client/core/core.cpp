@@ -11,18 +11,6 @@
 #include "engine/schema/objects/disk_problem.hpp"
 
 namespace drover::client {
-namespace {
-
-// quarantine::read() has checked the record.
-schema::ClientAgentRecord agent_record_in(const quarantine::Durable& durable) {
-    schema::ClientAgentRecord record;
-    const auto found =
-        std::ranges::find(durable, records::agent_key(), &quarantine::Durable::value_type::first);
-    if (found != durable.end()) (void)record.ParseFromString(found->second);
-    return record;
-}
-
-}  // namespace
 
 Client::Core::Core(std::shared_ptr<const Config> config,
                    const std::vector<std::pair<std::string, std::string>>& durable,
@@ -31,14 +19,14 @@ Client::Core::Core(std::shared_ptr<const Config> config,
       prng_{prng},
       journal_{durable},
       registration_{now},
-      ownership_{agent_record_in(durable)},
-      finished_{agent_record_in(durable)},
-      takeover_{agent_record_in(durable)},
+      ownership_{stored.agent},
+      finished_{stored.agent},
+      takeover_{stored.agent},
       levels_{stored.format > records::format_without_jobs},
       watch_{now},
       reports_{now},
-      csi_{agent_record_in(durable)},
-      disconnects_{agent_record_in(durable)},
+      csi_{stored.agent},
+      disconnects_{stored.agent},
       repairs_{quarantine::repairs(durable, stored)} {
     for (const auto& [id, kept] : stored.allocations) {
         const CrashScope scope{*config_, id};

@@ -54,7 +54,7 @@ tl::unexpected<Error> damaged(const std::string& key, const std::string& what) {
 }
 
 Result<void> check_agent(const std::string& value, const std::string& node_id, Stored& stored) {
-    schema::ClientAgentRecord agent;
+    schema::ClientAgentRecord& agent = stored.agent;
     if (!agent.ParseFromString(value)) return damaged(agent_key(), "the value is damaged");
     if (agent.format() > format) {
         return fail(Errc::unsupported, "client state has format " + std::to_string(agent.format()) +

@@ -54,6 +54,7 @@ struct StoredAllocation {
 struct Stored {
     bool empty = true;  // a new agent
     std::uint32_t format = format_without_jobs;
+    schema::ClientAgentRecord agent;
     std::map<std::string, SharedJobPtr> jobs;  // by name
     std::map<Uuid, StoredAllocation> allocations;
 };
