@@ -5,6 +5,7 @@
 #include <boost/asio/connect.hpp>
 #include <charconv>
 
+#include "engine/base/backoff.hpp"
 #include "io/net/address.hpp"
 #include "io/transport/transport_core.hpp"
 
@@ -105,9 +106,9 @@ void Link::lost(const std::string& reason, bool was_established) {
     if (!was_established) return failed(reason);
     // A connection that lasted deserves an immediate new attempt; one that did not may be the work
     // of a process that dies on arrival.
-    if (std::chrono::steady_clock::now() - since_ > core_.options.redial_max) pause_ = {};
-    if (pause_ > Duration::zero()) return pause();
-    pause_ = core_.options.redial_min;
+    if (std::chrono::steady_clock::now() - since_ > core_.options.redial_max) failures_ = 0;
+    if (failures_ > 0) return pause();
+    failures_ = 1;
     phase = Phase::idle;
     if (kept) dial();
 }
@@ -146,8 +147,9 @@ void Link::give_up(const std::string& reason) {
 
 void Link::pause() {
     phase = Phase::pausing;
-    pause_ = std::clamp(pause_ * 2, core_.options.redial_min, core_.options.redial_max);
-    timer_.expires_after(core_.jitter.between(pause_ * 3 / 4, pause_ * 5 / 4));
+    const Duration delay =
+        backoff_delay(core_.options.redial_min, core_.options.redial_max, ++failures_);
+    timer_.expires_after(core_.jitter.between(delay * 3 / 4, delay * 5 / 4));
     timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
         const std::shared_ptr<Link> self = weak.lock();
         if (error || !self || self->phase != Phase::pausing) return;
@@ -159,7 +161,7 @@ void Link::pause() {
 void Link::hurry() {
     if (phase != Phase::pausing) return;
     timer_.cancel();
-    pause_ = {};
+    failures_ = 0;
     phase = Phase::idle;
     if (kept || !outbox.empty()) dial();
 }

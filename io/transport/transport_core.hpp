@@ -187,7 +187,7 @@ private:
     std::shared_ptr<Tcp::socket> dialling_;
     std::uint64_t attempt_ = 0;  // completions of earlier attempts are ignored
     std::size_t dials_ = 0;      // by name
-    Duration pause_{};
+    std::uint32_t failures_ = 0;  // of dials and short connections, in a row
     std::chrono::steady_clock::time_point since_{};
     bool dials_plainly_ = false;
 };
