@@ -1,4 +1,4 @@
-// Splits, joins and trims strings.
+// Splits, joins, trims and lowers strings.
 #pragma once
 
 #include <algorithm>
@@ -53,6 +53,33 @@ inline constexpr std::string_view ascii_blanks = " \t\r\n";
 [[nodiscard]] constexpr std::string_view trimmed(std::string_view text,
                                                  std::string_view characters = ascii_blanks) {
     return trimmed_right(trimmed_left(text, characters), characters);
+}
+
+// Changes ASCII letters only, whatever the locale.
+[[nodiscard]] inline std::string ascii_lower(std::string_view text) {
+    std::string lower{text};
+    for (char& c : lower) {
+        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    }
+    return lower;
+}
+
+[[nodiscard]] inline std::string ascii_upper(std::string_view text) {
+    std::string upper{text};
+    for (char& c : upper) {
+        if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+    }
+    return upper;
+}
+
+[[nodiscard]] inline bool equal_ignoring_case(std::string_view one, std::string_view other) {
+    const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
+    return std::ranges::equal(one, other, {}, lower, lower);
+}
+
+[[nodiscard]] inline bool is_one_of(std::string_view word,
+                                    std::initializer_list<std::string_view> words) {
+    return std::ranges::find(words, word) != words.end();
 }
 
 }  // namespace drover

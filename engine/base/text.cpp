@@ -2,6 +2,8 @@
 
 #include <cstring>
 
+#include "engine/base/numbers.hpp"
+
 namespace drover {
 namespace {
 
@@ -43,18 +45,13 @@ bool controls_terminal(char32_t point) {
            (point >= 0x2028 && point <= 0x202e) || (point >= 0x2066 && point <= 0x2069);
 }
 
-void append_hex(std::string& out, std::string_view prefix, char32_t value, unsigned digits) {
-    out += prefix;
-    while (digits-- > 0) out += "0123456789abcdef"[value >> (4 * digits) & 15U];
-}
-
 void append_escape(std::string& out, char32_t point) {
     if (point == '\n' || point == '\r' || point == '\t') {
         out += point == '\n' ? "\\n" : point == '\r' ? "\\r" : "\\t";
     } else if (point < 0x80) {
-        append_hex(out, "\\x", point, 2);
+        out += "\\x" + hex_digits(point, 2);
     } else {
-        append_hex(out, "\\u", point, 4);
+        out += "\\u" + hex_digits(point, 4);
     }
 }
 
@@ -90,6 +87,25 @@ std::optional<std::size_t> first_invalid_utf8(std::string_view text) {
     return std::nullopt;
 }
 
+void append_utf8(std::string& text, std::uint32_t code_point) {
+    const auto put = [&](std::uint32_t byte) { text += static_cast<char>(byte); };
+    if (code_point < 0x80) {
+        put(code_point);
+    } else if (code_point < 0x800) {
+        put(0xC0U | (code_point >> 6U));
+        put(0x80U | (code_point & 0x3FU));
+    } else if (code_point < 0x10000) {
+        put(0xE0U | (code_point >> 12U));
+        put(0x80U | ((code_point >> 6U) & 0x3FU));
+        put(0x80U | (code_point & 0x3FU));
+    } else {
+        put(0xF0U | (code_point >> 18U));
+        put(0x80U | ((code_point >> 12U) & 0x3FU));
+        put(0x80U | ((code_point >> 6U) & 0x3FU));
+        put(0x80U | (code_point & 0x3FU));
+    }
+}
+
 std::string repaired_utf8(std::string_view text) {
     std::string out;
     while (const auto bad = first_invalid_utf8(text)) {
@@ -121,7 +137,7 @@ std::string escaped_for_terminal(std::string_view text, Lines lines) {
     while (!text.empty()) {
         const std::size_t length = utf8_length(text);
         if (length == 0) {
-            append_hex(out, "\\x", static_cast<unsigned char>(text.front()), 2);
+            out += "\\x" + hex_digits(static_cast<unsigned char>(text.front()), 2);
             text.remove_prefix(1);
             continue;
         }

@@ -15,6 +15,8 @@ namespace drover {
 // The offset of the first byte that is not part of a well-formed sequence.
 [[nodiscard]] std::optional<std::size_t> first_invalid_utf8(std::string_view text);
 [[nodiscard]] inline bool is_utf8(std::string_view text) { return !first_invalid_utf8(text); }
+void append_utf8(std::string& text, std::uint32_t code_point);
+
 // Each byte that is not part of a well-formed sequence becomes U+FFFD.
 [[nodiscard]] std::string repaired_utf8(std::string_view text);
 

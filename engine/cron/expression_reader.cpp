@@ -1,12 +1,13 @@
 // The text of an expression. See expression.hpp.
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "engine/base/numbers.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/cron/expression.hpp"
 
 namespace drover::cron {
@@ -43,39 +44,13 @@ constexpr Field month_field{"month", 1, 12, month_names};
 constexpr Field weekday_field{"day of the week", 0, 7, weekday_names};
 constexpr Field year_field{"year", 1970, 2099};
 
-std::string in_lower_case(std::string_view text) {
-    std::string lower{text};
-    for (char& c : lower) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return lower;
-}
-
-std::vector<std::string_view> split(std::string_view text, std::string_view separators) {
-    std::vector<std::string_view> parts;
-    std::size_t at = 0;
-    while (at <= text.size()) {
-        const std::size_t end = std::min(text.find_first_of(separators, at), text.size());
-        parts.push_back(text.substr(at, end - at));
-        at = end + 1;
-    }
-    return parts;
-}
-
-std::optional<int> number_in(std::string_view text) {
-    int value = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-    return value;
-}
-
 std::optional<int> value_in(const Field& field, std::string_view text) {
     int value = field.min;
     for (const std::string_view name : field.names) {
         if (text == name || text == name.substr(0, 3)) return value;
         ++value;
     }
-    const auto number = number_in(text);
+    const auto number = parse_number<int>(text);
     if (!number || *number < field.min || *number > field.max) return std::nullopt;
     return number;
 }
@@ -91,7 +66,7 @@ std::optional<Range> range_in(const Field& field, std::string_view item) {
     Range range{field.min, of_week ? 6 : field.max};
     const std::size_t slash = item.find('/');
     if (slash != std::string_view::npos) {
-        const auto step = number_in(item.substr(slash + 1));
+        const auto step = parse_number<int>(item.substr(slash + 1));
         if (!step || *step < 1 || *step > range.last) return std::nullopt;
         range.step = *step;
         item = item.substr(0, slash);
@@ -124,7 +99,7 @@ using Special = std::function<bool(std::string_view)>;
 template <class Bits>
 Result<void> read_field(const Field& field, std::string_view text, Bits& bits, int base,
                         const Special& special = {}) {
-    for (const std::string_view item : split(text, ",")) {
+    for (const std::string_view item : split(text, ',')) {
         if (special && special(item)) continue;
         const auto range = range_in(field, item);
         if (!range) return wrong(item, field);
@@ -141,7 +116,7 @@ Result<void> read_field(const Field& field, std::string_view text, Bits& bits, i
 
 // A list that names everything restricts nothing.
 bool is_any(std::string_view text) {
-    const std::vector<std::string_view> items = split(text, ",");
+    const std::vector<std::string_view> items = split(text, ',');
     return std::any_of(items.begin(), items.end(),
                        [](std::string_view item) { return item == "*" || item == "?"; });
 }
@@ -207,7 +182,7 @@ private:
                 if (rest.empty()) out_.last_weekdays_.set(bit);
                 return rest.empty();
             }
-            const auto nth = number_in(rest);
+            const auto nth = parse_number<int>(rest);
             if (!nth || *nth < 1 || *nth > 5) return false;
             out_.nth_weekdays_.at(static_cast<std::size_t>(*nth)).set(bit);
             return true;
@@ -224,14 +199,12 @@ private:
 };
 
 Result<Expression> Expression::parse(std::string_view text) {
-    std::string lower = in_lower_case(text);
+    std::string lower = ascii_lower(text);
     for (const Alias& alias : aliases) {
         if (lower == alias.name) lower = alias.text;
     }
-    std::vector<std::string> fields;
-    for (const std::string_view field : split(lower, " \t")) {
-        if (!field.empty()) fields.emplace_back(field);
-    }
+    std::ranges::replace(lower, '\t', ' ');
+    std::vector<std::string> fields = split<std::string>(lower, ' ', EmptyParts::skip);
     if (fields.size() < 5 || fields.size() > 7) {
         return fail(Errc::invalid_argument,
                     "\"" + std::string{text} +

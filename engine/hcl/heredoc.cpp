@@ -3,6 +3,7 @@
 // `$${` and `%%{` are escapes. Each line of it is a piece of its own, which ends with its newline.
 #include <algorithm>
 
+#include "engine/base/strings.hpp"
 #include "engine/hcl/parser.hpp"
 
 namespace drover::hcl {
@@ -10,16 +11,12 @@ namespace {
 
 constexpr std::string_view blanks = " \t\r\n";
 
-std::string_view trim_indentation(std::string_view line) {
-    return line.substr(std::min(line.find_first_not_of(" \t"), line.size()));
-}
-
 // Where the line that holds nothing but the marker starts, counted from `text`; npos if there is
 // none.
 std::size_t find_marker_line(std::string_view text, std::string_view marker) {
     for (std::size_t at = 0; at <= text.size();) {
         const std::size_t next = std::min(text.find('\n', at), text.size());
-        std::string_view line = trim_indentation(text.substr(at, next - at));
+        std::string_view line = trimmed_left(text.substr(at, next - at), " \t");
         line = line.substr(0, line.find_last_not_of(blanks) + 1);
         if (line == marker) return at;
         at = next + 1;

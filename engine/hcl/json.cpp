@@ -1,6 +1,7 @@
 // JSON <-> Value: RFC 8259, strictly. Depth is bounded, so the recursion is too.
 #include <array>
 
+#include "engine/base/numbers.hpp"
 #include "engine/hcl/encoding.hpp"
 #include "engine/hcl/hcl.hpp"
 #include "engine/hcl/lexer.hpp"
@@ -210,7 +211,6 @@ private:
 };
 
 void append_string(std::string& out, std::string_view text) {
-    constexpr std::string_view hex = "0123456789abcdef";
     out += '"';
     for (std::size_t i = 0; i < text.size(); ++i) {
         const char c = text[i];
@@ -237,21 +237,10 @@ void append_string(std::string& out, std::string_view text) {
             case '\t':
                 out += "\\t";
                 break;
-            // As Go does, so that the result can stand inside HTML.
-            case '<':
-                out += "\\u003c";
-                break;
-            case '>':
-                out += "\\u003e";
-                break;
-            case '&':
-                out += "\\u0026";
-                break;
             default:
-                if (static_cast<unsigned char>(c) < 0x20) {
-                    out += "\\u00";
-                    out += hex[static_cast<unsigned char>(c) >> 4U];
-                    out += hex[static_cast<unsigned char>(c) & 15U];
+                // As Go does, so that the result can stand inside HTML.
+                if (static_cast<unsigned char>(c) < 0x20 || c == '<' || c == '>' || c == '&') {
+                    out += "\\u" + hex_digits(static_cast<unsigned char>(c), 4);
                 } else {
                     out += c;
                 }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "engine/base/text.hpp"
 #include "engine/hcl/diagnostic.hpp"
 
 namespace drover::hcl {
@@ -93,6 +94,6 @@ private:
 
 // The byte offset of the first ill-formed UTF-8 sequence; npos if there is none.
 [[nodiscard]] std::size_t find_invalid_utf8(std::string_view text);
-void append_utf8(std::string& text, std::uint32_t code_point);
+using drover::append_utf8;
 
 }  // namespace drover::hcl

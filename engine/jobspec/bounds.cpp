@@ -12,7 +12,9 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/jobspec/bounds_table.hpp"
+#include "engine/jobspec/field_map.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/options.pb.h"
 #include "engine/schema/request.pb.h"
@@ -78,13 +80,10 @@ class ResolvedBounds {
 public:
     explicit ResolvedBounds(const Descriptor& root) {
         for (const BoundRow& row : bounds_table()) {
-            std::string_view rest = row.fields;
-            do {
-                const std::string_view field = rest.substr(0, rest.find(' '));
-                rest.remove_prefix(std::min(rest.size(), field.size() + 1));
+            for (const std::string_view field : split(row.fields, ' ')) {
                 const std::string key = std::string{row.message} + "." + std::string{field};
                 if (!rows_.emplace(key, row.bound).second) gaps_.push_back(key + " has two rows");
-            } while (!rest.empty());
+            }
         }
         resolve(root);
         for (const auto& [key, bound] : rows_) {
@@ -143,23 +142,17 @@ private:
     std::vector<std::string> gaps_;
 };
 
-// Returns the field's name in job files, or its protobuf name if job files have no name for it.
-std::string shown_name(const FieldDescriptor& field) {
-    const std::string& in_files = field.options().GetExtension(schema::hcl);
-    return in_files.empty() || in_files == "-" ? field.name() : in_files;
-}
-
 // Names an element in an error: `group "web"`, or `constraint 3` if the element has no name.
 std::string shown_part(const FieldDescriptor& field, std::string_view part, int position) {
-    if (!field.is_repeated()) return shown_name(field);
+    if (!field.is_repeated()) return name_in_files(field);
     for (const char* const label : {"name", "label", "key"}) {
         const FieldDescriptor* const found = field.message_type()->FindFieldByName(label);
         if (found == nullptr) continue;
         const std::string name{
             schema::find_field(part, found->number()).value_or(WireField{}).bytes};
-        if (!name.empty()) return shown_name(field) + " " + quoted(name);
+        if (!name.empty()) return name_in_files(field) + " " + quoted(name);
     }
-    return shown_name(field) + " " + std::to_string(position + 1);
+    return name_in_files(field) + " " + std::to_string(position + 1);
 }
 
 struct Violation {
@@ -192,14 +185,14 @@ MaybeViolation check_number(const FieldBound& one, std::uint64_t varint) {
     const auto shown = [is_duration](std::int64_t value) {
         return is_duration ? duration_text(Duration{value}) : std::to_string(value);
     };
-    return Violation{shown_name(*one.field) + " is " + shown(number) + ", and the limit is " +
+    return Violation{name_in_files(*one.field) + " is " + shown(number) + ", and the limit is " +
                      shown(number < 0 ? -most : most)};
 }
 
 MaybeViolation check_text(const FieldBound& one, std::size_t size) {
     if (size <= one.bound.bytes) return std::nullopt;
     const std::string element = one.field->is_repeated() ? "an element of " : "";
-    return too_much(element + shown_name(*one.field), size, "bytes", one.bound.bytes);
+    return too_much(element + name_in_files(*one.field), size, "bytes", one.bound.bytes);
 }
 
 // Walks one message and stops at the first violation.
@@ -256,17 +249,17 @@ private:
     MaybeViolation check_sizes(const FieldBound& one, std::uint64_t items, std::uint64_t size) {
         const Bound& bound = one.bound;
         if (bound.items != 0 && items > bound.items) {
-            return too_much(shown_name(*one.field), items, "entries", bound.items);
+            return too_much(name_in_files(*one.field), items, "entries", bound.items);
         }
         if (bound.items_in_all != 0) {
             const std::uint64_t in_all = in_all_[one.field->full_name()] += items;
             if (in_all > bound.items_in_all) {
-                return too_much(shown_name(*one.field), in_all, "entries or more in the whole job",
-                                bound.items_in_all);
+                return too_much(name_in_files(*one.field), in_all,
+                                "entries or more in the whole job", bound.items_in_all);
             }
         }
         if (bound.total_bytes == 0 || size <= bound.total_bytes) return std::nullopt;
-        return too_much(shown_name(*one.field), size, "bytes", bound.total_bytes);
+        return too_much(name_in_files(*one.field), size, "bytes", bound.total_bytes);
     }
 
     MaybeViolation check_element(const FieldBound& one, const WireField& wire, int position,
@@ -297,8 +290,7 @@ Result<void> check_bounds(const Message& message) {
     constexpr std::size_t parts_shown_max = 6;
     std::ranges::reverse(found->path);
     found->path.resize(std::min(found->path.size(), parts_shown_max));
-    std::string where;
-    for (const std::string& part : found->path) where += (where.empty() ? "" : ", ") + part;
+    const std::string where = joined(found->path, ", ");
     return fail(Errc::invalid_argument, (where.empty() ? "" : where + ": ") + found->text);
 }
 

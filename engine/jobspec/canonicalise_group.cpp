@@ -3,6 +3,7 @@
 #include <limits>
 
 #include "engine/jobspec/canonicalise.hpp"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::jobspec {
 namespace {
@@ -51,13 +52,9 @@ void canonicalise_scaling(const schema::Job& job, schema::TaskGroup& group) {
     if (!scaling.has_enabled()) scaling.set_enabled(true);
     if (!scaling.has_min()) scaling.set_min(group.count());
     scaling.clear_target();
-    for (const auto& [key, value] : {std::pair<std::string, std::string>{"Group", group.name()},
-                                     {"Job", job.id()},
-                                     {"Namespace", job.namespace_()}}) {
-        schema::StringPair* pair = scaling.add_target();
-        pair->set_key(key);
-        pair->set_value(value);
-    }
+    schema::add_pair(*scaling.mutable_target(), "Group", group.name());
+    schema::add_pair(*scaling.mutable_target(), "Job", job.id());
+    schema::add_pair(*scaling.mutable_target(), "Namespace", job.namespace_());
 }
 
 }  // namespace

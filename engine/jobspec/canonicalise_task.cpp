@@ -1,18 +1,14 @@
 // Defaults of a task and of what its blocks hold.
 #include <algorithm>
 
+#include "engine/base/strings.hpp"
 #include "engine/jobspec/canonicalise.hpp"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::jobspec {
 namespace {
 
 using namespace time_unit;
-
-std::string upper(std::string text) {
-    std::transform(text.begin(), text.end(), text.begin(),
-                   [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
-    return text;
-}
 
 schema::TaskArtifact default_artifact() {
     schema::TaskArtifact artifact;
@@ -52,7 +48,7 @@ schema::Template default_template() {
 
 void canonicalise_template(schema::Template& given) {
     fill_in(given, default_template());
-    given.set_change_signal(upper(given.change_signal()));
+    given.set_change_signal(ascii_upper(given.change_signal()));
     if (given.change_mode() == "signal" && given.change_signal().empty()) {
         given.set_change_signal("SIGHUP");
     }
@@ -75,7 +71,7 @@ void canonicalise_vault(schema::Vault& vault) {
     defaults.set_change_signal("");
     defaults.set_allow_token_expiration(false);
     fill_in(vault, defaults);
-    vault.set_change_signal(upper(vault.change_signal()));
+    vault.set_change_signal(ascii_upper(vault.change_signal()));
     if (vault.change_mode() == "signal" && vault.change_signal().empty()) {
         vault.set_change_signal("SIGHUP");
     }
@@ -96,14 +92,10 @@ void canonicalise_scaling(const schema::Job& job, const schema::TaskGroup& group
     if (!scaling.has_enabled()) scaling.set_enabled(true);
     if (!scaling.has_min()) scaling.set_min(0);
     scaling.clear_target();
-    for (const auto& [key, value] : {std::pair<std::string, std::string>{"Group", group.name()},
-                                     {"Job", job.id()},
-                                     {"Namespace", job.namespace_()},
-                                     {"Task", task.name()}}) {
-        schema::StringPair* pair = scaling.add_target();
-        pair->set_key(key);
-        pair->set_value(value);
-    }
+    schema::add_pair(*scaling.mutable_target(), "Group", group.name());
+    schema::add_pair(*scaling.mutable_target(), "Job", job.id());
+    schema::add_pair(*scaling.mutable_target(), "Namespace", job.namespace_());
+    schema::add_pair(*scaling.mutable_target(), "Task", task.name());
 }
 
 void canonicalise_csi_plugin(schema::TaskCSIPluginConfig& plugin) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/validator.hpp"
 #include "engine/schema/objects/csi_rules.hpp"
@@ -20,9 +21,7 @@ bool is_about_plugin(const schema::CsiRequest& request) {
 }
 
 void validate_csi_capability(const schema::CsiCapability& capability, Findings findings) {
-    std::string modes;
-    for (const std::string_view mode : schema::csi_access_modes)
-        modes.append(modes.empty() ? "" : ", ").append(mode);
+    const std::string modes = joined(schema::csi_access_modes, ", ");
     findings.require(
         std::ranges::count(schema::csi_access_modes, capability.access_mode()) != 0,
         "access_mode is " + drover::quoted(capability.access_mode()) + "; write one of " + modes);

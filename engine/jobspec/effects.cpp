@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/strings.hpp"
+#include "engine/jobspec/field_map.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/options.pb.h"
 
@@ -153,12 +155,7 @@ constexpr std::array working_messages{
 };
 
 bool names(std::string_view list, std::string_view name) {
-    while (!list.empty()) {
-        const std::size_t end = std::min(list.find(' '), list.size());
-        if (list.substr(0, end) == name) return true;
-        list.remove_prefix(std::min(end + 1, list.size()));
-    }
-    return false;
+    return std::ranges::count(split(list, ' '), name) != 0;
 }
 
 // The fields that the walk visits: those without effect, and messages that may contain such fields.
@@ -193,11 +190,6 @@ const VisitedFieldsByMessage& visited_fields() {
     return all;
 }
 
-std::string file_name(const FieldDescriptor& field) {
-    const std::string& hcl_name = field.options().GetExtension(schema::hcl);
-    return hcl_name.empty() || hcl_name == "-" ? field.name() : hcl_name;
-}
-
 // Whether the field holds a non-zero value. Defaults that were filled in cause no warning.
 bool asks_for_something(const Message& message, const FieldDescriptor& field) {
     const auto& reflection = *message.GetReflection();
@@ -218,7 +210,7 @@ bool asks_for_something(const Message& message, const FieldDescriptor& field) {
 }
 
 std::string label_of(const Message& part, const FieldDescriptor& field) {
-    const std::string name = file_name(field);
+    const std::string name = name_in_files(field);
     const FieldDescriptor* const label = part.GetDescriptor()->FindFieldByName("name");
     if (!field.is_repeated() || label == nullptr) return name;
     return name + " " + quoted(part.GetReflection()->GetString(part, label));
@@ -228,7 +220,7 @@ void walk(const Message& message, Findings findings) {
     const VisitedFields& looked = visited_fields().at(message.GetDescriptor()->name());
     for (const FieldDescriptor* const field : looked.idle) {
         if (!asks_for_something(message, *field)) continue;
-        findings.warning(file_name(*field) + " has no effect in this release");
+        findings.warning(name_in_files(*field) + " has no effect in this release");
     }
     const auto& reflection = *message.GetReflection();
     for (const FieldDescriptor* const field : looked.inside) {

@@ -76,4 +76,9 @@ bool is_duration(const FieldDescriptor& field) {
     return field.options().GetExtension(schema::duration);
 }
 
+std::string name_in_files(const FieldDescriptor& field) {
+    const std::string& name = field.options().GetExtension(schema::hcl);
+    return name.empty() || name == "-" ? field.name() : name;
+}
+
 }  // namespace drover::jobspec

@@ -36,5 +36,7 @@ enum class FieldForm {
 [[nodiscard]] const FieldMap& field_map_of(const google::protobuf::Descriptor& type);
 [[nodiscard]] FieldForm form_of(const google::protobuf::FieldDescriptor& field);
 [[nodiscard]] bool is_duration(const google::protobuf::FieldDescriptor& field);
+// Returns the field's name in job files, or its protobuf name if job files have no name for it.
+[[nodiscard]] std::string name_in_files(const google::protobuf::FieldDescriptor& field);
 
 }  // namespace drover::jobspec

@@ -1,12 +1,13 @@
 #include "engine/jobspec/implied_constraints.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "engine/base/numbers.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/objects/mesh.hpp"
 
@@ -32,19 +33,15 @@ bool places_by_memory_node(const schema::Task& task) {
 
 bool is_signal_number(const std::string& text) {
     constexpr int last = 64;
-    int number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    return error == std::errc{} && end == text.data() + text.size() && number > 0 && number <= last;
+    const int number = parse_number<int>(text).value_or(0);
+    return number > 0 && number <= last;
 }
 
 // As nodes name their signals: "SIGTERM" for "term". None where a node cannot but know it, or where
 // it is known only there.
 std::optional<std::string> signal_name(const std::string& text) {
     if (text.empty() || text.find("${") != text.npos || is_signal_number(text)) return std::nullopt;
-    std::string name = text;
-    for (char& letter : name) {
-        if (letter >= 'a' && letter <= 'z') letter = static_cast<char>(letter - 'a' + 'A');
-    }
+    const std::string name = ascii_upper(text);
     return name.starts_with("SIG") ? name : "SIG" + name;
 }
 
@@ -53,8 +50,7 @@ void require_signals(schema::TaskGroup& group) {
     for (const schema::Task& task : group.tasks()) {
         if (auto name = signal_name(task.kill_signal())) names.insert(std::move(*name));
     }
-    std::string list;
-    for (const std::string& name : names) list += (list.empty() ? "" : ",") + name;
+    const std::string list = joined(names, ",");
     if (!list.empty()) require(group, "${attr.os.signals}", "set_contains", list);
 }
 

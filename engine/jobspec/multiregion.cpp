@@ -6,6 +6,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/schema/objects/statuses.hpp"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::jobspec {
 namespace {
@@ -20,11 +21,7 @@ MetaMap meta_map_of(const google::protobuf::RepeatedPtrField<schema::StringPair>
 
 void replace_meta(schema::Job& job, const MetaMap& meta) {
     job.clear_meta();
-    for (const auto& [key, value] : meta) {
-        schema::StringPair& pair = *job.add_meta();
-        pair.set_key(key);
-        pair.set_value(value);
-    }
+    schema::add_pairs(*job.mutable_meta(), meta);
 }
 
 std::int32_t count_in(const schema::MultiregionRegion& region) {

@@ -1,4 +1,5 @@
 // Job JSON goes through the schema's own codec; only the wrapper around the job is ours.
+#include "engine/base/strings.hpp"
 #include "engine/hcl/encoding.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/schema/json.hpp"
@@ -6,16 +7,6 @@
 
 namespace drover::jobspec {
 namespace {
-
-bool is_wrapper_name(std::string_view name) {
-    constexpr std::string_view lower = "job";
-    constexpr std::string_view upper = "JOB";
-    if (name.size() != lower.size()) return false;
-    for (std::size_t i = 0; i < name.size(); ++i) {
-        if (name[i] != lower[i] && name[i] != upper[i]) return false;
-    }
-    return true;
-}
 
 // {"job": {"web": {"group": ...}}}: the language of job files, written as JSON.
 bool is_hcl_in_json(const schema::JsonValue& job) {
@@ -38,7 +29,7 @@ Result<Parsed> parse_json(std::string_view text) {
     }
     const schema::JsonValue* job = &*json;
     for (const auto& [name, value] : *object) {
-        if (is_wrapper_name(name) && value.object() != nullptr) job = &value;
+        if (equal_ignoring_case(name, "job") && value.object() != nullptr) job = &value;
     }
     if (is_hcl_in_json(*job)) {
         return fail(Errc::invalid_argument,

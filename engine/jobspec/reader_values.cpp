@@ -7,7 +7,6 @@
 #include <set>
 
 #include "engine/base/duration.hpp"
-#include "engine/hcl/functions/text.hpp"
 #include "engine/jobspec/reader.hpp"
 #include "engine/schema/value.pb.h"
 

@@ -139,10 +139,6 @@ Result<void> result_of(const Validation& validation, std::string title) {
     return fail(Errc::invalid_argument, std::move(title));
 }
 
-bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
-    return std::find(words.begin(), words.end(), word) != words.end();
-}
-
 bool is_name(std::string_view text, std::string_view extra, std::size_t size_max) {
     if (text.empty() || text.size() > size_max) return false;
     return std::all_of(text.begin(), text.end(), [&](char c) {

@@ -2,6 +2,7 @@
 // network against that; two tasks may use the same one. Fixed ports are those of the machine.
 #include <algorithm>
 
+#include "engine/base/strings.hpp"
 #include "engine/jobspec/validator.hpp"
 
 namespace drover::jobspec {
@@ -15,15 +16,9 @@ bool is_mode(std::string_view mode) {
 bool is_hostname(std::string_view name) {
     if (name.find("${") != std::string_view::npos) return true;
     if (name.empty() || name.size() > 253) return false;
-    for (std::size_t at = 0; at <= name.size();) {
-        const std::size_t end = std::min(name.find('.', at), name.size());
-        const std::string_view label = name.substr(at, end - at);
-        if (!is_name(label, "-", 63) || label.starts_with('-') || label.ends_with('-')) {
-            return false;
-        }
-        at = end + 1;
-    }
-    return true;
+    return std::ranges::all_of(split(name, '.'), [](std::string_view label) {
+        return is_name(label, "-", 63) && !label.starts_with('-') && !label.ends_with('-');
+    });
 }
 
 class PortRules {

@@ -8,6 +8,7 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/schema/objects/port_index.hpp"
 
@@ -48,7 +49,6 @@ private:
 // Joins the errors into one that starts with `title`. Succeeds if there are none.
 [[nodiscard]] Result<void> result_of(const Validation& validation, std::string title);
 
-[[nodiscard]] bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words);
 // Letters, digits and `extra`, between 1 and `size_max` of them.
 [[nodiscard]] bool is_name(std::string_view text, std::string_view extra, std::size_t size_max);
 // Whether a path leads out of the folder so many levels above the one that it begins in: a task's

@@ -4,6 +4,7 @@
 
 #include "engine/client/task/task_events.hpp"
 #include "engine/schema/objects/statuses.hpp"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::migration {
 namespace {
@@ -69,9 +70,7 @@ void Adoption::add_mount(const Uuid& allocation, const NomadCsiMount& mount,
     record.set_external_id(mount.external_id);
     record.add_allocations(allocation.raw());
     record.set_staging_path(staging_path);
-    schema::StringPair& target = *record.add_target_paths();
-    target.set_key(allocation.text());
-    target.set_value(mount.binding.host_path());
+    schema::add_pair(*record.mutable_target_paths(), allocation.text(), mount.binding.host_path());
 }
 
 std::map<std::string, client::StoredBytes> Adoption::finish() {

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "engine/migration/bytes.hpp"
+#include "engine/base/numbers.hpp"
 
 namespace drover::migration {
 namespace {

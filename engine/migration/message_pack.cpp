@@ -4,7 +4,7 @@
 #include <cmath>
 #include <utility>
 
-#include "engine/migration/bytes.hpp"
+#include "engine/base/numbers.hpp"
 
 namespace drover::migration {
 namespace {

@@ -4,10 +4,10 @@
 
 #include "engine/base/base64.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/jobspec.hpp"
-#include "engine/migration/bytes.hpp"
 #include "engine/migration/dropped_fields.hpp"
 #include "engine/migration/snappy.hpp"
 #include "engine/schema/canonical.hpp"

@@ -1,6 +1,6 @@
 #include "engine/migration/snappy.hpp"
 
-#include "engine/migration/bytes.hpp"
+#include "engine/base/numbers.hpp"
 
 namespace drover::migration {
 

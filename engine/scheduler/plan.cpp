@@ -17,6 +17,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/objects/surge.hpp"
+#include "engine/schema/pairs.hpp"
 #include "engine/state/disruptions/surge.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/follow_up.hpp"
@@ -227,11 +228,7 @@ void Run::place(Reconciliation& result) {
             result.current.reset();
         }
     }
-    for (const auto& [group, count] : queued) {
-        auto& pair = *evaluation.add_queued_allocations();
-        pair.set_key(group);
-        pair.set_value(count);
-    }
+    schema::add_pairs(*evaluation.mutable_queued_allocations(), queued);
 }
 
 void Run::block(const Placer& placer) {
@@ -245,11 +242,7 @@ void Run::block(const Placer& placer) {
                          (!inputs_.cores && std::ranges::any_of(job_->task_groups(), asks_cores));
     blocked.set_escaped_computed_class(escaped);
     if (escaped) return;
-    for (const auto& [name, eligible] : placer.class_eligibility()) {
-        auto& pair = *blocked.add_class_eligibility();
-        pair.set_key(name);
-        pair.set_value(eligible);
-    }
+    schema::add_pairs(*blocked.mutable_class_eligibility(), placer.class_eligibility());
 }
 
 void Run::finish(Reconciliation& result) {

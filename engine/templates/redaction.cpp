@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/percent_encoding.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
 
 namespace drover::templates {
@@ -60,11 +61,6 @@ std::set<std::string> references_in(const schema::Task& task) {
 
 bool is_word_byte(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; }
 
-std::string in_lower_case(std::string text) {
-    for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return text;
-}
-
 // Returns the value in lower case and in four spellings: unchanged, as quoted() prints it, with
 // JSON or Go escapes, and URL-encoded.
 std::set<std::string> spellings_of(const std::string& value) {
@@ -77,8 +73,8 @@ std::set<std::string> spellings_of(const std::string& value) {
         if (known != std::string_view::npos) escaped += '\\';
         escaped += known != std::string_view::npos ? letters[known] : c;
     }
-    return {in_lower_case(value), in_lower_case(on_one_line), in_lower_case(escaped),
-            in_lower_case(percent_encoded(value))};
+    return {ascii_lower(value), ascii_lower(on_one_line), ascii_lower(escaped),
+            ascii_lower(percent_encoded(value))};
 }
 
 // Records, for each byte of a message, the variable name that replaces it. The first mark on a byte
@@ -86,7 +82,7 @@ std::set<std::string> spellings_of(const std::string& value) {
 class MessageMarks {
 public:
     explicit MessageMarks(const std::string& message)
-        : message_{&message}, lower_{in_lower_case(message)}, names_(message.size()) {}
+        : message_{&message}, lower_{ascii_lower(message)}, names_(message.size()) {}
 
     // A very short value is redacted only where it forms a whole word.
     void mark_whole(const std::string& value, const std::string& name) {

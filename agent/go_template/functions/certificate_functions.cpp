@@ -12,7 +12,6 @@
 #include "agent/go_template/functions/groups.hpp"
 #include "agent/go_template/times.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/hcl/functions/text.hpp"
 #include "io/tls/openssl.hpp"
 
 namespace drover::agent::go_template {

@@ -10,7 +10,6 @@
 #include "agent/go_template/functions/groups.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/hcl/functions/text.hpp"
 
 namespace drover::agent::go_template {
 namespace {

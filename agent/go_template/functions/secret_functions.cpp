@@ -13,7 +13,6 @@
 #include "agent/go_template/unicode.hpp"
 #include "agent/job_functions/cryptography.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/hcl/functions/text.hpp"
 #include "io/tls/openssl.hpp"
 
 namespace drover::agent::go_template {

@@ -14,7 +14,6 @@
 #include "agent/go_template/values.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/base/text.hpp"
-#include "engine/hcl/functions/text.hpp"
 
 namespace drover::agent::go_template {
 namespace {

@@ -18,7 +18,6 @@
 #include "engine/base/quoted.hpp"
 #include "engine/consul_vault/json.hpp"
 #include "engine/hcl/encoding.hpp"
-#include "engine/hcl/functions/text.hpp"
 #include "engine/schema/json/json_members.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/whole_file.hpp"

@@ -15,10 +15,6 @@
 namespace drover::client {
 namespace {
 
-bool any_of(const std::vector<TaskFacts>& tasks, auto condition) {
-    return std::any_of(tasks.begin(), tasks.end(), condition);
-}
-
 // A plain stop would end as "complete".
 void repeat_failure(TaskSet& tasks, const Assignment& assignment, Turn& turn) {
     for (auto& [name, task] : tasks) {
@@ -291,14 +287,14 @@ void AllocationRunner::settle_tasks(Turn& turn) {
 }
 
 void AllocationRunner::conclude(const std::vector<TaskFacts>& tasks) {
-    const bool failed = any_of(tasks, [](const auto& task) { return task.failed; });
-    const bool running =
-        any_of(tasks, [](const auto& task) { return task.situation == Situation::running; });
-    const bool pending =
-        any_of(tasks, [](const auto& task) { return task.situation == Situation::pending; });
+    const bool failed = std::ranges::any_of(tasks, [](const auto& task) { return task.failed; });
+    const bool running = std::ranges::any_of(
+        tasks, [](const auto& task) { return task.situation == Situation::running; });
+    const bool pending = std::ranges::any_of(
+        tasks, [](const auto& task) { return task.situation == Situation::pending; });
     // An end is told only once it is one: until then its resources are not free.
-    const bool working =
-        any_of(tasks, [](const auto& task) { return is_live(task) && !is_poststop(task); });
+    const bool working = std::ranges::any_of(
+        tasks, [](const auto& task) { return is_live(task) && !is_poststop(task); });
     const std::string before = client_status_;
     if (shutdown_.ran_too_long() && !running && !pending) {
         client_status_ = "complete";
@@ -383,13 +379,7 @@ bool AllocationRunner::take_news() {
 
 schema::Allocation AllocationRunner::report() const {
     const auto& allocation = *assignment_.allocation();
-    schema::Allocation told;
-    told.set_id(allocation.id());
-    told.set_namespace_(allocation.namespace_());
-    told.set_node_id(allocation.node_id());
-    told.set_job_id(allocation.job_id());
-    told.set_task_group(allocation.task_group());
-    told.set_client_status(client_status_);
+    schema::Allocation told = report_on(allocation, client_status_);
     told.set_client_description(client_description_);
     for (const auto& [name, task] : tasks_) *told.add_task_states() = task.state();
     health_.report(assignment_, told);

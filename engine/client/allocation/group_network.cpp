@@ -3,6 +3,7 @@
 #include "engine/client/allocation/redirection.hpp"
 #include "engine/client/records/assignment.hpp"
 #include "engine/client/task/environment.hpp"
+#include "engine/schema/objects/mesh.hpp"
 
 namespace drover::client {
 namespace {
@@ -21,10 +22,7 @@ void apply(const Interpolation& known, schema::NetworkResource& network) {
 }  // namespace
 
 bool has_own_network(const Assignment& assignment) {
-    const auto& networks = assignment.group().networks();
-    if (networks.empty()) return false;
-    const std::string& mode = networks[0].mode();
-    return !mode.empty() && mode != "host";
+    return !schema::is_on_host_network(assignment.group());
 }
 
 std::shared_ptr<const schema::NetworkResource> group_network(const Config& config,

@@ -9,6 +9,7 @@
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/objects/port_index.hpp"
 #include "engine/schema/objects/services.hpp"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::client {
 namespace {
@@ -22,9 +23,9 @@ int inner_port(const schema::AllocatedPorts& ports, const std::string& label) {
 }
 
 int default_of(const schema::Node& node, const std::string& key) {
-    const auto found = std::ranges::find(node.meta(), "connect.transparent_proxy.default_" + key,
-                                         &schema::StringPair::key);
-    return found == node.meta().end() ? 0 : schema::port_number(found->value());
+    const auto value =
+        schema::value_of_key(node.meta(), "connect.transparent_proxy.default_" + key);
+    return schema::port_number(value.value_or(""));
 }
 
 // Static ports and exposed paths are meant for callers outside the mesh.
@@ -95,9 +96,8 @@ void add_redirection(const schema::Node& node, const schema::TaskGroup& group,
         if (!block.no_dns())
             use_consul_dns(node, schema::consul_cluster_of(service, group, nullptr), rules,
                            network);
-        schema::StringPair& argument = *network.mutable_cni()->add_args();
-        argument.set_key(schema::redirection_argument);
-        argument.set_value(schema::print_json(rules));
+        schema::add_pair(*network.mutable_cni()->mutable_args(), schema::redirection_argument,
+                         schema::print_json(rules));
     }
 }
 

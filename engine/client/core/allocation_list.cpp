@@ -54,17 +54,6 @@ bool is_changed(const schema::Allocation& allocation, const AllocationRunner& ru
            (desired_status_of(allocation) == schema::DesiredStatus::run) != known.wants_run();
 }
 
-schema::Allocation report_on(const schema::Allocation& allocation, const char* client_status) {
-    schema::Allocation report;
-    report.set_id(allocation.id());
-    report.set_namespace_(allocation.namespace_());
-    report.set_node_id(allocation.node_id());
-    report.set_job_id(allocation.job_id());
-    report.set_task_group(allocation.task_group());
-    report.set_client_status(client_status);
-    return report;
-}
-
 // With stop_on_client_after, the replacement of a lost allocation waits for this node's report. The
 // status stays "lost", because "complete" would count as finished work.
 std::optional<schema::Allocation> absence_report(const schema::Allocation& allocation,

@@ -41,13 +41,7 @@ std::optional<schema::Allocation> FinishedWork::report_for(const schema::Allocat
     if (result == results_.end()) return std::nullopt;
     const auto assignment = Assignment::check(std::make_shared<schema::Allocation>(listed), job);
     if (!assignment) return std::nullopt;
-    schema::Allocation report;
-    report.set_id(listed.id());
-    report.set_namespace_(listed.namespace_());
-    report.set_node_id(listed.node_id());
-    report.set_job_id(listed.job_id());
-    report.set_task_group(listed.task_group());
-    report.set_client_status(result->failed ? "failed" : "complete");
+    schema::Allocation report = report_on(listed, result->failed ? "failed" : "complete");
     report.set_client_description("The tasks had ended before the cluster's state was restored");
     for (const std::string& name : assignment->task_names()) {
         schema::TaskState& task = *report.add_task_states();

@@ -6,6 +6,7 @@
 #include "engine/client/handover/data_handovers.hpp"
 #include "engine/schema/objects/failure.hpp"
 #include "engine/schema/objects/statuses.hpp"
+#include "engine/schema/pairs.hpp"
 #include "engine/schema/request.pb.h"
 
 namespace drover::client {
@@ -52,9 +53,7 @@ schema::Request SelfDrain::request() const {
     update.set_node_id(node_.raw());
     update.mutable_spec()->set_deadline(settings_.force ? -1 : settings_.deadline.count());
     update.mutable_spec()->set_ignore_system_jobs(settings_.ignore_system_jobs);
-    auto& reason = *update.add_meta();
-    reason.set_key("message");
-    reason.set_value("the agent is shutting down");
+    schema::add_pair(*update.mutable_meta(), "message", "the agent is shutting down");
     return request;
 }
 

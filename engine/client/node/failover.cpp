@@ -3,16 +3,12 @@
 #include <utility>
 
 #include "engine/base/sometimes.hpp"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
 
 namespace drover::client {
 namespace {
-
-bool lacks_leader(const schema::Response& response) {
-    return response.has_failure() &&
-           response.failure().code() == static_cast<std::uint32_t>(Errc::no_leader);
-}
 
 bool lacks_region(const schema::Response& response) {
     return response.failure().message().starts_with("No path to region");
@@ -71,7 +67,7 @@ void Failover::try_next(Requests::iterator request, Effects& effects) {
 void Failover::answered(RequestId id, const std::string& server, ResponsePtr response,
                         Effects& effects) {
     // A server without a leader may be partitioned from the others, or removed.
-    const bool is_leaderless = response && lacks_leader(*response);
+    const bool is_leaderless = response && schema::has_failed_with(*response, Errc::no_leader);
     const auto found = requests_.find(id);
     if (!response || !lacks_region(*response)) {
         !response || is_leaderless ? choice_.failed(server) : choice_.answered(server);

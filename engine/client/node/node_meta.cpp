@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/schema/node.pb.h"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::client {
 namespace {
@@ -93,11 +94,7 @@ std::map<std::string, std::string> NodeMeta::merged() const {
 
 void NodeMeta::fill(schema::Node& node) const {
     node.clear_meta();
-    for (const auto& [key, value] : merged()) {
-        auto& pair = *node.add_meta();
-        pair.set_key(key);
-        pair.set_value(value);
-    }
+    schema::add_pairs(*node.mutable_meta(), merged());
 }
 
 JsonValue NodeMeta::json() const {

@@ -8,6 +8,7 @@
 #include "engine/base/sometimes.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
 
 namespace drover::client {
@@ -31,10 +32,6 @@ constexpr const char* unknown_cluster =
     "the servers do not know this node's cluster: they were started empty, or belong to another "
     "cluster. The node keeps its tasks and their data. Restore a snapshot that has this node, or "
     "give the old cluster up with `drover node abandon-cluster` on this machine";
-
-bool failed_with(const schema::Response& response, Errc code) {
-    return response.failure().code() == static_cast<std::uint32_t>(code);
-}
 
 }  // namespace
 
@@ -167,13 +164,12 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
         return true;
     }
     if (response.has_failure()) {
-        const auto code = response.failure().code();
-        const bool no_leader = code == static_cast<std::uint32_t>(Errc::no_leader) ||
-                               code == static_cast<std::uint32_t>(Errc::not_leader);
+        const bool no_leader = schema::has_failed_with(response, Errc::no_leader) ||
+                               schema::has_failed_with(response, Errc::not_leader);
         const bool is_at_stake = was_registering && has_owner_;
-        if (is_at_stake && failed_with(response, Errc::conflict)) {
+        if (is_at_stake && schema::has_failed_with(response, Errc::conflict)) {
             rejected(unknown_cluster, turn);
-        } else if (is_at_stake && failed_with(response, Errc::permission_denied)) {
+        } else if (is_at_stake && schema::has_failed_with(response, Errc::permission_denied)) {
             rejected("the servers refuse this node, which keeps its tasks and their data: " +
                          response.failure().message(),
                      turn);

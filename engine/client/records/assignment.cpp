@@ -123,4 +123,16 @@ bool Assignment::runs_to_completion() const {
     return job_->type() == "batch" || job_->type() == "sysbatch";
 }
 
+schema::Allocation report_on(const schema::Allocation& allocation,
+                             const std::string& client_status) {
+    schema::Allocation report;
+    report.set_id(allocation.id());
+    report.set_namespace_(allocation.namespace_());
+    report.set_node_id(allocation.node_id());
+    report.set_job_id(allocation.job_id());
+    report.set_task_group(allocation.task_group());
+    report.set_client_status(client_status);
+    return report;
+}
+
 }  // namespace drover::client

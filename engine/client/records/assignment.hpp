@@ -84,4 +84,8 @@ private:
     mutable std::shared_ptr<const schema::TaskGroup> group_;
 };
 
+// Begins a report to the servers with the fields that identify the allocation.
+[[nodiscard]] schema::Allocation report_on(const schema::Allocation& allocation,
+                                           const std::string& client_status);
+
 }  // namespace drover::client

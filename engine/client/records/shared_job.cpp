@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/schema/canonical.hpp"
 #include "engine/schema/wire/decoding.hpp"
 
@@ -21,17 +22,9 @@ Message parsed(std::string_view bytes) {
     return message;
 }
 
-void append_hex(std::string& text, std::uint64_t number) {
-    for (int shift = 60; shift >= 0; shift -= 4)
-        text += "0123456789abcdef"[(number >> shift) & 15U];
-}
-
 std::string content_hash_of(const std::string& bytes) {
     const schema::Hash128 hash = schema::hash128(bytes);
-    std::string name;
-    append_hex(name, hash.high);
-    append_hex(name, hash.low);
-    return name;
+    return hex_digits(hash.high, 16) + hex_digits(hash.low, 16);
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/schema/pairs.hpp"
+
 namespace drover::client {
 
 RollingRestart::RollingRestart(const schema::RollingRestartRecord& record)
@@ -24,11 +26,8 @@ schema::RollingRestartRecord RollingRestart::record() const {
     record.set_is_for_templates(is_for_templates_);
     record.set_job_restart(job_restart_);
     record.set_job_restart_phase(phase_);
-    for (const auto& [name, attempt] : outdated_) {
-        schema::IntPair& task = *record.add_tasks();
-        task.set_key(name);
-        task.set_value(static_cast<std::int64_t>(attempt));
-    }
+    for (const auto& [name, attempt] : outdated_)
+        schema::add_pair(*record.mutable_tasks(), name, static_cast<std::int64_t>(attempt));
     return record;
 }
 

@@ -1,13 +1,14 @@
 #include "engine/client/services/service_address.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include "engine/base/quoted.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/client_state.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/mesh.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
 
 namespace drover::client {
 namespace {
@@ -34,13 +35,8 @@ std::optional<schema::PortMapping> port_labelled(const Networks& networks,
 }
 
 Result<int> literal_port(const std::string& label) {
-    constexpr int highest = 65'535;
-    int port = 0;
-    if (label.empty()) return port;
-    const char* const end = label.data() + label.size();
-    if (std::from_chars(label.data(), end, port).ptr == end && port > 0 && port <= highest) {
-        return port;
-    }
+    const int port = schema::port_number(label);
+    if (label.empty() || port != 0) return port;
     return fail(Errc::invalid_argument, "port " + quoted(label) +
                                             " is no port of the group's network, and no number "
                                             "from 1 to 65535");
@@ -49,10 +45,7 @@ Result<int> literal_port(const std::string& label) {
 std::string host_address(const Networks& networks) {
     const auto& ports = networks.allocation.allocated_resources().shared().ports();
     if (!ports.empty()) return ports.Get(0).host_ip();
-    for (const auto& pair : networks.node.attributes()) {
-        if (pair.key() == "unique.network.ip-address") return pair.value();
-    }
-    return {};
+    return std::string{schema::attribute_of(networks.node, "unique.network.ip-address")};
 }
 
 Result<Endpoint> on_host(const Networks& networks, const std::string& label) {

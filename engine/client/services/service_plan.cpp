@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/numbers.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/client/services/service_address.hpp"
 #include "engine/client/task/environment.hpp"
@@ -10,6 +11,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/mesh.hpp"
 #include "engine/schema/objects/services.hpp"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::client {
 namespace {
@@ -64,15 +66,7 @@ std::string check_id(const CheckTarget& target) {
                                                  std::to_string(target.port) + '\0' + target.task +
                                                  '\0' + target.consul_cluster.value_or("") + '\0' +
                                                  schema::canonical_bytes(target.check));
-    constexpr std::string_view digits = "0123456789abcdef";
-    constexpr int digit_bits = 4;
-    std::string id;
-    for (const std::uint64_t half : {hash.high, hash.low}) {
-        for (int shift = 64 - digit_bits; shift >= 0; shift -= digit_bits) {
-            id += digits[(half >> shift) % digits.size()];
-        }
-    }
-    return id;
+    return hex_digits(hash.high, 16) + hex_digits(hash.low, 16);
 }
 
 class ServicePlanner {
@@ -171,11 +165,8 @@ private:
         if (space.empty()) space = group.consul().namespace_();
         if (space.empty()) space = assignment_.job()->head().consul_namespace();
         if (!space.empty()) made.service.set_namespace_(space);
-        const auto& attributes = config_.node->attributes();
-        made.is_in_consul =
-            std::ranges::find(attributes,
-                              schema::cluster_attribute("consul", made.service.cluster()),
-                              &schema::StringPair::key) != attributes.end();
+        const std::string attribute = schema::cluster_attribute("consul", made.service.cluster());
+        made.is_in_consul = schema::value_of_key(config_.node->attributes(), attribute).has_value();
     }
 
     [[nodiscard]] CheckTarget unaddressed_target(const ServiceInstance& instance,

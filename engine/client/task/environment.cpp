@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/base/ranges.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/client/csi_paths.hpp"
 #include "engine/client/records/assignment.hpp"
 #include "engine/schema/node.pb.h"
@@ -35,13 +36,6 @@ std::string index_in(const std::string& name) {
 std::string address(const std::string& ip, int port) {
     const bool six = ip.find(':') != std::string::npos;
     return (six ? "[" + ip + "]" : ip) + ":" + std::to_string(port);
-}
-
-std::string upper(std::string text) {
-    for (char& letter : text) {
-        letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
-    }
-    return text;
 }
 
 void add_allocation(Variables& variables, const Config& config, const Assignment& assignment,
@@ -130,7 +124,7 @@ Variables add_meta(Interpolation& known, const Assignment& assignment, const sch
     }
     for (auto& [key, value] : meta) value = known.text(value);
     Variables variables;
-    for (const auto& [key, value] : meta) variables["NOMAD_META_" + upper(key)] = value;
+    for (const auto& [key, value] : meta) variables["NOMAD_META_" + ascii_upper(key)] = value;
     for (const auto& [key, value] : meta) variables["NOMAD_META_" + key] = value;
     known.add_environment(variables);
     return variables;

@@ -5,6 +5,7 @@
 
 #include "engine/base/uuid.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::client {
 
@@ -23,14 +24,6 @@ std::string_view variable_in(std::string_view name) {
     return name.starts_with("env.") ? name.substr(4) : name;
 }
 
-template <class Pairs>
-std::optional<std::string> value_of(const Pairs& pairs, std::string_view key) {
-    for (const auto& pair : pairs) {
-        if (pair.key() == key) return pair.value();
-    }
-    return std::nullopt;
-}
-
 // Consul names the newest Envoy that it supports, except for its first releases of 1.8.
 std::string envoy_version(const schema::Node& node) {
     std::string version = "1.11.2";
@@ -38,12 +31,12 @@ std::string envoy_version(const schema::Node& node) {
         if (pair.key().starts_with("consul.") && pair.key().ends_with(".envoy_version"))
             version = pair.value();
     }
-    return value_of(node.attributes(), "consul.envoy_version").value_or(version);
+    return schema::value_of_key(node.attributes(), "consul.envoy_version").value_or(version);
 }
 
 std::optional<std::string> meta_value(const schema::Node& node, std::string_view key) {
     constexpr std::string_view placeholder = "${NOMAD_envoy_version}";
-    auto value = value_of(node.meta(), key);
+    auto value = schema::value_of_key(node.meta(), key);
     if (value && value->find(placeholder) != std::string::npos)
         value->replace(value->find(placeholder), placeholder.size(), envoy_version(node));
     return value;
@@ -78,7 +71,7 @@ std::optional<std::string> Interpolation::find(std::string_view name) const {
         const auto variable = environment_.find(candidate);
         if (variable != environment_.end()) return variable->second;
     }
-    if (name.starts_with("attr.")) return value_of(node_->attributes(), name.substr(5));
+    if (name.starts_with("attr.")) return schema::value_of_key(node_->attributes(), name.substr(5));
     if (name.starts_with("meta.")) return meta_value(*node_, name.substr(5));
     if (name == "NOMAD_envoy_version") return envoy_version(*node_);
     if (name == "node.unique.id") {

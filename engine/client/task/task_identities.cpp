@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/client/post.hpp"
 #include "engine/schema/task.pb.h"
@@ -24,11 +25,8 @@ std::optional<TaskFilesChanged> change_after_renewal(const FetchIdentity& reques
     const schema::WorkloadIdentity& identity = *request.identity;
     TaskFilesChanged change{.key = request.key, .is_of_identity = true};
     change.restart = identity.change_mode() == "restart";
-    if (identity.change_mode() == "signal") {
-        for (char& c : change.signals.emplace_back(identity.change_signal())) {
-            if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-        }
-    }
+    if (identity.change_mode() == "signal")
+        change.signals.push_back(ascii_upper(identity.change_signal()));
     if (!change.restart && change.signals.empty()) return std::nullopt;
     return change;
 }

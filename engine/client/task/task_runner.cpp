@@ -9,6 +9,7 @@
 #include "engine/client/task/environment.hpp"
 #include "engine/client/task/task_events.hpp"
 #include "engine/client/task/task_schedule.hpp"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::client {
 namespace {
@@ -138,11 +139,7 @@ void TaskRunner::recover(const Assignment& assignment, Turn& turn) {
             auto task = std::make_shared<schema::Task>(*asked.task);
             environment.interpolation.apply(*task);
             task->clear_env();
-            for (const auto& [name, value] : environment.variables) {
-                auto& pair = *task->add_env();
-                pair.set_key(name);
-                pair.set_value(value);
-            }
+            schema::add_pairs(*task->mutable_env(), environment.variables);
             asked.task = std::move(task);
         }
         if (turn.config.runs_setup_steps) identities_.begin(key(), *asked.task);

@@ -7,6 +7,7 @@
 #include "engine/client/csi_paths.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::client {
 namespace {
@@ -46,11 +47,7 @@ void CsiMounts::store(schema::ClientAgentRecord& record) const {
         one.set_external_id(mount.external_id);
         for (const Uuid& id : mount.allocations) one.add_allocations(id.raw());
         one.set_staging_path(mount.paths.adopted_staging);
-        for (const auto& [id, path] : mount.paths.adopted_targets) {
-            schema::StringPair& target = *one.add_target_paths();
-            target.set_key(id);
-            target.set_value(path);
-        }
+        schema::add_pairs(*one.mutable_target_paths(), mount.paths.adopted_targets);
     }
 }
 

@@ -5,7 +5,6 @@
 #include "engine/base/base64.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/hcl/function.hpp"
-#include "engine/hcl/functions/text.hpp"
 #include "engine/hcl/lexer.hpp"
 
 namespace drover::hcl {

@@ -3,8 +3,8 @@
 #include <array>
 
 #include "engine/base/base64.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/hcl/function.hpp"
-#include "engine/hcl/functions/text.hpp"
 #include "engine/hcl/lexer.hpp"
 
 namespace drover::hcl {
@@ -69,22 +69,15 @@ Value fileset(Arguments& arguments) {
 std::string clean(std::string_view path) {
     const bool rooted = path.starts_with('/');
     std::vector<std::string_view> parts;
-    for (std::size_t at = 0; at < path.size();) {
-        const std::size_t end = std::min(path.find('/', at), path.size());
-        const std::string_view part = path.substr(at, end - at);
-        at = end + 1;
-        if (part.empty() || part == ".") continue;
+    for (const std::string_view part : split(path, '/', EmptyParts::skip)) {
+        if (part == ".") continue;
         if (part == ".." && !parts.empty() && parts.back() != "..") {
             parts.pop_back();
         } else if (part != ".." || !rooted) {
             parts.push_back(part);
         }
     }
-    std::string text = rooted ? "/" : "";
-    for (const std::string_view part : parts) {
-        if (!text.empty() && text != "/") text += '/';
-        text += part;
-    }
+    const std::string text = (rooted ? "/" : "") + joined(parts, "/");
     return text.empty() ? "." : text;
 }
 

@@ -3,6 +3,7 @@
 #include <array>
 #include <bit>
 
+#include "engine/base/numbers.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/hcl/function.hpp"
 #include "engine/hcl/functions/digest.hpp"
@@ -11,12 +12,8 @@ namespace drover::hcl {
 namespace {
 
 std::string hex(std::string_view bytes) {
-    constexpr std::string_view digits = "0123456789abcdef";
     std::string text;
-    for (const char c : bytes) {
-        text += digits[static_cast<unsigned char>(c) >> 4U];
-        text += digits[static_cast<unsigned char>(c) & 15U];
-    }
+    for (const char c : bytes) text += hex_digits(static_cast<unsigned char>(c), 2);
     return text;
 }
 
@@ -25,18 +22,21 @@ Value digest(Arguments& arguments) {
     return Value::string(hex(Digest(arguments.text(0))));
 }
 
-Value uuidv4(Arguments& arguments) {
-    std::optional<Prng>& prng = arguments.prng();
-    if (!prng) return arguments.fail("is not available here: no source of randomness was given");
-    Uuid uuid;
-    for (std::uint8_t& byte : uuid.bytes) byte = static_cast<std::uint8_t>(prng->below(256));
-    std::string raw = uuid.raw();
-    raw[6] = static_cast<char>((static_cast<unsigned char>(raw[6]) & 0x0FU) | 0x40U);
+Value uuid_of_version(std::string raw, unsigned version) {
+    raw[6] = static_cast<char>((static_cast<unsigned char>(raw[6]) & 0x0FU) | version << 4U);
     raw[8] = static_cast<char>((static_cast<unsigned char>(raw[8]) & 0x3FU) | 0x80U);
     const std::string digits = hex(raw);
     return Value::string(digits.substr(0, 8) + "-" + digits.substr(8, 4) + "-" +
                          digits.substr(12, 4) + "-" + digits.substr(16, 4) + "-" +
                          digits.substr(20));
+}
+
+Value uuidv4(Arguments& arguments) {
+    std::optional<Prng>& prng = arguments.prng();
+    if (!prng) return arguments.fail("is not available here: no source of randomness was given");
+    Uuid uuid;
+    for (std::uint8_t& byte : uuid.bytes) byte = static_cast<std::uint8_t>(prng->below(256));
+    return uuid_of_version(uuid.raw(), 4);
 }
 
 std::optional<std::string> raw_uuid(std::string_view text) {
@@ -68,13 +68,7 @@ Value uuidv5(Arguments& arguments) {
     if (space == "x500") space = "6ba7b814-9dad-11d1-80b4-00c04fd430c8";
     const std::optional<std::string> raw = raw_uuid(space);
     if (!raw) return arguments.fail(0, "must be a UUID, or one of dns, url, oid, x500");
-    std::string bytes = sha1(*raw + name).substr(0, 16);
-    bytes[6] = static_cast<char>((static_cast<unsigned char>(bytes[6]) & 0x0FU) | 0x50U);
-    bytes[8] = static_cast<char>((static_cast<unsigned char>(bytes[8]) & 0x3FU) | 0x80U);
-    const std::string digits = hex(bytes);
-    return Value::string(digits.substr(0, 8) + "-" + digits.substr(8, 4) + "-" +
-                         digits.substr(12, 4) + "-" + digits.substr(16, 4) + "-" +
-                         digits.substr(20));
+    return uuid_of_version(sha1(*raw + name).substr(0, 16), 5);
 }
 
 constexpr std::array table{

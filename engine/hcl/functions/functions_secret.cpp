@@ -6,7 +6,6 @@
 #include "engine/base/base64.hpp"
 #include "engine/hcl/function.hpp"
 #include "engine/hcl/functions/digest.hpp"
-#include "engine/hcl/functions/text.hpp"
 
 namespace drover::hcl {
 namespace {

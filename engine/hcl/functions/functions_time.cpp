@@ -2,121 +2,25 @@
 #include <array>
 #include <chrono>
 
+#include "engine/base/date_time.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/base/text.hpp"
 #include "engine/hcl/function.hpp"
-#include "engine/hcl/functions/text.hpp"
 
 namespace drover::hcl {
 namespace {
 
 using std::chrono::year_month_day;
 
-// A local date and time with its offset from UTC.
-struct Moment {
-    std::int64_t seconds = 0;  // since 1970-01-01T00:00:00 local
-    std::int64_t nanoseconds = 0;
-    std::int64_t offset_minutes = 0;
-
-    [[nodiscard]] year_month_day date() const {
-        return year_month_day{std::chrono::floor<std::chrono::days>(
-            std::chrono::sys_seconds{std::chrono::seconds{seconds}})};
-    }
-    [[nodiscard]] std::int64_t second_of_day() const { return ((seconds % 86400) + 86400) % 86400; }
-};
-
-std::string padded(std::int64_t value, std::size_t width) {
-    std::string text = std::to_string(value);
-    if (text.size() < width) text.insert(0, width - text.size(), '0');
-    return text;
-}
-
-std::string offset_text(const Moment& moment, bool colon) {
+std::string offset_text(const DateTime& moment, bool colon) {
     const std::int64_t minutes = std::abs(moment.offset_minutes);
-    return (moment.offset_minutes < 0 ? "-" : "+") + padded(minutes / 60, 2) + (colon ? ":" : "") +
-           padded(minutes % 60, 2);
+    return (moment.offset_minutes < 0 ? "-" : "+") + zero_padded(minutes / 60, 2) +
+           (colon ? ":" : "") + zero_padded(minutes % 60, 2);
 }
 
-// Reads the digits of RFC 3339 one field after the other.
-class Reader {
-public:
-    explicit Reader(std::string_view text) : text_{text} {}
-    std::int64_t digits(std::size_t count) {
-        std::int64_t value = 0;
-        for (std::size_t i = 0; i < count; ++i) {
-            const char c = take();
-            if (c < '0' || c > '9') ok_ = false;
-            value = value * 10 + (c - '0');
-        }
-        return value;
-    }
-    void expect(std::string_view any_of) {
-        const char c = take();
-        if (c == '\0' || any_of.find(c) == std::string_view::npos) ok_ = false;
-    }
-    char take() {
-        if (text_.empty()) return '\0';
-        const char c = text_.front();
-        text_.remove_prefix(1);
-        return c;
-    }
-    char peek() const { return text_.empty() ? '\0' : text_.front(); }
-    bool done() const { return ok_ && text_.empty(); }
-
-private:
-    std::string_view text_;
-    bool ok_ = true;
-};
-
-std::optional<Moment> parse_moment(std::string_view text) {
-    Reader reader{text};
-    const auto year = std::chrono::year{static_cast<int>(reader.digits(4))};
-    reader.expect("-");
-    const auto month = std::chrono::month{static_cast<unsigned>(reader.digits(2))};
-    reader.expect("-");
-    const auto day = std::chrono::day{static_cast<unsigned>(reader.digits(2))};
-    reader.expect("Tt");
-    const std::int64_t hour = reader.digits(2);
-    reader.expect(":");
-    const std::int64_t minute = reader.digits(2);
-    reader.expect(":");
-    const std::int64_t second = reader.digits(2);
-    Moment moment;
-    if (reader.peek() == '.') {
-        reader.take();
-        std::int64_t scale = 100'000'000;
-        while (reader.peek() >= '0' && reader.peek() <= '9') {
-            moment.nanoseconds += (reader.take() - '0') * scale;
-            scale /= 10;
-        }
-    }
-    const char zone = reader.take();
-    if (zone == '+' || zone == '-') {
-        const std::int64_t hours = reader.digits(2);
-        reader.expect(":");
-        const std::int64_t minutes = reader.digits(2);
-        if (hours > 23 || minutes > 59) return std::nullopt;
-        moment.offset_minutes = (zone == '-' ? -1 : 1) * (hours * 60 + minutes);
-    } else if (zone != 'Z' && zone != 'z') {
-        return std::nullopt;
-    }
-    const year_month_day date{year, month, day};
-    if (!reader.done() || !date.ok() || hour > 23 || minute > 59 || second > 59)
-        return std::nullopt;
-    const auto days = std::chrono::sys_days{date}.time_since_epoch().count();
-    moment.seconds = static_cast<std::int64_t>(days) * 86400 + hour * 3600 + minute * 60 + second;
-    return moment;
-}
-
-std::string rfc3339(const Moment& moment) {
-    const year_month_day date = moment.date();
-    const std::int64_t second = moment.second_of_day();
-    std::string text = padded(static_cast<int>(date.year()), 4) + "-" +
-                       padded(static_cast<unsigned>(date.month()), 2) + "-" +
-                       padded(static_cast<unsigned>(date.day()), 2) + "T" +
-                       padded(second / 3600, 2) + ":" + padded(second / 60 % 60, 2) + ":" +
-                       padded(second % 60, 2);
-    return text + (moment.offset_minutes == 0 ? "Z" : offset_text(moment, true));
+std::string rfc3339(const DateTime& moment) {
+    return moment.local_text() + (moment.offset_minutes == 0 ? "Z" : offset_text(moment, true));
 }
 
 constexpr std::array<std::string_view, 12> months{"January",   "February", "March",    "April",
@@ -126,7 +30,7 @@ constexpr std::array<std::string_view, 7> weekdays{"Sunday",   "Monday", "Tuesda
                                                    "Thursday", "Friday", "Saturday"};
 
 // One run of equal letters of a formatdate() pattern; none if the language has no such run.
-std::optional<std::string> date_field(const Moment& moment, std::string_view field) {
+std::optional<std::string> date_field(const DateTime& moment, std::string_view field) {
     const year_month_day date = moment.date();
     const std::int64_t second = moment.second_of_day();
     const std::int64_t hour = second / 3600;
@@ -135,10 +39,10 @@ std::optional<std::string> date_field(const Moment& moment, std::string_view fie
         weekdays[std::chrono::weekday{std::chrono::sys_days{date}}.c_encoding()];
     const auto number = [&](std::int64_t value) -> std::optional<std::string> {
         if (field.size() > 2) return std::nullopt;
-        return padded(value, field.size());
+        return zero_padded(value, field.size());
     };
-    if (field == "YYYY") return padded(static_cast<int>(date.year()), 4);
-    if (field == "YY") return padded(static_cast<int>(date.year()) % 100, 2);
+    if (field == "YYYY") return zero_padded(static_cast<int>(date.year()), 4);
+    if (field == "YY") return zero_padded(static_cast<int>(date.year()) % 100, 2);
     if (field == "MMMM") return std::string{month};
     if (field == "MMM") return std::string{month.substr(0, 3)};
     if (field == "EEEE") return std::string{weekday};
@@ -191,7 +95,7 @@ bool take_quoted(std::string_view pattern, std::size_t& at, std::string& result)
 
 Value formatdate(Arguments& arguments) {
     const std::string pattern = arguments.text(0);
-    const std::optional<Moment> moment = parse_moment(arguments.text(1));
+    const std::optional<DateTime> moment = parse_date_time(arguments.text(1));
     if (!moment) return arguments.fail(1, "is no RFC 3339 time such as 2006-01-02T15:04:05Z");
     std::string result;
     for (std::size_t at = 0; at < pattern.size();) {
@@ -215,7 +119,7 @@ Value formatdate(Arguments& arguments) {
 }
 
 Value timeadd(Arguments& arguments) {
-    std::optional<Moment> moment = parse_moment(arguments.text(0));
+    std::optional<DateTime> moment = parse_date_time(arguments.text(0));
     if (!moment) return arguments.fail(0, "is no RFC 3339 time such as 2006-01-02T15:04:05Z");
     const std::optional<Duration> told = parse_duration(arguments.text(1));
     if (!told) return arguments.fail(1, "is no duration such as \"1h30m\"");
@@ -231,7 +135,7 @@ Value timeadd(Arguments& arguments) {
 Value timestamp(Arguments& arguments) {
     const std::optional<WallTime>& now = arguments.inputs().now;
     if (!now) return arguments.fail("is not available here: the host gave no time");
-    Moment moment;
+    DateTime moment;
     moment.seconds = now->value() / 1'000'000'000;
     return Value::string(rfc3339(moment));
 }

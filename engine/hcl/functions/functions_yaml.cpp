@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/base/numbers.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/hcl/characters.hpp"
 #include "engine/hcl/function.hpp"
 
@@ -44,7 +46,6 @@ bool is_nested(const Value& value) {
 }
 
 std::string yaml_text(std::string_view text) {
-    constexpr std::string_view hex = "0123456789ABCDEF";
     std::string out = "\"";
     for (const char c : text) {
         const auto byte = static_cast<unsigned char>(c);
@@ -54,9 +55,7 @@ std::string yaml_text(std::string_view text) {
         } else if (c == '\n' || c == '\t' || c == '\r') {
             out += c == '\n' ? "\\n" : c == '\t' ? "\\t" : "\\r";
         } else if (byte < 0x20 || byte == 0x7F) {
-            out += "\\x";
-            out += hex[byte >> 4U];
-            out += hex[byte & 15U];
+            out += "\\x" + ascii_upper(hex_digits(byte, 2));
         } else {
             out += c;
         }

@@ -3,14 +3,10 @@
 
 #include <algorithm>
 
+#include "engine/base/strings.hpp"
+
 namespace drover::hcl {
 namespace {
-
-std::string upper(std::string text) {
-    std::transform(text.begin(), text.end(), text.begin(),
-                   [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
-    return text;
-}
 
 // Rounds to `count` digits. The result has no digits if the number rounds to zero.
 Digits rounded(Digits value, std::int64_t count) {
@@ -105,7 +101,7 @@ std::string integer_text(const Verb& verb, const Decimal& value) {
     if (verb.alternate && base != 10) {
         sign += base == 2 ? "0b" : base == 8 ? "0" : verb.letter == 'X' ? "0X" : "0x";
     }
-    if (verb.letter == 'X') digits = upper(digits);
+    if (verb.letter == 'X') digits = ascii_upper(digits);
     return laid_out(verb, sign, digits, verb.zero && !verb.minus && !verb.precision);
 }
 
@@ -121,7 +117,7 @@ std::string fraction_text(const Verb& verb, const Decimal& value) {
     } else {
         text = general(digits, verb.precision);
     }
-    if (verb.letter == 'E' || verb.letter == 'G') text = upper(text);
+    if (verb.letter == 'E' || verb.letter == 'G') text = ascii_upper(text);
     return laid_out(verb, sign_of(verb, value.is_negative()), text, verb.zero);
 }
 

@@ -3,37 +3,26 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <utility>
 #include <vector>
 
+#include "engine/base/numbers.hpp"
 #include "engine/base/pattern.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/uuid.hpp"
-#include "engine/scheduler/feasible/text.hpp"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::scheduler {
 namespace {
 
 using Side = std::optional<std::string>;
 
-template <class Pairs>
-Side value_of(const Pairs& pairs, std::string_view key) {
-    for (const auto& pair : pairs) {
-        if (pair.key() == key) return pair.value();
-    }
-    return std::nullopt;
-}
-
 template <class Number>
 std::optional<Number> to_number(const std::string& text) {
-    Number number{};
-    const char* end = text.data() + text.size();
     const bool has_plus = text.size() > 1 && text[0] == '+' && text[1] != '-';
-    const auto [stop, error] = std::from_chars(text.data() + (has_plus ? 1 : 0), end, number);
-    if (error != std::errc{} || stop != end) return std::nullopt;
-    return number;
+    return parse_number<Number>(std::string_view{text}.substr(has_plus ? 1 : 0));
 }
 
 // Negative, 0 or positive: as integers if both are, else as numbers if both are, else as text.
@@ -50,17 +39,13 @@ int order(const std::string& left, const std::string& right) {
 
 bool set_contains(const std::string& left, const std::string& right, bool all) {
     std::vector<std::string_view> present;
-    for (const auto part : split(left, ',')) present.push_back(trim(part));
+    for (const auto part : split(left, ',')) present.push_back(trimmed(part));
     const auto wanted = split(right, ',');
     const auto is_present = [&](std::string_view part) {
-        return std::find(present.begin(), present.end(), trim(part)) != present.end();
+        return std::find(present.begin(), present.end(), trimmed(part)) != present.end();
     };
     return all ? std::all_of(wanted.begin(), wanted.end(), is_present)
                : std::any_of(wanted.begin(), wanted.end(), is_present);
-}
-
-bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
-    return std::find(words.begin(), words.end(), word) != words.end();
 }
 
 }  // namespace
@@ -79,8 +64,8 @@ Side resolve_target(std::string_view target, const schema::Node& node) {
     if (name == "node.unique.name") return node.name();
     if (name == "node.class") return node.node_class();
     if (name == "node.pool") return node.node_pool();
-    if (name.starts_with("attr.")) return value_of(node.attributes(), name.substr(5));
-    if (name.starts_with("meta.")) return value_of(node.meta(), name.substr(5));
+    if (name.starts_with("attr.")) return schema::value_of_key(node.attributes(), name.substr(5));
+    if (name.starts_with("meta.")) return schema::value_of_key(node.meta(), name.substr(5));
     return std::nullopt;
 }
 

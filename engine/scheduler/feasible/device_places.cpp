@@ -4,7 +4,7 @@
 #include <optional>
 #include <string_view>
 
-#include "engine/scheduler/feasible/text.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/node.pb.h"
 
 namespace drover::scheduler {
@@ -25,7 +25,7 @@ std::optional<std::uint32_t> memory_node_in(std::string_view key) {
 // The kernel writes "0000:3b:00.0", others "00000000:3B:00.0" or "3b:00.0": domain 0 is as long as
 // each likes.
 std::string plain_address(std::string_view text) {
-    text = trim(text);
+    text = trimmed(text);
     const bool has_domain = text.find(':') != text.rfind(':');
     while (has_domain && text.starts_with('0')) text.remove_prefix(1);
     std::string address = has_domain || text.empty() ? "" : ":";

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <utility>
 
-#include "engine/scheduler/feasible/text.hpp"
+#include "engine/base/numbers.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/node.pb.h"
 
 namespace drover::scheduler {
@@ -72,15 +72,6 @@ const DeviceUnit* find_unit(std::string_view name) {
     return at == units.end() ? nullptr : at;
 }
 
-template <class Number>
-std::optional<Number> to_number(std::string_view text) {
-    Number number{};
-    const char* end = text.data() + text.size();
-    const auto [stop, error] = std::from_chars(text.data(), end, number);
-    if (error != std::errc{} || stop != end) return std::nullopt;
-    return number;
-}
-
 // Words that some readers take for numbers, as "infinity", are text here.
 bool looks_like_number(std::string_view text) {
     return !text.empty() && text.find_first_of("0123456789") < 3 &&
@@ -90,18 +81,14 @@ bool looks_like_number(std::string_view text) {
 std::optional<std::variant<std::string, bool, std::int64_t, double>> read_number(
     std::string_view text) {
     if (!looks_like_number(text)) return std::nullopt;
-    if (const auto whole = to_number<std::int64_t>(text)) return *whole;
-    if (const auto real = to_number<double>(text)) return *real;
+    if (const auto whole = parse_number<std::int64_t>(text)) return *whole;
+    if (const auto real = parse_number<double>(text)) return *real;
     return std::nullopt;
 }
 
 std::optional<bool> read_truth(std::string_view text) {
-    for (const std::string_view word : {"1", "t", "T", "TRUE", "true", "True"}) {
-        if (text == word) return true;
-    }
-    for (const std::string_view word : {"0", "f", "F", "FALSE", "false", "False"}) {
-        if (text == word) return false;
-    }
+    if (is_one_of(text, {"1", "t", "T", "TRUE", "true", "True"})) return true;
+    if (is_one_of(text, {"0", "f", "F", "FALSE", "false", "False"})) return false;
     return std::nullopt;
 }
 
@@ -164,7 +151,7 @@ DeviceValue read_device_value(std::string_view text) {
     DeviceValue read{std::string{text}, nullptr, std::string{text}, true};
     for (const auto& unit : units) {
         if (!text.ends_with(unit.name)) continue;
-        auto number = read_number(trim(text.substr(0, text.size() - unit.name.size())));
+        auto number = read_number(trimmed(text.substr(0, text.size() - unit.name.size())));
         if (!number) continue;
         read.value = std::move(*number);
         read.unit = &unit;

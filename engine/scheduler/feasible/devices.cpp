@@ -5,8 +5,8 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/strings.hpp"
 #include "engine/scheduler/feasible/device_search.hpp"
-#include "engine/scheduler/feasible/text.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 
@@ -40,10 +40,6 @@ std::optional<DeviceValue> resolve(const std::string& target,
         if (pair.key() == name) return to_device_value(pair.value());
     }
     return std::nullopt;
-}
-
-bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
-    return std::find(words.begin(), words.end(), word) != words.end();
 }
 
 std::optional<std::string> text_of(const std::optional<DeviceValue>& value) {
@@ -140,7 +136,7 @@ bool DeviceCondition::allows(const schema::NodeDeviceResource& devices,
         if (!right) return false;
         const auto wanted = split(right->text, ',');
         return std::any_of(wanted.begin(), wanted.end(),
-                           [&](std::string_view one) { return trim(one) == instance; });
+                           [&](std::string_view one) { return trimmed(one) == instance; });
     }
     if (left_ == ids_target) left = text_value(instance);
     if (right_ == ids_target) right = text_value(instance);

@@ -1,7 +1,6 @@
 #include "engine/scheduler/feasible/group_shape.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdlib>
 #include <limits>
 #include <optional>
@@ -9,10 +8,15 @@
 #include <string_view>
 #include <utility>
 
+#include "engine/base/numbers.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/scheduler/feasible/text.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/csi_rules.hpp"
+#include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/objects/services.hpp"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -24,18 +28,13 @@ constexpr std::int64_t default_disk_mb = 300;
 constexpr const char* missing_cores = "missing reservable cores";
 
 bool is_true_or_unreadable(const std::string& text) {
-    return text != "false" && text != "False" && text != "FALSE" && text != "f" && text != "F" &&
-           text != "0";
+    return !is_one_of(text, {"false", "False", "FALSE", "f", "F", "0"});
 }
 
 void add_distinct_property(GroupShape& shape, const schema::Constraint& constraint, Scope scope) {
     DistinctProperty property{constraint.l_target(), 1, scope};
-    const std::string& count = constraint.r_target();
-    std::int64_t allowed = 0;
-    const auto [end, error] = std::from_chars(count.data(), count.data() + count.size(), allowed);
-    if (error == std::errc{} && end == count.data() + count.size() && allowed > 0) {
-        property.allowed = allowed;
-    }
+    const auto allowed = parse_number<std::int64_t>(constraint.r_target());
+    if (allowed && *allowed > 0) property.allowed = *allowed;
     shape.distinct_properties.push_back(std::move(property));
 }
 
@@ -143,25 +142,8 @@ bool has_driver(const schema::Node& node, const std::string& name) {
     for (const auto& driver : node.drivers()) {
         if (driver.name() == name) return driver.detected() && driver.healthy();
     }
-    for (const auto& attribute : node.attributes()) {
-        if (attribute.key() != "driver." + name) continue;
-        return attribute.value() == "1" || attribute.value() == "true" ||
-               attribute.value() == "t" || attribute.value() == "T" ||
-               attribute.value() == "TRUE" || attribute.value() == "True";
-    }
-    return false;
-}
-
-bool has_attribute(const schema::Node& node, const std::string& key) {
-    const auto& attributes = node.attributes();
-    return std::any_of(attributes.begin(), attributes.end(),
-                       [&](const auto& attribute) { return attribute.key() == key; });
-}
-
-bool runs_windows(const schema::Node& node) {
-    return std::ranges::any_of(node.attributes(), [](const auto& attribute) {
-        return attribute.key() == "kernel.name" && attribute.value() == "windows";
-    });
+    return is_one_of(schema::attribute_of(node, "driver." + name),
+                     {"1", "true", "t", "T", "TRUE", "True"});
 }
 
 bool has_network_mode(const schema::NodeResources& resources, const std::string& mode) {
@@ -218,15 +200,8 @@ std::string volume_objection(const GroupShape& shape, const schema::Node& node) 
 
 // client.nomad_service_discovery = false.
 bool lacks_discovery(const schema::TaskGroup& group, const schema::Node& node) {
-    const auto has_own_services = [](const auto& owner) {
-        return std::ranges::any_of(owner.services(),
-                                   [](const auto& one) { return one.provider() == "nomad"; });
-    };
-    if (!has_own_services(group) && std::ranges::none_of(group.tasks(), has_own_services))
-        return false;
-    return std::ranges::any_of(node.attributes(), [](const auto& one) {
-        return one.key() == "nomad.service_discovery" && one.value() == "false";
-    });
+    return schema::has_native_services(group) &&
+           schema::attribute_of(node, "nomad.service_discovery") == "false";
 }
 
 std::string task_objection(const GroupShape& shape, const schema::Node& node) {
@@ -234,9 +209,11 @@ std::string task_objection(const GroupShape& shape, const schema::Node& node) {
         if (!has_driver(node, driver)) return "missing drivers";
     }
     for (const auto& task : shape.group->tasks()) {
-        if (!task.user().empty() && runs_windows(node)) return "no task user on Windows";
+        if (!task.user().empty() && schema::attribute_of(node, "kernel.name") == "windows")
+            return "no task user on Windows";
         for (const auto& secret : task.secrets()) {
-            if (!has_attribute(node, "plugins.secrets." + secret.provider() + ".version")) {
+            if (!schema::value_of_key(node.attributes(),
+                                      "plugins.secrets." + secret.provider() + ".version")) {
                 return "missing secrets provider " + secret.provider();
             }
         }

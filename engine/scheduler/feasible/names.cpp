@@ -1,8 +1,8 @@
 #include "engine/scheduler/feasible/names.hpp"
 
-#include <charconv>
 #include <utility>
 
+#include "engine/base/numbers.hpp"
 #include "engine/schema/objects/placement_batch.hpp"
 
 namespace drover::scheduler {
@@ -18,9 +18,7 @@ std::uint64_t index_of(std::string_view name) {
     const auto open = name.rfind('[');
     if (open == std::string_view::npos || !name.ends_with(']')) return 0;
     const auto digits = name.substr(open + 1, name.size() - open - 2);
-    std::uint64_t index = 0;
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), index);
-    return error == std::errc{} && end == digits.data() + digits.size() ? index : 0;
+    return parse_number<std::uint64_t>(digits).value_or(0);
 }
 
 NameIndex::NameIndex(std::string job_id, std::string group, std::uint64_t count)

@@ -1,12 +1,12 @@
 #include "engine/scheduler/feasible/ports.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <set>
 #include <utility>
 
-#include "engine/scheduler/feasible/text.hpp"
+#include "engine/base/numbers.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/network.pb.h"
 #include "engine/schema/node.pb.h"
@@ -21,10 +21,7 @@ constexpr std::int32_t dynamic_default_max = 32000;
 constexpr int draws_max = 20;
 
 std::optional<std::int32_t> to_port(std::string_view text) {
-    text = trim(text);
-    std::int32_t port = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+    const std::int32_t port = parse_number<std::int32_t>(trimmed(text)).value_or(-1);
     return port >= 0 && port < port_max ? std::optional{port} : std::nullopt;
 }
 
@@ -41,10 +38,6 @@ schema::PortMapping mapping(const std::string& label, std::int32_t value, std::i
     port.set_host_ip(ip);
     port.set_ignore_collision(shared);
     return port;
-}
-
-bool contains(const std::vector<std::int32_t>& ports, std::int32_t port) {
-    return std::find(ports.begin(), ports.end(), port) != ports.end();
 }
 
 bool is_same_family(const std::string& one, const std::string& other) {
@@ -275,7 +268,7 @@ std::int32_t NodePorts::pick_dynamic(const Address& address, Prng& prng,
     if (dynamic_max_ <= dynamic_min_) return 0;
     const auto width = static_cast<std::uint64_t>(dynamic_max_ - dynamic_min_);
     const auto usable = [&](std::int32_t port) {
-        return can_offer(address, port) && !contains(offered, port);
+        return can_offer(address, port) && std::ranges::count(offered, port) == 0;
     };
     for (int draw = 0; draw < draws_max; ++draw) {
         const auto port = dynamic_min_ + static_cast<std::int32_t>(prng.below(width));

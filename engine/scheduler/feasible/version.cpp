@@ -1,10 +1,10 @@
 #include "engine/scheduler/feasible/version.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
-#include "engine/scheduler/feasible/text.hpp"
+#include "engine/base/numbers.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -29,19 +29,12 @@ bool are_identifiers(std::string_view text) {
     return true;
 }
 
-std::optional<std::uint64_t> to_number(std::string_view text) {
-    std::uint64_t number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-    return number;
-}
-
 // Takes "1.2.3" off the front.
 bool take_segments(std::string_view& text, Version& version) {
     while (true) {
         const auto end = std::find_if_not(text.begin(), text.end(), is_digit);
         const auto length = static_cast<std::size_t>(end - text.begin());
-        const auto number = to_number(text.substr(0, length));
+        const auto number = parse_number<std::uint64_t>(text.substr(0, length));
         if (!number) return false;
         version.segments.push_back(*number);
         text.remove_prefix(length);
@@ -53,8 +46,8 @@ bool take_segments(std::string_view& text, Version& version) {
 
 std::strong_ordering compare_identifiers(std::string_view left, std::string_view right) {
     if (left == right) return std::strong_ordering::equal;
-    const auto left_number = to_number(left);
-    const auto right_number = to_number(right);
+    const auto left_number = parse_number<std::uint64_t>(left);
+    const auto right_number = parse_number<std::uint64_t>(right);
     if (left_number && right_number) return *left_number <=> *right_number;
     // A missing identifier is below a number and above a word; a number is below a word.
     const auto rank = [](std::string_view text, bool number) {
@@ -149,11 +142,11 @@ std::optional<VersionConstraints::One> VersionConstraints::parse_one(std::string
         {"~>", Operator::pessimistic},   {"!=", Operator::not_equal}, {"<=", Operator::less_equal},
         {">=", Operator::greater_equal}, {"=", Operator::equal},      {"<", Operator::less},
         {">", Operator::greater},        {"", Operator::equal}};
-    text = trim(text);
+    text = trimmed(text);
     for (const auto& [spelling, operation] : spellings) {
         if (!text.starts_with(spelling)) continue;
         if (operation == Operator::pessimistic && style == VersionStyle::semver) break;
-        auto version = parse_version(trim(text.substr(spelling.size())), style);
+        auto version = parse_version(trimmed(text.substr(spelling.size())), style);
         if (!version) break;
         return One{operation, std::move(*version)};
     }

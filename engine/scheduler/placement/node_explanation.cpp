@@ -3,6 +3,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/placement_scores.hpp"
+#include "engine/schema/pairs.hpp"
 #include "engine/schema/value.pb.h"
 
 namespace drover::scheduler {
@@ -11,10 +12,7 @@ namespace {
 void write(google::protobuf::RepeatedPtrField<schema::IntPair>& pairs,
            const std::map<std::string, std::int32_t>& counts) {
     for (const auto& [key, count] : counts) {
-        if (key.empty()) continue;
-        auto& pair = *pairs.Add();
-        pair.set_key(key);
-        pair.set_value(count);
+        if (!key.empty()) schema::add_pair(pairs, key, count);
     }
 }
 

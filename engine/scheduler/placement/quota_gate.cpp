@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/sometimes.hpp"
+#include "engine/schema/pairs.hpp"
 #include "engine/schema/status_values.hpp"
 
 namespace drover::scheduler {
@@ -61,9 +62,7 @@ std::string QuotaGate::refusal(const std::string& group) const {
 void QuotaGate::mark_blocked(schema::Evaluation& blocked) const {
     for (const auto& [limit, amount] : least_needs_) {
         blocked.set_quota_limit_reached(ledger_.name());
-        schema::IntPair& need = *blocked.add_quota_needs();
-        need.set_key(limit);
-        need.set_value(amount);
+        schema::add_pair(*blocked.mutable_quota_needs(), limit, amount);
     }
 }
 

@@ -6,6 +6,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/pairs.hpp"
 #include "engine/schema/value.pb.h"
 
 namespace drover::scheduler {
@@ -14,15 +15,6 @@ namespace {
 // Beside those components that all nodes have: anti-affinity and penalty.
 constexpr std::size_t component_counts = 3;
 
-// What is not there counts as 0 for whoever reads it: most components are, of most nodes.
-void add_counts(google::protobuf::RepeatedPtrField<schema::IntPair>& pairs,
-                const std::map<std::string_view, std::int32_t>& counts) {
-    for (const auto& [key, count] : counts) {
-        auto& pair = *pairs.Add();
-        pair.set_key(std::string{key});
-        pair.set_value(count);
-    }
-}
 
 bool asks_what_is_unique(const GroupShape& shape) {
     return !shape.escaped.empty() || shape.asks_units() || shape.names_unique_networks ||
@@ -157,11 +149,7 @@ void Ranking::count_datacenters() {
         const auto& node = *fleet_.node(one.first);
         if (in_reach(job, node)) available[node.datacenter()] += one.size;
     }
-    for (const auto& [datacenter, count] : available) {
-        auto& pair = *base_.add_nodes_available();
-        pair.set_key(datacenter);
-        pair.set_value(count);
-    }
+    schema::add_pairs(*base_.mutable_nodes_available(), available);
 }
 
 std::uint32_t Ranking::reason_number(const std::string& reason) {
@@ -544,15 +532,15 @@ schema::AllocMetric Ranking::metrics() {
         if (counts.exhausted > 0) exhausted[key] = counts.exhausted;
     };
     for (std::size_t i = 0; i < by_reason_.size(); ++i) gather(reasons_[i], by_reason_[i]);
-    add_counts(*metrics.mutable_constraint_filtered(), filtered);
-    add_counts(*metrics.mutable_dimension_exhausted(), exhausted);
+    schema::add_pairs(*metrics.mutable_constraint_filtered(), filtered);
+    schema::add_pairs(*metrics.mutable_dimension_exhausted(), exhausted);
     filtered.clear();
     exhausted.clear();
     for (std::size_t i = 0; i < by_node_class_.size(); ++i) {
         gather(node_classes_[i], by_node_class_[i]);
     }
-    add_counts(*metrics.mutable_class_filtered(), filtered);
-    add_counts(*metrics.mutable_class_exhausted(), exhausted);
+    schema::add_pairs(*metrics.mutable_class_filtered(), filtered);
+    schema::add_pairs(*metrics.mutable_class_exhausted(), exhausted);
     return metrics;
 }
 

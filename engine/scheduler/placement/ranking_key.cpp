@@ -21,7 +21,7 @@ struct KeyField {
 };
 
 std::vector<KeyField> key_fields(const google::protobuf::Descriptor& type) {
-    const auto ignored = drover::split(type.options().GetExtension(schema::ranking_ignores), ' ');
+    const auto ignored = split(type.options().GetExtension(schema::ranking_ignores), ' ');
     std::vector<KeyField> fields;
     for (int i = 0; i < type.field_count(); ++i) {
         const FieldDescriptor* const field = type.field(i);

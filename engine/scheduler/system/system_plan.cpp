@@ -11,6 +11,7 @@
 #include "engine/scheduler/system/system_run.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/pairs.hpp"
 #include "engine/state/rules/purged_job.hpp"
 
 namespace drover::scheduler {
@@ -279,9 +280,7 @@ void SystemRun::finish(NodeReconciliation& result) {
     auto& evaluation = *output_.mutable_evaluation();
     for (const auto& [group, shape] : shapes_) {
         const auto& explanation = explanations_[group];
-        auto& queued = *evaluation.add_queued_allocations();
-        queued.set_key(group);
-        queued.set_value(explanation.exhausted());
+        schema::add_pair(*evaluation.mutable_queued_allocations(), group, explanation.exhausted());
         // Nodes that the job's constraints rule out are no failure, unless nothing is left.
         const auto& desired = result.desired[group];
         const bool exists = desired.ignore() + desired.in_place_update() + explanation.placed() > 0;

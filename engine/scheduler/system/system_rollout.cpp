@@ -8,13 +8,6 @@
 #include "engine/schema/job.pb.h"
 
 namespace drover::scheduler {
-namespace {
-
-bool contains(const google::protobuf::RepeatedPtrField<std::string>& ids, const std::string& id) {
-    return std::find(ids.begin(), ids.end(), id) != ids.end();
-}
-
-}  // namespace
 
 SystemRollout::SystemRollout(const Inputs& inputs, Prng& ids) : inputs_{inputs}, ids_{ids} {
     choose();
@@ -57,7 +50,7 @@ void SystemRollout::look_at(const state::AllocationRow& row, bool is_leaving) {
                                         row.body.job_create_index() == inputs_.job->create_index());
     if (row.terminal() || is_leaving || !in_deployment(row)) return;
     const auto status = row.body.deployment_status();
-    const bool is_canary = contains(group.state.placed_canaries(), row.id.raw());
+    const bool is_canary = std::ranges::count(group.state.placed_canaries(), row.id.raw()) != 0;
     if (is_canary) ++group.canaries;
     if (status.has_healthy() && !status.healthy()) group.is_unhealthy = true;
     if (!status.has_healthy() && !is_canary) ++group.unsettled;

@@ -5,6 +5,7 @@
 
 #include "engine/schema/diff/diff.hpp"
 #include "engine/schema/entry.pb.h"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::schema {
 
@@ -72,9 +73,7 @@ void annotate_updates(TaskGroupDiff& group, const DesiredUpdates& updates) {
                      {"preemptions", updates.preemptions()}};
     for (const Row& row : rows) {
         if (row.count == 0) continue;
-        IntPair& pair = *group.add_updates();
-        pair.set_key(row.name);
-        pair.set_value(static_cast<std::int64_t>(row.count));
+        add_pair(*group.mutable_updates(), row.name, static_cast<std::int64_t>(row.count));
     }
 }
 

@@ -1,6 +1,6 @@
 #include "engine/schema/json/body.hpp"
 
-#include <algorithm>
+#include "engine/base/strings.hpp"
 
 namespace drover::agent {
 
@@ -8,12 +8,8 @@ using schema::JsonValue;
 
 const JsonValue* member_of(const JsonValue& body, std::string_view name) {
     if (body.object() == nullptr) return nullptr;
-    const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
     for (const auto& [key, value] : *body.object()) {
-        if (std::equal(key.begin(), key.end(), name.begin(), name.end(),
-                       [&](char a, char b) { return lower(a) == lower(b); })) {
-            return value.is_null() ? nullptr : &value;
-        }
+        if (equal_ignoring_case(key, name)) return value.is_null() ? nullptr : &value;
     }
     return nullptr;
 }

@@ -8,6 +8,7 @@
 #include <map>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/diff.pb.h"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/federation.pb.h"
@@ -44,12 +45,6 @@ std::string shown_word(std::string_view word) {
     std::string out{word};
     if (!out.empty() && out[0] >= 'a' && out[0] <= 'z') out[0] = static_cast<char>(out[0] - 32);
     return out;
-}
-
-bool same_letters(std::string_view a, std::string_view b) {
-    auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
-    return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                      [lower](char x, char y) { return lower(x) == lower(y); });
 }
 
 void plan_map(FieldPlan& plan, const std::string& key_name) {
@@ -136,7 +131,7 @@ const FieldPlan* MessagePlan::find(std::string_view name) const {
         if (plan.json_name == name) return &plan;
     }
     for (const FieldPlan& plan : fields) {
-        if (same_letters(plan.json_name, name)) return &plan;
+        if (equal_ignoring_case(plan.json_name, name)) return &plan;
     }
     return nullptr;
 }

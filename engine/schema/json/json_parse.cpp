@@ -259,7 +259,7 @@ private:
             at_ += 2;
             if (!read_unit(low)) return false;
             if (low >= 0xdc00U && low < 0xe000U) {
-                append_utf8(0x10000U + ((unit - 0xd800U) << 10U) + (low - 0xdc00U), into);
+                append_utf8(into, 0x10000U + ((unit - 0xd800U) << 10U) + (low - 0xdc00U));
                 return true;
             }
             at_ = before;
@@ -270,27 +270,8 @@ private:
             at_ -= 6;
             return refuse_text(std::string{text_.substr(at_, 6)} + " is half a surrogate pair");
         }
-        append_utf8(is_half ? 0xfffdU : unit, into);
+        append_utf8(into, is_half ? 0xfffdU : unit);
         return true;
-    }
-
-    static void append_utf8(unsigned point, std::string& into) {
-        auto put = [&into](unsigned byte) { into += static_cast<char>(byte); };
-        if (point < 0x80U) {
-            put(point);
-        } else if (point < 0x800U) {
-            put(0xc0U | point >> 6U);
-            put(0x80U | (point & 0x3fU));
-        } else if (point < 0x10000U) {
-            put(0xe0U | point >> 12U);
-            put(0x80U | (point >> 6U & 0x3fU));
-            put(0x80U | (point & 0x3fU));
-        } else {
-            put(0xf0U | point >> 18U);
-            put(0x80U | (point >> 12U & 0x3fU));
-            put(0x80U | (point >> 6U & 0x3fU));
-            put(0x80U | (point & 0x3fU));
-        }
     }
 
     [[nodiscard]] bool at_digit() const { return peek() >= '0' && peek() <= '9'; }

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "engine/base/base64.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/field_plan.hpp"
@@ -99,13 +100,6 @@ std::string_view occurrences_of(const Field& field, std::string_view bytes) {
 
 std::string_view bytes_in(std::string_view message, int number) {
     return find_field(message, number).value_or(WireField{}).bytes;
-}
-
-std::uint64_t little_endian(std::string_view bytes) {
-    std::uint64_t value = 0;
-    for (std::size_t i = bytes.size(); i-- > 0;)
-        value = value << 8U | static_cast<std::uint8_t>(bytes[i]);
-    return value;
 }
 
 void print_id(std::string_view bytes, std::string& out) {

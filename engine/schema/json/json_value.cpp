@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/schema/json/json_dialect.hpp"
 #include "engine/schema/json/json_scalars.hpp"
 #include "engine/schema/json/json_text.hpp"
@@ -45,7 +46,6 @@ const char* JsonValue::kind() const {
 
 namespace {
 
-constexpr char hex_digits[] = "0123456789abcdef";
 
 void print_control(char c, std::string& out) {
     switch (c) {
@@ -54,10 +54,7 @@ void print_control(char c, std::string& out) {
         case '\t': out += "\\t"; return;
         default: break;
     }
-    auto byte = static_cast<unsigned char>(c);
-    out += "\\u00";
-    out += hex_digits[byte >> 4U];
-    out += hex_digits[byte & 15U];
+    out += "\\u" + hex_digits(static_cast<unsigned char>(c), 4);
 }
 
 // The number of characters at the beginning that need no escape.

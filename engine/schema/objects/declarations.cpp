@@ -50,11 +50,8 @@ const ViewOptions& declaration_of(const ViewQuery& view) {
 }
 
 std::string view_name(const google::protobuf::EnumValueDescriptor& kind) {
-    std::string name = kind.name();
-    for (char& letter : name) {
-        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-        if (letter == '_') letter = '-';
-    }
+    std::string name = ascii_lower(kind.name());
+    std::ranges::replace(name, '_', '-');
     return name;
 }
 

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "engine/schema/node.pb.h"
+#include "engine/schema/objects/node_attributes.hpp"
 
 namespace drover::schema {
 
@@ -12,10 +13,7 @@ inline constexpr std::string_view disk_problem_attribute = "unique.storage.probl
 
 // Returns an empty string if the node reports no disk problem.
 [[nodiscard]] inline std::string_view disk_problem(const Node& node) {
-    for (const auto& pair : node.attributes()) {
-        if (pair.key() == disk_problem_attribute) return pair.value();
-    }
-    return {};
+    return attribute_of(node, disk_problem_attribute);
 }
 
 }  // namespace drover::schema

@@ -1,7 +1,8 @@
 #include "engine/schema/objects/mesh.hpp"
 
 #include <algorithm>
-#include <charconv>
+
+#include "engine/base/numbers.hpp"
 
 namespace drover::schema {
 
@@ -60,10 +61,6 @@ bool is_on_host_network(const TaskGroup& group) {
            group.networks(0).mode() == "host";
 }
 
-int port_number(const std::string& text) {
-    std::uint16_t port = 0;
-    const char* const end = text.data() + text.size();
-    return std::from_chars(text.data(), end, port).ptr == end ? port : 0;
-}
+int port_number(const std::string& text) { return parse_number<std::uint16_t>(text).value_or(0); }
 
 }  // namespace drover::schema

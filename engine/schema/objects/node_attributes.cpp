@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "engine/schema/node.pb.h"
+#include "engine/schema/pairs.hpp"
 
 namespace drover::schema {
 
@@ -26,11 +27,7 @@ void set_attributes(Node& node, const std::map<std::string, std::string>& attrib
     std::map<std::string, std::string> all = attributes;
     for (const auto& pair : node.attributes()) all.emplace(pair.key(), pair.value());
     node.clear_attributes();
-    for (const auto& [key, value] : all) {
-        auto& pair = *node.add_attributes();
-        pair.set_key(key);
-        pair.set_value(value);
-    }
+    add_pairs(*node.mutable_attributes(), all);
 }
 
 std::string platform_remedy(const std::string& cloud) {

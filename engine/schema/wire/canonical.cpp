@@ -81,10 +81,6 @@ std::uint64_t load64(const char* at) {
     return value;
 }
 
-constexpr std::uint64_t rotate(std::uint64_t value, int by) {
-    return value << by | value >> (64 - by);
-}
-
 constexpr std::uint64_t finish(std::uint64_t value) {
     value ^= value >> 33;
     value *= 0xff51afd7ed558ccdULL;
@@ -97,8 +93,8 @@ constexpr std::uint64_t finish(std::uint64_t value) {
 constexpr std::uint64_t c1 = 0x87c37b91114253d5ULL;
 constexpr std::uint64_t c2 = 0x4cf5ad432745937fULL;
 
-std::uint64_t mix_low(std::uint64_t value) { return rotate(value * c1, 31) * c2; }
-std::uint64_t mix_high(std::uint64_t value) { return rotate(value * c2, 33) * c1; }
+std::uint64_t mix_low(std::uint64_t value) { return std::rotl(value * c1, 31) * c2; }
+std::uint64_t mix_high(std::uint64_t value) { return std::rotl(value * c2, 33) * c1; }
 
 }  // namespace
 
@@ -126,9 +122,9 @@ Hash128 hash128(std::string_view bytes, std::uint32_t seed) {
     for (std::size_t block = 0; block < blocks; ++block) {
         const char* at = bytes.data() + block * 16;
         h1 ^= mix_low(load64(at));
-        h1 = (rotate(h1, 27) + h2) * 5 + 0x52dce729;
+        h1 = (std::rotl(h1, 27) + h2) * 5 + 0x52dce729;
         h2 ^= mix_high(load64(at + 8));
-        h2 = (rotate(h2, 31) + h1) * 5 + 0x38495ab5;
+        h2 = (std::rotl(h2, 31) + h1) * 5 + 0x38495ab5;
     }
     std::string_view tail = bytes.substr(blocks * 16);
     if (!tail.empty()) {

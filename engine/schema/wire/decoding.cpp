@@ -10,6 +10,8 @@
 #include <limits>
 #include <vector>
 
+#include "engine/base/numbers.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/wire/wire_checks.hpp"
 #include "engine/schema/wire/wire_fields.hpp"
@@ -31,9 +33,7 @@ bool fits_protobuf(std::string_view bytes) {
 }
 
 std::string hex_of_byte(char byte) {
-    constexpr std::string_view digits = "0123456789ABCDEF";
-    const auto value = static_cast<unsigned char>(byte);
-    return {digits[value >> 4U], digits[value & 15U]};
+    return ascii_upper(hex_digits(static_cast<unsigned char>(byte), 2));
 }
 
 std::string with_bytes_spelled_out(std::string_view text) {

@@ -5,7 +5,6 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
-#include "engine/hcl/functions/text.hpp"
 #include "engine/jobspec/consul_vault/clusters.hpp"
 #include "engine/scheduler/placement/namespace_rules.hpp"
 #include "engine/schema/job.pb.h"

@@ -10,7 +10,6 @@
 
 #include "agent/job_functions/host_inputs.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/hcl/functions/text.hpp"
 #include "engine/hcl/hcl.hpp"
 
 namespace drover::agent {

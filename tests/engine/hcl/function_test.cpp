@@ -3,7 +3,6 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/hcl/function.hpp"
-#include "engine/hcl/functions/text.hpp"
 
 namespace drover::hcl {
 namespace {

@@ -7,7 +7,6 @@
 #include "agent/crypto/digests.hpp"
 #include "agent/rpc/snapshot_calls.hpp"
 #include "engine/base/base64.hpp"
-#include "engine/hcl/functions/text.hpp"
 
 namespace drover::agent {
 namespace {

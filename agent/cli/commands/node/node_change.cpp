@@ -15,7 +15,6 @@
 #include "agent/cli/text/text.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/uuid.hpp"
-#include "engine/hcl/functions/text.hpp"
 
 namespace drover::agent::cli {
 namespace {

@@ -8,7 +8,6 @@
 #include "agent/client/artifacts/getter/url_text.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/base/text.hpp"
-#include "engine/hcl/functions/text.hpp"
 #include "io/os/file_status.hpp"
 #include "io/os/files/posix.hpp"
 #include "io/os/process.hpp"
