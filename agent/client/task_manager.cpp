@@ -285,9 +285,9 @@ void TaskManager::signal(const client::SignalTasks& effect) {
     work_.deliver(ElasticPool::Lane::urgent, owner, [this, effect] {
         std::optional<Error> error;
         for (const auto& [key, handle] : effect.tasks) {
-            drivers::Driver* const driver = drivers_.owner_of({handle.driver, handle.opaque});
+            drivers::Driver* const driver = drivers_.owner_of(to_driver(handle));
             if (driver == nullptr) continue;
-            const auto sent = driver->signal({handle.driver, handle.opaque}, effect.signal);
+            const auto sent = driver->signal(to_driver(handle), effect.signal);
             if (!sent && !error)
                 error = Error{sent.error().code, key.task + ": " + sent.error().message};
         }
@@ -298,12 +298,10 @@ void TaskManager::signal(const client::SignalTasks& effect) {
 
 void TaskManager::run_scripts(const client::RunScripts& effect) {
     work_.deliver(ElasticPool::Lane::starts, "scripts of " + effect.key.task, [this, effect] {
-        drivers::Driver* const driver =
-            drivers_.owner_of({effect.handle.driver, effect.handle.opaque});
+        drivers::Driver* const driver = drivers_.owner_of(to_driver(effect.handle));
         if (driver == nullptr) return;
         for (const client::ScriptPtr& script : effect.scripts) {
-            const auto done =
-                run_in_task(*driver, {effect.handle.driver, effect.handle.opaque}, *script);
+            const auto done = run_in_task(*driver, to_driver(effect.handle), *script);
             engine_.deliver(
                 client::ScriptEnded{effect.key, script, done ? "" : done.error().message});
         }

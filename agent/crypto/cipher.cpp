@@ -8,26 +8,24 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <memory>
 
+#include "agent/crypto/openssl.hpp"
 #include "engine/base/ensure.hpp"
 
 namespace drover::agent::secrets {
 namespace {
 
+using jwt::unsigned_bytes;
+
 constexpr std::size_t gcm_nonce_size = 12;
 constexpr std::size_t gcm_tag_size = 16;
 
-using GcmContext = std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)>;
-
-const unsigned char* octets_of(std::string_view text) {
-    return reinterpret_cast<const unsigned char*>(text.data());
-}
+using GcmContext = jwt::Owned<EVP_CIPHER_CTX, EVP_CIPHER_CTX_free>;
 
 // Processes all of `input`. The caller finishes the operation and handles the tag.
 GcmContext run_gcm(bool encrypts, const SecretBytes& key, std::string_view nonce,
                    std::string_view context, std::string_view input, unsigned char* output) {
-    GcmContext gcm{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
+    GcmContext gcm{EVP_CIPHER_CTX_new()};
     int size = 0;
     const std::size_t key_size = key.reveal().size();
     ENSURE(gcm != nullptr && (key_size == 16 || key_size == 24 || key_size == cipher_key_size));
@@ -37,11 +35,11 @@ GcmContext run_gcm(bool encrypts, const SecretBytes& key, std::string_view nonce
     const EVP_CIPHER* const aes = key_size == 16   ? EVP_aes_128_gcm()
                                   : key_size == 24 ? EVP_aes_192_gcm()
                                                    : usual_cipher;
-    ENSURE(EVP_CipherInit_ex(gcm.get(), aes, nullptr, octets_of(key.reveal()), octets_of(nonce),
-                             encrypts ? 1 : 0) == 1);
-    ENSURE(EVP_CipherUpdate(gcm.get(), nullptr, &size, octets_of(context),
+    ENSURE(EVP_CipherInit_ex(gcm.get(), aes, nullptr, unsigned_bytes(key.reveal()),
+                             unsigned_bytes(nonce), encrypts ? 1 : 0) == 1);
+    ENSURE(EVP_CipherUpdate(gcm.get(), nullptr, &size, unsigned_bytes(context),
                             static_cast<int>(context.size())) == 1);
-    ENSURE(input.empty() || EVP_CipherUpdate(gcm.get(), output, &size, octets_of(input),
+    ENSURE(input.empty() || EVP_CipherUpdate(gcm.get(), output, &size, unsigned_bytes(input),
                                              static_cast<int>(input.size())) == 1);
     return gcm;
 }
@@ -56,7 +54,7 @@ bool finish_gcm(const GcmContext& gcm) {
 
 SecretBytes SecretBytes::copy_of(std::string_view source) {
     SecretBytes copy{source.size()};
-    std::copy_n(octets_of(source), source.size(), copy.data());
+    std::copy_n(unsigned_bytes(source), source.size(), copy.data());
     return copy;
 }
 
@@ -89,7 +87,7 @@ std::uint64_t random_seed() {
 std::string encrypt_bytes(const SecretBytes& key, std::string_view plain,
                           std::string_view context) {
     std::string whole(gcm_nonce_size + plain.size() + gcm_tag_size, '\0');
-    auto* const out = reinterpret_cast<unsigned char*>(whole.data());
+    auto* const out = jwt::writable_bytes(whole);
     ENSURE(RAND_bytes(out, static_cast<int>(gcm_nonce_size)) == 1);
     const GcmContext gcm =
         run_gcm(true, key, {whole.data(), gcm_nonce_size}, context, plain, out + gcm_nonce_size);

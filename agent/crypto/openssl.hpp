@@ -1,4 +1,4 @@
-// Helpers for jwk.cpp and jwt.cpp: smart pointers for OpenSSL's objects, and the curves of JOSE.
+// Helpers for this folder: smart pointers for OpenSSL's objects, and the curves of JOSE.
 #pragma once
 
 #include <openssl/bn.h>

@@ -112,14 +112,8 @@ DriverKind docker::kind() {
     return {.name = driver_name,
             .options = std::move(options),
             .client_options = legacy_client_options(),
-            .check = [](const Config& configured) -> Result<void> {
-                return docker_options_of(configured).map([](const PluginOptions&) {});
-            },
-            .make = [](const Config& configured) -> std::unique_ptr<Driver> {
-                // check() has already rejected invalid options.
-                return std::make_unique<Docker>(
-                    docker_options_of(configured).value_or(PluginOptions{}));
-            }};
+            .check = check_options<docker_options_of>,
+            .make = make_driver<Docker, docker_options_of>};
 }
 
 Docker::Docker(PluginOptions options)

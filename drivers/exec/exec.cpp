@@ -30,13 +30,8 @@ DriverKind exec::kind() {
                         {"denied_host_uids", Form::text},
                         {"denied_host_gids", Form::text}},
             .uses_chroot_env = true,
-            .check = [](const Config& options) -> Result<void> {
-                return exec_options_of(options).map([](const ExecOptions&) {});
-            },
-            .make = [](const Config& options) -> std::unique_ptr<Driver> {
-                // check() has already rejected invalid options.
-                return std::make_unique<Exec>(exec_options_of(options).value_or(ExecOptions{}));
-            }};
+            .check = check_options<exec_options_of>,
+            .make = make_driver<Exec, exec_options_of>};
 }
 
 Exec::Exec(ExecOptions options)

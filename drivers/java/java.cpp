@@ -42,13 +42,8 @@ DriverKind java::kind() {
                         {"allow_caps", Form::texts}},
             .uses_chroot_env = true,
             .has_slow_fingerprint = true,
-            .check = [](const Config& options) -> Result<void> {
-                return java_options_of(options).map([](const JavaOptions&) {});
-            },
-            .make = [](const Config& options) -> std::unique_ptr<Driver> {
-                // check() has already rejected invalid options.
-                return std::make_unique<Java>(java_options_of(options).value_or(JavaOptions{}));
-            }};
+            .check = check_options<java_options_of>,
+            .make = make_driver<Java, java_options_of>};
 }
 
 Java::Java(JavaOptions options)

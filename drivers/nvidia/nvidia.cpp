@@ -6,6 +6,8 @@
 #include <array>
 #include <optional>
 
+#include "engine/base/strings.hpp"
+
 namespace drover::drivers::nvidia {
 namespace {
 
@@ -118,8 +120,7 @@ std::vector<DeviceGroup> Finder::find() {
 // Container runtimes read NVIDIA_VISIBLE_DEVICES, and host programs read CUDA_VISIBLE_DEVICES.
 std::vector<std::pair<std::string, std::string>> Finder::environment_for(
     const std::vector<std::string>& ids) const {
-    std::string list;
-    for (const auto& id : ids) list += (list.empty() ? "" : ",") + id;
+    const std::string list = joined(ids, ",");
     return {{"NVIDIA_VISIBLE_DEVICES", list}, {"CUDA_VISIBLE_DEVICES", list}};
 }
 

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "drivers/podman/podman_runtimes.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -47,10 +48,9 @@ void read_own_keys(ContainerBuilder& builder) {
         builder.host["MemorySwappiness"] = *share;
     }
     ConfigValue::Object in_memory;
-    for (const std::string& place : builder.texts("tmpfs")) {
-        const auto colon = place.find(':');
-        in_memory[place.substr(0, colon)] =
-            colon == std::string::npos ? std::string{} : place.substr(colon + 1);
+    for (std::string& place : builder.texts("tmpfs")) {
+        const std::string options = cut_off(place, ':');
+        in_memory[place] = options;
     }
     if (!in_memory.empty()) builder.host["Tmpfs"] = std::move(in_memory);
     const ConfigValue host{builder.host};
@@ -180,9 +180,7 @@ DriverKind podman::kind() {
         {"socket", Form::blocks, true, {{"name", Form::text}, {"socket_path", Form::text}}});
     return {.name = driver_name,
             .options = std::move(options),
-            .check = [](const Config& configured) -> Result<void> {
-                return runtimes_of(configured).map([](const auto&) {});
-            },
+            .check = check_options<runtimes_of>,
             .make = [](const Config& configured) -> std::unique_ptr<Driver> {
                 // check() has already rejected invalid options.
                 return std::make_unique<PodmanRuntimes>(

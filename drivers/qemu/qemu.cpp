@@ -7,6 +7,7 @@
 #include "drivers/qemu/machine.hpp"
 #include "drivers/shared/os/host_program.hpp"
 #include "drivers/shared/process/isolation_config.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -83,13 +84,8 @@ DriverKind qemu::kind() {
                         {"args_allowlist", Form::texts},
                         {"emulators_allowlist", Form::texts}},
             .has_slow_fingerprint = true,
-            .check = [](const Config& options) -> Result<void> {
-                return qemu_options_of(options).map([](const QemuOptions&) {});
-            },
-            .make = [](const Config& options) -> std::unique_ptr<Driver> {
-                // check() has already rejected invalid options.
-                return std::make_unique<Qemu>(qemu_options_of(options).value_or(QemuOptions{}));
-            }};
+            .check = check_options<qemu_options_of>,
+            .make = make_driver<Qemu, qemu_options_of>};
 }
 
 Qemu::Qemu(QemuOptions options)
@@ -197,13 +193,11 @@ DriverFingerprint Qemu::fingerprint() {
     if (begin == std::string::npos)
         return {Health::undetected, "no " + usual + " in the agent's PATH; install QEMU", {}};
     const std::string rest = configured.substr(begin + before.size());
-    std::string names;
-    for (const std::string& name : found) names += (names.empty() ? "" : ",") + name;
     return {Health::healthy,
             "Healthy",
             {{"driver.qemu", "1"},
              {"driver.qemu.version", rest.substr(0, rest.find_first_of(" \n"))},
-             {"driver.qemu.emulators", names}}};
+             {"driver.qemu.emulators", joined(found, ",")}}};
 }
 
 DriverCapabilities Qemu::capabilities() const {

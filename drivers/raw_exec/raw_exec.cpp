@@ -54,18 +54,8 @@ DriverKind raw_exec::kind() {
                         {"no_cgroups", Form::truth}},
             .client_options = {{"driver.raw_exec.enable", "enabled"}},
             .inherits_environment = true,
-            .check = [](const Config& options) -> Result<void> {
-                if (auto read = raw_exec_options_of(options); !read) {
-                    return tl::unexpected{read.error()};
-                }
-                return {};
-            },
-            .make = [](const Config& options) -> std::unique_ptr<Driver> {
-                // check() has already rejected invalid options. If it was skipped, invalid options
-                // leave the driver disabled.
-                return std::make_unique<RawExec>(
-                    raw_exec_options_of(options).value_or(RawExecOptions{}));
-            }};
+            .check = check_options<raw_exec_options_of>,
+            .make = make_driver<RawExec, raw_exec_options_of>};
 }
 
 RawExec::RawExec(RawExecOptions options)

@@ -1,4 +1,4 @@
-// Splits, joins and trims strings.
+// Splits, joins, trims and lowers strings.
 #pragma once
 
 #include <algorithm>
@@ -23,6 +23,15 @@ template <class Part = std::string_view>
         at = end + 1;
     }
     return parts;
+}
+
+// Cuts `text` at the first `mark`, and returns the part after the mark.
+[[nodiscard]] inline std::string cut_off(std::string& text, char mark) {
+    const std::size_t at = text.find(mark);
+    if (at == std::string::npos) return {};
+    std::string rest = text.substr(at + 1);
+    text.resize(at);
+    return rest;
 }
 
 template <class Parts = std::initializer_list<std::string_view>>
@@ -53,6 +62,15 @@ inline constexpr std::string_view ascii_blanks = " \t\r\n";
 [[nodiscard]] constexpr std::string_view trimmed(std::string_view text,
                                                  std::string_view characters = ascii_blanks) {
     return trimmed_right(trimmed_left(text, characters), characters);
+}
+
+// Changes ASCII letters only, whatever the locale.
+[[nodiscard]] inline std::string ascii_lower(std::string_view text) {
+    std::string lower{text};
+    for (char& c : lower) {
+        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    }
+    return lower;
 }
 
 }  // namespace drover

@@ -1,10 +1,10 @@
 #include "io/curl/curl_transfer.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <limits>
 #include <utility>
 
+#include "engine/base/strings.hpp"
 #include "io/os/socket.hpp"
 #include "io/system_ca/system_ca.hpp"
 
@@ -89,11 +89,8 @@ long number_of(CURL* curl, CURLINFO what) {
 std::map<std::string, std::string> response_headers(CURL* curl) {
     std::map<std::string, std::string> all;
     curl_header* header = nullptr;
-    while ((header = ::curl_easy_nextheader(curl, CURLH_HEADER, -1, header)) != nullptr) {
-        std::string name = header->name;
-        for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-        all.emplace(std::move(name), header->value);
-    }
+    while ((header = ::curl_easy_nextheader(curl, CURLH_HEADER, -1, header)) != nullptr)
+        all.emplace(ascii_lower(header->name), header->value);
     return all;
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "engine/base/strings.hpp"
+
 namespace drover::io {
 namespace {
 
@@ -13,7 +15,7 @@ std::optional<HostName> parse_host_name(std::string_view text) {
     if (text.ends_with('.')) text.remove_suffix(1);
     if (text.size() > host_name_bytes_max) return std::nullopt;
     HostName labels(1);
-    for (const char c : fold_case(std::string{text})) {
+    for (const char c : ascii_lower(text)) {
         if (c == '.') {
             labels.emplace_back();
         } else if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_') {
@@ -25,13 +27,6 @@ std::optional<HostName> parse_host_name(std::string_view text) {
     const auto is_bad = [](const auto& one) { return one.empty() || one.size() > label_bytes_max; };
     if (std::ranges::any_of(labels, is_bad)) return std::nullopt;
     return labels;
-}
-
-std::string fold_case(std::string text) {
-    for (char& c : text) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return text;
 }
 
 }  // namespace drover::io

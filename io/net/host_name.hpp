@@ -13,7 +13,5 @@ using HostName = std::vector<std::string>;  // the labels, without the root
 // Returns the labels in lower case, or nothing if the text is not a host name. A label consists of
 // letters, digits, hyphens and underscores. The text may end in a dot.
 [[nodiscard]] std::optional<HostName> parse_host_name(std::string_view text);
-// Changes ASCII letters only, as DNS does when it compares names.
-[[nodiscard]] std::string fold_case(std::string text);
 
 }  // namespace drover::io

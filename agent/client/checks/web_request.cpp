@@ -11,6 +11,7 @@
 #include "agent/config/release.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
+#include "io/grpc/grpc_frames.hpp"
 #include "io/http/http.hpp"
 #include "io/net/address.hpp"
 
@@ -132,15 +133,12 @@ Result<void> set_headers(io::CurlRequest& request, const client::CheckTarget& ta
     return {};
 }
 
-// Encodes a gRPC frame: a zero byte for "not compressed", the length, and the message.
 std::string health_request(const std::string& service) {
     google::protobuf::UnknownFieldSet fields;
     if (!service.empty()) fields.AddLengthDelimited(1, service);
     std::string message;
     fields.SerializeToString(&message);
-    std::string frame(1, '\0');
-    for (const int shift : {24, 16, 8, 0}) frame += static_cast<char>(message.size() >> shift);
-    return frame + message;
+    return io::grpc_frame(message);
 }
 
 }  // namespace

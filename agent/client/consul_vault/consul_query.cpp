@@ -7,14 +7,6 @@
 
 namespace drover::agent::external {
 
-std::string cut_off(std::string& text, char mark) {
-    const std::size_t at = text.find(mark);
-    if (at == std::string::npos) return {};
-    std::string rest = text.substr(at + 1);
-    text.erase(at);
-    return rest;
-}
-
 std::vector<std::pair<std::string, std::string>> query_pairs(std::string text) {
     std::vector<std::pair<std::string, std::string>> pairs;
     for (std::size_t at = 0; at < text.size();) {

@@ -21,8 +21,6 @@ struct ConsulQuery {
 // ~NEAR and |FILTER are parsed only if `has_suffixes` is set, because a KV key may contain ~ and |.
 [[nodiscard]] Result<ConsulQuery> parse_consul_query(std::string text, bool has_suffixes);
 
-// Cuts `text` at the first `mark`, and returns the part after the mark.
-[[nodiscard]] std::string cut_off(std::string& text, char mark);
 // Splits a query such as "a=1&b=2" into pairs.
 [[nodiscard]] std::vector<std::pair<std::string, std::string>> query_pairs(std::string text);
 // Returns the strings of a JSON array, sorted.

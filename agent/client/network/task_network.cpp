@@ -37,20 +37,6 @@ network::Dns to_dns(const schema::DNSConfig& dns) {
             {dns.options().begin(), dns.options().end()}};
 }
 
-std::shared_ptr<const schema::AllocNetworkStatus> to_status(const network::NetworkStatus& made) {
-    if (made.interface.empty()) return nullptr;
-    auto status = std::make_shared<schema::AllocNetworkStatus>();
-    status->set_interface_name(made.interface);
-    status->set_address(made.address);
-    status->set_address_ipv6(made.address_v6);
-    if (made.dns.empty()) return status;
-    auto& dns = *status->mutable_dns();
-    dns.mutable_servers()->Assign(made.dns.servers.begin(), made.dns.servers.end());
-    dns.mutable_searches()->Assign(made.dns.searches.begin(), made.dns.searches.end());
-    dns.mutable_options()->Assign(made.dns.options.begin(), made.dns.options.end());
-    return status;
-}
-
 }  // namespace
 
 network::NetworkSpec network_spec(const client::PrepareGround& effect) {
@@ -77,7 +63,17 @@ network::NetworkSpec network_spec(const client::PrepareGround& effect) {
 }
 
 client::GroundPrepared prepared_ground(const Uuid& allocation, const network::NetworkStatus& made) {
-    return {allocation, to_status(made)};
+    if (made.interface.empty()) return {allocation, nullptr};
+    auto status = std::make_shared<schema::AllocNetworkStatus>();
+    status->set_interface_name(made.interface);
+    status->set_address(made.address);
+    status->set_address_ipv6(made.address_v6);
+    if (made.dns.empty()) return {allocation, status};
+    auto& dns = *status->mutable_dns();
+    dns.mutable_servers()->Assign(made.dns.servers.begin(), made.dns.servers.end());
+    dns.mutable_searches()->Assign(made.dns.searches.begin(), made.dns.searches.end());
+    dns.mutable_options()->Assign(made.dns.options.begin(), made.dns.options.end());
+    return {allocation, status};
 }
 
 drivers::TaskNetwork task_network(const client::StartTask& effect,

@@ -65,7 +65,7 @@ drivers::MainProcesses RunningTasks::main_processes(const Uuid& allocation) {
     }
     drivers::MainProcesses main;
     for (const auto& [task, handle] : handles) {
-        drivers::Driver* const driver = drivers_.owner_of({handle.driver, handle.opaque});
+        drivers::Driver* const driver = drivers_.owner_of(handle);
         if (driver == nullptr) continue;
         const auto status = driver->inspect(handle);
         if (status && status->state == drivers::TaskStatus::State::running && status->pid > 0)
@@ -85,7 +85,7 @@ Result<std::unique_ptr<drivers::ExecSession>> RunningTasks::exec(
         return fail(Errc::not_found, "task \"" + task + "\" is not running");
     const drivers::TaskHandle handle = last->second;
     lock.unlock();
-    drivers::Driver* const driver = drivers_.owner_of({handle.driver, handle.opaque});
+    drivers::Driver* const driver = drivers_.owner_of(handle);
     if (driver == nullptr)
         return fail(Errc::not_found, "this node no longer has the driver " + handle.driver);
     return driver->exec(handle, command, std::move(receiver));

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <atomic>
 #include <cerrno>
+#include <span>
 #include <vector>
 
+#include "engine/base/strings.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
 #include "io/os/files/posix.hpp"
@@ -82,11 +84,7 @@ Result<SafePath> resolve_safe_path(const drivers::AllocDir& directory, const std
         return fail(Errc::invalid_argument, "\"" + std::string{path} + "\" " + why);
     };
     std::vector<std::string> parts;
-    const std::string whole = from + "/" + std::string{path};
-    for (std::string_view rest = whole; !rest.empty();) {
-        const std::size_t end = std::min(rest.find('/'), rest.size());
-        const std::string part{rest.substr(0, end)};
-        rest.remove_prefix(std::min(end + 1, rest.size()));
+    for (const std::string& part : split<std::string>(from + "/" + std::string{path}, '/')) {
         if (part.empty() || part == ".") continue;
         if (part.find('\0') != std::string::npos || os::is_reserved_name(part))
             return refuse("cannot be the name of a file");
@@ -105,21 +103,17 @@ Result<SafePath> resolve_safe_path(const drivers::AllocDir& directory, const std
     const auto& kept = drivers::driver_folders;
     if (parts[0] == task && parts.size() > 1 && std::ranges::find(kept, parts[1]) != kept.end())
         return refuse("is where the agent keeps what it knows of the task; choose another folder");
-    SafePath target{parts[0] == task ? own : directory.shared(), {}};
-    for (std::size_t i = 1; i < parts.size(); ++i)
-        target.path += (target.path.empty() ? "" : "/") + parts[i];
-    return target;
+    return SafePath{parts[0] == task ? own : directory.shared(),
+                    joined(std::span{parts}.subspan(1), "/")};
 }
 
 Result<UniqueFd> open_safe_directory(const SafePath& folder) {
     UniqueFd at{os::open_file(folder.root, folder_flags)};
     if (!at.valid()) return fail_errno("open", folder.root, errno);
-    for (std::string_view rest = folder.path; !rest.empty();) {
-        const std::size_t end = std::min(rest.find('/'), rest.size());
-        auto next = step_into(at, std::string{rest.substr(0, end)}, folder.whole());
+    for (const std::string& name : split<std::string>(folder.path, '/', EmptyParts::skip)) {
+        auto next = step_into(at, name, folder.whole());
         if (!next) return next;
         at = std::move(*next);
-        rest.remove_prefix(std::min(end + 1, rest.size()));
     }
     return at;
 }

@@ -9,6 +9,7 @@
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/times.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/catalog.pb.h"
 #include "engine/schema/objects/services.hpp"
 #include "engine/schema/task.pb.h"
@@ -31,26 +32,13 @@ std::string query_in(const JsonValue& argument) {
     return query;
 }
 
-// Cuts `text` at the first `mark`, and returns the part after the mark.
-std::string cut_at(std::string& text, char mark) {
-    const std::size_t at = text.find(mark);
-    if (at == std::string::npos) return {};
-    std::string rest = text.substr(at + 1);
-    text.resize(at);
-    return rest;
-}
-
 void check_region(const ClusterReader& reader, const std::string& region) {
     if (region.empty() || region == reader.region()) return;
     refuse("region " + drover::quoted(region) + " cannot be read: a template reads its own, " +
            drover::quoted(reader.region()));
 }
 
-std::string without_slashes(std::string path) {
-    path.erase(0, path.find_first_not_of(" /"));
-    path.erase(path.find_last_not_of(" /") + 1);
-    return path;
-}
+std::string without_slashes(std::string_view path) { return std::string{trimmed(path, " /")}; }
 
 // ---- services
 
@@ -63,18 +51,18 @@ struct ServiceQuery {
 // Parses "tag.name@region|status,status".
 ServiceQuery service_query(const ClusterReader& reader, std::string text) {
     ServiceQuery query;
-    if (std::string filter = cut_at(text, '|'); !filter.empty()) {
+    if (std::string filter = cut_off(text, '|'); !filter.empty()) {
         query.has_filter = true;
         query.statuses = filter == "any" ? "" : "," + filter + ",";
         while (!query.statuses.empty() && !filter.empty()) {
-            std::string rest = cut_at(filter, ',');
+            std::string rest = cut_off(filter, ',');
             if (filter != "passing" && filter != "warning" && filter != "critical")
                 refuse(drover::quoted(filter) +
                        " is no state: write any, or some of passing, warning and critical");
             filter = std::move(rest);
         }
     }
-    check_region(reader, cut_at(text, '@'));
+    check_region(reader, cut_off(text, '@'));
     const std::size_t dot = text.rfind('.');
     if (dot != std::string::npos) query.tag = text.substr(0, dot);
     query.name = dot == std::string::npos ? text : text.substr(dot + 1);
@@ -151,7 +139,7 @@ JsonValue nomad_service(ClusterReader& reader, LookupResolver& resolver, const A
 
 JsonValue nomad_services(ClusterReader& reader, LookupResolver& resolver, const Arguments& all) {
     std::string text = all.empty() ? "" : query_in(all[0]);
-    check_region(reader, cut_at(text, '@'));
+    check_region(reader, cut_off(text, '@'));
     if (!text.empty()) refuse("takes no name: nomadService does");
     const JsonValue* const cached = resolver.ask(reader.services());
     return cached == nullptr ? JsonValue{JsonValue::Array{}} : *cached;
@@ -166,9 +154,9 @@ struct VariableQuery {
 // Parses "path@namespace.region".
 VariableQuery variable_query(const ClusterReader& reader, const Arguments& all) {
     std::string path = all.empty() ? "" : query_in(all[0]);
-    std::string space = cut_at(path, '@');
-    check_region(reader, cut_at(space, '.'));
-    return {space.empty() ? reader.own_namespace() : space, without_slashes(std::move(path))};
+    std::string space = cut_off(path, '@');
+    check_region(reader, cut_off(space, '.'));
+    return {space.empty() ? reader.own_namespace() : space, without_slashes(path)};
 }
 
 // Wraps a count of nanoseconds so that it prints like a Go time value.
@@ -244,7 +232,7 @@ JsonValue nomad_var_list(ClusterReader& reader, LookupResolver& resolver, const 
     auto [space, prefix] = variable_query(reader, all);
     // The trailing slash is kept, so that the prefix "a/" does not match "ab".
     if (std::string written = all.empty() ? "" : text_in(all[0]); !prefix.empty()) {
-        (void)cut_at(written, '@');
+        (void)cut_off(written, '@');
         if (written.ends_with('/')) prefix += '/';
     }
     JsonValue::Array out;

@@ -3,6 +3,7 @@
 #include <fstream>
 #include <utility>
 
+#include "engine/consul_vault/json.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/json/json_members.hpp"
 #include "engine/schema/json_value.hpp"
@@ -54,15 +55,12 @@ TaskOrigin OriginNotes::load(const client::RecoverTask& task) const {
     TaskOrigin origin{text_member(*note, "Namespace"), text_member(*note, "Job"),
                       text_member(*note, "Group")};
     // release 0.3.0 did not write this member
-    const JsonValue* const tasks = note->find("TasksWithServices");
-    if (tasks != nullptr && tasks->array() != nullptr) {
-        for (const JsonValue& name : *tasks->array()) {
-            if (name.text() != nullptr) origin.tasks_with_services.push_back(*name.text());
-        }
+    const JsonValue& tasks = consul_vault::member(*note, "TasksWithServices");
+    for (const JsonValue& name : consul_vault::items_of(tasks)) {
+        if (name.text() != nullptr) origin.tasks_with_services.push_back(*name.text());
     }
     for (const auto& [variable, names] : *env->object()) {
-        if (names.array() == nullptr) continue;
-        for (const JsonValue& name : *names.array()) {
+        for (const JsonValue& name : consul_vault::items_of(names)) {
             if (name.text() != nullptr) origin.secrets_in_env[variable].insert(*name.text());
         }
     }

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/base/strings.hpp"
+
 namespace drover::agent::dns {
 namespace {
 
@@ -40,7 +42,7 @@ void ServiceCache::take_names() {
     for (const auto& space : names_.latest()->service_names().namespaces()) {
         for (const auto& service : space.services()) {
             const Key key{space.namespace_(), service.service_name()};
-            spellings_.emplace(Key{io::fold_case(key.first), io::fold_case(key.second)}, key);
+            spellings_.emplace(Key{ascii_lower(key.first), ascii_lower(key.second)}, key);
             if (entries_.contains(key)) existing.insert(key);
         }
     }

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <set>
 
+#include "engine/base/strings.hpp"
 #include "engine/schema/catalog.pb.h"
 #include "engine/schema/objects/services.hpp"
 
@@ -75,7 +76,7 @@ std::optional<Reply> exists_if(std::optional<bool> is_there) {
 std::optional<Reply> Zone::answer(const Question& question) {
     if (question.error_code != Code::no_error) return Reply{question.error_code};
     Name name = *question.name;
-    for (std::string& label : name) label = io::fold_case(std::move(label));
+    for (std::string& label : name) label = ascii_lower(label);
     const bool is_inside = name.size() >= domain_.size() &&
                            std::equal(domain_.rbegin(), domain_.rend(), name.rbegin());
     if (!is_inside || question.type == Type::transfer ||
@@ -126,7 +127,7 @@ std::optional<Reply> Zone::answer_service(const std::string& space, Name name, T
     if (!instances) return std::nullopt;
     std::erase_if(*instances, [&](const auto* one) {
         return !tag.empty() && std::ranges::none_of(one->tags(), [&](const std::string& own) {
-            return own.size() == tag.size() && io::fold_case(own) == tag;
+            return own.size() == tag.size() && ascii_lower(own) == tag;
         });
     });
     if (instances->empty()) return Reply{Code::no_such_name};

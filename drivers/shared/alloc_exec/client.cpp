@@ -5,7 +5,6 @@
 #include <sys/eventfd.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
@@ -41,11 +40,6 @@ Result<Helper> spawn(const std::vector<std::string>& command) {
     return helper;
 }
 
-void reap(const Helper& helper) {
-    while (::waitpid(helper.pid, nullptr, 0) < 0 && errno == EINTR) {
-    }
-}
-
 Result<Packet> report_of_start(const Helper& helper) {
     pollfd waited{helper.socket.get(), POLLIN, 0};
     if (::poll(&waited, 1, start_timeout_ms) == 0)
@@ -77,7 +71,7 @@ public:
         interrupt();
         reader_.join();
         helper_.socket.reset();  // closing the socket makes the helper kill the command
-        reap(helper_);
+        wait_for_child(helper_.pid);
     }
 
     void write(std::string_view input) override {
@@ -179,7 +173,7 @@ Result<std::unique_ptr<ExecSession>> exec_in_task(const std::vector<std::string>
                                                std::move(receiver));
     }
     helper->socket.reset();
-    reap(*helper);
+    wait_for_child(helper->pid);
     if (!started) return tl::unexpected{started.error()};
     if (started->bytes.empty()) return fail(Errc::internal, "the exec helper was killed");
     return parse_outcome(started->bytes).and_then([](int) -> Result<std::unique_ptr<ExecSession>> {

@@ -16,6 +16,7 @@
 
 #include "drivers/shared/isolation/process_context.hpp"
 #include "drivers/shared/os/saved_environment.hpp"
+#include "io/os/processes/spawn.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -32,12 +33,12 @@ struct Streams {
 Result<Streams> make_pipes(uid_t user) {
     Streams made;
     for (std::size_t i = 0; i < made.its.size(); ++i) {
-        std::array<int, 2> ends{};
-        if (::pipe2(ends.data(), O_CLOEXEC) != 0) return fail_errno("cannot make", "a pipe", errno);
-        if (::geteuid() == 0) (void)!::fchown(ends[0], user, static_cast<gid_t>(-1));
+        Pipe pipe = make_pipe();
+        if (!pipe.reads.valid()) return fail_errno("cannot make", "a pipe", errno);
+        if (::geteuid() == 0) (void)!::fchown(pipe.reads.get(), user, static_cast<gid_t>(-1));
         const bool is_input = i == 0;
-        made.its[i].reset(ends[is_input ? 0 : 1]);
-        made.ours.emplace_back(ends[is_input ? 1 : 0]);
+        made.its[i] = std::move(is_input ? pipe.reads : pipe.writes);
+        made.ours.push_back(std::move(is_input ? pipe.writes : pipe.reads));
     }
     return made;
 }

@@ -1,10 +1,9 @@
 // Reads a container's network mode, ports, host names and DNS settings from the task's config.
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <set>
 
 #include "drivers/shared/container/container_builder.hpp"
+#include "io/os/socket.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -142,19 +141,13 @@ std::vector<std::string> words_of_key(ContainerBuilder& builder, std::string_vie
     return words;
 }
 
-bool is_ip_address(const std::string& text) {
-    in6_addr address{};
-    return ::inet_pton(AF_INET, text.c_str(), &address) == 1 ||
-           ::inet_pton(AF_INET6, text.c_str(), &address) == 1;
-}
-
 // Accepts entries such as "db:10.0.0.1", "db:::1" and "db=[::1]".
 void read_extra_hosts(ContainerBuilder& builder) {
     for (const std::string& entry : words_of_key(builder, "extra_hosts")) {
         const auto end = std::min(entry.find_first_of(":="), entry.size());
         std::string address = entry.substr(std::min(end + 1, entry.size()));
         std::erase_if(address, [](char c) { return c == '[' || c == ']'; });
-        if (end == 0 || !is_ip_address(address)) {
+        if (end == 0 || !(os::parse_ip(address, false) || os::parse_ip(address, true))) {
             builder.reader.refuse(
                 "extra_hosts",
                 "must be like \"name:10.0.0.1\" in the network of a group, not \"" + entry + "\"");

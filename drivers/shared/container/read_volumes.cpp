@@ -38,19 +38,16 @@ void read_short_volumes(ContainerBuilder& builder) {
     if (!driver.empty()) builder.host["VolumeDriver"] = driver;
     ConfigValue::Object unnamed;
     for (const std::string& volume : builder.texts("volumes")) {
-        const auto first = volume.find(':');
-        if (first == std::string::npos) {
+        if (volume.find(':') == std::string::npos) {
             unnamed[volume] = ConfigValue::Object{};
             continue;
         }
-        const auto second = volume.find(':', first + 1);
-        const std::string options =
-            second == std::string::npos ? std::string{} : volume.substr(second + 1);
-        const std::string target = volume.substr(first + 1, second - first - 1);
+        std::string source = volume;
+        std::string target = cut_off(source, ':');
+        const std::string options = cut_off(target, ':');
         if (driver.empty()) {
             add_bind(builder, "volumes",
-                     {volume.substr(0, first), target,
-                      option_list({options, builder.policy.selinux_label})});
+                     {source, target, option_list({options, builder.policy.selinux_label})});
         } else {  // the source is a volume name for the volume driver
             builder.order.named_volumes.push_back(volume);
         }
@@ -128,15 +125,10 @@ void read_mount(ContainerBuilder& builder, const Config& mount) {
 }
 
 // Converts the short form "/dev/fuse:/dev/fuse:rwm" to a device block.
-Config device_in(const std::string& text) {
-    const auto first = std::min(text.find(':'), text.size());
-    const auto second = std::min(text.find(':', first + 1), text.size());
-    const auto part = [&](std::size_t from, std::size_t to) {
-        return from < to ? text.substr(from, to - from) : std::string{};
-    };
-    return {{"host_path", text.substr(0, first)},
-            {"container_path", part(first + 1, second)},
-            {"cgroup_permissions", part(second + 1, text.size())}};
+Config device_in(std::string on_host) {
+    std::string inside = cut_off(on_host, ':');
+    const std::string rights = cut_off(inside, ':');
+    return {{"host_path", on_host}, {"container_path", inside}, {"cgroup_permissions", rights}};
 }
 
 std::vector<Config> device_blocks(ContainerBuilder& builder) {

@@ -13,6 +13,8 @@
 #include <cerrno>
 #include <memory>
 
+#include "engine/base/strings.hpp"
+
 namespace drover::drivers {
 namespace {
 
@@ -120,8 +122,7 @@ std::vector<Denied> denied_calls() {
 Result<CapabilitySet> parse_capabilities(const std::vector<std::string>& names) {
     CapabilitySet set = 0;
     for (const std::string& name : names) {
-        std::string known;
-        for (const char c : name) known += static_cast<char>(c >= 'A' && c <= 'Z' ? c + 32 : c);
+        std::string known = ascii_lower(name);
         if (known == "all") {
             set |= all_capabilities();
             continue;

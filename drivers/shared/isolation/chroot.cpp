@@ -14,6 +14,7 @@
 #include "drivers/shared/isolation/merged_folders.hpp"
 #include "drivers/shared/isolation/mount_tree.hpp"
 #include "drivers/shared/isolation/system_mounts.hpp"
+#include "io/os/directory.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -39,24 +40,19 @@ std::string link_text(const std::string& path) {
 // Creates a top-level symlink such as "bin -> usr/bin", replacing one from an earlier start.
 Result<void> make_link(int root, const std::string& place, const std::string& text) {
     const std::string name = place.substr(place.find_first_not_of('/'));
-    std::array<char, 4096> buffer{};
-    const ssize_t size = ::readlinkat(root, name.c_str(), buffer.data(), buffer.size());
-    if (size > 0 && std::string_view{buffer.data(), static_cast<std::size_t>(size)} == text) {
-        return {};
-    }
-    if (size > 0) (void)!::unlinkat(root, name.c_str(), 0);
-    if (::symlinkat(text.c_str(), root, name.c_str()) == 0) return {};
+    const auto earlier = os::read_link_at(root, name);
+    if (earlier == text) return {};
+    if (earlier) os::remove_at(root, name);
+    if (os::make_link_at(root, name, text)) return {};
     return fail_errno("cannot link", place, errno);
 }
 
 // Returns where to mount a file so that it is readable at `path`, which may be a dangling symlink.
 std::string place_of_file(int root, const std::string& path) {
     if (find_inside(root, path)) return path;
-    std::array<char, 4096> buffer{};
-    const ssize_t size = ::readlinkat(root, path.c_str() + 1, buffer.data(), buffer.size());
-    if (size <= 0) return path;
-    const std::filesystem::path text{std::string{buffer.data(), static_cast<std::size_t>(size)}};
-    return (std::filesystem::path{path}.parent_path() / text).lexically_normal().string();
+    const auto text = os::read_link_at(root, path.substr(1));
+    if (!text) return path;
+    return (std::filesystem::path{path}.parent_path() / *text).lexically_normal().string();
 }
 
 }  // namespace

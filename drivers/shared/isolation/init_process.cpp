@@ -13,6 +13,7 @@
 
 #include "drivers/shared/isolation/capabilities.hpp"
 #include "drivers/shared/isolation/chroot.hpp"
+#include "io/os/processes/spawn.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -85,12 +86,11 @@ Result<InitProcess> InitProcess::start(const Isolation& isolation, const UserIds
     InitProcess init;
     init.namespaces_ = namespace_flags_of(isolation) | (network.empty() ? 0 : CLONE_NEWNET);
     const UniqueFd executor = open_process(::getpid());
-    std::array<int, 2> ends{};
-    if (!executor.valid() || ::pipe2(ends.data(), O_CLOEXEC) != 0) {
+    Pipe ready = make_pipe();
+    if (!executor.valid() || !ready.reads.valid()) {
         return fail_errno("cannot prepare", "the task's namespaces", errno);
     }
-    init.ready_ = UniqueFd{ends[0]};
-    const UniqueFd ready{ends[1]};
+    init.ready_ = std::move(ready.reads);
     if (!isolation.sees_host_processes) {
         init.own_processes_ = UniqueFd{::open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC)};
         if (!init.own_processes_.valid() || ::unshare(CLONE_NEWPID) != 0) {
@@ -99,7 +99,7 @@ Result<InitProcess> InitProcess::start(const Isolation& isolation, const UserIds
     }
     const pid_t pid = ::fork();
     if (pid < 0) return fail_errno("cannot fork for", "the task's namespaces", errno);
-    if (pid == 0) run_init(isolation, user, network, executor, {failure, ready.get()});
+    if (pid == 0) run_init(isolation, user, network, executor, {failure, ready.writes.get()});
     init.process_ = open_process(pid);
     if (!init.process_.valid()) return fail_errno("cannot watch", "the task's keeper", errno);
     return init;

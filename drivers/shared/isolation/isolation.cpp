@@ -7,6 +7,7 @@
 #include <cerrno>
 
 #include "io/os/files/posix.hpp"
+#include "io/os/processes/spawn.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -46,9 +47,7 @@ Result<void> try_namespaces() {
         constexpr int all = CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWIPC | CLONE_NEWUTS;
         ::_exit(::unshare(all) == 0 ? 0 : errno);
     }
-    int status = 0;
-    while (::waitpid(probe, &status, 0) < 0 && errno == EINTR) {
-    }
+    const int status = wait_for_child(probe);
     const int error = WIFEXITED(status) ? WEXITSTATUS(status) : EPERM;
     if (error == 0) return {};
     return fail(Errc::permission_denied,

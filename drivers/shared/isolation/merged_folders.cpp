@@ -1,6 +1,5 @@
 #include "drivers/shared/isolation/merged_folders.hpp"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <linux/openat2.h>
 #include <sys/mount.h>
@@ -10,9 +9,9 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <climits>
 
 #include "drivers/shared/isolation/mount_tree.hpp"
+#include "io/os/directory.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -44,24 +43,13 @@ UniqueFd open_own_subfolder(int folder, const std::string& name) {
 }
 
 std::string text_of_link(const UniqueFd& folder, const std::string& name) {
-    std::array<char, PATH_MAX> text{};
-    const ssize_t size = ::readlinkat(folder.get(), name.c_str(), text.data(), text.size());
-    return {text.data(), static_cast<std::size_t>(std::max<ssize_t>(size, 0))};
+    return os::read_link_at(folder.get(), name).value_or("");
 }
 
 Result<std::set<std::string>> names_in(const UniqueFd& folder, const std::string& path) {
-    UniqueFd copy{::fcntl(folder.get(), F_DUPFD_CLOEXEC, 0)};
-    DIR* const listing = copy.valid() ? ::fdopendir(copy.get()) : nullptr;
-    if (listing == nullptr) return fail_errno("cannot list", path, errno);
-    copy.release();  // closedir() closes the descriptor
-    ::rewinddir(listing);
-    std::set<std::string> names;
-    while (const dirent* entry = ::readdir(listing)) {
-        const std::string_view name = entry->d_name;
-        if (name != "." && name != "..") names.emplace(name);
-    }
-    ::closedir(listing);
-    return names;
+    const auto names = os::names_in(folder.get());
+    if (!names) return fail_errno("cannot list", path, errno);
+    return std::set<std::string>{names->begin(), names->end()};
 }
 
 // Removes the placeholders of earlier starts, and returns the names of the other entries.

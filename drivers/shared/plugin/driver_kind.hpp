@@ -41,6 +41,18 @@ struct DriverKind {
     std::unique_ptr<Driver> (*make)(const Config& options);
 };
 
+// These are `check` and `make` for a driver whose constructor takes what `options_of` returns.
+template <auto options_of>
+[[nodiscard]] Result<void> check_options(const Config& options) {
+    return options_of(options).map([](const auto&) {});
+}
+// `check` has already rejected invalid options. If it was skipped, the driver gets the defaults.
+template <class Made, auto options_of>
+[[nodiscard]] std::unique_ptr<Driver> make_driver(const Config& options) {
+    using Options = typename decltype(options_of(options))::value_type;
+    return std::make_unique<Made>(options_of(options).value_or(Options{}));
+}
+
 // Returns all drivers, sorted by name.
 [[nodiscard]] const std::vector<DriverKind>& driver_kinds();
 // Returns null if the name is unknown.

@@ -5,7 +5,6 @@
 #include <net/if.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -17,24 +16,10 @@
 #include <tuple>
 
 #include "io/net/interfaces.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::io {
 namespace {
-
-class Socket {
-public:
-    Socket(int domain, int type, int protocol)
-        : number_{::socket(domain, type | SOCK_CLOEXEC, protocol)} {}
-    ~Socket() {
-        if (number_ >= 0) ::close(number_);
-    }
-    Socket(const Socket&) = delete;
-    Socket& operator=(const Socket&) = delete;
-    [[nodiscard]] int number() const { return number_; }
-
-private:
-    int number_;
-};
 
 using Attributes = std::map<unsigned, std::string>;
 
@@ -71,7 +56,7 @@ tl::unexpected<Error> list_error(const char* what, int error) {
 
 // Dumps all netlink objects of one kind. `Body` is the fixed header of their messages.
 template <class Body>
-Result<void> list(const Socket& socket, std::uint16_t request, const char* what,
+Result<void> list(const drivers::UniqueFd& socket, std::uint16_t request, const char* what,
                   const std::function<void(const Body&, const Attributes&)>& each) {
     struct {
         nlmsghdr header;
@@ -80,11 +65,11 @@ Result<void> list(const Socket& socket, std::uint16_t request, const char* what,
     dump_request.header.nlmsg_len = NLMSG_LENGTH(sizeof(Body));
     dump_request.header.nlmsg_type = request;
     dump_request.header.nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
-    if (::send(socket.number(), &dump_request, dump_request.header.nlmsg_len, 0) < 0)
+    if (::send(socket.get(), &dump_request, dump_request.header.nlmsg_len, 0) < 0)
         return list_error(what, errno);
     alignas(nlmsghdr) std::array<char, 65536> buffer{};
     while (true) {
-        const ssize_t got = ::recv(socket.number(), buffer.data(), buffer.size(), 0);
+        const ssize_t got = ::recv(socket.get(), buffer.data(), buffer.size(), 0);
         if (got < 0 && errno == EINTR) continue;
         if (got <= 0) return list_error(what, got < 0 ? errno : EPIPE);
         auto left = static_cast<unsigned>(got);
@@ -145,8 +130,8 @@ std::optional<DefaultRoute> route_of(const rtmsg& body, const Attributes& attrib
 }  // namespace
 
 Result<Interfaces> read_interfaces() {
-    const Socket socket{AF_NETLINK, SOCK_RAW, NETLINK_ROUTE};
-    if (socket.number() < 0) return list_error("network interfaces", errno);
+    const drivers::UniqueFd socket{::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE)};
+    if (!socket.valid()) return list_error("network interfaces", errno);
     Devices devices;
     Interfaces found;
     auto listed = list<ifinfomsg>(socket, RTM_GETLINK, "network interfaces",

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/result.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
 
@@ -32,5 +33,11 @@ struct Spawn {
 [[nodiscard]] Result<pid_t> spawn_program(const Spawn& plan, const std::string& what = "");
 // Waits for a child to end, and returns its status as waitpid() does, or its exit code on Windows.
 int wait_for_child(pid_t child);
+
+struct Pipe {
+    UniqueFd reads, writes;
+};
+// Both ends are invalid after a failure. macOS lacks this function.
+[[nodiscard]] Pipe make_pipe();
 
 }  // namespace drover::drivers

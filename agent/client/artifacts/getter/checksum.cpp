@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "agent/client/artifacts/getter/steps.hpp"
-#include "agent/client/artifacts/getter/url_text.hpp"
 #include "engine/base/percent_encoding.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -86,9 +86,9 @@ Checksum expected_checksum(const FetchRequest& request, const Source& source) {
     const std::size_t colon = text.find(':');
     Checksum sum{"", text};
     if (colon != std::string::npos)
-        sum = {lower_case(text.substr(0, colon)), text.substr(colon + 1)};
+        sum = {ascii_lower(text.substr(0, colon)), text.substr(colon + 1)};
     if (sum.algorithm == "file") sum = {"", sum_from_url(request, source, sum.digits)};
-    sum.digits = lower_case(sum.digits);
+    sum.digits = ascii_lower(sum.digits);
     if (sum.algorithm.empty()) sum.algorithm = algorithm_by_length(sum.digits.size());
     if (!sum.algorithm.empty() && sum.algorithm == algorithm_by_length(sum.digits.size()))
         return sum;

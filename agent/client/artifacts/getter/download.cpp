@@ -12,6 +12,7 @@
 #include "agent/client/artifacts/getter/steps.hpp"
 #include "agent/client/artifacts/getter/url_text.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/client/task/s3_retries.hpp"
 #include "io/curl/curl_transfer.hpp"
 
@@ -105,7 +106,7 @@ io::CurlRequest curl_request_for(const FetchRequest& request, const Source& sour
 // objects as they are stored.
 bool offers_gzip(const FetchRequest& request, const Source& source) {
     return !source.s3 && std::ranges::none_of(request.headers, [](const auto& header) {
-        const std::string name = lower_case(header.first);
+        const std::string name = ascii_lower(header.first);
         return name == "accept-encoding" || name == "range";
     });
 }
@@ -114,7 +115,7 @@ bool offers_gzip(const FetchRequest& request, const Source& source) {
 // "Content-Encoding: UTF-8".
 bool is_gzip_encoded(const io::CurlResponse& response) {
     const auto header = response.headers.find("content-encoding");
-    return header != response.headers.end() && lower_case(header->second) == "gzip";
+    return header != response.headers.end() && ascii_lower(header->second) == "gzip";
 }
 
 void check_stored(const FetchRequest& request, const Sink& sink) {

@@ -1,5 +1,6 @@
 #include "agent/client/artifacts/getter/fetch_request.hpp"
 
+#include "engine/schema/json/json_members.hpp"
 #include "engine/schema/json_value.hpp"
 
 namespace drover::agent::fetch {
@@ -23,16 +24,11 @@ std::map<std::string, std::string> map_in(const JsonValue* value) {
 }
 
 std::int64_t number_in(const JsonValue& json, std::string_view name) {
-    const auto* const found = json.find(name);
-    return found == nullptr || found->integer() == nullptr ? 0 : *found->integer();
+    return integer_member(json, name).value_or(0);
 }
 bool truth_in(const JsonValue& json, std::string_view name) {
     const auto* const found = json.find(name);
     return found != nullptr && found->boolean() != nullptr && *found->boolean();
-}
-std::string text_in(const JsonValue& json, std::string_view name) {
-    const auto* const found = json.find(name);
-    return found == nullptr || found->text() == nullptr ? std::string{} : *found->text();
 }
 
 }  // namespace
@@ -54,7 +50,7 @@ Result<FetchRequest> parse_request(std::string_view text) {
     const auto json = schema::parse_json(text);
     if (!json) return tl::unexpected{json.error()};
     FetchRequest request;
-    request.source = text_in(*json, "source");
+    request.source = text_member(*json, "source");
     request.options = map_in(json->find("options"));
     request.headers = map_in(json->find("headers"));
     request.mode = static_cast<Mode>(number_in(*json, "mode"));
@@ -75,7 +71,7 @@ Outcome parse_outcome(std::string_view text) {
     const auto json = schema::parse_json(text);
     if (!json) return {"the fetcher was ended before it was done", true};
     if (truth_in(*json, "done")) return {};
-    return {text_in(*json, "error"), truth_in(*json, "again")};
+    return {text_member(*json, "error"), truth_in(*json, "again")};
 }
 
 }  // namespace drover::agent::fetch

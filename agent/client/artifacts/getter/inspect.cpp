@@ -6,15 +6,15 @@
 #include "agent/client/artifacts/getter/steps.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/file_status.hpp"
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent::fetch {
 namespace {
 
 // Returns true if the symlink points outside the directory.
 bool leads_out(int root, const std::string& path) {
-    const int opened = os::open_beneath(root, path, os::only_path);
-    if (opened >= 0) (void)::close(opened);
-    return opened < 0 && errno != ENOENT && errno != ENOTDIR;
+    const drivers::UniqueFd opened{os::open_beneath(root, path, os::only_path)};
+    return !opened.valid() && errno != ENOENT && errno != ENOTDIR;
 }
 
 void inspect_directory(const FetchRequest& request, int root, const std::string& folder,
@@ -46,10 +46,9 @@ void inspect_directory(const FetchRequest& request, int root, const std::string&
 }  // namespace
 
 void inspect(const FetchRequest& request, const std::string& folder) {
-    const int root = os::open_file(folder, os::only_path | os::only_directory);
+    const drivers::UniqueFd root{os::open_file(folder, os::only_path | os::only_directory)};
     std::int64_t bytes = 0;
-    inspect_directory(request, root, folder, "", bytes, 0);
-    (void)::close(root);
+    inspect_directory(request, root.get(), folder, "", bytes, 0);
 }
 
 }  // namespace drover::agent::fetch

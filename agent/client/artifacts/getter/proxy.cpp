@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "agent/client/artifacts/getter/url_text.hpp"
+#include "engine/base/strings.hpp"
 #include "io/curl/curl_request.hpp"
 #include "io/os/process.hpp"
 
@@ -12,7 +12,7 @@ namespace drover::agent::fetch {
 namespace {
 
 std::string variable_in_either_case(const std::string& capitals) {
-    for (const std::string& name : {capitals, lower_case(capitals)}) {
+    for (const std::string& name : {capitals, ascii_lower(capitals)}) {
         const char* const value = std::getenv(name.c_str());
         if (value != nullptr && *value != '\0') return value;
     }
@@ -24,7 +24,7 @@ std::string variable_in_either_case(const std::string& capitals) {
 void prefer_capital_proxy_variables() {
     for (const char* const name : {"HTTP_PROXY", "HTTPS_PROXY"}) {
         const std::string value = variable_in_either_case(name);
-        if (!value.empty()) os::set_variable(lower_case(name), value);
+        if (!value.empty()) os::set_variable(ascii_lower(name), value);
     }
 }
 

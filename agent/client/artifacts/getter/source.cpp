@@ -8,6 +8,7 @@
 #include "agent/client/artifacts/getter/url_text.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -20,20 +21,14 @@ using Options = std::vector<std::pair<std::string, std::string>>;
 // the server.
 Result<Options> take_options(Source& source, const std::map<std::string, std::string>& more) {
     Options all;
-    const std::size_t mark = std::min(source.url.find('?'), source.url.size());
-    for (std::string_view rest =
-             std::string_view{source.url}.substr(std::min(mark + 1, source.url.size()));
-         !rest.empty();) {
-        const std::size_t end = std::min(rest.find('&'), rest.size());
-        const std::string_view one = rest.substr(0, end);
-        const std::size_t equals = std::min(one.find('='), one.size());
-        all.emplace_back(decode_query(one.substr(0, equals)),
-                         decode_query(one.substr(std::min(equals + 1, one.size()))));
-        rest.remove_prefix(std::min(end + 1, rest.size()));
+    for (std::string rest = cut_off(source.url, '?'); !rest.empty();) {
+        std::string key = std::move(rest);
+        rest = cut_off(key, '&');
+        const std::string value = cut_off(key, '=');
+        all.emplace_back(decode_query(key), decode_query(value));
     }
     std::erase_if(all, [&](const auto& one) { return more.contains(one.first); });
     all.insert(all.end(), more.begin(), more.end());
-    source.url.resize(mark);
     Options query;
     const bool git = source.kind == Source::Kind::git;
     for (auto& [key, value] : all) {
@@ -147,7 +142,7 @@ Result<Source> parse_source(std::string text, const std::map<std::string, std::s
     if (source.url.starts_with("file://")) source.url.erase(0, 7);
     const std::size_t colon = source.url.find("://");
     const std::string scheme =
-        colon == std::string::npos ? "" : lower_case(source.url.substr(0, colon));
+        colon == std::string::npos ? "" : ascii_lower(source.url.substr(0, colon));
     source.url.replace(0, scheme.size(), scheme);
     const bool web = scheme == "http" || scheme == "https";
     const bool git = source.kind == Source::Kind::git;

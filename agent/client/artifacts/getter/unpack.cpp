@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "agent/client/artifacts/getter/steps.hpp"
+#include "engine/base/strings.hpp"
 #include "io/archive_names/archive_names.hpp"
 #include "io/os/directory.hpp"
 
@@ -59,15 +60,11 @@ Reader open_archive(const std::string& kind, const std::string& file, int only_f
 std::string safe_name(const std::string& name) {
     if (name.starts_with('/')) give_up("it holds " + name + ", an absolute path", false);
     check_file_names(name);
-    std::string safe;
-    for (std::string_view rest = name; !rest.empty();) {
-        const std::size_t end = std::min(rest.find('/'), rest.size());
-        const std::string part{rest.substr(0, end)};
-        rest.remove_prefix(std::min(end + 1, rest.size()));
-        if (part == "..") give_up("it holds " + name + ", which leads out of its folder", false);
-        if (!part.empty() && part != ".") safe += (safe.empty() ? "" : "/") + part;
-    }
-    return safe;
+    auto parts = split(name, '/', EmptyParts::skip);
+    if (std::ranges::count(parts, "..") != 0)
+        give_up("it holds " + name + ", which leads out of its folder", false);
+    std::erase(parts, ".");
+    return joined(parts, "/");
 }
 
 void copy_data(archive* from, archive* to, std::int64_t& left) {

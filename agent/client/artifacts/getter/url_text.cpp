@@ -34,11 +34,4 @@ std::string name_in_url(const std::string& url) {
     return fine && !is_host ? last : "artifact";
 }
 
-std::string lower_case(std::string text) {
-    for (char& c : text) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return text;
-}
-
 }  // namespace drover::agent::fetch

@@ -16,7 +16,4 @@ namespace drover::agent::fetch {
 // Returns the decoded last segment of the path, or "artifact" if that is not a valid file name.
 [[nodiscard]] std::string name_in_url(const std::string& url);
 
-// Converts only ASCII letters.
-[[nodiscard]] std::string lower_case(std::string text);
-
 }  // namespace drover::agent::fetch

@@ -1,7 +1,6 @@
 #include "agent/client/artifacts/getter_process.hpp"
 #include "io/os/processes/spawn.hpp"
 
-#include <fcntl.h>
 #include <unistd.h>
 
 #include <array>
@@ -11,19 +10,10 @@
 namespace drover::agent {
 namespace {
 
+using drivers::Pipe;
 using drivers::UniqueFd;
 
 constexpr std::size_t answer_bytes_max = 65536;
-
-struct Pipe {
-    UniqueFd reads, writes;
-};
-
-Pipe make_pipe() {
-    std::array<int, 2> ends{-1, -1};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return {};
-    return {UniqueFd{ends[0]}, UniqueFd{ends[1]}};
-}
 
 std::vector<std::string> environment_of(const std::vector<std::string>& variables,
                                         const std::string& folder) {
@@ -71,7 +61,7 @@ GetterProcess::GetterProcess(io::Strand& strand, const fetch::FetchRequest& requ
                              const UniqueFd& file, std::function<void(fetch::Outcome)> on_done)
     : strand_{strand}, on_done_{std::move(on_done)} {
     const auto made = drivers::make_directories(folder);
-    Pipe in = make_pipe(), out = make_pipe();
+    Pipe in = drivers::make_pipe(), out = drivers::make_pipe();
     if (made && in.reads.valid() && out.reads.valid())
         process_ = std::make_unique<Process>(
             spawn(folder, environment_of(variables, folder), in, out, file));

@@ -3,28 +3,20 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/consul_vault/json.hpp"
+
 namespace drover::network {
 namespace {
 
+using consul_vault::items_of;
+using consul_vault::member;
+using consul_vault::members_of;
+using consul_vault::text_in;
+using consul_vault::truth_in;
 using schema::JsonValue;
 
-std::string text_in(const JsonValue& object, std::string_view name) {
-    const JsonValue* const member = object.find(name);
-    const std::string* const text = member == nullptr ? nullptr : member->text();
-    return text == nullptr ? std::string{} : *text;
-}
-
-bool is_set(const JsonValue& object, std::string_view name) {
-    const JsonValue* const member = object.find(name);
-    const bool* const truth = member == nullptr ? nullptr : member->boolean();
-    return truth != nullptr && *truth;
-}
-
 const JsonValue::Array& plugins_of(const Chain& chain) {
-    static const JsonValue::Array none;
-    const JsonValue* const plugins = chain.list.find("plugins");
-    const auto* const array = plugins == nullptr ? nullptr : plugins->array();
-    return array == nullptr ? none : *array;
+    return items_of(member(chain.list, "plugins"));
 }
 
 // CNI versions before 0.4.0 have no CHECK command, and pass no prevResult to DEL.
@@ -39,11 +31,9 @@ JsonValue configuration(const Chain& chain, const JsonValue& plugin, bool with_r
     made.set("name", text_in(chain.list, "name"));
     made.set("cniVersion", text_in(chain.list, "cniVersion"));
     JsonValue::Object runtime_config;
-    const JsonValue* const capabilities = plugin.find("capabilities");
-    if (capabilities != nullptr && chain.runtime.object() != nullptr) {
-        for (const auto& [name, value] : *chain.runtime.object()) {
-            if (is_set(*capabilities, name)) runtime_config.emplace_back(name, value);
-        }
+    for (const auto& [name, value] : members_of(chain.runtime)) {
+        if (truth_in(member(plugin, "capabilities"), name))
+            runtime_config.emplace_back(name, value);
     }
     if (!runtime_config.empty()) made.set("runtimeConfig", std::move(runtime_config));
     if (with_result && !chain.result.is_null()) made.set("prevResult", chain.result);
@@ -51,9 +41,7 @@ JsonValue configuration(const Chain& chain, const JsonValue& plugin, bool with_r
 }
 
 bool has_ipv6(const JsonValue& result) {
-    const JsonValue* const addresses = result.find("ips");
-    if (addresses == nullptr || addresses->array() == nullptr) return false;
-    return std::ranges::any_of(*addresses->array(), [](const JsonValue& one) {
+    return std::ranges::any_of(items_of(member(result, "ips")), [](const JsonValue& one) {
         return text_in(one, "address").find(':') != std::string::npos;
     });
 }
@@ -78,10 +66,10 @@ Result<JsonValue> read_plugin_list(std::string_view text) {
         whole.emplace_back("plugins", JsonValue::Array{std::move(*list)});
         *list = JsonValue{std::move(whole)};
     }
-    const auto* const plugins = list->find("plugins")->array();
-    if (plugins == nullptr || plugins->empty())
+    const JsonValue::Array& plugins = items_of(member(*list, "plugins"));
+    if (plugins.empty())
         return fail(Errc::corrupt, "\"plugins\" must be a list with at least one plugin");
-    for (const JsonValue& plugin : *plugins) {
+    for (const JsonValue& plugin : plugins) {
         if (plugin.object() == nullptr || text_in(plugin, "type").empty())
             return fail(Errc::corrupt, "each of \"plugins\" needs a \"type\"");
     }
@@ -128,7 +116,7 @@ Result<void> remove(Chain& chain, const Folders& folders, const Call& call) {
 }
 
 Result<void> check(const Chain& chain, const Folders& folders, const Call& call) {
-    if (is_old(chain) || is_set(chain.list, "disableCheck")) return {};
+    if (is_old(chain) || truth_in(chain.list, "disableCheck")) return {};
     for (const JsonValue& plugin : plugins_of(chain)) {
         const auto fine = call_plugin(folders, text_in(plugin, "type"), "CHECK", call,
                                       configuration(chain, plugin, true));

@@ -5,6 +5,7 @@
 
 #include "drivers/shared/os/run_program.hpp"
 #include "engine/base/strings.hpp"
+#include "engine/schema/json/json_members.hpp"
 #include "io/os/files/posix.hpp"
 
 namespace drover::network {
@@ -14,23 +15,14 @@ constexpr Duration time_to_answer = std::chrono::seconds{60};
 
 std::string search_path() { return std::string{"PATH="} + system_folders; }
 
-std::string text_of_field(const schema::JsonValue* object, std::string_view name) {
-    const auto* const member = object == nullptr ? nullptr : object->find(name);
-    const std::string* const text = member == nullptr ? nullptr : member->text();
-    return text == nullptr ? std::string{} : *text;
-}
-
 // A plugin reports errors as JSON on stdout. A failure before that point produces plain text.
 std::string reason_of(const drivers::ProgramOutput& printed) {
-    const auto received = schema::parse_json(printed.output);
-    if (received && received->object() != nullptr) {
-        const std::string message = text_of_field(&*received, "msg"),
-                          details = text_of_field(&*received, "details");
-        if (!message.empty()) return message + (details.empty() ? "" : ": " + details);
-    }
-    std::string text = printed.errors.empty() ? printed.output : printed.errors;
-    while (!text.empty() && text.back() == '\n') text.pop_back();
-    if (!text.empty()) return text;
+    const auto received = schema::parse_json(printed.output).value_or(schema::JsonValue{});
+    const std::string message = schema::text_member(received, "msg");
+    const std::string details = schema::text_member(received, "details");
+    if (!message.empty()) return message + (details.empty() ? "" : ": " + details);
+    const auto text = trimmed_right(printed.errors.empty() ? printed.output : printed.errors, "\n");
+    if (!text.empty()) return std::string{text};
     return WIFSIGNALED(printed.status)
                ? "it was ended by signal " + std::to_string(WTERMSIG(printed.status))
                : "it ended with " + std::to_string(WEXITSTATUS(printed.status));

@@ -15,10 +15,8 @@ Result<drivers::ProgramOutput> run_iptables(bool ipv6, const char* table, const 
     const std::string name = ipv6 ? "ip6tables" : "iptables";
     const auto file = find_plugin(folders_in(system_folders), name);
     if (!file) return fail(Errc::not_found, name + " is missing; install the package iptables");
-    Words arguments{"-w", "-t", table, verb, chain};
-    arguments.insert(arguments.end(), rule.begin(), rule.end());
-    std::vector<std::string> command{*file};
-    command.insert(command.end(), arguments.begin(), arguments.end());
+    Words command{*file, "-w", "-t", table, verb, chain};
+    command.insert(command.end(), rule.begin(), rule.end());
     return drivers::run_to_end(std::move(command), "", std::vector<std::string>{},
                                iptables_timeout);
 }

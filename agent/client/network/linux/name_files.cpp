@@ -2,6 +2,7 @@
 
 #include <sstream>
 
+#include "engine/base/strings.hpp"
 #include "io/os/files/posix.hpp"
 
 namespace drover::network {
@@ -26,11 +27,8 @@ Dns parse(std::string_view text) {
     return dns;
 }
 
-void add_line(std::string& text, std::string_view key, const std::vector<std::string>& values) {
-    if (values.empty()) return;
-    text += key;
-    for (const auto& value : values) text += " " + value;
-    text += "\n";
+void add_line(std::string& text, const std::string& key, const std::vector<std::string>& values) {
+    if (!values.empty()) text += key + " " + joined(values, " ") + "\n";
 }
 
 bool is_loopback(const std::string& address) {

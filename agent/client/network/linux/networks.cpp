@@ -19,6 +19,9 @@
 namespace drover::network {
 namespace {
 
+using consul_vault::items_of;
+using consul_vault::member;
+using consul_vault::text_in;
 using schema::JsonValue;
 
 constexpr const char* record_name = "record";
@@ -42,17 +45,9 @@ private:
     bool is_held_ = false;
 };
 
-std::string text_of_member(const JsonValue& object, std::string_view name) {
-    const JsonValue* const member = object.find(name);
-    const std::string* const text = member == nullptr ? nullptr : member->text();
-    return text == nullptr ? std::string{} : *text;
-}
-
 std::vector<std::string> texts_in(const JsonValue& object, std::string_view name) {
     std::vector<std::string> texts;
-    const JsonValue* const member = object.find(name);
-    if (member == nullptr || member->array() == nullptr) return texts;
-    for (const JsonValue& one : *member->array()) {
+    for (const JsonValue& one : items_of(member(object, name))) {
         if (one.text() != nullptr) texts.push_back(*one.text());
     }
     return texts;
@@ -83,36 +78,29 @@ std::string arguments_of(const NetworkSpec& spec) {
 // the interface that the plugins were asked to create.
 NetworkStatus status_from_result(const JsonValue& result) {
     NetworkStatus made;
-    const JsonValue* const addresses = result.find("ips");
-    if (addresses != nullptr && addresses->array() != nullptr) {
-        for (const JsonValue& one : *addresses->array()) {
-            std::string address = text_of_member(one, "address");
-            address.resize(std::min(address.find('/'), address.size()));
-            const bool v6 = address.find(':') != std::string::npos;
-            std::string& target = v6 ? made.address_v6 : made.address;
-            if (target.empty()) target = std::move(address);
-        }
+    for (const JsonValue& one : items_of(member(result, "ips"))) {
+        std::string address = text_in(one, "address");
+        address.resize(std::min(address.find('/'), address.size()));
+        const bool v6 = address.find(':') != std::string::npos;
+        std::string& target = v6 ? made.address_v6 : made.address;
+        if (target.empty()) target = std::move(address);
     }
     if (!made.address.empty() || !made.address_v6.empty()) made.interface = Call{}.interface;
-    if (const JsonValue* const dns = result.find("dns")) {
-        made.dns = {texts_in(*dns, "nameservers"), texts_in(*dns, "search"),
-                    texts_in(*dns, "options")};
-    }
+    const JsonValue& dns = member(result, "dns");
+    made.dns = {texts_in(dns, "nameservers"), texts_in(dns, "search"), texts_in(dns, "options")};
     return made;
 }
 
 bool has_ports(const Chain& chain) {
-    const JsonValue* const mappings = chain.runtime.find("portMappings");
-    return mappings != nullptr && mappings->array() != nullptr && !mappings->array()->empty();
+    return !items_of(member(chain.runtime, "portMappings")).empty();
 }
 
 // Returns true if bridge_list() generated the chain's configuration. Other configurations come from
 // the operator.
 bool is_of_bridge(const Chain& chain, const BridgeOptions& bridge) {
-    const JsonValue* const plugins = chain.list.find("plugins");
-    const auto* const list = plugins == nullptr ? nullptr : plugins->array();
-    return text_of_member(chain.list, "name") == bridge.name && list != nullptr &&
-           list->size() == 3 && text_of_member((*list)[1], "iptablesAdminChainName") == admin_chain;
+    const JsonValue::Array& plugins = items_of(member(chain.list, "plugins"));
+    return text_in(chain.list, "name") == bridge.name && plugins.size() == 3 &&
+           text_in(plugins[1], "iptablesAdminChainName") == admin_chain;
 }
 
 bool needs_netns(const std::string& mode) { return !mode.empty() && mode != "host"; }
@@ -158,11 +146,11 @@ Result<std::optional<Networks::Record>> Networks::read(const std::string& alloca
                        value->find("begun")->integer() != nullptr;
     if (!sound) return fail(Errc::corrupt, path + " is damaged; remove its folder");
     Record record;
-    record.hostname = text_of_member(*value, "hostname");
-    record.arguments = text_of_member(*value, "arguments");
+    record.hostname = text_in(*value, "hostname");
+    record.arguments = text_in(*value, "arguments");
     record.chain.list = *value->find("list");
-    if (const auto* runtime = value->find("runtime")) record.chain.runtime = *runtime;
-    if (const auto* result = value->find("result")) record.chain.result = *result;
+    record.chain.runtime = member(*value, "runtime");
+    record.chain.result = member(*value, "result");
     record.chain.begun = static_cast<std::size_t>(*value->find("begun")->integer());
     record.finished = value->find("finished") != nullptr;
     record.is_adopted = value->find("adopted") != nullptr;
@@ -317,17 +305,16 @@ Result<void> Networks::adopt(const NetworkSpec& spec, const std::string& namespa
                 return schema::parse_json(text);
             });
         auto list = cache.and_then([](const JsonValue& json) {
-            return read_plugin_list(base64_decoded(text_of_member(json, "config")).value_or(""));
+            return read_plugin_list(base64_decoded(text_in(json, "config")).value_or(""));
         });
         if (!list)
             return fail(Errc::corrupt,
                         "its network's record " + file + " is not usable: " + list.error().message);
         JsonValue::Array& plugins = *list->find("plugins")->array();
-        std::erase_if(plugins, [](const JsonValue& one) {
-            return text_of_member(one, "type") == "loopback";
-        });
-        record.chain = {*list, consul_vault::member(*cache, "capabilityArgs"), plugins.size(),
-                        consul_vault::member(*cache, "result")};
+        std::erase_if(plugins,
+                      [](const JsonValue& one) { return text_in(one, "type") == "loopback"; });
+        record.chain = {*list, member(*cache, "capabilityArgs"), plugins.size(),
+                        member(*cache, "result")};
     }
     return write(spec.allocation, record)
         .and_then([&] { return write_names(spec, status_from_result(record.chain.result)); })

@@ -8,6 +8,7 @@
 
 #include "drivers/shared/cgroup/cgroup.hpp"
 #include "drivers/shared/cgroup/cpuset.hpp"
+#include "engine/base/strings.hpp"
 #include "io/os/files/kernel_file.hpp"
 
 namespace drover::drivers {
@@ -134,27 +135,21 @@ Result<void> enable_controllers(const std::string& folder) {
 
 std::vector<std::pair<std::string, std::string>> groups_in(const std::string& text) {
     std::vector<std::pair<std::string, std::string>> groups;
-    std::istringstream lines{text};
-    std::string line;
-    while (std::getline(lines, line)) {
+    for (const std::string& line : split<std::string>(text, '\n')) {
         const auto first = line.find(':');
         const auto second = line.find(':', first + 1);
         if (second == std::string::npos) continue;
-        std::istringstream controllers{line.substr(first + 1, second - first - 1)};
-        const std::string group = line.substr(second + 1);
-        std::string controller;
-        if (first + 1 == second) groups.emplace_back("", group);
-        while (std::getline(controllers, controller, ',')) groups.emplace_back(controller, group);
+        // The line of cgroup v2 names no controller, and gives one empty name.
+        for (const std::string& controller :
+             split<std::string>(line.substr(first + 1, second - first - 1), ','))
+            groups.emplace_back(controller, line.substr(second + 1));
     }
     return groups;
 }
 
 std::string above_units(const std::string& group) {
     std::string above;
-    std::istringstream parts{group};
-    std::string part;
-    while (std::getline(parts, part, '/')) {
-        if (part.empty()) continue;
+    for (const std::string& part : split<std::string>(group, '/', EmptyParts::skip)) {
         const bool unit =
             part.ends_with(".slice") || part.ends_with(".service") || part.ends_with(".scope");
         if (unit) break;

@@ -2,11 +2,8 @@
 
 #include <fcntl.h>
 #include <linux/openat2.h>
-#include <unistd.h>
 
-#include <array>
 #include <cerrno>
-#include <climits>
 
 namespace drover::drivers {
 
@@ -19,13 +16,6 @@ Result<UniqueFd> open_beneath(const std::string& directory, const std::string& p
         return fail(Errc::permission_denied, path + " leads out of " + directory);
     }
     return fail_errno("cannot open", directory + "/" + path, errno);
-}
-
-std::string real_path_of(const UniqueFd& file) {
-    std::array<char, PATH_MAX> name{};
-    const std::string link = "/proc/self/fd/" + std::to_string(file.get());
-    const ssize_t size = ::readlink(link.c_str(), name.data(), name.size());
-    return size > 0 ? std::string{name.data(), static_cast<std::size_t>(size)} : std::string{};
 }
 
 }  // namespace drover::drivers

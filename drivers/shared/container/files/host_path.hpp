@@ -11,7 +11,5 @@ namespace drover::drivers {
 // Fails if `path` escapes `directory` through ".." or a symlink.
 [[nodiscard]] Result<UniqueFd> open_beneath(const std::string& directory, const std::string& path,
                                             int flags);
-// Returns the real path of an open file, with all symlinks resolved.
-[[nodiscard]] std::string real_path_of(const UniqueFd& file);
 
 }  // namespace drover::drivers

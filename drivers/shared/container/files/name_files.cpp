@@ -2,6 +2,7 @@
 
 #include <sstream>
 
+#include "engine/base/strings.hpp"
 #include "io/os/files/posix.hpp"
 
 namespace drover::drivers {
@@ -15,10 +16,8 @@ std::string with_hosts(std::string text, const NameFiles& files) {
     return text;
 }
 
-std::string resolver_line(std::string keyword, const std::vector<std::string>& values) {
-    if (values.empty()) return {};
-    for (const std::string& value : values) keyword += " " + value;
-    return keyword + "\n";
+std::string resolver_line(const std::string& keyword, const std::vector<std::string>& values) {
+    return values.empty() ? "" : keyword + " " + joined(values, " ") + "\n";
 }
 
 std::string with_resolvers(const std::string& text, const NameFiles& files) {

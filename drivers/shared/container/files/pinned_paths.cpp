@@ -1,6 +1,5 @@
 #include "drivers/shared/container/files/pinned_paths.hpp"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -9,6 +8,8 @@
 #include <cerrno>
 
 #include "drivers/shared/container/files/host_path.hpp"
+#include "io/os/directory.hpp"
+#include "io/os/file.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -55,14 +56,9 @@ Result<UniqueFd> open_or_make(const std::string& allocation, const std::string& 
 }  // namespace
 
 PinnedPaths::PinnedPaths(std::string folder) : folder_{std::move(folder)} {
-    DIR* listing = ::opendir(folder_.c_str());
-    if (listing == nullptr) return;
-    while (const dirent* entry = ::readdir(listing)) {
-        if (std::string_view{entry->d_name}.starts_with("held-")) {
-            let_go(folder_ + "/" + entry->d_name);
-        }
+    for (const std::string& name : os::names_in(folder_).value_or(std::vector<std::string>{})) {
+        if (name.starts_with("held-")) let_go(folder_ + "/" + name);
     }
-    ::closedir(listing);
 }
 
 PinnedPaths::~PinnedPaths() {
@@ -75,10 +71,10 @@ Result<std::string> PinnedPaths::hold(const std::string& task_dir, const std::st
     const std::string from_there = task_dir.substr(allocation.size() + 1) + "/" + path;
     const auto found = open_or_make(allocation, from_there);
     if (!found) return tl::unexpected{found.error()};
-    std::string place = real_path_of(*found);
+    std::string place = os::path_of(found->get());
     // The allocation directory's own path may contain symlinks.
     const UniqueFd root{::open(allocation.c_str(), O_PATH | O_CLOEXEC)};
-    const std::string real_allocation = real_path_of(root);
+    const std::string real_allocation = os::path_of(root.get());
     const std::string real_task = real_allocation + task_dir.substr(allocation.size());
     if (auto fine = check_place(real_allocation, real_task, place); !fine) {
         return tl::unexpected{fine.error()};

@@ -26,14 +26,9 @@ UniqueFd make_memory_file() {
 
 std::string place_program() {
     if (drover_carried_program == nullptr) return own_binary;
-    std::string_view rest{drover_carried_program, drover_carried_program_end};
+    const std::string_view program{drover_carried_program, drover_carried_program_end};
     UniqueFd file = make_memory_file();
-    if (!file.valid()) return own_binary;
-    while (!rest.empty()) {
-        const ssize_t count = ::write(file.get(), rest.data(), rest.size());
-        if (count <= 0) return own_binary;
-        rest.remove_prefix(static_cast<std::size_t>(count));
-    }
+    if (!file.valid() || !write_fully(file.get(), program, "")) return own_binary;
     constexpr int seals = F_SEAL_WRITE | F_SEAL_GROW | F_SEAL_SHRINK | F_SEAL_SEAL;
     if (::fcntl(file.get(), F_ADD_SEALS, seals) != 0) return own_binary;
     const std::string path = "/proc/self/fd/" + std::to_string(file.get());

@@ -17,6 +17,7 @@
 #include "drivers/shared/isolation/capabilities.hpp"
 #include "drivers/shared/isolation/init_process.hpp"
 #include "drivers/shared/os/linux/oom_score.hpp"
+#include "io/os/processes/spawn.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -36,17 +37,6 @@ std::string_view path_of(const TaskOrder& order) {
         if (variable.starts_with(name)) return std::string_view{variable}.substr(name.size());
     }
     return default_path;
-}
-
-struct Pipe {
-    UniqueFd read;
-    UniqueFd write;
-};
-
-Result<Pipe> make_pipe() {
-    std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return fail_errno("cannot create", "a pipe", errno);
-    return Pipe{UniqueFd{ends[0]}, UniqueFd{ends[1]}};
 }
 
 // Everything the child needs, made before the fork: what can fail with a message fails here.
@@ -96,20 +86,19 @@ Result<Preparation> prepare(const TaskOrder& order) {
         if (::geteuid() == 0) made.user = std::move(*user);
     }
     for (Pipe* pipe : {&made.release, &made.failure, &made.out, &made.err}) {
-        auto ends = make_pipe();
-        if (!ends) return tl::unexpected{ends.error()};
-        *pipe = std::move(*ends);
+        *pipe = make_pipe();
+        if (!pipe->reads.valid()) return fail_errno("cannot create", "a pipe", errno);
     }
     // Opening /dev/stdout or /dev/stderr opens the pipe again, which only its owner may do.
     for (const Pipe* pipe : {&made.out, &made.err}) {
-        if (made.user) (void)!::fchown(pipe->write.get(), made.user->user, made.user->group);
+        if (made.user) (void)!::fchown(pipe->writes.get(), made.user->user, made.user->group);
     }
     return made;
 }
 
 // In the child: says what went wrong, and ends.
 [[noreturn]] void give_up_with(const Preparation& made, std::string_view reason) {
-    (void)write_fully(made.failure.write.get(), reason, "");
+    (void)write_fully(made.failure.writes.get(), reason, "");
     ::_exit(127);
 }
 
@@ -154,8 +143,8 @@ void become(const Preparation& made, const UserIds& user) {
 void redirect_output(const Preparation& made, bool discarded) {
     const UniqueFd nothing{::open("/dev/null", O_RDWR | O_CLOEXEC)};
     if (!nothing.valid()) give_up(made, "cannot open /dev/null");
-    const int out = discarded ? nothing.get() : made.out.write.get();
-    const int err = discarded ? nothing.get() : made.err.write.get();
+    const int out = discarded ? nothing.get() : made.out.writes.get();
+    const int err = discarded ? nothing.get() : made.err.writes.get();
     if (::dup2(nothing.get(), 0) < 0 || ::dup2(out, 1) < 0 || ::dup2(err, 2) < 0) {
         give_up(made, "cannot redirect standard streams");
     }
@@ -183,7 +172,7 @@ void enter_isolation(const TaskOrder& order, Preparation& made) {
     must(made, made.keeper->join());
     ::prctl(PR_SET_DUMPABLE, 0);
     must(made, drop_privileges(*made.user, capabilities_of(order, made)));
-    const auto kept = static_cast<unsigned>(made.failure.write.get());
+    const auto kept = static_cast<unsigned>(made.failure.writes.get());
     ::close_range(3, kept - 1, 0);
     ::close_range(kept + 1, ~0U, 0);
 }
@@ -202,12 +191,12 @@ void find_program_inside(const TaskOrder& order, Preparation& made) {
 }
 
 [[noreturn]] void run_child(const TaskOrder& order, Preparation& made) {
-    made.release.write.reset();
-    made.failure.read.reset();
+    made.release.writes.reset();
+    made.failure.reads.reset();
     if (::setsid() < 0) give_up(made, "setsid");
     char byte = 0;
     // End of file: the executor is gone or has thought better of it.
-    if (::read(made.release.read.get(), &byte, 1) != 1) ::_exit(127);
+    if (::read(made.release.reads.get(), &byte, 1) != 1) ::_exit(127);
     redirect_output(made, order.logs.disabled);
     reset_signals();
     drop_oom_protection();
@@ -261,7 +250,7 @@ Result<TaskProcess> fork_task(const TaskOrder& order) {
     if (!made) return tl::unexpected{made.error()};
     if (order.isolation) {
         auto keeper = InitProcess::start(*order.isolation, *made->user, order.network,
-                                         made->failure.write.get());
+                                         made->failure.writes.get());
         if (!keeper) return tl::unexpected{keeper.error()};
         made->keeper = std::move(*keeper);
     }
@@ -275,11 +264,11 @@ Result<TaskProcess> fork_task(const TaskOrder& order) {
     }
     TaskProcess task;
     task.pid = pid;
-    task.release = std::move(made->release.write);
-    task.failure = std::move(made->failure.read);
+    task.release = std::move(made->release.writes);
+    task.failure = std::move(made->failure.reads);
     if (!order.logs.disabled) {
-        task.out = std::move(made->out.read);
-        task.err = std::move(made->err.read);
+        task.out = std::move(made->out.reads);
+        task.err = std::move(made->err.reads);
     }
     return task;
 }

@@ -6,8 +6,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include <algorithm>
-
+#include "engine/base/strings.hpp"
 #include "io/os/files/kernel_file.hpp"
 #include "io/os/processes/signals.hpp"
 
@@ -44,19 +43,15 @@ std::string volume_of(const std::string& path) {
     const auto mounts = read_file("/proc/self/mounts", 16U << 20U).value_or("");
     std::string volume;
     std::size_t longest = 0;
-    for (std::size_t at = 0; at < mounts.size();) {
-        const std::size_t end = std::min(mounts.find('\n', at), mounts.size());
-        const std::size_t first = mounts.find(' ', at);
-        const std::size_t second = first < end ? mounts.find(' ', first + 1) : std::string::npos;
-        if (second < end) {
-            const std::string mount = mounts.substr(first + 1, second - first - 1);
-            const bool above = mount == "/" || path == mount || path.starts_with(mount + "/");
-            if (above && mount.size() >= longest) {
-                longest = mount.size();
-                volume = mounts.substr(at, first - at);
-            }
+    for (const std::string_view line : split(mounts, '\n')) {
+        const auto fields = split<std::string>(line, ' ');
+        if (fields.size() < 3) continue;
+        const std::string& mount = fields[1];
+        const bool above = mount == "/" || path == mount || path.starts_with(mount + "/");
+        if (above && mount.size() >= longest) {
+            longest = mount.size();
+            volume = fields[0];
         }
-        at = end + 1;
     }
     return volume;
 }

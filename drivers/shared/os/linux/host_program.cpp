@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "drivers/shared/os/run_program.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -17,13 +18,8 @@ constexpr Duration version_timeout = std::chrono::seconds{10};
 
 std::vector<std::string> folders_of_path() {
     const char* configured = std::getenv("PATH");
-    std::string_view path = configured != nullptr ? configured : "/usr/bin:/bin";
-    std::vector<std::string> folders;
-    while (!path.empty()) {
-        const std::size_t colon = std::min(path.find(':'), path.size());
-        if (path.starts_with('/')) folders.emplace_back(path.substr(0, colon));
-        path.remove_prefix(std::min(colon + 1, path.size()));
-    }
+    auto folders = split<std::string>(configured != nullptr ? configured : "/usr/bin:/bin", ':');
+    std::erase_if(folders, [](const std::string& one) { return !one.starts_with('/'); });
     return folders;
 }
 
@@ -63,12 +59,8 @@ std::string version_text(const std::string& program, const std::string& option) 
 }
 
 std::string line_of(const std::string& text, std::size_t number) {
-    std::size_t begin = 0;
-    for (; number > 0 && begin != std::string::npos; --number) {
-        const std::size_t end = text.find('\n', begin);
-        begin = end == std::string::npos ? end : end + 1;
-    }
-    return begin == std::string::npos ? "" : text.substr(begin, text.find('\n', begin) - begin);
+    const auto lines = split<std::string>(text, '\n');
+    return number < lines.size() ? lines[number] : "";
 }
 
 }  // namespace drover::drivers

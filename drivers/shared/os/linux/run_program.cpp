@@ -23,19 +23,16 @@ constexpr std::size_t program_output_max = 1U << 20U;
 
 struct OutputPipe {
     [[nodiscard]] bool open() {
-        std::array<int, 2> ends{};
-        if (::pipe2(ends.data(), O_CLOEXEC) != 0) return false;
-        reading = UniqueFd{ends[0]};
-        writing = UniqueFd{ends[1]};
-        return ::fcntl(reading.get(), F_SETFL, O_NONBLOCK) == 0;
+        ends = make_pipe();
+        return ends.reads.valid() && ::fcntl(ends.reads.get(), F_SETFL, O_NONBLOCK) == 0;
     }
 
     // Reads what is there. Bytes beyond the limit are dropped, so that the program can go on.
     void collect() {
         std::array<char, 65536> bytes{};
-        for (std::size_t total = 0; reading.valid() && total < program_output_max;) {
-            const ssize_t count = ::read(reading.get(), bytes.data(), bytes.size());
-            if (count == 0) reading.reset();
+        for (std::size_t total = 0; ends.reads.valid() && total < program_output_max;) {
+            const ssize_t count = ::read(ends.reads.get(), bytes.data(), bytes.size());
+            if (count == 0) ends.reads.reset();
             if (count <= 0) return;
             const auto size = static_cast<std::size_t>(count);
             text.append(bytes.data(), std::min(size, program_output_max - text.size()));
@@ -43,7 +40,7 @@ struct OutputPipe {
         }
     }
 
-    UniqueFd reading, writing;
+    Pipe ends;
     std::string text;
 };
 
@@ -57,14 +54,15 @@ bool collect_until_exit(pid_t child, OutputPipe& output, OutputPipe& errors, Dur
     while (Clock::now() < deadline && !io::CancelScope::is_canceled()) {
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
         std::array<pollfd, 3> all{pollfd{process.get(), POLLIN, 0},
-                                  pollfd{output.reading.get(), POLLIN, 0},
-                                  pollfd{errors.reading.get(), POLLIN, 0}};
+                                  pollfd{output.ends.reads.get(), POLLIN, 0},
+                                  pollfd{errors.ends.reads.get(), POLLIN, 0}};
         (void)::poll(all.data(), all.size(),
                      static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, stop_check_ms)));
         output.collect();
         errors.collect();
         if (all[0].revents != 0) return true;
-        if (!process.valid() && !output.reading.valid() && !errors.reading.valid()) return true;
+        if (!process.valid() && !output.ends.reads.valid() && !errors.ends.reads.valid())
+            return true;
     }
     return false;
 }
@@ -84,14 +82,14 @@ Result<ProgramOutput> run_to_end(std::vector<std::string> command, std::string_v
     if (auto written = write_fully(given.get(), input, file); !written)
         return tl::unexpected{written.error()};
     ::lseek(given.get(), 0, SEEK_SET);
-    const auto child =
-        spawn_program({.command = std::move(command),
-                       .descriptors = {given.get(), output.writing.get(), errors.writing.get()},
-                       .environment = std::move(environment),
-                       .has_own_group = true});
+    const auto child = spawn_program(
+        {.command = std::move(command),
+         .descriptors = {given.get(), output.ends.writes.get(), errors.ends.writes.get()},
+         .environment = std::move(environment),
+         .has_own_group = true});
     if (!child) return tl::unexpected{child.error()};
-    output.writing.reset();
-    errors.writing.reset();
+    output.ends.writes.reset();
+    errors.ends.writes.reset();
     const bool has_ended = collect_until_exit(*child, output, errors, time);
     if (!has_ended) ::kill(-*child, SIGKILL);
     const int status = wait_for_child(*child);

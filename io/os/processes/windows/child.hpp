@@ -30,12 +30,6 @@ struct Child {
 // Kills the job's processes, and waits until they have released their files.
 void end_job(const os::Handle& job, UINT exit_code);
 
-struct Pipe {
-    UniqueFd reads, writes;
-};
-// Both ends are invalid after a failure.
-[[nodiscard]] Pipe make_pipe();
-
 // Tries the name with the suffixes of programs in each folder. Returns "" if there is none.
 [[nodiscard]] std::string find_program(const std::string& name,
                                        const std::vector<std::string>& folders);
