@@ -27,15 +27,18 @@ protected:
             << "a mount was left behind";
     }
 
+    // Starts the task in a new `driver_`, which reports the exit to a new `catcher_`.
+    Result<StartedTask> start(const ScriptTask& task, const Config& options = {}) {
+        catcher_ = {};
+        return driver_.emplace(exec_options(options)).start(task.spec, catcher_.callback());
+    }
     TaskExit run_to_end(ScriptTask& task, const Config& options = {}) {
-        Exec driver{exec_options(options)};
-        ExitCatcher catcher;
-        const auto started = driver.start(task.spec, catcher.callback());
+        const auto started = start(task, options);
         if (!started) {
             ADD_FAILURE() << started.error().message;
             return {};
         }
-        auto exit = catcher.wait();
+        auto exit = catcher_.wait();
         EXPECT_EQ(content_of(task.run().path() + "/executor.log"), "") << "nothing went wrong";
         return exit;
     }
@@ -52,15 +55,15 @@ protected:
     std::string refusal_of(const Config& config, const Config& options = {}) {
         ScriptTask task{root_.path(), "exit 0"};
         for (const auto& [key, value] : config) task.spec.config[key] = value;
-        Exec driver{exec_options(options)};
-        ExitCatcher catcher;
-        const auto started = driver.start(task.spec, catcher.callback());
+        const auto started = start(task, options);
         if (!started) return started.error().message;
-        (void)catcher.wait();
+        (void)catcher_.wait();
         return "";
     }
 
     TemporaryDirectory root_;
+    ExitCatcher catcher_;
+    std::optional<Exec> driver_;
 };
 
 #define EXPECT_HAS(text, part) EXPECT_NE((text).find(part), std::string::npos) << (text)

@@ -67,10 +67,8 @@ TEST_F(EscapeTest, links_in_the_directories_of_a_task_lead_nowhere_outside) {
     }
     // Mount a volume at a path that goes through one of the symlinks.
     task.spec.mounts = {{"/usr/share", "/local/out/made", false, "private"}};
-    Exec driver{exec_options()};
-    ExitCatcher catcher;
     // The task may fail to start with this damaged root, which is acceptable.
-    if (driver.start(task.spec, catcher.callback())) (void)catcher.wait();
+    if (start(task)) (void)catcher_.wait();
     EXPECT_HAS_NOT(task.output(), "of the host");
     std::vector<std::string> left;
     for (const auto& entry : std::filesystem::directory_iterator{host.path()}) {

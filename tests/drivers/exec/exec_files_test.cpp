@@ -65,13 +65,11 @@ TEST_F(ExecFiles, a_file_that_is_rendered_again_changes_in_the_running_task) {
                     "cat /shown/conf; echo ready; "
                     "until grep -q second /shown/conf; do sleep 0.01; done"};
     give(task.spec.task_dir, "shown/conf", "first\n");
-    Exec driver{exec_options(options())};
-    ExitCatcher catcher;
-    const auto started = driver.start(task.spec, catcher.callback());
+    const auto started = start(task, options());
     ASSERT_TRUE(started) << started.error().message;
     EXPECT_TRUE(task.is_ready());
     give(task.spec.task_dir, "shown/conf", "second\n");
-    EXPECT_TRUE(catcher.wait().succeeded());
+    EXPECT_TRUE(catcher_.wait().succeeded());
     EXPECT_EQ(task.output(), "first\nready\n");
 }
 

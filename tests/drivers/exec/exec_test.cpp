@@ -39,13 +39,11 @@ TEST_F(ExecTest, reports_exit_codes_and_signals) {
 
 TEST_F(ExecTest, an_unhandled_signal_kills_the_task) {
     ScriptTask task{root_.path(), "echo ready; exec sleep 1000"};
-    Exec driver{exec_options()};
-    ExitCatcher catcher;
-    const auto started = driver.start(task.spec, catcher.callback());
+    const auto started = start(task);
     ASSERT_TRUE(started) << started.error().message;
     ASSERT_TRUE(task.is_ready());
-    ASSERT_TRUE(driver.stop(started->handle, "SIGTERM", std::chrono::hours{1}));
-    EXPECT_EQ(catcher.wait().signal, SIGTERM);
+    ASSERT_TRUE(driver_->stop(started->handle, "SIGTERM", std::chrono::hours{1}));
+    EXPECT_EQ(catcher_.wait().signal, SIGTERM);
 }
 
 TEST_F(ExecTest, a_command_is_looked_up_inside_of_the_root) {
@@ -63,12 +61,10 @@ TEST_F(ExecTest, a_command_is_looked_up_inside_of_the_root) {
                            Row{"echo", true}, Row{program, false}, Row{"no-such", false}}) {
         task.spec.attempt = ++attempt;
         task.spec.config = {{"command", row.command}, {"args", ConfigValue::List{"world"}}};
-        Exec driver{exec_options()};
-        ExitCatcher catcher;
-        const auto started = driver.start(task.spec, catcher.callback());
+        const auto started = start(task);
         EXPECT_EQ(started.has_value(), row.found) << row.command;
         if (started) {
-            EXPECT_TRUE(catcher.wait().succeeded()) << row.command;
+            EXPECT_TRUE(catcher_.wait().succeeded()) << row.command;
         } else {
             EXPECT_HAS(started.error().message, "command \"" + row.command + "\"");
         }
@@ -102,8 +98,7 @@ TEST_F(ExecTest, chroot_env_paths_and_volumes_are_mounted) {
 TEST_F(ExecTest, a_volume_that_is_not_there_fails_the_start) {
     ScriptTask task{root_.path(), "exit 0"};
     task.spec.mounts = {{"/no/such/volume", "/data", false, "private"}};
-    Exec driver{exec_options()};
-    const auto started = driver.start(task.spec, [](const TaskExit&) {});
+    const auto started = start(task);
     ASSERT_FALSE(started);
     EXPECT_HAS(started.error().message, "/no/such/volume");
     EXPECT_EQ(survivors_of(task.spec.alloc_id), std::vector<pid_t>{});
@@ -181,14 +176,12 @@ TEST_F(ExecTest, a_killed_executor_leaves_no_process_and_no_mount) {
         ScriptTask task{root_.path(), (is_private ? "env -i setsid " + hidden : "sleep 1000") +
                                           " & echo ready; while :; do sleep 0.01; done"};
         task.spec.config["pid_mode"] = is_private ? "private" : "host";
-        Exec driver{exec_options()};
-        ExitCatcher catcher;
-        const auto started = driver.start(task.spec, catcher.callback());
+        const auto started = start(task);
         ASSERT_TRUE(started) << started.error().message;
         ASSERT_TRUE(task.is_ready());
         EXPECT_EQ(processes_with(task.run().path()), 2U) << "the executor and the init process";
         signal_process(*task.run().executor(), SIGKILL);
-        EXPECT_HAS(catcher.wait().error, "the executor was killed");
+        EXPECT_HAS(catcher_.wait().error, "the executor was killed");
         EXPECT_TRUE(eventually([&] { return survivors_of(task.spec.alloc_id).empty(); }));
         EXPECT_TRUE(eventually([&] { return processes_with(task.run().path()) == 0; }));
         EXPECT_TRUE(eventually([&] { return processes_with(hidden.substr(6)) == 0; }));

@@ -5,9 +5,9 @@
 
 #include <cstdlib>
 #include <filesystem>
-#include <future>
 
 #include "tests/drivers/isolated.hpp"
+#include "tests/drivers/listener.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -92,15 +92,12 @@ public class Wait {
     const auto started = java->start(task.spec, catcher.callback());
     ASSERT_TRUE(started) << started.error().message;
     ASSERT_TRUE(task.is_ready());
-    std::string output;  // complete once on_end is called
-    std::promise<Result<int>> end;
-    const auto session =
-        java->exec(started->handle, {{"sh", "-c", "id -un; ls /local; exit 4"}, false},
-                   {[&](std::string_view text, bool) { output += text; },
-                    [&](Result<int> code) { end.set_value(std::move(code)); }});
+    const Listener listener;
+    const auto session = java->exec(
+        started->handle, {{"sh", "-c", "id -un; ls /local; exit 4"}, false}, listener.receiver());
     ASSERT_TRUE(session) << session.error().message;
-    EXPECT_EQ(end.get_future().get().value_or(-1), 4);
-    EXPECT_EQ(output, "nobody\nWait.class\nWait.java\n");
+    EXPECT_EQ(listener.end().value_or(-1), 4);
+    EXPECT_EQ(listener.output(), "nobody\nWait.class\nWait.java\n");
     EXPECT_TRUE(java->destroy(started->handle).has_value());
 }
 

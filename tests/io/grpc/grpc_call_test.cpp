@@ -10,6 +10,7 @@
 #include <future>
 
 #include "io/grpc/grpc_frames.hpp"
+#include "tests/io/temporary_directory.hpp"
 
 namespace drover::io {
 namespace {
@@ -22,12 +23,10 @@ protected:
         ASSERT_EQ(::bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
         ASSERT_EQ(::listen(listener, 1), 0);
     }
-    void TearDown() override {
-        ::close(listener);
-        for (const char* const suffix : {"", ".link"}) std::filesystem::remove(path + suffix);
-    }
+    void TearDown() override { ::close(listener); }
 
-    std::string path = testing::TempDir() + "grpc-" + std::to_string(::getpid());
+    TemporaryDirectory folder;
+    std::string path = folder.path() / "socket";
     int listener = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 };
 

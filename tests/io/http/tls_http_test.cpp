@@ -1,14 +1,12 @@
 // Tests HTTPS: server and client certificate verification, and the errors when only one side uses
 // TLS.
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include "io/http/http_client.hpp"
 #include "io/http/http_server.hpp"
 #include "tests/io/certificates.hpp"
+#include "tests/io/raw_socket.hpp"
 #include "tests/io/waiting.hpp"
 
 namespace drover::io {
@@ -151,16 +149,10 @@ TEST_F(Https, times_out_a_missing_handshake) {
     options.handshake_timeout = milliseconds{20};
     const auto server = serve(options);
     const std::string address = server->address();
-    const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    sockaddr_in to{};
-    to.sin_family = AF_INET;
-    to.sin_port =
-        htons(static_cast<std::uint16_t>(std::stoi(address.substr(address.rfind(':') + 1))));
-    to.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    ASSERT_EQ(::connect(socket, reinterpret_cast<const sockaddr*>(&to), sizeof to), 0);
+    const auto socket = connect_to("127.0.0.1", std::stoi(address.substr(address.rfind(':') + 1)));
+    ASSERT_TRUE(socket.valid());
     char byte = 0;
-    EXPECT_EQ(::recv(socket, &byte, 1, 0), 0) << "the server has hung up";
-    ::close(socket);
+    EXPECT_EQ(::recv(socket.get(), &byte, 1, 0), 0) << "the server has hung up";
 }
 
 }  // namespace

@@ -1,64 +1,37 @@
 // Tests WebSockets between HttpServer and WebSocketClient: messages, backpressure and closing.
 #include <gtest/gtest.h>
 
-#include <condition_variable>
-#include <deque>
-#include <mutex>
 #include <optional>
 
 #include "io/http/http_server.hpp"
 #include "io/http/web_socket_client.hpp"
 #include "tests/io/certificates.hpp"
+#include "tests/io/waiting.hpp"
 
 namespace drover::io {
 namespace {
-
-constexpr auto timeout = std::chrono::seconds{60};
 
 // Records the events of one end of a WebSocket, so that a test can wait for them.
 class End {
 public:
     [[nodiscard]] WebSocketHandlers handlers() {
-        return {[this](std::string message) {
-                    change([&] { messages_.push_back(std::move(message)); });
-                },
-                [this] { change([&] { ++room_; }); },
-                [this](WebSocketEnd end) { change([&] { end_ = std::move(end); }); }};
+        return {[this](std::string message) { messages_.add(std::move(message)); },
+                [this] { rooms_.add(0); }, [this](WebSocketEnd end) { ends_.add(std::move(end)); }};
     }
     std::string message() {
-        std::unique_lock lock{mutex_};
-        if (!changed_.wait_for(lock, timeout, [&] { return !messages_.empty(); }))
-            return "none came";
-        std::string first = std::move(messages_.front());
-        messages_.pop_front();
-        return first;
+        return messages_.wait_for_count(taken_ + 1) ? messages_.values().at(taken_++) : "none came";
     }
     WebSocketEnd end() {
-        std::unique_lock lock{mutex_};
-        changed_.wait_for(lock, timeout, [&] { return end_.has_value(); });
-        return end_.value_or(WebSocketEnd{0, "no end was told"});
+        return ends_.wait_for_count(1) ? ends_.values().back() : WebSocketEnd{0, "no end was told"};
     }
-    bool has_room() {
-        std::unique_lock lock{mutex_};
-        return changed_.wait_for(lock, timeout, [&] { return room_ > 0; });
-    }
-    std::size_t count() {
-        const std::lock_guard lock{mutex_};
-        return messages_.size();
-    }
+    bool has_room() { return rooms_.wait_for_count(1); }
+    std::size_t count() { return messages_.values().size() - taken_; }
 
 private:
-    template <class Change>
-    void change(Change made) {
-        const std::lock_guard lock{mutex_};
-        made();
-        changed_.notify_all();
-    }
-    std::mutex mutex_;
-    std::condition_variable changed_;
-    std::deque<std::string> messages_;
-    std::optional<WebSocketEnd> end_;
-    int room_ = 0;
+    Collected<std::string> messages_;
+    std::size_t taken_ = 0;
+    Collected<int> rooms_;
+    Collected<WebSocketEnd> ends_;
 };
 
 // Each test runs once in plaintext and once over TLS.

@@ -1,14 +1,11 @@
 // Tests the transport over TLS: delivery, certificate verification, and peers that do not use TLS.
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include <atomic>
 
 #include "io/transport/transport.hpp"
 #include "tests/io/certificates.hpp"
+#include "tests/io/raw_socket.hpp"
 #include "tests/io/waiting.hpp"
 
 namespace drover::io {
@@ -178,15 +175,10 @@ TEST(TlsTransport, times_out_a_missing_handshake) {
     // Connect without sending anything.
     const auto address = right.transport->address();
     const int port = std::stoi(address.substr(address.rfind(':') + 1));
-    const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    sockaddr_in to{};
-    to.sin_family = AF_INET;
-    to.sin_port = htons(static_cast<std::uint16_t>(port));
-    to.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    ASSERT_EQ(::connect(socket, reinterpret_cast<const sockaddr*>(&to), sizeof to), 0);
+    const auto socket = connect_to("127.0.0.1", port);
+    ASSERT_TRUE(socket.valid());
     ASSERT_TRUE(right.rejections.wait_for_count(1));
     EXPECT_EQ(right.rejections.values().at(0), "no handshake in time");
-    ::close(socket);
 }
 
 }  // namespace

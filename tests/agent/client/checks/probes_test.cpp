@@ -3,18 +3,13 @@
 #include <nghttp2/nghttp2.h>
 
 #include <atomic>
-#include <fstream>
 #include <future>
-#include <thread>
 
 #include "agent/client/checks/prober.hpp"
 #include "io/http/http_server.hpp"
-#include "io/net/socket_address.hpp"
-#include "io/os/files/posix.hpp"
-#include "io/runtime/clock.hpp"
-#include "io/tls/certificate_authority.hpp"
 #include "tests/agent/support.hpp"
-#include "tests/io/temporary_directory.hpp"
+#include "tests/io/certificates.hpp"
+#include "tests/io/raw_socket.hpp"
 
 namespace drover::agent {
 namespace {
@@ -22,37 +17,9 @@ namespace {
 using client::CheckTarget;
 using client::ProbeResult;
 using cluster::mentions;
+using io::RawServer;
 using Outcome = ProbeResult::Outcome;
 using namespace std::chrono_literals;
-
-// A TCP server that passes each connection in turn to the test's function.
-class RawServer {
-public:
-    explicit RawServer(std::function<void(int)> serve, const char* ip = "127.0.0.1") {
-        SocketAddress address{*io::Ip::parse(ip), 0};
-        socket_.reset(::socket(address.family(), SOCK_STREAM | SOCK_CLOEXEC, 0));
-        if (::bind(socket_.get(), address.raw(), address.size) != 0) return;
-        ::getsockname(socket_.get(), address.raw(), &address.size);
-        port = ntohs(reinterpret_cast<sockaddr_in*>(address.raw())->sin_port);
-        if (!serve) return;  // bound but not listening, so connections are refused
-        ::listen(socket_.get(), SOMAXCONN);
-        thread_ = std::jthread{[this, serve = std::move(serve)] {
-            while (true) {
-                const drivers::UniqueFd one{
-                    ::accept4(socket_.get(), nullptr, nullptr, SOCK_CLOEXEC)};
-                if (!one.valid()) return;
-                serve(one.get());
-            }
-        }};
-    }
-    ~RawServer() { ::shutdown(socket_.get(), SHUT_RDWR); }
-
-    int port{};
-
-private:
-    drivers::UniqueFd socket_;
-    std::jthread thread_;
-};
 
 std::string received(int socket) {
     std::string bytes(16'384, '\0');
@@ -266,18 +233,9 @@ TEST_F(Probes, count_as_refused_only_if_no_response_byte_arrived) {
 }
 
 TEST_F(Probes, https_verifies_the_certificate_unless_tls_skip_verify_is_set) {
-    const io::TemporaryDirectory folder;
-    const auto save = [&](const char* name, const std::string& content) {
-        std::ofstream{folder.path() / name} << content;
-        return (folder.path() / name).string();
-    };
-    const auto authority = io::make_authority({{"ca"}}, io::wall_now()).value();
-    const auto own = io::sign_certificate(authority, {"web", {"web.test"}}, io::wall_now()).value();
+    const io::TestAuthority authority;
     io::HttpServerOptions options;
-    options.tls =
-        io::Credentials::load({save("ca.pem", authority.certificate), "",
-                               save("web.pem", own.certificate), save("key.pem", own.key)})
-            .value();
+    options.tls = authority.credentials("web.test");
     const auto server = io::HttpServer::start(options, [](const auto& request, const auto& asker) {
                             asker.respond({201, {}, *io::find_header(request.headers, "Host")});
                         }).value();

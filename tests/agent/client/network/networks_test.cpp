@@ -2,12 +2,9 @@
 // namespaces.
 #include "agent/client/network/networks.hpp"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
 #include <sched.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -17,12 +14,13 @@
 #include "agent/client/network/available.hpp"
 #include "agent/client/network/netns.hpp"
 #include "tests/agent/client/network/own_machine.hpp"
+#include "tests/io/raw_socket.hpp"
 
 namespace drover::network {
 namespace {
 
 constexpr int host_port = 24850;
-constexpr int inner_port = 8080;
+constexpr std::uint16_t inner_port = 8080;
 const std::string first = "11111111-aaaa-4aaa-8aaa-000000000001";
 
 class NetworksOnMachine : public testing::Test {
@@ -57,35 +55,14 @@ protected:
     }
 };
 
-int port_socket(int port, bool listens) {
-    const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(static_cast<std::uint16_t>(port));
-    address.sin_addr.s_addr = htonl(listens ? INADDR_ANY : INADDR_LOOPBACK);
-    const auto* const target = reinterpret_cast<const sockaddr*>(&address);
-    const int done = listens ? ::bind(socket, target, sizeof address) | ::listen(socket, 1)
-                             : ::connect(socket, target, sizeof address);
-    if (done == 0) return socket;
-    ::close(socket);
-    return -1;
-}
-
-// Starts a server in the allocation's namespace, which sends `word` to its first client.
-std::thread greeter(const std::string& space, const std::string& word) {
-    int listening = -1;
+// Calls `work` on a thread in the named network namespace.
+void inside(const std::string& name, const std::function<void()>& work) {
     std::thread{[&] {
-        const int entered = ::open(space.c_str(), O_RDONLY | O_CLOEXEC);
-        ASSERT_EQ(::setns(entered, CLONE_NEWNET), 0);
-        ::close(entered);
-        listening = port_socket(inner_port, true);
+        const int space = ::open(("/run/netns/" + name).c_str(), O_RDONLY | O_CLOEXEC);
+        ASSERT_EQ(::setns(space, CLONE_NEWNET), 0);
+        ::close(space);
+        work();
     }}.join();
-    return std::thread{[listening, word] {
-        const int caller = ::accept(listening, nullptr, nullptr);
-        EXPECT_EQ(::write(caller, word.data(), word.size()), static_cast<ssize_t>(word.size()));
-        ::close(caller);
-        ::close(listening);
-    }};
 }
 
 TEST_F(NetworksOnMachine, a_bridge_gives_an_address_and_ports_of_the_host) {
@@ -104,47 +81,27 @@ TEST_F(NetworksOnMachine, a_bridge_gives_an_address_and_ports_of_the_host) {
         EXPECT_EQ(context.hostname, "shop");
         EXPECT_EQ(printed("tail -1 " + context.hosts_file), "172.26.64.2 shop\n");
         EXPECT_EQ(printed("grep nameserver " + context.resolv_conf), "nameserver 192.0.2.53\n");
-        std::thread server = greeter(context.namespace_path, "hello");
-        const int caller = port_socket(host_port, false);
-        ASSERT_GE(caller, 0) << "the port is closed";
+        std::optional<io::RawServer> server;
+        const auto greet = [](int caller) { EXPECT_EQ(::write(caller, "hello", 5), 5); };
+        inside(first, [&] { server.emplace(greet, "0.0.0.0", inner_port); });
+        const drivers::UniqueFd caller = io::connect_to("127.0.0.1", host_port);
+        ASSERT_TRUE(caller.valid()) << "the port is closed";
         std::string word(5, ' ');
-        EXPECT_EQ(::read(caller, word.data(), word.size()), 5);
+        EXPECT_EQ(::read(caller.get(), word.data(), word.size()), 5);
         EXPECT_EQ(word, "hello");
-        ::close(caller);
-        server.join();
+        server.reset();
         EXPECT_TRUE(networks.end(first));
         expect_nothing_left();
     });
 }
 
-// Calls `work` on a thread in the named network namespace.
-void inside(const std::string& name, const std::function<void()>& work) {
-    std::thread{[&] {
-        const int space = ::open(("/run/netns/" + name).c_str(), O_RDONLY | O_CLOEXEC);
-        ASSERT_EQ(::setns(space, CLONE_NEWNET), 0);
-        ::close(space);
-        work();
-    }}.join();
-}
-
 // Returns true if a client in namespace `from` reaches a listener in namespace `to` through this
 // address.
 bool connects(const std::string& from, const std::string& to, const char* ip, int port) {
-    int listening = -1;
+    std::optional<io::RawServer> server;
     bool connected = false;
-    inside(to, [&] { listening = port_socket(inner_port, true); });
-    inside(from, [&] {
-        const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        const timeval timeout{30, 0};  // only a failing test waits
-        ::setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
-        sockaddr_in address{};
-        address.sin_family = AF_INET;
-        address.sin_port = htons(static_cast<std::uint16_t>(port));
-        ::inet_pton(AF_INET, ip, &address.sin_addr);
-        connected = ::connect(socket, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
-        ::close(socket);
-    });
-    ::close(listening);
+    inside(to, [&] { server.emplace([](int) {}, "0.0.0.0", inner_port); });
+    inside(from, [&] { connected = io::connect_to(ip, port).valid(); });
     return connected;
 }
 

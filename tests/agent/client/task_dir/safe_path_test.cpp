@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "agent/client/task_dir/put_tree.hpp"
+#include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent {
 namespace {
@@ -18,29 +19,26 @@ namespace fs = std::filesystem;
 class SafePaths : public testing::Test {
 protected:
     SafePaths() {
-        std::string pattern = (fs::temp_directory_path() / ("drover-place-" + std::string(6, 'X')));
-        root_ = ::mkdtemp(pattern.data());
-        directory_.emplace(root_.string(), "one");
-        EXPECT_TRUE(directory_->build());
-        EXPECT_TRUE(directory_->build_task("web", ""));
+        EXPECT_TRUE(directory_.build());
+        EXPECT_TRUE(directory_.build_task("web", ""));
     }
-    ~SafePaths() override { fs::remove_all(root_); }
 
     [[nodiscard]] Result<SafePath> find(const std::string& path) const {
-        return resolve_safe_path(*directory_, "web", path);
+        return resolve_safe_path(directory_, "web", path);
     }
     [[nodiscard]] std::string under(const std::string& path) const {
         const auto place = find(path);
-        return place ? fs::relative(place->whole(), directory_->path()).string()
+        return place ? fs::relative(place->whole(), directory_.path()).string()
                      : "refused: " + place.error().message;
     }
 
-    fs::path root_;
-    std::optional<drivers::AllocDir> directory_;
+    io::TemporaryDirectory temporary_;
+    const fs::path root_ = temporary_.path();
+    drivers::AllocDir directory_{root_.string(), "one"};
 };
 
 TEST_F(SafePaths, resolve_only_into_the_task_or_the_shared_directory) {
-    const std::string whole = directory_->path();
+    const std::string whole = directory_.path();
     for (const auto& [path, expected] : std::initializer_list<std::pair<std::string, std::string>>{
              {"local/a.conf", "web/local/a.conf"},
              {"a.conf", "web/a.conf"},
@@ -64,7 +62,7 @@ TEST_F(SafePaths, no_link_is_followed_when_writing_and_none_out_of_the_folder_wh
     const fs::path outside = root_ / "outside";
     fs::create_directory(outside);
     std::ofstream{outside / "secret"} << "s";
-    const fs::path local = directory_->local("web");
+    const fs::path local = directory_.local("web");
     fs::create_symlink(outside, local / "dir");
     fs::create_symlink(outside / "secret", local / "file");
     EXPECT_FALSE(write_safe_path(*find("local/dir/new"), "x", {}));
@@ -86,7 +84,7 @@ TEST_F(SafePaths, a_tree_is_merged_into_existing_files) {
     std::ofstream{from / "a" / "new"} << "new";
     std::ofstream{from / "a" / "b" / "old"} << "newer";
     fs::create_symlink("new", from / "a" / "link");
-    const fs::path to = fs::path{directory_->local("web")} / "a";
+    const fs::path to = fs::path{directory_.local("web")} / "a";
     fs::create_directories(to / "b");
     std::ofstream{to / "b" / "old"} << "old";
     std::ofstream{to / "kept"} << "kept";

@@ -3,53 +3,10 @@
 #include <sstream>
 
 #include "tests/drivers/isolated.hpp"
+#include "tests/drivers/listener.hpp"
 
 namespace drover::drivers {
 namespace {
-
-// Collects a command's output and lets the test wait for its exit.
-class Listener {
-public:
-    [[nodiscard]] ExecReceiver receiver() const {
-        return {[state = state_](std::string_view output, bool is_error) {
-                    const std::lock_guard guard{state->mutex};
-                    (is_error ? state->errors : state->output) += output;
-                    state->changed.notify_all();
-                },
-                [state = state_](Result<int> exit_code) {
-                    const std::lock_guard guard{state->mutex};
-                    state->end = std::move(exit_code);
-                    state->changed.notify_all();
-                }};
-    }
-    [[nodiscard]] Result<int> end() const {
-        std::unique_lock guard{state_->mutex};
-        const bool came = state_->changed.wait_for(guard, patience, [&] { return !!state_->end; });
-        return came ? *state_->end : fail(Errc::timed_out, "no end was told");
-    }
-    [[nodiscard]] bool hears(const std::string& text) const {
-        std::unique_lock guard{state_->mutex};
-        return state_->changed.wait_for(
-            guard, patience, [&] { return state_->output.find(text) != std::string::npos; });
-    }
-    [[nodiscard]] std::string output() const {
-        const std::lock_guard guard{state_->mutex};
-        return state_->output;
-    }
-    [[nodiscard]] std::string errors() const {
-        const std::lock_guard guard{state_->mutex};
-        return state_->errors;
-    }
-
-private:
-    struct State {
-        std::mutex mutex;
-        std::condition_variable changed;
-        std::string output, errors;
-        std::optional<Result<int>> end;
-    };
-    std::shared_ptr<State> state_ = std::make_shared<State>();
-};
 
 class AllocExecTest : public testing::Test {
 protected:
@@ -72,15 +29,7 @@ protected:
                                               const Listener& listener, bool tty = false) {
         return driver_.exec(started_->handle, {std::move(arguments), tty}, listener.receiver());
     }
-    // Runs the script with `alloc exec` and returns its stdout.
-    std::string run(const std::string& script) {
-        const Listener listener;
-        const auto session = exec({"sh", "-c", script}, listener);
-        EXPECT_TRUE(session) << (session ? "" : session.error().message);
-        if (!session) return {};
-        EXPECT_EQ(listener.end().value_or(-1), 0) << listener.errors();
-        return listener.output();
-    }
+    std::string run(const std::string& script) { return run_in(driver_, started_->handle, script); }
 
     TemporaryDirectory root_;
     ScriptTask task_{root_.path(), "echo ready; exec sleep 600"};
@@ -231,19 +180,11 @@ using IsolatedAllocExecTest = IsolatedTest;
 
 TEST_F(IsolatedAllocExecTest, joins_the_tasks_namespaces_and_root) {
     ScriptTask task{root_.path(), "echo ready; exec sleep 600"};
-    Exec driver{exec_options()};
-    const ExitCatcher catcher;
-    const auto started = driver.start(task.spec, catcher.callback());
+    const auto started = start(task);
     ASSERT_TRUE(started) << started.error().message;
     ASSERT_TRUE(task.is_ready());
     const auto run = [&](const std::string& script, bool tty) {
-        const Listener listener;
-        const auto session =
-            driver.exec(started->handle, {{"sh", "-c", script}, tty}, listener.receiver());
-        EXPECT_TRUE(session) << (session ? "" : session.error().message);
-        if (!session) return std::string{};
-        EXPECT_EQ(listener.end().value_or(-1), 0) << listener.errors();
-        return listener.output();
+        return run_in(*driver_, started->handle, script, tty);
     };
     const std::string own = content_of("/proc/" + std::to_string(started->pid) + "/status");
     EXPECT_EQ(rights_in(run("cat /proc/self/status", false)), rights_in(own));
@@ -252,7 +193,7 @@ TEST_F(IsolatedAllocExecTest, joins_the_tasks_namespaces_and_root) {
     EXPECT_HAS_NOT(around, "\n" + std::to_string(started->pid) + "\n");
     EXPECT_EQ(run("ls /proc/self/fd", false), "0\n1\n2\n3\n") << "3 is the listing itself";
     EXPECT_HAS(run("tty", true), "/dev/pts/0");
-    EXPECT_TRUE(driver.destroy(started->handle).has_value());
+    EXPECT_TRUE(driver_->destroy(started->handle).has_value());
 }
 
 }  // namespace

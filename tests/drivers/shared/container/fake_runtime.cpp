@@ -247,6 +247,14 @@ void FakeRuntime::set_image(const std::string& name, std::string json) {
     images[name] = std::move(json);
 }
 
+void FakeRuntime::answer_with(const std::string& path, int status, const std::string& body) {
+    on_request = [=](const Request& request, Reply& reply) {
+        if (!request.path.ends_with(path)) return false;
+        reply.end(status, body);
+        return true;
+    };
+}
+
 FakeRuntime::Container FakeRuntime::container(const std::string& name) {
     const std::lock_guard lock{mutex_};
     const Container* found = find(name);

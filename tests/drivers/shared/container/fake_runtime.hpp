@@ -73,6 +73,9 @@ public:
     [[nodiscard]] std::size_t container_count();
     [[nodiscard]] int count(const std::string& method, const std::string& path_part);
 
+    // Sets `on_request` to answer each request whose path ends in `path`.
+    void answer_with(const std::string& path, int status, const std::string& body);
+
     // Set the following members before the driver sends requests.
     std::map<std::string, std::string> images;            // inspect JSON by image name
     std::function<void(const Request&, Reply&)> on_pull;  // if unset, pulls fail with 404

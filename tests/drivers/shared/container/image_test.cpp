@@ -72,9 +72,7 @@ TEST_F(Images, a_missing_image_is_a_recoverable_error) {
 }
 
 TEST_F(Images, a_malformed_name_fails_for_good) {
-    engine.on_pull = [](const FakeRuntime::Request&, FakeRuntime::Reply& reply) {
-        reply.end(400, R"({"message":"invalid reference format"})");
-    };
+    engine.answer_with("/images/create", 400, R"({"message":"invalid reference format"})");
     ContainerTask task{root.path(), "No Name"};
     const auto started = driver()->start(task.spec, {});
     ASSERT_FALSE(started.has_value());
@@ -215,9 +213,8 @@ TEST_F(Images, are_garbage_collected_only_if_the_agent_pulled_them) {
 }
 
 TEST_F(Images, the_error_of_a_pull_is_read_from_its_detail) {
-    engine.on_pull = [](const FakeRuntime::Request&, FakeRuntime::Reply& reply) {
-        reply.end(200, R"({"errorDetail":{"message":"no space left on device"}})");
-    };
+    engine.answer_with("/images/create", 200,
+                       R"({"errorDetail":{"message":"no space left on device"}})");
     ContainerTask task{root.path(), "big:1"};
     EXPECT_EQ(driver()->start(task.spec, {}).error().message,
               "cannot pull image big:1: no space left on device");

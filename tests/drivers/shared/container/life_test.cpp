@@ -22,6 +22,8 @@ protected:
     TemporaryDirectory root;
     std::string socket = root.path() + "/engine.sock";
     FakeRuntime engine{socket};
+    ContainerTask task{root.path()};
+    ExitCatcher exits;
 };
 
 constexpr const char* early = "2026-12-24T10:00:01.000000001Z";
@@ -29,8 +31,6 @@ constexpr const char* late = "2026-12-24T10:00:07.5Z";
 
 TEST_F(ContainerLife, runs_prints_and_ends) {
     const auto docker = driver();
-    ContainerTask task{root.path()};
-    ExitCatcher exits;
     const auto started = docker->start(task.spec, exits.callback());
     ASSERT_TRUE(started.has_value()) << started.error().message;
     engine.print(task.container(), {false, early, "hello\n"});
@@ -49,12 +49,7 @@ TEST_F(ContainerLife, runs_prints_and_ends) {
 }
 
 TEST_F(ContainerLife, joining_a_task_that_has_not_started_is_recoverable) {
-    engine.on_request = [](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
-        if (request.path != "/containers/create") return false;
-        reply.end(500, R"({"message":"no such container"})");
-        return true;
-    };
-    ContainerTask task{root.path()};
+    engine.answer_with("/containers/create", 500, R"({"message":"no such container"})");
     EXPECT_FALSE(is_recoverable(driver()->start(task.spec, {}).error()));
     task.spec.config["network_mode"] = "task:db";
     EXPECT_TRUE(is_recoverable(driver()->start(task.spec, {}).error()));
@@ -63,17 +58,16 @@ TEST_F(ContainerLife, joining_a_task_that_has_not_started_is_recoverable) {
 TEST_F(ContainerLife, an_oom_kill_is_reported_only_if_the_task_failed) {
     const auto docker = driver();
     for (const int code : {0, 137}) {
-        ContainerTask task{root.path()};
-        ExitCatcher exits;
-        ASSERT_TRUE(docker->start(task.spec, exits.callback()).has_value());
-        engine.end(task.container(), code, true);
-        EXPECT_EQ(exits.wait().oom_killed, code != 0);
+        ContainerTask one{root.path()};
+        ExitCatcher its_exits;
+        ASSERT_TRUE(docker->start(one.spec, its_exits.callback()).has_value());
+        engine.end(one.container(), code, true);
+        EXPECT_EQ(its_exits.wait().oom_killed, code != 0);
     }
 }
 
 TEST_F(ContainerLife, the_same_attempt_twice_is_one_container) {
     const auto docker = driver();
-    ContainerTask task{root.path()};
     ExitCatcher first;
     ExitCatcher second;
     ASSERT_TRUE(docker->start(task.spec, first.callback()).has_value());
@@ -95,8 +89,6 @@ TEST_F(ContainerLife, a_start_waits_for_the_removal_of_the_attempt_before) {
         return true;
     };
     const auto docker = driver();
-    ContainerTask task{root.path()};
-    ExitCatcher exits;
     ASSERT_TRUE(docker->start(task.spec, exits.callback()).has_value());
     task.spec.attempt = 2;
     const auto again = docker->start(task.spec, exits.callback());
@@ -116,7 +108,6 @@ TEST_F(ContainerLife, a_container_that_comes_late_is_replaced) {
         EXPECT_TRUE(made && made->status == 201);
         return false;
     };
-    ContainerTask task{root.path()};
     const auto started = driver()->start(task.spec, {});
     ASSERT_TRUE(started.has_value()) << started.error().message;
     EXPECT_EQ(engine.container_count(), 1U);
@@ -125,8 +116,6 @@ TEST_F(ContainerLife, a_container_that_comes_late_is_replaced) {
 
 TEST_F(ContainerLife, reattaching_does_not_duplicate_output) {
     const auto docker = driver();
-    ContainerTask task{root.path()};
-    ExitCatcher exits;
     ASSERT_TRUE(docker->start(task.spec, exits.callback()).has_value());
     std::string expected;
     std::thread printer{[&] {
@@ -146,8 +135,6 @@ TEST_F(ContainerLife, reattaching_does_not_duplicate_output) {
 }
 
 TEST_F(ContainerLife, an_agent_that_comes_back_loses_and_doubles_no_output) {
-    ContainerTask task{root.path()};
-    ExitCatcher exits;
     TaskHandle handle;
     {
         const auto docker = driver();
@@ -173,40 +160,39 @@ TEST_F(ContainerLife, an_agent_that_comes_back_loses_and_doubles_no_output) {
 
 TEST_F(ContainerLife, output_of_a_long_absence_is_copied_or_reported_missing) {
     for (const bool is_rotated : {false, true}) {
-        ContainerTask task{root.path()};
+        ContainerTask one{root.path()};
         TaskHandle handle;
         {
             const auto docker = driver();
-            handle = docker->start(task.spec, {}).value().handle;
-            engine.print(task.container(), {false, early, "first\n"});
-            EXPECT_TRUE(eventually([&] { return task.output() == "first\n"; }));
+            handle = docker->start(one.spec, {}).value().handle;
+            engine.print(one.container(), {false, early, "first\n"});
+            EXPECT_TRUE(eventually([&] { return one.output() == "first\n"; }));
         }
         engine.stop();
-        if (is_rotated) engine.drop_output(task.container());
+        if (is_rotated) engine.drop_output(one.container());
         std::string expected = "first\n";
         for (int i = 0; i < 1500; ++i) {  // more than the 1000-line tail
-            engine.print(task.container(), {false, late, std::to_string(i) + "\n"});
+            engine.print(one.container(), {false, late, std::to_string(i) + "\n"});
             expected += std::to_string(i) + "\n";
         }
-        engine.end(task.container(), 0);
+        engine.end(one.container(), 0);
         engine.start();
-        ExitCatcher exits;
+        ExitCatcher its_exits;
         std::string event;
         const auto docker = driver();
         docker->watch_output(handle, [&](const std::string& message) { event += message; });
-        ASSERT_TRUE(docker->recover(handle, exits.callback()));
-        EXPECT_TRUE(exits.wait().succeeded());
+        ASSERT_TRUE(docker->recover(handle, its_exits.callback()));
+        EXPECT_TRUE(its_exits.wait().succeeded());
         EXPECT_EQ(event.starts_with("Output of up to "), is_rotated) << event;
-        EXPECT_EQ(task.output(), expected);
+        EXPECT_EQ(one.output(), expected);
         const std::string notice = std::string{"drover: output is missing before "} + late +
                                    ": the container runtime rotated its log before the agent "
                                    "read it\n";
-        EXPECT_EQ(task.output("stderr"), is_rotated ? notice : "");
+        EXPECT_EQ(one.output("stderr"), is_rotated ? notice : "");
     }
 }
 
 TEST_F(ContainerLife, a_task_is_gone_after_a_reboot_although_the_engine_is_away) {
-    ContainerTask task{root.path()};
     const TaskHandle handle = driver()->start(task.spec, {}).value().handle;
     const std::string folder = task.spec.task_dir + "/container/1";
     engine.stop();
@@ -224,7 +210,6 @@ TEST_F(ContainerLife, a_task_is_gone_after_a_reboot_although_the_engine_is_away)
 }
 
 TEST_F(ContainerLife, a_task_fails_if_its_process_has_ended_and_the_engine_stays_away) {
-    ContainerTask task{root.path()};
     const TaskHandle handle = driver()->start(task.spec, {}).value().handle;
     engine.stop();
     // No process has this PID and this start time.
@@ -234,7 +219,6 @@ TEST_F(ContainerLife, a_task_fails_if_its_process_has_ended_and_the_engine_stays
     auto options = docker_options_of({{"endpoint", socket}}).value();
     options.containers.exit_timeout = {};
     Docker docker{options};
-    ExitCatcher exits;
     ASSERT_TRUE(docker.recover(handle, exits.callback()));
     EXPECT_TRUE(exits.wait().error.starts_with("the container has ended"));
 }
@@ -256,11 +240,11 @@ TEST_F(ContainerLife, the_api_version_is_negotiated_and_again_after_an_upgrade) 
     const auto docker = driver();
     for (const bool upgrades : {false, true}) {
         is_upgraded = upgrades;
-        ContainerTask task{root.path()};
-        task.spec.config["mac_address"] = "02:00:00:00:00:07";
-        const auto started = docker->start(task.spec, {});
+        ContainerTask one{root.path()};
+        one.spec.config["mac_address"] = "02:00:00:00:00:07";
+        const auto started = docker->start(one.spec, {});
         ASSERT_TRUE(started.has_value()) << started.error().message;
-        const ConfigValue body = engine.container(task.container()).order;
+        const ConfigValue body = engine.container(one.container()).order;
         EXPECT_EQ(text_in(body, {"NetworkingConfig", "EndpointsConfig", "default", "MacAddress"}),
                   "02:00:00:00:00:07");
         EXPECT_EQ(text_in(body, {"MacAddress"}).empty(), upgrades);
@@ -271,8 +255,6 @@ TEST_F(ContainerLife, the_api_version_is_negotiated_and_again_after_an_upgrade) 
 
 TEST_F(ContainerLife, goes_on_when_the_engine_was_away) {
     const auto docker = driver();
-    ContainerTask task{root.path()};
-    ExitCatcher exits;
     ASSERT_TRUE(docker->start(task.spec, exits.callback()).has_value());
     engine.print(task.container(), {false, early, "before\n"});
     EXPECT_TRUE(eventually([&] { return task.output() == "before\n"; }));
@@ -287,8 +269,6 @@ TEST_F(ContainerLife, goes_on_when_the_engine_was_away) {
 
 TEST_F(ContainerLife, a_container_that_somebody_removed_is_a_failure) {
     auto docker = driver();
-    ContainerTask task{root.path()};
-    ExitCatcher exits;
     const auto started = docker->start(task.spec, exits.callback());
     ASSERT_TRUE(started.has_value());
     EXPECT_TRUE(driver()->destroy(started->handle).has_value());
@@ -299,8 +279,6 @@ TEST_F(ContainerLife, a_container_that_somebody_removed_is_a_failure) {
 
 TEST_F(ContainerLife, a_stop_sends_the_signal_and_then_kills) {
     const auto docker = driver();
-    ContainerTask task{root.path()};
-    ExitCatcher exits;
     const auto started = docker->start(task.spec, exits.callback());
     ASSERT_TRUE(started.has_value());
     EXPECT_TRUE(docker->signal(started->handle, "hup").has_value());
@@ -317,13 +295,9 @@ TEST_F(ContainerLife, a_start_that_the_engine_fails_at_is_tried_again_unless_the
         {"runc create failed: context deadline exceeded", true},
         {"exec: \\\"serve\\\": executable file not found in $PATH", false}};
     for (const auto& [message, again] : messages) {
-        engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
-            if (!request.path.ends_with("/start")) return false;
-            reply.end(500, R"({"message":")" + message + R"("})");
-            return true;
-        };
-        ContainerTask task{root.path()};
-        const auto started = docker->start(task.spec, {});
+        engine.answer_with("/start", 500, R"({"message":")" + message + R"("})");
+        ContainerTask one{root.path()};
+        const auto started = docker->start(one.spec, {});
         ASSERT_FALSE(started.has_value());
         EXPECT_EQ(is_recoverable(started.error()), again) << started.error().message;
         EXPECT_EQ(engine.container_count(), 0U) << "what did not start is gone";
@@ -331,12 +305,7 @@ TEST_F(ContainerLife, a_start_that_the_engine_fails_at_is_tried_again_unless_the
 }
 
 TEST_F(ContainerLife, a_response_that_is_not_json_is_an_error) {
-    engine.on_request = [](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
-        if (request.path != "/containers/create") return false;
-        reply.end(201, "<html>");
-        return true;
-    };
-    ContainerTask task{root.path()};
+    engine.answer_with("/containers/create", 201, "<html>");
     const auto started = driver()->start(task.spec, {});
     ASSERT_FALSE(started.has_value());
     EXPECT_NE(started.error().message.find("is not JSON"), std::string::npos);
@@ -347,7 +316,6 @@ TEST_F(ContainerLife, a_runtime_that_starts_late_is_detected) {
     const auto docker = driver();
     using Health = DriverFingerprint::Health;
     EXPECT_EQ(docker->fingerprint().health, Health::undetected);
-    ContainerTask task{root.path()};
     const auto started = docker->start(task.spec, {});
     ASSERT_FALSE(started.has_value());
     EXPECT_TRUE(is_recoverable(started.error())) << started.error().message;
@@ -363,11 +331,7 @@ TEST_F(ContainerLife, dangling_containers_are_removed_on_an_idle_node) {
     const auto dangling = Config{{"period", "50ms"}, {"creation_grace", "0s"}};
     const auto docker = driver({{"gc", Config{{"dangling_containers", dangling}}}});
     docker->serve_node("this-node");
-    engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
-        if (request.path != "/containers/json") return false;
-        reply.end(200, R"([{"Id":"stranger","Created":1}])");
-        return true;
-    };
+    engine.answer_with("/containers/json", 200, R"([{"Id":"stranger","Created":1}])");
     EXPECT_TRUE(eventually([&] { return engine.count("DELETE", "/containers/stranger") > 0; }));
 }
 
@@ -375,11 +339,7 @@ TEST_F(ContainerLife, dangling_containers_are_removed_on_an_idle_node) {
 TEST_F(ContainerLife, the_first_sweep_waits_for_the_grace_period) {
     constexpr auto grace = std::chrono::milliseconds{400};
     const auto dangling = Config{{"period", "20ms"}, {"creation_grace", "400ms"}};
-    engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
-        if (request.path != "/containers/json") return false;
-        reply.end(200, R"([{"Id":"stranger","Created":1}])");
-        return true;
-    };
+    engine.answer_with("/containers/json", 200, R"([{"Id":"stranger","Created":1}])");
     const auto began = std::chrono::steady_clock::now();
     const auto docker = driver({{"gc", Config{{"dangling_containers", dangling}}}});
     docker->serve_node("this-node");
@@ -389,8 +349,6 @@ TEST_F(ContainerLife, the_first_sweep_waits_for_the_grace_period) {
 
 TEST_F(ContainerLife, an_attempt_is_found_before_anything_is_prepared_for_it) {
     const auto docker = driver();
-    ContainerTask task{root.path()};
-    ExitCatcher exits;
     const auto none = docker->attach(task.spec, exits.callback());
     ASSERT_TRUE(none.has_value()) << none.error().message;
     EXPECT_FALSE(none->has_value());
@@ -407,14 +365,10 @@ TEST_F(ContainerLife, an_attempt_is_found_before_anything_is_prepared_for_it) {
 TEST_F(ContainerLife, dangling_containers_are_removed) {
     const auto dangling = Config{{"period", "50ms"}, {"creation_grace", "0s"}};
     const auto docker = driver({{"gc", Config{{"dangling_containers", dangling}}}});
-    ContainerTask task{root.path()};
     ASSERT_TRUE(docker->start(task.spec, {}).has_value());
-    engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
-        if (request.path != "/containers/json") return false;
-        const std::string id = engine.container(task.container()).id;
-        reply.end(200, R"([{"Id":"stranger","Created":1},{"Id":")" + id + R"(","Created":1}])");
-        return true;
-    };
+    const std::string id = engine.container(task.container()).id;
+    engine.answer_with("/containers/json", 200,
+                       R"([{"Id":"stranger","Created":1},{"Id":")" + id + R"(","Created":1}])");
     EXPECT_TRUE(eventually([&] { return engine.count("DELETE", "/containers/stranger") > 0; }));
     EXPECT_EQ(engine.container_count(), 1U);
 }

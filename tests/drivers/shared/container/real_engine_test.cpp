@@ -6,6 +6,7 @@
 
 #include "drivers/docker/network_joiner.hpp"
 #include "drivers/shared/cgroup/cgroup.hpp"
+#include "tests/drivers/listener.hpp"
 #include "tests/drivers/shared/container/container_task.hpp"
 
 namespace drover::drivers {
@@ -176,51 +177,27 @@ TEST_P(RealContainers, keep_off_the_cores_that_another_has_reserved) {
     EXPECT_TRUE(eventually(may_use_core));
 }
 
-struct Heard {
-    std::mutex mutex;
-    std::string output;
-    std::optional<int> code;
-
-    [[nodiscard]] ExecReceiver receiver() {
-        return {[this](std::string_view bytes, bool) {
-                    const std::lock_guard lock{mutex};
-                    output += bytes;
-                },
-                [this](const Result<int>& ended) {
-                    const std::lock_guard lock{mutex};
-                    code = ended.value_or(-1);
-                }};
-    }
-    [[nodiscard]] bool has_ended() {
-        return eventually([this] {
-            const std::lock_guard lock{mutex};
-            return code.has_value();
-        });
-    }
-};
-
 TEST_P(RealContainers, support_alloc_exec) {
     const auto one = task("sleep 1000");
     const Running running{*driver, one->spec, exits};
-    Heard heard;
+    const Listener heard;
     auto session =
         driver->exec(running.handle, {{"sh", "-c", "cat; exit 7"}, false}, heard.receiver());
     ASSERT_TRUE(session.has_value()) << session.error().message;
     (*session)->write("hello");
     (*session)->close_input();
-    EXPECT_TRUE(heard.has_ended());
-    EXPECT_EQ(heard.output, "hello");
-    EXPECT_EQ(heard.code, 7);
+    EXPECT_EQ(heard.end().value_or(-1), 7);
+    EXPECT_EQ(heard.output(), "hello");
 
-    Heard shown;
+    const Listener shown;
     // Podman applies a new size after it has answered the request.
     const char* script = "read x; until stty size | grep '33 99'; do usleep 10000; done";
     session = driver->exec(running.handle, {{"sh", "-c", script}, true}, shown.receiver());
     ASSERT_TRUE(session.has_value()) << session.error().message;
     (*session)->resize(33, 99);
     (*session)->write("\n");
-    EXPECT_TRUE(shown.has_ended());
-    EXPECT_NE(shown.output.find("33 99"), std::string::npos) << shown.output;
+    EXPECT_TRUE(shown.end());
+    EXPECT_NE(shown.output().find("33 99"), std::string::npos) << shown.output();
 }
 
 TEST_P(RealContainers, join_the_network_of_their_allocation) {
@@ -321,13 +298,13 @@ TEST_P(RealContainers, are_reached_over_tls_with_a_certificate_only) {
         Docker docker{*docker_options_of(options)};
         const auto one = task("sleep 1000");
         const Running running{docker, one->spec, exits};
-        Heard heard;
+        const Listener heard;
         auto session = docker.exec(running.handle, {{"wc", "-c"}, false}, heard.receiver());
         ASSERT_TRUE(session.has_value()) << session.error().message;
         (*session)->write(std::string(3'000'000, 'x'));
         (*session)->close_input();
-        EXPECT_TRUE(heard.has_ended());
-        EXPECT_EQ(heard.output, "3000000\n");
+        EXPECT_TRUE(heard.end());
+        EXPECT_EQ(heard.output(), "3000000\n");
         options["tls"] = Config{{"ca", text_in(options, {"tls", "ca"})}};
         EXPECT_EQ(Docker{*docker_options_of(options)}.fingerprint().health,
                   DriverFingerprint::Health::undetected);
