@@ -25,6 +25,15 @@ template <class Part = std::string_view>
     return parts;
 }
 
+// Cuts `text` at the first `mark`, and returns the part after the mark.
+[[nodiscard]] inline std::string cut_off(std::string& text, char mark) {
+    const std::size_t at = text.find(mark);
+    if (at == std::string::npos) return {};
+    std::string rest = text.substr(at + 1);
+    text.resize(at);
+    return rest;
+}
+
 template <class Parts = std::initializer_list<std::string_view>>
 [[nodiscard]] std::string joined(const Parts& parts, std::string_view separator,
                                  EmptyParts empty = EmptyParts::keep) {
