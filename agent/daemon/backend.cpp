@@ -71,14 +71,12 @@ AgentFacts AgentBackend::facts() const {
     ServerHost* const server = parts_.server;
     AgentFacts facts;
     if (config().client.enabled) facts.node_id = parts_.node_id.text();
-    facts.http_address = parts_.addresses.current().http.advertised;
     facts.client_healthy = client && client->registered();
     if (client) facts.client_problem = client->health_problem().value_or("");
     if (!server) return facts;
     facts.server_id = Uuid::from_raw(parts_.addresses.self()->id())->text();
     facts.server_healthy = server->peers().leader() != 0;
     facts.server_problem = server->health_problem().value_or("");
-    facts.log_syncs = server->storage().log_syncs();
     schema::MemberList list = server->members();
     if (list.members().empty()) {  // the server is not in a cluster yet
         auto& own = *list.add_members();

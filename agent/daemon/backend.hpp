@@ -1,5 +1,5 @@
-// Implements the interfaces through which the HTTP API uses the agent, by passing each call to the
-// part that owns its subject. The API finds the further interfaces by casting its Backend.
+// Implements the interface through which the HTTP API uses the agent, by passing each call to the
+// part that owns its subject.
 #pragma once
 
 #include <functional>
@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "agent/api/http/agent_operations.hpp"
 #include "agent/api/http/backend.hpp"
 #include "agent/daemon/live_config.hpp"
 #include "agent/daemon/local_client.hpp"
@@ -21,11 +20,7 @@ namespace drover::agent {
 
 // A response may reach the API after the HTTP port has closed, so the backend is destroyed only
 // after the server and the RPC port.
-class AgentBackend final : public Backend,
-                           public AgentOperations,
-                           public TaskOperations,
-                           public GossipKeyManager,
-                           public Inspectable {
+class AgentBackend final : public Backend {
 public:
     struct Parts {
         Uuid node_id;

@@ -4,7 +4,6 @@
 #include <thread>
 #include <utility>
 
-#include "agent/api/http/agent_operations.hpp"
 #include "agent/daemon/mint.hpp"
 #include "agent/log/log.hpp"
 #include "agent/server/membership/gossip_rotation.hpp"

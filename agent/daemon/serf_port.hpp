@@ -43,7 +43,7 @@ public:
 
     // ---- for any thread, after open()
 
-    // These three implement the functions of Backend, AgentOperations and GossipKeyManager.
+    // These three implement the functions of Backend.
     [[nodiscard]] Result<JoinOutcome> join_servers(const std::vector<std::string>& configured);
     bool spread_force_leave(const std::string& name, bool prunes);
     [[nodiscard]] Result<GossipKeyReport> apply_key_request(const GossipKeyRequest& key_request);

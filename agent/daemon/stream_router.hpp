@@ -36,7 +36,7 @@ public:
     void serve(const std::string& opening, io::Stream stream);
     [[nodiscard]] StreamAuthorizer& access() { return service_->access(); }
 
-    // These three implement the functions of Backend and TaskOperations.
+    // These three implement the functions of Backend.
     std::unique_ptr<FileStream> read_files(const Uuid& node, FileRequest request,
                                            FileReceiver receiver);
     std::unique_ptr<FileStream> execute(const Uuid& node, const TaskRequest& task_request,

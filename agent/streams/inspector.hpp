@@ -2,7 +2,6 @@
 // and forwards debug requests to other agents.
 #pragma once
 
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <string>
@@ -66,11 +65,6 @@ public:
 
     // After this call the agent may destroy its server and its client.
     virtual void stop() = 0;
-};
-
-// Gives access to a backend's inspector. The pointer is set just before the HTTP API starts.
-struct Inspectable {
-    std::atomic<Inspector*> inspector{nullptr};
 };
 
 }  // namespace drover::agent

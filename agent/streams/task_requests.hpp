@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <string>
 
 #include "agent/streams/exec_stream.hpp"
@@ -44,22 +43,6 @@ struct TaskRequest {
     std::string token{};  // the caller's ACL token
     LogSearch search{};
     std::string region{};  // empty means this agent's region
-};
-
-// The part of the backend that sends task requests and exec sessions to any node of the cluster.
-class TaskOperations {
-public:
-    TaskOperations() = default;
-    TaskOperations(const TaskOperations&) = delete;
-    TaskOperations& operator=(const TaskOperations&) = delete;
-    virtual ~TaskOperations() = default;
-
-    // Executes the request on `node`, which holds the allocation and may be this agent. The
-    // receiver gets the JSON result, if the request has one, and then on_end.
-    virtual std::unique_ptr<FileStream> execute(const Uuid& node, TaskRequest request,
-                                                FileReceiver receiver) = 0;
-    virtual std::unique_ptr<ExecStream> run(const Uuid& node, ExecRequest request,
-                                            CommandReceiver receiver) = 0;
 };
 
 }  // namespace drover::agent

@@ -143,15 +143,12 @@ private:
     }
 
     void run(ExecTarget exec_target) {
-        auto* const operations = dynamic_cast<TaskOperations*>(&exchange_->backend());
-        if (operations == nullptr)
-            return refuse({Errc::unsupported, "this agent cannot reach any task"});
         CommandReceiver receiver;
         receiver.on_output = [self = shared_from_this()](CommandOutput output) {
             self->output_.add(std::move(output));
         };
         receiver.on_writable = [self = shared_from_this()] { self->input_.resume(); };
-        auto command = operations->run(exec_target.node, std::move(exec_target.exec_request),
+        auto command = exchange_->backend().run(exec_target.node, std::move(exec_target.exec_request),
                                        std::move(receiver));
         {
             const std::lock_guard lock{mutex_};

@@ -177,14 +177,12 @@ namespace {
 
 void forward_task_request(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request,
                           FileForm form) {
-    auto* const operations = dynamic_cast<TaskOperations*>(&exchange->backend());
-    if (operations == nullptr) return exchange->fail(500, "this agent cannot reach any task");
     task_request.token = exchange->token();
     task_request.region = exchange->other_region();
     std::make_shared<FileAnswer>(exchange, form)
         ->start(
             [&](FileReceiver receiver) {
-                return operations->execute(node, std::move(task_request), std::move(receiver));
+                return exchange->backend().execute(node, std::move(task_request), std::move(receiver));
             },
             false);
 }

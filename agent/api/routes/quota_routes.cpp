@@ -1,5 +1,4 @@
 // The routes of quotas and their usage.
-#include "agent/api/http/agent_operations.hpp"
 #include "agent/api/json/known_keys.hpp"
 #include "agent/api/json/quotas.hpp"
 #include "agent/api/routes/routes.hpp"

@@ -25,7 +25,6 @@ namespace drover::agent {
 [[nodiscard]] Routes evaluation_routes();
 [[nodiscard]] Routes event_routes();
 [[nodiscard]] Routes file_routes();
-[[nodiscard]] Routes force_leave_routes();
 [[nodiscard]] Routes fuzzy_search_routes();
 [[nodiscard]] Routes gossip_keyring_routes();
 [[nodiscard]] Routes host_volume_routes();
@@ -35,11 +34,11 @@ namespace drover::agent {
 [[nodiscard]] Routes job_routes();
 [[nodiscard]] Routes job_status_routes();
 [[nodiscard]] Routes job_version_routes();
-[[nodiscard]] Routes join_routes();
 [[nodiscard]] Routes keyring_routes();
 [[nodiscard]] Routes launch_routes();
 [[nodiscard]] Routes log_search_routes();
 [[nodiscard]] Routes login_routes();
+[[nodiscard]] Routes membership_routes();
 [[nodiscard]] Routes namespace_routes();
 [[nodiscard]] Routes node_pool_routes();
 [[nodiscard]] Routes object_routes();
@@ -48,7 +47,6 @@ namespace drover::agent {
 [[nodiscard]] Routes rebalance_routes();
 [[nodiscard]] Routes region_routes();
 [[nodiscard]] Routes rejected_routes();
-[[nodiscard]] Routes reload_routes();
 [[nodiscard]] Routes scaling_routes();
 [[nodiscard]] Routes scheduler_routes();
 [[nodiscard]] Routes search_routes();
@@ -67,13 +65,11 @@ inline constexpr std::array route_subjects{
     absent_routes,      acl_routes,         acl_token_routes,    agent_part_routes,
     agent_routes,       agent_self_routes,  autopilot_routes,    client_routes,
     command_routes,     csi_routes,         evaluation_routes,   event_routes,
-    file_routes,        force_leave_routes, fuzzy_search_routes, gossip_keyring_routes,
+    file_routes,        fuzzy_search_routes, gossip_keyring_routes,
     host_volume_routes, identity_routes,    inspection_routes,   job_restart_routes,
-    job_routes,         job_status_routes,  job_version_routes,  join_routes,
-    keyring_routes,     launch_routes,      log_search_routes,   login_routes,
-    namespace_routes,   node_pool_routes,   object_routes,       openapi_routes,
+    job_routes,         job_status_routes,  job_version_routes,  keyring_routes,     launch_routes,      log_search_routes,   login_routes, membership_routes, namespace_routes,   node_pool_routes,   object_routes,       openapi_routes,
     quota_routes,       rebalance_routes,   region_routes,       rejected_routes,
-    reload_routes,      scaling_routes,     scheduler_routes,    search_routes,
+    scaling_routes,     scheduler_routes,    search_routes,
     service_routes,     snapshot_routes,    status_routes,       task_routes,
     ui_routes,          upgrade_routes,     variable_routes,     view_routes,
     volume_routes,      what_if_routes};

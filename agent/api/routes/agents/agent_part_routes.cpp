@@ -1,5 +1,5 @@
-// /v1/agent/servers and /v1/agent/schedulers: read and change a running agent's server list and
-// scheduler workers.
+// /v1/agent/servers, /v1/agent/schedulers and /v1/agent/reload: read and change a running agent's
+// server list, scheduler workers and configuration.
 #include <algorithm>
 #include <thread>
 
@@ -108,6 +108,25 @@ void on_servers_only(const ExchangePtr& exchange) {
     });
 }
 
+// Reloads the configuration, like SIGHUP.
+void reload_agent(const ExchangePtr& exchange) {
+    exchange->require_even_without_leader("agent:write", [](Exchange& one) {
+        const auto reload = [self = one.shared_from_this()] {
+            const auto done = self->backend().reload();
+            // The detailed error is not returned, because it quotes the file, which no token may
+            // read.
+            if (!done)
+                return self->fail(500,
+                                  "the configuration has an error, and no setting has changed; "
+                                  "the agent's log and `drover config validate` name it");
+            self->answer_empty();
+        };
+        if (!one.backend().offer(reload))
+            one.fail(429,
+                     "too many requests of this kind are queued on this agent; try again later");
+    });
+}
+
 }  // namespace
 
 Routes agent_part_routes() {
@@ -119,6 +138,7 @@ Routes agent_part_routes() {
          "agent:read"},
         {on_write, "/v1/agent/schedulers/config", on_servers_only<set_worker_config>, "agent:write",
          free_form, large_body()},
+        {on_write, "/v1/agent/reload", reload_agent, "agent:write", no_content},
     };
 }
 

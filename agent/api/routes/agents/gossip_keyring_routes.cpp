@@ -25,9 +25,8 @@ std::string gossip_key_in(const schema::JsonValue& body) {
     return {};
 }
 
-void answer_gossip_key_request(const Exchange& exchange, GossipKeyManager& manager,
-                               const GossipKeyRequest& key_request) {
-    const auto report = manager.apply_key_request(key_request);
+void answer_gossip_key_request(const Exchange& exchange, const GossipKeyRequest& key_request) {
+    const auto report = exchange.backend().apply_key_request(key_request);
     if (!report) {
         return exchange.fail(report.error().code == Errc::invalid_argument ? 400 : 500,
                              report.error().message);
@@ -40,8 +39,7 @@ void answer_gossip_key_request(const Exchange& exchange, GossipKeyManager& manag
 }
 
 void accept_gossip_key_request(Exchange& exchange, GossipKeyRequest::Verb verb) {
-    auto* const manager = dynamic_cast<GossipKeyManager*>(&exchange.backend());
-    if (manager == nullptr || !exchange.backend().config().server.enabled) {
+    if (!exchange.backend().config().server.enabled) {
         return exchange.fail(501,
                              "this agent is not a server, and only servers have gossip keys: send "
                              "the request to a server");
@@ -54,8 +52,8 @@ void accept_gossip_key_request(Exchange& exchange, GossipKeyRequest::Verb verb) 
         if (key_request.key.empty()) return exchange.fail(400, "Key is missing: give it in base64");
     }
     const bool taken =
-        manager->offer_serf_work([self = exchange.shared_from_this(), manager, key_request] {
-            answer_gossip_key_request(*self, *manager, key_request);
+        exchange.backend().offer_serf_work([self = exchange.shared_from_this(), key_request] {
+            answer_gossip_key_request(*self, key_request);
         });
     if (!taken) exchange.fail(429, "this server is busy; try again in a few seconds");
 }

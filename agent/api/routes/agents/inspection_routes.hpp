@@ -8,7 +8,7 @@ namespace drover::agent {
 
 // The inspector is always set, because the agent starts it before the API.
 [[nodiscard]] inline Inspector& inspector_of(const Exchange& exchange) {
-    return *dynamic_cast<Inspectable&>(exchange.backend()).inspector;
+    return *exchange.backend().inspector;
 }
 
 // Responds with 404 and the text `unknown` if a server reports that the node does not exist.

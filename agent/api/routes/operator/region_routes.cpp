@@ -3,7 +3,6 @@
 #include <set>
 #include <sstream>
 
-#include "agent/api/http/agent_operations.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/schema/federation.pb.h"
 #include "engine/schema/json.hpp"
