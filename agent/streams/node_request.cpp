@@ -44,46 +44,53 @@ FileRequest read(const wire::ReadFile& message) {
     return request;
 }
 
-// Decodes a request that reads or changes a task's schedule state. Returns nullopt for any other
-// request.
-std::optional<TaskRequest> read_schedule_request(const Uuid& allocation,
-                                                 const wire::NodeRequest& message) {
-    if (message.has_tell_hours())
-        return TaskRequest{allocation, TaskRequest::Kind::tell_hours, message.tell_hours().task()};
-    if (!message.has_change_hours()) return std::nullopt;
-    TaskRequest operation{allocation, TaskRequest::Kind::change_hours,
-                          message.change_hours().task()};
-    switch (message.change_hours().wish()) {
-        case wire::ChangeHours::PAUSE:
-            operation.hours = TaskRequest::ScheduleOverride::pause;
-            return operation;
-        case wire::ChangeHours::RUN:
-            operation.hours = TaskRequest::ScheduleOverride::run;
-            return operation;
-        case wire::ChangeHours::SCHEDULED:
-            operation.hours = TaskRequest::ScheduleOverride::scheduled;
-            return operation;
-        default:  // a value from a later release
-            return std::nullopt;
-    }
-}
-
-// Decodes a request for a task's past output or usage. Returns nullopt for any other request.
-std::optional<TaskRequest> read_history_request(const Uuid& allocation,
-                                                const wire::NodeRequest& message) {
+// Returns nullopt for any other kind of request.
+std::optional<TaskRequest> read_task_request(const Uuid& allocation,
+                                             const wire::NodeRequest& message) {
     using Kind = TaskRequest::Kind;
+    if (message.has_restart_tasks()) {
+        const auto& restart = message.restart_tasks();
+        return TaskRequest{allocation, Kind::restart, restart.task(), restart.all_tasks()};
+    }
+    if (message.has_signal_tasks()) {
+        const auto& signal = message.signal_tasks();
+        return TaskRequest{allocation, Kind::signal, signal.task(), false, signal.signal()};
+    }
+    if (message.has_tell_hours())
+        return TaskRequest{allocation, Kind::tell_hours, message.tell_hours().task()};
+    // A wish that is not valid comes from a later release.
+    if (const auto& change = message.change_hours();
+        message.has_change_hours() && wire::ChangeHours::Wish_IsValid(change.wish())) {
+        return TaskRequest{.allocation = allocation,
+                           .kind = Kind::change_hours,
+                           .task = change.task(),
+                           .hours = static_cast<TaskRequest::ScheduleOverride>(change.wish())};
+    }
     if (message.has_usage_history()) {
         const wire::MeasureUse& usage = message.usage_history();
         return usage.of_node() ? TaskRequest{{}, Kind::node_usage}
                                : TaskRequest{allocation, Kind::allocation_usage, usage.task()};
     }
-    if (!message.has_search_log()) return std::nullopt;
-    const wire::SearchLog& log = message.search_log();
-    return TaskRequest{.allocation = allocation,
-                       .kind = Kind::search_log,
-                       .task = log.task(),
-                       .search = {log.is_stderr(), log.is_regex(), log.pattern(), log.before(),
-                                  log.limit(), log.context()}};
+    if (message.has_search_log()) {
+        const wire::SearchLog& log = message.search_log();
+        return TaskRequest{.allocation = allocation,
+                           .kind = Kind::search_log,
+                           .task = log.task(),
+                           .search = {log.is_stderr(), log.is_regex(), log.pattern(), log.before(),
+                                      log.limit(), log.context()}};
+    }
+    if (message.has_tell_checks()) return TaskRequest{allocation, Kind::tell_checks};
+    if (message.has_measure_use()) {
+        const wire::MeasureUse& use = message.measure_use();
+        return TaskRequest{allocation, use.of_node() ? Kind::measure_node : Kind::measure_allocation, use.task()};
+    }
+    if (message.has_collect_garbage()) {
+        const bool of_node = message.collect_garbage().of_node();
+        return TaskRequest{allocation, of_node ? Kind::collect_node : Kind::collect_allocation};
+    }
+    if (!message.has_tell_identity()) return std::nullopt;
+    const bool renews = message.tell_identity().renews();
+    return TaskRequest{allocation, renews ? Kind::renew_identity : Kind::tell_identity};
 }
 
 void write_search(const TaskRequest& operation, wire::SearchLog& out) {
@@ -229,47 +236,8 @@ std::optional<NodeRequest> read_opening(const std::string& bytes) {
     request.region = other.for_region().region();
     request.inner_opening = other.for_region().opening();
     if (!allocation || request.inspection) return request;
-    if (other.has_restart_tasks()) {
-        const auto& message = other.restart_tasks();
-        request.operation = TaskRequest{
-            *allocation, TaskRequest::Kind::restart, message.task(), message.all_tasks(), {}};
-        return request;
-    }
-    if (other.has_signal_tasks()) {
-        const auto& message = other.signal_tasks();
-        request.operation = TaskRequest{*allocation, TaskRequest::Kind::signal, message.task(),
-                                        false, message.signal()};
-        return request;
-    }
-    for (const auto decode : {read_schedule_request, read_history_request}) {
-        request.operation = decode(*allocation, other);
-        if (request.operation) return request;
-    }
-    if (other.has_tell_checks()) {
-        request.operation = TaskRequest{*allocation, TaskRequest::Kind::tell_checks};
-        return request;
-    }
-    if (other.has_measure_use()) {
-        const auto& message = other.measure_use();
-        request.operation = TaskRequest{*allocation,
-                                        message.of_node() ? TaskRequest::Kind::measure_node
-                                                          : TaskRequest::Kind::measure_allocation,
-                                        message.task()};
-        return request;
-    }
-    if (other.has_collect_garbage()) {
-        const bool of_node = other.collect_garbage().of_node();
-        request.operation =
-            TaskRequest{*allocation, of_node ? TaskRequest::Kind::collect_node
-                                             : TaskRequest::Kind::collect_allocation};
-        return request;
-    }
-    if (other.has_tell_identity()) {
-        const bool renews = other.tell_identity().renews();
-        request.operation = TaskRequest{*allocation, renews ? TaskRequest::Kind::renew_identity
-                                                            : TaskRequest::Kind::tell_identity};
-        return request;
-    }
+    request.operation = read_task_request(*allocation, other);
+    if (request.operation) return request;
     if (other.has_run_command()) {
         const auto& message = other.run_command();
         request.command = ExecRequest{*allocation,

@@ -3,8 +3,10 @@
 #include <atomic>
 #include <mutex>
 
+#include "agent/streams/required_capabilities.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/schema/json/json_text.hpp"
+#include "engine/views/feeds.hpp"
 #include "io/runtime/background.hpp"
 
 namespace drover::agent {
@@ -13,21 +15,12 @@ namespace {
 using schema::JsonValue;
 using Wanted = FileRequest::Wanted;
 
-unsigned status_of_file_error(Errc code) {
-    switch (code) {
-        case Errc::invalid_argument:
-            return 400;
-        case Errc::permission_denied:
-            return 403;
-        case Errc::not_found:
-            return 404;
-        case Errc::conflict:
-            return 409;
-        case Errc::overloaded:
-            return 429;
-        default:
-            return 500;
-    }
+FileForm form_of(TaskRequest::Kind kind) {
+    using enum TaskRequest::Kind;
+    if (kind == collect_node || kind == collect_allocation) return FileForm::empty;
+    const bool has_no_result =
+        kind == restart || kind == signal || kind == change_hours || kind == abandon_cluster;
+    return has_no_result ? FileForm::done : FileForm::result;
 }
 
 std::string frame(const FileChunk& chunk) {
@@ -109,7 +102,7 @@ private:
             error.code == Errc::not_found && error.message.starts_with("cannot find ");
         if (lacks_file && exchange_->request().path.starts_with("/v1/client/fs/stream/"))
             return 400;
-        return status_of_file_error(error.code);
+        return error.code == Errc::conflict ? 409 : views::status_of(error);
     }
 
     void answer_result() const {
@@ -173,10 +166,8 @@ void answer_with_files(const ExchangePtr& exchange, const Uuid& node, FileReques
             waits);
 }
 
-namespace {
-
-void forward_task_request(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request,
-                          FileForm form) {
+void answer_task_request(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request) {
+    const FileForm form = form_of(task_request.kind);
     task_request.token = exchange->token();
     task_request.region = exchange->other_region();
     std::make_shared<FileAnswer>(exchange, form)
@@ -187,17 +178,14 @@ void forward_task_request(const ExchangePtr& exchange, const Uuid& node, TaskReq
             false);
 }
 
-}  // namespace
-
-void answer_when_done(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request) {
-    const bool is_silent = task_request.kind == TaskRequest::Kind::collect_node ||
-                           task_request.kind == TaskRequest::Kind::collect_allocation;
-    forward_task_request(exchange, node, std::move(task_request),
-                         is_silent ? FileForm::empty : FileForm::done);
-}
-
-void answer_with_result(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request) {
-    forward_task_request(exchange, node, std::move(task_request), FileForm::result);
+void ask_node_of_allocation(const ExchangePtr& exchange, const TaskRequest& task_request) {
+    const Uuid& id = task_request.allocation;
+    exchange->ask(exchange->allocation_request(id, required_capability(task_request)),
+                  [exchange, task_request](Exchange&, const schema::Response& response) {
+                      const auto node = Uuid::from_raw(response.allocation().node_id());
+                      if (node) return answer_task_request(exchange, *node, task_request);
+                      exchange->fail(404, "Unknown allocation \"" + task_request.allocation.text() + "\"");
+                  });
 }
 
 }  // namespace drover::agent

@@ -17,11 +17,11 @@ enum class FileForm : std::uint8_t {
     empty,   // no content; completion is reported with an empty body
 };
 
-// Sends the request to the node, and responds when the node has completed it.
-void answer_when_done(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request);
-
-// Sends the request to the node, and responds with the JSON value that the node returns.
-void answer_with_result(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request);
+// Sends the request to the node, and responds when the node has completed it: with its JSON result,
+// if that kind of request has one.
+void answer_task_request(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request);
+// The same for the node that holds the request's allocation, once the servers have allowed it.
+void ask_node_of_allocation(const ExchangePtr& exchange, const TaskRequest& task_request);
 
 void answer_with_files(const ExchangePtr& exchange, const Uuid& node, FileRequest request,
                        FileForm form);

@@ -36,7 +36,6 @@ namespace drover::agent {
 [[nodiscard]] Routes job_version_routes();
 [[nodiscard]] Routes keyring_routes();
 [[nodiscard]] Routes launch_routes();
-[[nodiscard]] Routes log_search_routes();
 [[nodiscard]] Routes login_routes();
 [[nodiscard]] Routes membership_routes();
 [[nodiscard]] Routes namespace_routes();
@@ -67,7 +66,7 @@ inline constexpr std::array route_subjects{
     command_routes,     csi_routes,         evaluation_routes,   event_routes,
     file_routes,        fuzzy_search_routes, gossip_keyring_routes,
     host_volume_routes, identity_routes,    inspection_routes,   job_restart_routes,
-    job_routes,         job_status_routes,  job_version_routes,  keyring_routes,     launch_routes,      log_search_routes,   login_routes, membership_routes, namespace_routes,   node_pool_routes,   object_routes,       openapi_routes,
+    job_routes,         job_status_routes,  job_version_routes,  keyring_routes,     launch_routes,      login_routes, membership_routes, namespace_routes,   node_pool_routes,   object_routes,       openapi_routes,
     quota_routes,       rebalance_routes,   region_routes,       rejected_routes,
     scaling_routes,     scheduler_routes,    search_routes,
     service_routes,     snapshot_routes,    status_routes,       task_routes,

@@ -113,7 +113,7 @@ void ask_for_node_identity(const ExchangePtr& exchange) {
             if (named.empty()) return one.fail(400, "No local Node and node_id not provided");
             const auto node = Uuid::from_text(named);
             if (!node) return one.fail(404, "Unknown node " + drover::quoted(named));
-            answer_with_result(one.shared_from_this(), *node, task_request);
+            answer_task_request(one.shared_from_this(), *node, task_request);
         });
 }
 

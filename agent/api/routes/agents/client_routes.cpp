@@ -9,13 +9,6 @@ namespace {
 
 using Kind = TaskRequest::Kind;
 
-// What is asked has a result; collecting garbage only ends.
-void answer(const ExchangePtr& exchange, const Uuid& node, const TaskRequest& wish) {
-    const bool collects = wish.kind == Kind::collect_node || wish.kind == Kind::collect_allocation;
-    if (collects) return answer_when_done(exchange, node, wish);
-    answer_with_result(exchange, node, wish);
-}
-
 // Of the node that is named, or of the agent's own.
 template <Kind kind>
 void ask_node(const ExchangePtr& exchange) {
@@ -28,7 +21,7 @@ void ask_node(const ExchangePtr& exchange) {
     const TaskRequest wish{{}, kind};
     exchange->require(required_capability(wish), [exchange, id = *node, wish](Exchange&) {
         unless_node_is_unknown(exchange, id, "Unknown node " + id.text(),
-                               [exchange, id, wish] { answer(exchange, id, wish); });
+                               [exchange, id, wish] { answer_task_request(exchange, id, wish); });
     });
 }
 
@@ -42,7 +35,7 @@ void abandon_cluster(const ExchangePtr& exchange) {
         return exchange->fail(400, "node_id names another node; ask that node's own agent");
     const TaskRequest wish{{}, Kind::abandon_cluster};
     exchange->require(required_capability(wish), [exchange, id = *node, wish](Exchange&) {
-        answer_when_done(exchange, id, wish);
+        answer_task_request(exchange, id, wish);
     });
 }
 
@@ -53,12 +46,7 @@ void ask_allocation(const ExchangePtr& exchange, const std::string& text) {
     TaskRequest wish{*id, kind};
     if (kind != Kind::collect_allocation && kind != Kind::tell_checks)
         wish.task = exchange->text("task");
-    exchange->ask(exchange->allocation_request(*id, required_capability(wish)),
-                  [exchange, wish](Exchange&, const schema::Response& response) {
-                      const auto node = Uuid::from_raw(response.allocation().node_id());
-                      if (node) return answer(exchange, *node, wish);
-                      exchange->fail(404, "Unknown allocation \"" + wish.allocation.text() + "\"");
-                  });
+    ask_node_of_allocation(exchange, wish);
 }
 
 }  // namespace

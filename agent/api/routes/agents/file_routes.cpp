@@ -1,8 +1,10 @@
-// The routes for an allocation's files: task logs, the contents of its directory, and the archive
-// of the data that migrates to its replacement.
+// The routes for an allocation's files: task logs and searches in them, the contents of its
+// directory, and the archive of the data that migrates to its replacement.
 #include "agent/api/answers/file_answer.hpp"
+#include "agent/api/http/number_in.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/streams/required_capabilities.hpp"
+#include "engine/base/quoted.hpp"
 
 namespace drover::agent {
 namespace {
@@ -129,6 +131,49 @@ void read_whole(const ExchangePtr& exchange, const std::string& allocation) {
         read_file(exchange, *file_spec, form);
 }
 
+Result<LogSearch> log_search_of(const Exchange& exchange) {
+    const std::string type = exchange.text("type");
+    if (type != "stdout" && type != "stderr")
+        return fail(Errc::invalid_argument, "must provide log type (stdout/stderr)");
+    LogSearch search;
+    search.is_stderr = type == "stderr";
+    search.is_regex = exchange.parameter("regex") != nullptr;
+    if (search.is_regex && exchange.parameter("text") != nullptr)
+        return fail(Errc::invalid_argument, "text and regex exclude each other; leave one out");
+    search.pattern = exchange.text(search.is_regex ? "regex" : "text");
+    search.before = exchange.text("before");
+    for (const auto& [name, target] :
+         {std::pair{"limit", &search.limit}, {"context", &search.context}}) {
+        const std::string* const text = exchange.parameter(name);
+        const auto number = text == nullptr ? *target : number_in<std::uint32_t>(*text);
+        if (!number)
+            return fail(Errc::invalid_argument, std::string{name} + " is " +
+                                                    drover::quoted(exchange.text(name)) +
+                                                    "; write a number of lines");
+        *target = *number;
+    }
+    return search;
+}
+
+void search_task_log(const ExchangePtr& exchange, const std::string& allocation) {
+    const auto id = Uuid::from_text(allocation);
+    if (!id) return exchange->fail(400, "must provide a valid alloc id");
+    const auto search = log_search_of(*exchange);
+    if (!search) return exchange->fail(400, search.error().message);
+    const TaskRequest request{.allocation = *id,
+                              .kind = TaskRequest::Kind::search_log,
+                              .task = exchange->text("task"),
+                              .search = *search};
+    exchange->ask(exchange->allocation_request(*id, required_capability(request)),
+                  [exchange, request](Exchange&, const schema::Response& response) {
+                      const auto node = Uuid::from_raw(response.allocation().node_id());
+                      if (!node || task_in(response.allocation(), request.task) == nullptr)
+                          return exchange->fail(
+                              400, "unknown task name " + drover::quoted(request.task));
+                      answer_task_request(exchange, *node, request);
+                  });
+}
+
 }  // namespace
 
 Routes file_routes() {
@@ -142,6 +187,7 @@ Routes file_routes() {
         {on_get, "/v1/client/fs/stream/{id}", follow_file, "read-fs", raw_bytes},
         {on_get, "/v1/client/allocation/{id}/snapshot", archive_allocation, "management",
          raw_bytes},
+        {on_get, "/v1/client/fs/search/{id}", search_task_log, "read-logs"},
     };
 }
 

@@ -1,7 +1,6 @@
 // The routes that restart, signal or pause the tasks of an allocation.
 #include "agent/api/answers/file_answer.hpp"
 #include "agent/api/routes/routes.hpp"
-#include "agent/streams/required_capabilities.hpp"
 #include "engine/base/quoted.hpp"
 #include "io/os/processes/signals.hpp"
 
@@ -86,13 +85,7 @@ void operate_on_tasks(const ExchangePtr& exchange, const std::string& allocation
     auto task_request = parse(exchange, *body);
     if (!task_request) return;
     task_request->allocation = *id;
-    exchange->ask(
-        exchange->allocation_request(*id, required_capability(*task_request)),
-        [exchange, task_request = *task_request](Exchange&, const schema::Response& response) {
-            const auto node = Uuid::from_raw(response.allocation().node_id());
-            if (node) return answer_when_done(exchange, *node, task_request);
-            exchange->fail(404, "Unknown allocation \"" + task_request.allocation.text() + "\"");
-        });
+    ask_node_of_allocation(exchange, *task_request);
 }
 
 }  // namespace
