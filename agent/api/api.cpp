@@ -1,16 +1,16 @@
 #include "agent/api/api.hpp"
 
-#include <algorithm>
 #include <string_view>
 #include <utility>
 
-#include "agent/api/answers/raw_answer.hpp"
 #include "agent/api/answers/view_sockets.hpp"
 #include "agent/api/http/cors.hpp"
 #include "agent/api/http/request_text.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/api/routing/router.hpp"
 #include "agent/rpc/identity_calls.hpp"
+#include "engine/base/strings.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
 namespace {
@@ -23,14 +23,10 @@ const Router& router() {
 // Without empty parts, "." and "..": what an address that was put together carelessly means.
 std::string cleaned(std::string_view path) {
     std::vector<std::string_view> parts;
-    std::size_t at = 0;
-    while (at < path.size()) {
-        const std::size_t end = std::min(path.find('/', at), path.size());
-        const std::string_view part = path.substr(at, end - at);
-        at = end + 1;
+    for (const std::string_view part : split(path, '/', EmptyParts::skip)) {
         if (part == "..") {
             if (!parts.empty()) parts.pop_back();
-        } else if (!part.empty() && part != ".") {
+        } else if (part != ".") {
             parts.push_back(part);
         }
     }
@@ -41,7 +37,7 @@ std::string cleaned(std::string_view path) {
 }
 
 void dispatch(const ExchangePtr& exchange) {
-    if (is_preflight(exchange->request())) return answer_as_is(*exchange, 204, {}, {});
+    if (is_preflight(exchange->request())) return exchange->responder().respond({204, {}, {}});
     const std::string& path = exchange->request().path;
     // The job's id is empty. A redirect would turn the write into one to the job "scale" or "plan".
     if (path.starts_with("/v1/job//") && !exchange->is_get())
@@ -79,8 +75,7 @@ void authenticate_task(const ExchangePtr& exchange) {
     request->clear_region();
     request->mutable_host_call()->set_name(secrets::token_check_call);
     (void)exchange->backend().ask(std::move(request), [exchange](const server::ResponsePtr& reply) {
-        if (reply->has_failure() &&
-            static_cast<Errc>(reply->failure().code()) == Errc::permission_denied)
+        if (has_failed_with(*reply, Errc::permission_denied))
             return exchange->fail(403, "Forbidden");
         reply->has_failure() ? exchange->fail(*reply) : receive_and_dispatch(exchange);
     });

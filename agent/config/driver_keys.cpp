@@ -5,6 +5,7 @@
 
 #include "drivers/shared/os/host_environment.hpp"
 #include "drivers/shared/plugin/driver_kind.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/hcl/hcl.hpp"
 #include "io/os/processes/user.hpp"
 
@@ -30,14 +31,10 @@ constexpr std::array list_options{allowed_fingerprints, denied_fingerprints, den
                                   denied_users,         checked_drivers,     allowed_drivers,
                                   denied_drivers};
 
-std::vector<std::string> comma_separated(std::string_view rest) {
+std::vector<std::string> comma_separated(std::string_view text) {
     std::vector<std::string> items;
-    while (!rest.empty()) {
-        const std::size_t comma = std::min(rest.find(','), rest.size());
-        std::string_view item = rest.substr(0, comma);
-        rest.remove_prefix(std::min(comma + 1, rest.size()));
-        while (item.starts_with(' ')) item.remove_prefix(1);
-        while (item.ends_with(' ')) item.remove_suffix(1);
+    for (const std::string_view part : split(text, ',')) {
+        const std::string_view item = trimmed(part, " ");
         if (!item.empty()) items.emplace_back(item);
     }
     return items;

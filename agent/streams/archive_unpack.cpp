@@ -10,6 +10,7 @@
 #include <optional>
 #include <string_view>
 
+#include "engine/base/strings.hpp"
 #include "io/archive_names/archive_names.hpp"
 #include "io/os/directory.hpp"
 #include "io/os/files/posix.hpp"
@@ -24,13 +25,9 @@ constexpr std::size_t path_bytes_max = 4000;
 
 bool is_inside(std::string_view path) {
     if (path.empty() || path.front() == '/' || path.size() > path_bytes_max) return false;
-    for (std::size_t at = 0; at <= path.size();) {
-        const std::size_t end = std::min(path.find('/', at), path.size());
-        const std::string_view name = path.substr(at, end - at);
-        if (name == ".." || os::is_reserved_name(name)) return false;
-        at = end + 1;
-    }
-    return true;
+    return std::ranges::none_of(split(path, '/'), [](std::string_view name) {
+        return name == ".." || os::is_reserved_name(name);
+    });
 }
 
 // Returns true if `target` lies in /alloc, /local or /secrets. Tasks with their own root file

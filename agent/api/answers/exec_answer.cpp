@@ -8,6 +8,7 @@
 #include "agent/streams/task_requests.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/schema/json/json_text.hpp"
+#include "engine/views/feeds.hpp"
 
 namespace drover::agent {
 namespace {
@@ -22,25 +23,6 @@ constexpr unsigned switched = 101;  // the HTTP status of a web socket upgrade
 constexpr int terminal_side_max = 65535;
 // A message holds only a few values, one of which may be a long string.
 constexpr schema::JsonLimits message_limits{.memory_bytes = 2 * io::web_socket_message_max};
-
-struct Status {
-    unsigned http;
-    std::uint16_t web_socket;
-};
-Status status_of(Errc code) {
-    switch (code) {
-        case Errc::invalid_argument:
-            return {400, refused};
-        case Errc::permission_denied:
-            return {403, refused};
-        case Errc::not_found:
-            return {404, refused};
-        case Errc::overloaded:
-            return {429, failed};
-        default:
-            return {500, failed};
-    }
-}
 
 std::string json_of(const CommandOutput& output) {
     if (output.exit_code) {
@@ -117,7 +99,7 @@ private:
     // Nomad's clients expect this exact text as the close reason of an open web socket.
     void refuse_unknown_allocation() {
         const Error error{Errc::not_found, "Unknown allocation \"" + allocation_.text() + "\""};
-        exchange_->responder().conclude(status_of(error.code).http);
+        exchange_->responder().conclude(views::status_of(error));
         if (!web_socket_) open();
         refuse(error);
     }
@@ -226,10 +208,10 @@ private:
     }
 
     void refuse(const Error& error) {
-        const Status status = status_of(error.code);
-        if (!web_socket_) return exchange_->fail(status.http, error.message);
-        exchange_->responder().conclude(status.http, error.message);
-        web_socket_->close(status.web_socket, error.message);
+        const unsigned status = views::status_of(error);
+        if (!web_socket_) return exchange_->fail(status, error.message);
+        exchange_->responder().conclude(status, error.message);
+        web_socket_->close(status == 429 || status == 500 ? failed : refused, error.message);
     }
 
     void leave() {

@@ -10,6 +10,7 @@
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/percent_encoding.hpp"
+#include "engine/views/feeds.hpp"
 #include "io/http/gzip.hpp"
 
 namespace drover::agent {
@@ -33,22 +34,9 @@ bool has_conflict_status(std::string_view path) {
 
 unsigned status_of(const schema::Failure& failure, std::string_view path) {
     if (failure.message().starts_with("No path to region")) return 500;
-    switch (static_cast<Errc>(failure.code())) {
-        case Errc::invalid_argument:
-            return 400;
-        case Errc::not_found:
-            return 404;
-        case Errc::permission_denied:
-            return 403;
-        case Errc::conflict:
-            return has_conflict_status(path) ? 409 : 500;
-        case Errc::unsupported:
-            return 501;
-        case Errc::overloaded:
-            return 429;
-        default:
-            return 500;
-    }
+    const auto code = static_cast<Errc>(failure.code());
+    if (code == Errc::conflict && has_conflict_status(path)) return 409;
+    return code == Errc::unsupported ? 501 : views::status_of({code, {}});
 }
 
 std::string error_text(const schema::Failure& failure, const io::HttpRequest& request) {
@@ -137,10 +125,7 @@ std::string Exchange::text(std::string_view name) const {
     return found == nullptr ? std::string{} : *found;
 }
 
-namespace {
-
-// Every spelling that clients written in Go send; a name alone means yes.
-std::optional<bool> truth_of(std::string_view told) {
+std::optional<bool> parse_truth(std::string_view told) {
     for (const std::string_view word : {"", "1", "t", "T", "true", "TRUE", "True"}) {
         if (told == word) return true;
     }
@@ -150,12 +135,10 @@ std::optional<bool> truth_of(std::string_view told) {
     return std::nullopt;
 }
 
-}  // namespace
-
 std::optional<bool> Exchange::truth(std::string_view name, bool absent) {
     const std::string* const found = parameter(name);
     if (found == nullptr) return absent;
-    if (const auto told = truth_of(*found)) return told;
+    if (const auto told = parse_truth(*found)) return told;
     fail(500, "Failed to parse value of \"" + std::string{name} + "\" (" + *found +
                   ") as a bool: invalid syntax");
     return std::nullopt;
@@ -331,7 +314,7 @@ bool Exchange::fill_query(schema::Request& request) {
     }
     query.set_wait_ns(query.min_index() == 0 ? 0 : wait.count());
     if (const auto* stale = parameter("stale")) {
-        const auto told = truth_of(*stale);
+        const auto told = parse_truth(*stale);
         if (!told) {
             fail(400, "Expect `true` or `false` for `stale` query string parameter");
             return false;
@@ -339,7 +322,7 @@ bool Exchange::fill_query(schema::Request& request) {
         if (*told) request.set_consistency(schema::STALE);
     }
     const auto* const consistent = parameter("consistent");
-    if (consistent != nullptr && truth_of(*consistent).value_or(true) &&
+    if (consistent != nullptr && parse_truth(*consistent).value_or(true) &&
         request.consistency() != schema::STALE) {
         request.set_consistency(schema::CONSISTENT);
     }

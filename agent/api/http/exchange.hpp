@@ -27,6 +27,8 @@ class ViewSockets;
 
 // From X-Nomad-Token, or else from Authorization with the scheme Bearer; empty where there is none.
 [[nodiscard]] std::string token_of(const io::HttpRequest& request);
+// Every spelling that clients written in Go send; a name alone means yes.
+[[nodiscard]] std::optional<bool> parse_truth(std::string_view told);
 
 class Exchange : public std::enable_shared_from_this<Exchange> {
 public:
@@ -129,8 +131,7 @@ public:
     // For what an agent does by itself: calls `then`, on any thread, if the servers allow the
     // caller what schema::AccessCheck calls `need`, and answers the request if not. Without access
     // control it calls `then` at once.
-    void require(const std::string& need, std::function<void(Exchange&)> then,
-                 const std::string& allocation_id = {});
+    void require(const std::string& need, std::function<void(Exchange&)> then);
     // For what helps to mend a cluster: without a leader the asked server judges by its own state.
     void require_even_without_leader(const std::string& need, std::function<void(Exchange&)> then);
 

@@ -3,16 +3,9 @@
 
 #include "agent/api/http/body_rules.hpp"
 #include "agent/api/http/exchange.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
-namespace {
-
-bool is_denied(const schema::Response& response) {
-    return response.failure().code() == static_cast<std::uint32_t>(Errc::permission_denied);
-}
-
-}  // namespace
-
 void Exchange::receive_body(BodyRule rule, std::function<void(const ExchangePtr&)> then) {
     const auto unread = gate_.responder_.unread_body();
     if (!unread) return then(shared_from_this());
@@ -43,14 +36,14 @@ void Exchange::receive_body(BodyRule rule, std::function<void(const ExchangePtr&
     // If the check fails for another reason than permissions, a small body is still read. The route
     // then handles the error, and some routes work without a leader.
     const Then decide = [read, is_small](Exchange& one, const schema::Response& response) {
-        if (!response.has_failure() || (is_small && !is_denied(response))) return read(one);
+        if (!response.has_failure() || (is_small && !has_failed_with(response, Errc::permission_denied))) return read(one);
         one.fail(response);
     };
     // A stale read needs no leader but may miss a new token, so a denial is confirmed by a
     // consistent read.
     send_request(check(schema::STALE), [decide, again = check(schema::DEFAULT)](
                                            Exchange& one, const schema::Response& response) {
-        if (!is_denied(response)) return decide(one, response);
+        if (!has_failed_with(response, Errc::permission_denied)) return decide(one, response);
         one.send_request(again, decide);
     });
 }

@@ -4,7 +4,9 @@
 #include <mutex>
 
 #include "agent/api/http/exchange.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/json/json_text.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
 namespace {
@@ -16,11 +18,7 @@ constexpr const char* without_cluster =
     "the cluster, or set server_join.retry_join";
 
 std::string plain_token(std::string_view text) {
-    constexpr std::string_view blanks = " \t\r\n";
-    const std::size_t first = text.find_first_not_of(blanks);
-    if (first == std::string_view::npos) return {};
-    text = text.substr(first, text.find_last_not_of(blanks) - first + 1);
-    return schema::as_utf8(std::string{text.substr(0, token_bytes_max)});
+    return schema::as_utf8(std::string{trimmed(text).substr(0, token_bytes_max)});
 }
 
 // This agent does the work of these routes itself, so no other region may authorise them.
@@ -39,14 +37,10 @@ bool is_about_this_agent(const io::HttpRequest& request) {
     return path[1] == "jobs" && path[2] == "parse";
 }
 
-bool failed_with(const schema::Response& response, Errc code) {
-    return response.failure().code() == static_cast<std::uint32_t>(code);
-}
-
 // The servers return not_found and conflict only to an authorised caller.
 bool was_allowed(const schema::Response& response) {
-    return !response.has_failure() || failed_with(response, Errc::not_found) ||
-           failed_with(response, Errc::conflict);
+    return !response.has_failure() || has_failed_with(response, Errc::not_found) ||
+           has_failed_with(response, Errc::conflict);
 }
 
 Exchange::Then unless_failed(Exchange::Then then) {
@@ -177,11 +171,9 @@ void Exchange::query(std::shared_ptr<schema::Request> request, Then then) {
     if (fill_query(*request)) ask(std::move(request), std::move(then));
 }
 
-void Exchange::require(const std::string& need, std::function<void(Exchange&)> then,
-                       const std::string& allocation_id) {
+void Exchange::require(const std::string& need, std::function<void(Exchange&)> then) {
     if (!checks_access()) return then(*this);
-    consult(access_check(need, allocation_id),
-            unless_failed(
+    consult(access_check(need), unless_failed(
                 [then = std::move(then)](Exchange& one, const schema::Response&) { then(one); }));
 }
 
@@ -192,11 +184,11 @@ void Exchange::require_even_without_leader(const std::string& need,
         [then = std::move(then)](Exchange& one, const schema::Response&) { then(one); });
     consult(access_check(need), [need, callback = std::move(callback)](
                                     Exchange& one, const schema::Response& response) {
-        if (!failed_with(response, Errc::no_leader)) return callback(one, response);
+        if (!has_failed_with(response, Errc::no_leader)) return callback(one, response);
         auto again = one.access_check(need);
         again->set_consistency(schema::STALE);
         one.consult(std::move(again), [callback](Exchange& same, const schema::Response& last) {
-            if (!failed_with(last, Errc::no_leader)) return callback(same, last);
+            if (!has_failed_with(last, Errc::no_leader)) return callback(same, last);
             same.fail(500, without_cluster);
         });
     });

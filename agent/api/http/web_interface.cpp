@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "agent/api/json/shapes.hpp"
+#include "engine/schema/json.hpp"
 
 namespace drover::agent {
 
@@ -21,7 +21,7 @@ bool depends_on_referer(const io::HttpRequest& request) {
 
 schema::JsonValue evaluation_for(const io::HttpRequest& request,
                                  const schema::Evaluation& evaluation) {
-    schema::JsonValue whole = whole_evaluation(evaluation);
+    schema::JsonValue whole = schema::to_json_value(evaluation);
     if (evaluation.node_id().empty() && comes_from_web_interface(request)) whole.remove("NodeID");
     return whole;
 }

@@ -20,7 +20,7 @@ JsonValue::Object payload_of(const Event& event) {
             if (!event.is_removal()) return {{"Job", stored_job_json(event.job())}};
             return {{"Job", stored_job_json(event.job())}, {"Deleted", true}};
         case Event::kEvaluation:
-            return {{"Evaluation", whole_evaluation(event.evaluation())}};
+            return {{"Evaluation", schema::to_json_value(event.evaluation())}};
         case Event::kAllocation:
             return {{"Allocation", whole_allocation(event.allocation(), nullptr)}};
         case Event::kDeployment:

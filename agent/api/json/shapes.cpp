@@ -132,10 +132,6 @@ JsonValue whole_node(const schema::Node& node) {
     return whole;
 }
 
-JsonValue whole_evaluation(const schema::Evaluation& evaluation) {
-    return schema::to_json_value(evaluation);
-}
-
 JsonValue job_written(const schema::Response& response) {
     const auto& written = response.job_written();
     JsonValue json = JsonValue::Object{{"EvalID", id_text(written.evaluation_id())},

@@ -16,7 +16,6 @@ namespace drover::agent {
 [[nodiscard]] schema::JsonValue whole_allocation(const schema::Allocation& allocation,
                                                  const schema::Job* job);
 [[nodiscard]] schema::JsonValue whole_node(const schema::Node& node);
-[[nodiscard]] schema::JsonValue whole_evaluation(const schema::Evaluation& evaluation);
 
 // The answer to whatever stored a job or had it evaluated.
 [[nodiscard]] schema::JsonValue job_written(const schema::Response& response);

@@ -1,6 +1,5 @@
 // Stubs for Nomad routes that Drover does not implement: the features of Nomad
 // Enterprise, and the upgrade check for legacy Vault tokens.
-#include "agent/api/answers/raw_answer.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 
@@ -9,7 +8,7 @@ namespace {
 
 constexpr Rejection enterprise_only{501, "Nomad Enterprise only endpoint"};
 
-void show_no_license(const ExchangePtr& exchange) { answer_as_is(*exchange, 204, {}, {}); }
+void show_no_license(const ExchangePtr& exchange) { exchange->responder().respond({204, {}, {}}); }
 
 void reject_upgrade_check(const ExchangePtr& exchange) {
     exchange->fail(404, "Path " + exchange->request().path + " not found");

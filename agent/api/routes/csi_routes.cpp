@@ -5,7 +5,7 @@
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/routes.hpp"
-#include "agent/api/routes/volume_lists.hpp"
+#include "agent/api/routes/volume_routes.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/csi_volume.hpp"
 #include "engine/schema/json.hpp"
@@ -91,14 +91,7 @@ private:
     }
 
     void on_response(Exchange& exchange, const schema::Response& response) {
-        if (response.has_failure()) {
-            // Nomad answers every refused change of a volume with 500.
-            const Error error = schema::error_in(response);
-            const bool is_refusal = error.code == Errc::invalid_argument ||
-                                    error.code == Errc::conflict ||
-                                    (error.code == Errc::not_found && !exchange.is_delete());
-            return is_refusal ? exchange.fail(500, error.message) : exchange.fail(response);
-        }
+        if (response.has_failure()) return refuse_volume_change(exchange, response);
         const schema::CsiOperation& operation = response.csi().operation();
         if (!operation.has_result()) return await(exchange, operation);
         if (!operation.result().error().empty())

@@ -2,10 +2,10 @@
 // reader's permissions are checked for each batch. The next batch is requested only after the
 // reader has accepted the previous one, so nothing piles up for a slow reader.
 #include <algorithm>
-#include <charconv>
 #include <mutex>
 #include <utility>
 
+#include "agent/api/http/number_in.hpp"
 #include "agent/api/json/events.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "io/runtime/clock.hpp"
@@ -179,15 +179,13 @@ private:
 
 void stream_events(const ExchangePtr& exchange) {
     const std::string text = exchange->text("index");
-    std::uint64_t from = 0;
-    const char* const end = text.data() + text.size();
-    if (!text.empty() &&
-        std::from_chars(text.data(), end, from) != std::from_chars_result{end, {}}) {
+    const auto from = number_in<std::uint64_t>(text.empty() ? "0" : text);
+    if (!from) {
         return exchange->fail(400, "Unable to parse index: \"" + text + "\" is not a whole number");
     }
     auto subscription = subscription_of(*exchange);
     if (!subscription) return exchange->fail(400, subscription.error().message);
-    std::make_shared<EventStream>(exchange, std::move(*subscription))->start(from);
+    std::make_shared<EventStream>(exchange, std::move(*subscription))->start(*from);
 }
 
 }  // namespace

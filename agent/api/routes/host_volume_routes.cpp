@@ -1,7 +1,7 @@
 // The routes of dynamic host volumes and their claims.
 #include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/routes.hpp"
-#include "agent/api/routes/volume_lists.hpp"
+#include "agent/api/routes/volume_routes.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/objects/failure.hpp"
@@ -13,15 +13,6 @@ using schema::JsonValue;
 
 // A task that still uses the volume must stop, and then the plugin may take a minute.
 constexpr Duration volume_operation_wait = std::chrono::minutes{3};
-
-// Nomad answers every refused change of a volume with 500.
-void refuse_volume_change(const Exchange& exchange, const schema::Response& response) {
-    const Error error = schema::error_in(response);
-    if (error.code == Errc::invalid_argument || error.code == Errc::conflict ||
-        (error.code == Errc::not_found && !exchange.is_delete()))
-        return exchange.fail(500, error.message);
-    exchange.fail(response);
-}
 
 void answer_volume_change(const Exchange& exchange, const schema::Response& response) {
     JsonValue json = JsonValue::Object{};
@@ -142,6 +133,14 @@ void delete_volume_claim(const ExchangePtr& exchange, const std::string& id) {
 }
 
 }  // namespace
+
+void refuse_volume_change(const Exchange& exchange, const schema::Response& response) {
+    const Error error = schema::error_in(response);
+    if (error.code == Errc::invalid_argument || error.code == Errc::conflict ||
+        (error.code == Errc::not_found && !exchange.is_delete()))
+        return exchange.fail(500, error.message);
+    exchange.fail(response);
+}
 
 void list_host_volumes(const ExchangePtr& exchange) {
     auto request = exchange->envelope();

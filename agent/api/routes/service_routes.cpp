@@ -1,7 +1,7 @@
 // The service catalogue: /v1/services, /v1/service/:name, and the services of a job or an
 // allocation.
-#include <charconv>
 
+#include "agent/api/http/number_in.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
@@ -21,10 +21,9 @@ struct InstanceChoice {
 std::optional<InstanceChoice> read_choice(const std::string& text) {
     const std::size_t bar = text.find('|');
     if (bar == std::string::npos || bar + 1 == text.size()) return std::nullopt;
-    InstanceChoice choice{0, text.substr(bar + 1)};
-    const auto [stop, error] = std::from_chars(text.data(), text.data() + bar, choice.count);
-    if (error != std::errc{} || stop != text.data() + bar) return std::nullopt;
-    return choice;
+    const auto count = number_in<std::size_t>(text.substr(0, bar));
+    if (!count) return std::nullopt;
+    return InstanceChoice{*count, text.substr(bar + 1)};
 }
 
 void query_instances(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,

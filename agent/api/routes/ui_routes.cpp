@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "agent/api/answers/raw_answer.hpp"
 #include "agent/api/http/ui_bundle.hpp"
 #include "agent/api/json/ui.hpp"
 #include "agent/api/routes/routes.hpp"
@@ -28,12 +27,12 @@ void answer_page(const Exchange& exchange, std::string html) {
         policy += "; " + directive;
         for (const std::string& source : sources) policy += ' ' + source;
     }
-    answer_as_is(exchange, 200, std::move(html),
-                 {{"Content-Type", "text/html; charset=utf-8"},
+    io::HttpFields headers{{"Content-Type", "text/html; charset=utf-8"},
                   {"Content-Security-Policy", policy},
                   {"Cache-Control", "no-store"},
                   {"Referrer-Policy", "no-referrer"},
-                  {"X-Content-Type-Options", "nosniff"}});
+                  {"X-Content-Type-Options", "nosniff"}};
+    exchange.responder().respond({200, std::move(headers), std::move(html)});
 }
 
 // Each name holds a hash of the file's content.
@@ -46,9 +45,9 @@ void answer_asset(const Exchange& exchange, std::string_view name) {
                            {"Vary", "Accept-Encoding"},
                            {"X-Content-Type-Options", "nosniff"}};
     if (!io::accepts_gzip(exchange.request().headers))
-        return answer_as_is(exchange, 200, file->uncompressed(), std::move(headers));
+        return exchange.responder().respond({200, std::move(headers), file->uncompressed()});
     headers.emplace_back("Content-Encoding", "gzip");
-    answer_as_is(exchange, 200, std::string{file->gzip}, std::move(headers));
+    exchange.responder().respond({200, std::move(headers), std::string{file->gzip}});
 }
 
 // The base is relative, so the page works below any path prefix of a proxy.

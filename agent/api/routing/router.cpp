@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "agent/api/answers/raw_answer.hpp"
 #include "agent/rpc/login_calls.hpp"
 #include "engine/base/match.hpp"
 #include "engine/base/strings.hpp"
@@ -121,7 +120,7 @@ BodyRule Router::body_rule_for(const io::HttpRequest& request) const {
 }
 
 void answer_unknown_path(const Exchange& exchange) {
-    answer_as_is(exchange, 404, {}, {{"Content-Type", "text/plain; charset=utf-8"}});
+    exchange.responder().respond({404, {{"Content-Type", "text/plain; charset=utf-8"}}, {}});
 }
 
 }  // namespace drover::agent

@@ -24,15 +24,10 @@ std::string answer_with(const char* name, JsonValue value) {
     return schema::print_json(JsonValue::Object{{name, std::move(value)}});
 }
 
-std::string field_of(const JsonValue& body, std::string_view name) {
-    const JsonValue* member = member_of(body, name);
-    return member != nullptr && member->text() != nullptr ? *member->text() : std::string{};
-}
-
 Result<void> check_fields(const std::string& call, const JsonValue& body) {
     std::string missing;
     const auto need = [&](const char* name) {
-        if (field_of(body, name).empty())
+        if (string_of(body, name).empty())
             missing += (missing.empty() ? "" : ", ") + std::string{name};
     };
     need("AuthMethodName");
@@ -157,12 +152,12 @@ Result<std::string> attempt(const schema::HostCall& call, Providers& providers,
     if (auto good = check_fields(call.name(), *body); !good) return tl::unexpected{good.error()};
     const bool is_jwt = call.name() == jwt_call;
     const auto method =
-        find_method(ask, field_of(*body, "AuthMethodName"), is_jwt ? "JWT" : "OIDC");
+        find_method(ask, string_of(*body, "AuthMethodName"), is_jwt ? "JWT" : "OIDC");
     if (!method) return tl::unexpected{method.error()};
 
-    const OidcRequest oidc{field_of(*body, "RedirectURI"), field_of(*body, "ClientNonce"),
-                           field_of(*body, "State"), field_of(*body, "Code"),
-                           field_of(*body, "Iss")};
+    const OidcRequest oidc{string_of(*body, "RedirectURI"), string_of(*body, "ClientNonce"),
+                           string_of(*body, "State"), string_of(*body, "Code"),
+                           string_of(*body, "Iss")};
     if (call.name() == auth_url_call) {
         const auto url = auth_url(providers, *method, oidc, io::wall_now());
         if (!url) return url;
@@ -170,7 +165,7 @@ Result<std::string> attempt(const schema::HostCall& call, Providers& providers,
     }
     const auto opened = is_jwt ? method : open_secrets(*method);
     if (!opened) return tl::unexpected{opened.error()};
-    auto claims = is_jwt ? verify_login_token(providers, *method, field_of(*body, "LoginToken"))
+    auto claims = is_jwt ? verify_login_token(providers, *method, string_of(*body, "LoginToken"))
                          : complete_auth(providers, *opened, oidc, root_key, io::wall_now());
     if (claims) return issue_token(ask, *method, std::move(*claims));
     // Unauthenticated callers can trigger this line, so it is logged at debug level by default.

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "agent/api/answers/file_answer.hpp"
-#include "agent/api/answers/raw_answer.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/rpc/identity_calls.hpp"
 #include "agent/streams/required_capabilities.hpp"
@@ -23,17 +22,10 @@ std::shared_ptr<schema::Request> identity_call(const Exchange& exchange, const c
     return request;
 }
 
-JsonValue object_with(const char* name, JsonValue value) {
-    JsonValue json{JsonValue::Object{}};
-    json.set(name, std::move(value));
-    return json;
-}
-
 // A verifier may cache this response, so it does not know a key that was activated without
 // prepublishing until its cache expires.
 void answer_public_keys(Exchange& one, const schema::Response& response) {
-    answer_as_is(one, 200, response.host_answer(),
-                 {{"Content-Type", "application/json"}, {"Cache-Control", "max-age=900"}});
+    one.responder().respond({200, {{"Content-Type", "application/json"}, {"Cache-Control", "max-age=900"}}, response.host_answer()});
 }
 
 void answer_discovery(Exchange& one, const schema::Response& response) {
@@ -88,7 +80,7 @@ void make_introduction_token(const ExchangePtr& exchange) {
     // audit log.
     exchange->require("node:write", [request](Exchange& allowed) {
         allowed.ask(request, [](Exchange& one, const schema::Response& response) {
-            one.answer(object_with("JWT", response.host_answer()), &response);
+            one.answer(JsonValue::Object{{"JWT", response.host_answer()}}, &response);
         });
     });
 }

@@ -73,9 +73,7 @@ void remove_root_key(const ExchangePtr& exchange, const std::string& id) {
     request->mutable_change_root_key()->set_remove(*raw);
     request->mutable_change_root_key()->set_force(*force);
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue json{JsonValue::Object{}};
-        json.set("Index", response.index());
-        one.answer(json, &response);
+        one.answer(JsonValue::Object{{"Index", response.index()}}, &response);
     });
 }
 

@@ -1,9 +1,8 @@
 // /v1/vars and /v1/var/:path. The server encrypts and decrypts the items.
-#include <charconv>
 #include <map>
 #include <utility>
 
-#include "agent/api/answers/raw_answer.hpp"
+#include "agent/api/http/number_in.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
@@ -119,13 +118,12 @@ Result<void> read_variable_parameters(const Exchange& exchange, schema::Variable
     if (cas.empty()) return {};
     if (lock_operations != 0)
         return fail(Errc::invalid_argument, "CAS can't be used with lock operations");
-    std::uint64_t index = 0;
-    const auto [stop, error] = std::from_chars(cas.data(), cas.data() + cas.size(), index);
-    if (error != std::errc{} || stop != cas.data() + cas.size()) {
+    const auto index = number_in<std::uint64_t>(cas);
+    if (!index) {
         return fail(Errc::invalid_argument,
                     "can not parse cas: " + drover::quoted(cas) + " is not a modify index");
     }
-    change.set_check_index(index);
+    change.set_check_index(*index);
     return {};
 }
 
@@ -133,7 +131,7 @@ void answer_variable_with(const Exchange& exchange, unsigned status, std::string
                           std::uint64_t index) {
     io::HttpFields headers{{"X-Nomad-Index", std::to_string(index)}};
     if (!body.empty()) headers.emplace_back("Content-Type", "application/json");
-    answer_as_is(exchange, status, std::move(body), std::move(headers));
+    exchange.responder().respond({status, std::move(headers), std::move(body)});
 }
 
 void answer_variable_change(Exchange& one, VariableOperation operation,

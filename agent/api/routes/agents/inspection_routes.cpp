@@ -13,6 +13,8 @@
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json/json_text.hpp"
+#include "engine/schema/objects/failure.hpp"
+#include "engine/views/feeds.hpp"
 #include "io/runtime/background.hpp"
 
 namespace drover::agent {
@@ -47,12 +49,7 @@ void fail_inspection(const Exchange& exchange, const DebugRequest& debug_request
     // Release 0.2.0 treats every stream from another agent as a request about an allocation.
     if (error.message == "this node does not hold the allocation")
         return exchange.fail(501, "that agent runs an earlier release; upgrade it to use this");
-    const std::map<Errc, unsigned> statuses{{Errc::invalid_argument, 400},
-                                            {Errc::permission_denied, 403},
-                                            {Errc::not_found, 404},
-                                            {Errc::overloaded, 429}};
-    const auto status = statuses.find(error.code);
-    exchange.fail(status == statuses.end() ? 500 : status->second, error.message);
+    exchange.fail(views::status_of(error), error.message);
 }
 
 // The headers are sent with the first chunk. A monitor sends that chunk once it has subscribed to
@@ -184,12 +181,8 @@ void inspect_agent(const ExchangePtr& exchange, DebugRequest debug_request, Insp
 std::optional<bool> option_of(const Exchange& exchange, const char* name,
                               const std::string& shown) {
     const std::string text = exchange.text(name);
-    for (const std::string_view word : {"", "0", "f", "F", "false", "FALSE", "False"}) {
-        if (text == word) return false;
-    }
-    for (const std::string_view word : {"1", "t", "T", "true", "TRUE", "True"}) {
-        if (text == word) return true;
-    }
+    if (text.empty()) return false;
+    if (const auto truth = parse_truth(text)) return truth;
     exchange.fail(
         400, "Unknown " + shown + ": strconv.ParseBool: parsing \"" + text + "\": invalid syntax");
     return std::nullopt;
@@ -324,7 +317,7 @@ void unless_node_is_unknown(const ExchangePtr& exchange, const Uuid& node, std::
     request->mutable_query()->set_node(node.raw());
     exchange->consult(std::move(request), [unknown = std::move(unknown), then = std::move(then)](
                                               Exchange& one, const schema::Response& response) {
-        if (response.failure().code() != static_cast<std::uint32_t>(Errc::not_found)) return then();
+        if (!has_failed_with(response, Errc::not_found)) return then();
         one.fail(404, unknown);
     });
 }

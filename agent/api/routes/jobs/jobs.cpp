@@ -1,9 +1,9 @@
 // Jobs: listed, registered, parsed, validated.
 #include <algorithm>
-#include <charconv>
 
 #include "agent/api/answers/list_answer.hpp"
 #include "agent/api/http/body_rules.hpp"
+#include "agent/api/http/number_in.hpp"
 #include "agent/api/http/web_interface.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/json/stubs.hpp"
@@ -55,10 +55,7 @@ std::optional<schema::Job> job_of(Exchange& exchange, const JsonValue& body) {
 void settle_namespace(const Exchange& exchange, const JsonValue& body, schema::Request& request,
                       schema::Job& job) {
     std::string chosen = exchange.text("namespace");
-    if (chosen.empty()) {
-        const JsonValue* const told = member_of(body, "Namespace");
-        if (told != nullptr && told->text() != nullptr) chosen = *told->text();
-    }
+    if (chosen.empty()) chosen = string_of(body, "Namespace");
     if (chosen.empty()) chosen = job.namespace_();
     if (chosen.empty()) chosen = "default";
     request.set_namespace_(chosen);
@@ -69,10 +66,7 @@ void settle_namespace(const Exchange& exchange, const JsonValue& body, schema::R
 void settle_region(const Exchange& exchange, const JsonValue& body, schema::Request& request,
                    schema::Job& job) {
     std::string chosen = exchange.text("region");
-    if (chosen.empty()) {
-        const JsonValue* const told = member_of(body, "Region");
-        if (told != nullptr && told->text() != nullptr) chosen = *told->text();
-    }
+    if (chosen.empty()) chosen = string_of(body, "Region");
     if (chosen.empty()) chosen = job.region();
     if (chosen.empty() || chosen == "global") chosen = exchange.region();
     request.set_region(chosen);
@@ -328,8 +322,8 @@ schema::Job admitted_form(const schema::JobPlanned& plan, const schema::Job& wri
 JsonValue planned_json(const schema::Response& response, bool diff, const schema::Job& planned) {
     const auto& plan = response.job_planned();
     JsonValue::Array created;
-    for (const auto& evaluation : plan.created()) created.push_back(whole_evaluation(evaluation));
-    const JsonValue evaluation = whole_evaluation(plan.evaluation());
+    for (const auto& evaluation : plan.created()) created.push_back(schema::to_json_value(evaluation));
+    const JsonValue evaluation = schema::to_json_value(plan.evaluation());
     JsonValue json = JsonValue::Object{
         {"Annotations", annotations_json(plan.annotations())},
         {"FailedTGAllocs", *evaluation.find("FailedTGAllocs")},
@@ -396,16 +390,14 @@ void job_deployment(const ExchangePtr& exchange, const std::string& id) {
 
 void job_submission(const ExchangePtr& exchange, const std::string& id) {
     const std::string told = exchange->text("version");
-    std::uint64_t version = 0;
-    const char* const end = told.data() + told.size();
-    const auto [stop, error] = std::from_chars(told.data(), end, version);
-    if (told.empty() || error != std::errc{} || stop != end) {
+    const auto version = number_in<std::uint64_t>(told);
+    if (!version) {
         return exchange->fail(400, "version=\"" + told + "\": give a version of the job");
     }
     auto request = exchange->envelope();
     auto& asked = *request->mutable_query()->mutable_job_submission();
     asked.set_job_id(id);
-    asked.set_version(version);
+    asked.set_version(*version);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
         one.answer(schema::to_json_value(response.job_submission()), &response);
     });

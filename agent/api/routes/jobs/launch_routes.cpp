@@ -25,11 +25,6 @@ void answer_dispatched(Exchange& one, const schema::Response& response) {
     one.answer(dispatched_json(response), &response);
 }
 
-std::string text_of(const JsonValue& body, std::string_view name) {
-    const JsonValue* const found = member_of(body, name);
-    return found == nullptr || found->text() == nullptr ? std::string{} : *found->text();
-}
-
 // Meta's values are text; the request is answered where one is not.
 bool read_meta(Exchange& exchange, const JsonValue& body, schema::DispatchJobRequest& request) {
     const JsonValue* const meta = member_of(body, "Meta");
@@ -53,7 +48,7 @@ bool read_meta(Exchange& exchange, const JsonValue& body, schema::DispatchJobReq
 void dispatch(const ExchangePtr& exchange, const std::string& id) {
     const auto body = exchange->body();
     if (!body) return;
-    const std::string named = text_of(*body, "JobID");
+    const std::string named = string_of(*body, "JobID");
     if (!named.empty() && named != id) {
         return exchange->fail(400, "JobID is \"" + named + "\", but the path names \"" + id +
                                        "\"; use the path of the job that you mean");
@@ -61,11 +56,11 @@ void dispatch(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
     auto& dispatch = *request->mutable_dispatch_job();
     dispatch.set_job_id(id);
-    const auto payload = base64_decoded(text_of(*body, "Payload"), LineBreaks::refused);
+    const auto payload = base64_decoded(string_of(*body, "Payload"), LineBreaks::refused);
     if (!payload) return exchange->fail(400, "Payload must be base64");
     dispatch.set_payload(*payload);
     if (!read_meta(*exchange, *body, dispatch)) return;
-    dispatch.set_id_prefix_template(text_of(*body, "IdPrefixTemplate"));
+    dispatch.set_id_prefix_template(string_of(*body, "IdPrefixTemplate"));
     dispatch.set_idempotency_token(exchange->text("idempotency_token"));
     dispatch.set_priority(static_cast<std::int32_t>(integer_of(*body, "Priority")));
     exchange->ask(std::move(request), answer_dispatched);
@@ -110,7 +105,7 @@ void tag_version(const ExchangePtr& exchange, const std::string& id, const std::
     if (!exchange->is_delete() && !exchange->request().body.empty()) {
         const auto body = exchange->body();
         if (!body) return;
-        tag.set_description(text_of(*body, "Description"));
+        tag.set_description(string_of(*body, "Description"));
         const JsonValue* const version = member_of(*body, "Version");
         if (version != nullptr && !version->is_null()) {
             if (version->integer() == nullptr || *version->integer() < 0) {

@@ -13,8 +13,7 @@ using schema::JsonValue;
 
 std::string target_text(const JsonValue& body, std::string_view name) {
     const JsonValue* const target = member_of(body, "Target");
-    const JsonValue* const value = target == nullptr ? nullptr : member_of(*target, name);
-    return value == nullptr || value->text() == nullptr ? std::string{} : *value->text();
+    return target == nullptr ? std::string{} : string_of(*target, name);
 }
 
 // What the body names beside the path must be the same. Answers the request where it is not.

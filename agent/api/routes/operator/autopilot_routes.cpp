@@ -1,13 +1,14 @@
 // /v1/operator/autopilot: the autopilot configuration and the health of the servers.
-#include <charconv>
 #include <utility>
 
+#include "agent/api/http/number_in.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/config/release.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/json_text.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
 namespace {
@@ -93,20 +94,19 @@ void write_autopilot(const ExchangePtr& exchange) {
         if (!read) return exchange->fail(400, error_prefix + read.error().message);
     }
     if (const std::string* const text = exchange->parameter("cas")) {
-        std::uint64_t index = 0;
-        const char* const end = text->data() + text->size();
-        if (std::from_chars(text->data(), end, index) != std::from_chars_result{end, {}}) {
+        const auto index = number_in<std::uint64_t>(*text);
+        if (!index) {
             return exchange->fail(400,
                                   "Error parsing cas value: \"" + *text + "\" is not an index");
         }
         change.set_enforce_index(true);
-        change.set_modify_index(index);
+        change.set_modify_index(*index);
     }
     const bool checks = change.enforce_index();
     exchange->consult(
         std::move(request), [checks](Exchange& one, const schema::Response& response) {
             const bool has_lost =
-                response.failure().code() == static_cast<std::uint32_t>(Errc::conflict);
+                has_failed_with(response, Errc::conflict);
             if (response.has_failure() && !has_lost) return one.fail(response);
             if (!checks) return one.answer_empty(&response);
             one.answer(JsonValue{!has_lost}, &response);

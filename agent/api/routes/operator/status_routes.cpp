@@ -3,6 +3,7 @@
 #include <sstream>
 
 #include "agent/api/routes/routes.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
 namespace {
@@ -32,7 +33,7 @@ void status_peers(const ExchangePtr& exchange) {
     auto request = anonymous_request(*exchange);
     request->mutable_query()->mutable_raft_configuration();
     exchange->consult(std::move(request), [](Exchange& one, const schema::Response& response) {
-        if (response.failure().code() == static_cast<std::uint32_t>(Errc::permission_denied))
+        if (has_failed_with(response, Errc::permission_denied))
             return ask_for_public_peers(one);
         if (response.has_failure()) return one.fail(response);
         JsonValue::Array peers;

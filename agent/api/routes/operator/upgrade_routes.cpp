@@ -1,6 +1,6 @@
 // /v1/operator/upgrade: Drover's own, in the shape that Nomad's operator endpoints have.
-#include <charconv>
 
+#include "agent/api/http/number_in.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 
@@ -50,9 +50,8 @@ void upgrade_status(const ExchangePtr& exchange) {
 
 void upgrade_finalize(const ExchangePtr& exchange) {
     const std::string text = exchange->text("level");
-    std::uint32_t level = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), level);
-    if (!text.empty() && (error != std::errc{} || end != text.data() + text.size() || level == 0)) {
+    const std::uint32_t level = number_in<std::uint32_t>(text).value_or(0);
+    if (!text.empty() && level == 0) {
         return exchange->fail(400, "level \"" + text +
                                        "\": write a feature level as `operator upgrade status` "
                                        "shows them, or leave it out");
