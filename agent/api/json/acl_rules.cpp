@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/api/json/acl.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "engine/policy/policy.hpp"
 #include "engine/policy/vocabulary.hpp"
 
@@ -12,17 +13,13 @@ using schema::JsonValue;
 
 namespace {
 
-JsonValue null_if_no_rule(JsonValue::Array items) {
-    return items.empty() ? JsonValue{} : JsonValue{std::move(items)};
-}
-
 template <class Capability>
 JsonValue capability_words(acl::Capabilities<Capability> capabilities) {
     JsonValue::Array words;
     for (const auto& word : acl::vocabulary<Capability>().capabilities) {
         if (capabilities.includes({word.meaning})) words.emplace_back(std::string{word.text});
     }
-    return null_if_no_rule(std::move(words));
+    return null_if_empty(std::move(words));
 }
 
 // Returns the shorthand, such as "read", for exactly these capabilities, or "" if there is none.
@@ -43,9 +40,7 @@ JsonValue named_rule_json(const Rule& rule) {
 
 template <class Rule>
 JsonValue named_rules_json(const std::vector<Rule>& rules) {
-    JsonValue::Array items;
-    for (const Rule& rule : rules) items.push_back(named_rule_json(rule));
-    return null_if_no_rule(std::move(items));
+    return null_if_empty(json_list(rules, named_rule_json<Rule>));
 }
 
 JsonValue namespace_rule_json(const acl::NamespaceRule& rule) {
@@ -77,9 +72,8 @@ JsonValue scope_rule_json(const acl::Policy& policy, acl::Scope scope) {
 JsonValue policy_rules_json(const std::string& rules) {
     const auto policy = acl::parse_stored_policy(rules);
     if (!policy) return {};
-    JsonValue::Array namespaces;
-    for (const auto& rule : policy->namespaces) namespaces.push_back(namespace_rule_json(rule));
-    JsonValue json = JsonValue::Object{{"Namespaces", null_if_no_rule(std::move(namespaces))},
+    auto namespaces = json_list(policy->namespaces, namespace_rule_json);
+    JsonValue json = JsonValue::Object{{"Namespaces", null_if_empty(std::move(namespaces))},
                                        {"NodePools", named_rules_json(policy->node_pools)},
                                        {"HostVolumes", named_rules_json(policy->host_volumes)}};
     for (const auto& [word, scope] : acl::scope_words) {

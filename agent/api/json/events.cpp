@@ -57,15 +57,12 @@ JsonValue::Object payload_of(const Event& event) {
 }
 
 JsonValue event_json(const Event& event) {
-    JsonValue filter_keys;
-    if (!event.filter_keys().empty()) {
-        filter_keys = JsonValue::Array{event.filter_keys().begin(), event.filter_keys().end()};
-    }
+    const JsonValue::Array filter_keys(event.filter_keys().begin(), event.filter_keys().end());
     JsonValue json = JsonValue::Object{{"Topic", event.topic()},
                                        {"Type", event.type()},
                                        {"Key", event.key()},
                                        {"Namespace", event.namespace_()},
-                                       {"FilterKeys", std::move(filter_keys)},
+                                       {"FilterKeys", null_if_empty(filter_keys)},
                                        {"Index", event.index()}};
     json.set("Payload", payload_of(event));
     return json;

@@ -31,12 +31,14 @@ JsonValue legacy_resources(std::int64_t cpu, std::int64_t cores, std::int64_t me
 }
 
 JsonValue networks_of(const google::protobuf::RepeatedPtrField<schema::NetworkResource>& networks) {
-    JsonValue::Array list;
-    for (const auto& network : networks) list.push_back(schema::to_json_value(network));
-    return list.empty() ? JsonValue{} : JsonValue{std::move(list)};
+    return null_if_empty(json_list(networks));
 }
 
 }  // namespace
+
+JsonValue null_if_empty(JsonValue::Array list) {
+    return list.empty() ? JsonValue{} : JsonValue{std::move(list)};
+}
 
 std::string id_text(const std::string& raw) {
     const auto id = Uuid::from_raw(raw);

@@ -4,10 +4,26 @@
 
 #include <string>
 
+#include "engine/schema/json.hpp"
 #include "engine/schema/json_value.hpp"
 #include "engine/schema/request.pb.h"
 
 namespace drover::agent {
+
+// Converts each row with `shape`.
+template <class Rows, class Shape>
+[[nodiscard]] schema::JsonValue::Array json_list(const Rows& rows, Shape shape) {
+    schema::JsonValue::Array list;
+    for (const auto& row : rows) list.emplace_back(shape(row));
+    return list;
+}
+// Converts each row with the schema's codec.
+template <class Rows>
+[[nodiscard]] schema::JsonValue::Array json_list(const Rows& rows) {
+    return json_list(rows, [](const auto& row) { return schema::to_json_value(row); });
+}
+// Go prints a list that nothing was added to as null.
+[[nodiscard]] schema::JsonValue null_if_empty(schema::JsonValue::Array list);
 
 [[nodiscard]] schema::JsonValue node_stub(const schema::Node& node, bool resources, bool os);
 // Whole objects, with legacy fields and what only the API adds.

@@ -249,8 +249,7 @@ void remove_csi_volume(const ExchangePtr& exchange, const std::string& id) {
 }
 
 void answer_csi_list(Exchange& exchange, const schema::Response& response) {
-    JsonValue::Array list;
-    for (const auto& one : response.csi().volumes()) list.push_back(schema::to_json_value(one));
+    auto list = json_list(response.csi().volumes());
     for (const auto& one : response.csi().plugins()) list.push_back(schema::to_json_value(one));
     for (JsonValue& stub : list) {
         for (const char* name :

@@ -1,4 +1,5 @@
 // The routes of dynamic host volumes and their claims.
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/api/routes/volume_routes.hpp"
@@ -90,9 +91,7 @@ void answer_host_volume(Exchange& exchange, const schema::Response& response) {
 }
 
 void answer_volume_list(Exchange& exchange, const schema::Response& response) {
-    JsonValue::Array list;
-    for (const auto& claim : response.host_volumes().claims())
-        list.push_back(schema::to_json_value(claim));
+    auto list = json_list(response.host_volumes().claims());
     for (const auto& volume : response.host_volumes().volumes()) {
         JsonValue& stub = list.emplace_back(schema::to_json_value(volume));
         for (const char* name : {"Constraints", "Parameters", "HostPath", "RequestedCapabilities",

@@ -2,6 +2,7 @@
 #include "agent/api/json/acl.hpp"
 #include "agent/api/json/known_keys.hpp"
 #include "agent/api/json/namespaces.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/field_plan.hpp"
@@ -76,11 +77,7 @@ void list_namespaces(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_namespaces();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array list;
-        for (const auto& row : response.namespaces().namespaces()) {
-            list.push_back(namespace_json(row));
-        }
-        one.answer(std::move(list), &response);
+        one.answer(json_list(response.namespaces().namespaces(), namespace_json), &response);
     });
 }
 

@@ -1,5 +1,6 @@
 // /v1/node/pools and /v1/node/pool/:name: pools, what is in them and who uses them.
 #include "agent/api/json/acl.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/schema/json.hpp"
 
@@ -23,11 +24,7 @@ void list_pools(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_node_pools();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array list;
-        for (const auto& pool : response.node_pools().pools()) {
-            list.push_back(pool_json(pool));
-        }
-        one.answer(std::move(list), &response);
+        one.answer(json_list(response.node_pools().pools(), pool_json), &response);
     });
 }
 

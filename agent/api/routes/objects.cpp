@@ -14,14 +14,12 @@ namespace {
 using schema::JsonValue;
 
 void answer_node_change(Exchange& one, const schema::Response& response) {
-    JsonValue::Array evaluations;
-    for (const auto& id : response.node_written().evaluation_ids())
-        evaluations.emplace_back(id_text(id));
+    auto evaluations = json_list(response.node_written().evaluation_ids(), id_text);
     const std::uint64_t created = evaluations.empty() ? 0 : response.index();
     one.answer(
         JsonValue::Object{
             {"NodeModifyIndex", response.index()},
-            {"EvalIDs", evaluations.empty() ? JsonValue{} : JsonValue{std::move(evaluations)}},
+            {"EvalIDs", null_if_empty(std::move(evaluations))},
             {"EvalCreateIndex", created},
             {"Index", response.index()}},
         &response);
@@ -81,12 +79,10 @@ void order_for_node(const ExchangePtr& exchange, const std::string& node) {
     auto request = exchange->envelope();
     *((*request).*order)() = node;
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array ids;
-        for (const auto& id : response.node_written().evaluation_ids())
-            ids.emplace_back(id_text(id));
+        auto ids = json_list(response.node_written().evaluation_ids(), id_text);
         const std::uint64_t created = ids.empty() ? 0 : response.index();
         JsonValue json = JsonValue::Object{
-            {"HeartbeatTTL", 0},          {"EvalIDs", ids.empty() ? JsonValue{} : JsonValue{ids}},
+            {"HeartbeatTTL", 0},          {"EvalIDs", null_if_empty(ids)},
             {"EvalCreateIndex", created}, {"NodeModifyIndex", response.index()},
             {"LeaderRPCAddr", ""},        {"NumNodes", 0},
             {"Servers", JsonValue{}}};
@@ -185,10 +181,7 @@ void list_deployments(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_deployments();
     answer_list(exchange, std::move(request), [](const schema::Response& response) {
-        JsonValue::Array list;
-        for (const auto& deployment : response.deployments().deployments())
-            list.push_back(schema::to_json_value(deployment));
-        return list;
+        return json_list(response.deployments().deployments());
     });
 }
 

@@ -1,6 +1,7 @@
 // The routes of quotas and their usage.
 #include "agent/api/json/known_keys.hpp"
 #include "agent/api/json/quotas.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/base/strings.hpp"
@@ -14,9 +15,7 @@ void list_quota_objects(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     (request->mutable_query()->*choose)();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        schema::JsonValue::Array list;
-        for (const auto& row : response.quotas().quotas())
-            list.push_back(schema::to_json_value(row));
+        auto list = json_list(response.quotas().quotas());
         for (const auto& row : response.quotas().usages())
             list.push_back(schema::to_json_value(row));
         one.answer(std::move(list), &response);

@@ -2,6 +2,7 @@
 // allocation.
 
 #include "agent/api/http/number_in.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
@@ -63,10 +64,7 @@ void list_services(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_services();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array list;
-        for (const auto& space : response.service_names().namespaces())
-            list.push_back(schema::to_json_value(space));
-        one.answer(std::move(list), &response);
+        one.answer(json_list(response.service_names().namespaces()), &response);
     });
 }
 

@@ -1,10 +1,11 @@
 // The routes of ACL policies and roles.
-#include "agent/api/routes/access/acl_routes.hpp"
 
 #include <utility>
 
 #include "agent/api/answers/list_answer.hpp"
 #include "agent/api/json/acl.hpp"
+#include "agent/api/json/shapes.hpp"
+#include "agent/api/routes/routes.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent {
@@ -16,7 +17,7 @@ void list_acl_policies(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_acl_policies();
     answer_list(exchange, std::move(request), [](const schema::Response& response) {
-        return acl_stubs(response.acl().policies(), policy_stub_json);
+        return json_list(response.acl().policies(), policy_stub_json);
     });
 }
 
@@ -24,7 +25,7 @@ void list_own_acl_policies(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_own_acl_policies();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(acl_stubs(response.acl().policies(), policy_stub_json), &response);
+        one.answer(json_list(response.acl().policies(), policy_stub_json), &response);
     });
 }
 
@@ -67,7 +68,7 @@ void list_acl_roles(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_acl_roles();
     answer_list(exchange, std::move(request), [](const schema::Response& response) {
-        return acl_stubs(response.acl().roles(), role_json);
+        return json_list(response.acl().roles(), role_json);
     });
 }
 

@@ -4,7 +4,8 @@
 
 #include "agent/api/answers/list_answer.hpp"
 #include "agent/api/json/acl.hpp"
-#include "agent/api/routes/access/acl_routes.hpp"
+#include "agent/api/json/shapes.hpp"
+#include "agent/api/routes/routes.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/body.hpp"
@@ -140,7 +141,7 @@ void list_acl_tokens(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_acl_tokens()->set_only_global(*only_global);
     answer_list(exchange, std::move(request), [](const schema::Response& response) {
-        return acl_stubs(response.acl().tokens(), token_stub_json);
+        return json_list(response.acl().tokens(), token_stub_json);
     });
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/quoted.hpp"
 
@@ -29,9 +30,7 @@ void list_root_keyring(const ExchangePtr& exchange) {
         std::vector<schema::RootKey> keys{response.root_keys().keys().begin(),
                                           response.root_keys().keys().end()};
         std::ranges::stable_sort(keys, {}, [](const auto& key) { return key.create_time(); });
-        JsonValue::Array list;
-        for (const auto& key : keys) list.push_back(root_key_metadata(key));
-        one.answer(std::move(list), &response);
+        one.answer(json_list(keys, root_key_metadata), &response);
     });
 }
 

@@ -1,9 +1,11 @@
 // /v1/acl/auth-method(s), /v1/acl/binding-rule(s), /v1/acl/oidc and /v1/acl/login.
 #include "agent/api/json/acl.hpp"
 #include "agent/api/json/login.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/rpc/login_calls.hpp"
 #include "engine/acl/auth_method.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent {
@@ -26,21 +28,15 @@ void answer_login_row(Exchange& one, const schema::Response& response) {
 void answer_written_method(Exchange& one, const schema::Response& response) {
     if (response.acl().auth_methods().empty()) return answer_login_row(one, response);
     const schema::AclAuthMethod& method = response.acl().auth_methods(0);
-    std::string warnings;
-    for (const std::string& warning : acl::auth_method_warnings(method))
-        warnings += (warnings.empty() ? "" : "\n") + warning;
+    const std::string warnings = joined(acl::auth_method_warnings(method), "\n");
     JsonValue json = auth_method_json(method);
     if (!warnings.empty()) json.set("Warnings", warnings);
     one.answer(json, &response);
 }
 
 void answer_login_rows(Exchange& one, const schema::Response& response) {
-    JsonValue::Array list;
-    for (const auto& row : response.acl().auth_methods())
-        list.push_back(auth_method_stub_json(row));
-    for (const auto& row : response.acl().binding_rules())
-        list.push_back(binding_rule_stub_json(row));
-    one.answer(std::move(list), &response);
+    const auto& methods = response.acl().auth_methods();
+    one.answer(methods.empty() ? json_list(response.acl().binding_rules(), binding_rule_stub_json) : json_list(methods, auth_method_stub_json), &response);
 }
 
 // `name` comes from the path, and is empty if the path has none.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/api/http/number_in.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
@@ -176,10 +177,7 @@ void list_variables(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_variables();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array list;
-        for (const auto& row : response.variables().variables())
-            list.push_back(variable_metadata(row));
-        one.answer(std::move(list), &response);
+        one.answer(json_list(response.variables().variables(), variable_metadata), &response);
     });
 }
 

@@ -12,13 +12,11 @@ namespace {
 using schema::JsonValue;
 
 void answer_members(Exchange& exchange, const std::vector<Member>& members) {
-    JsonValue::Array list;
-    for (const auto& member : members) list.push_back(member_json(member));
     const Config& config = exchange.backend().config();
     exchange.answer(JsonValue::Object{{"ServerName", config.name},
                                       {"ServerRegion", config.region},
                                       {"ServerDC", config.datacenter},
-                                      {"Members", std::move(list)}});
+                                      {"Members", json_list(members, member_json)}});
 }
 
 // A server of release 0.2.0 tells who is a member, and not how they are.

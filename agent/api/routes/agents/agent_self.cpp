@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/api/json/members.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/json/ui.hpp"
 #include "agent/api/routes/agents/inspection_routes.hpp"
 #include "agent/config/blocks/join_source.hpp"
@@ -22,8 +23,7 @@ JsonValue whole_json(Number number) {
 }
 
 JsonValue words_or_null(const std::vector<std::string>& words) {
-    if (words.empty()) return {};
-    return JsonValue::Array(words.begin(), words.end());
+    return null_if_empty(JsonValue::Array(words.begin(), words.end()));
 }
 
 JsonValue pairs_json(const std::map<std::string, std::string>& pairs) {

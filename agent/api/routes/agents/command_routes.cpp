@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "agent/api/answers/exec_answer.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 
 namespace drover::agent {
@@ -119,7 +120,7 @@ void list_job_actions(const ExchangePtr& exchange, const std::string& job) {
                     actions.push_back(JsonValue::Object{
                         {"Name", action.name()},
                         {"Command", action.command()},
-                        {"Args", arguments.empty() ? JsonValue{} : JsonValue{arguments}},
+                        {"Args", null_if_empty(arguments)},
                         {"TaskGroupName", group.name()},
                         {"TaskName", task.name()},
                         {"JobID", response.job().id()}});

@@ -52,8 +52,6 @@ JsonValue job_overview(const schema::JobStatus& status) {
     const schema::Job& job = status.job();
     std::int64_t count_sum = 0;
     for (const auto& group : job.task_groups()) count_sum += group.count();
-    JsonValue::Array allocations;
-    for (const auto& one : status.allocations()) allocations.push_back(allocation_overview(one));
     JsonValue children;
     if (job.has_periodic() || job.has_parameterized_job())
         children = JsonValue::Array(status.child_statuses().begin(), status.child_statuses().end());
@@ -68,7 +66,7 @@ JsonValue job_overview(const schema::JobStatus& status) {
         {"Version", job.version()},
         {"SubmitTime", job.submit_time()},
         {"ModifyIndex", job.modify_index()},
-        {"Allocs", allocations.empty() ? JsonValue{} : JsonValue{std::move(allocations)}},
+        {"Allocs", null_if_empty(json_list(status.allocations(), allocation_overview))},
         {"GroupCountSum", count_sum},
         {"ChildStatuses", std::move(children)},
         {"ParentID", job.parent_id()},
@@ -115,10 +113,7 @@ void list_job_statuses(const ExchangePtr& exchange) {
     request->mutable_query()->mutable_job_statuses()->set_include_children(*children);
     if (!exchange->request().body.empty() && !read_named_jobs(*exchange, *request)) return;
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array list;
-        for (const auto& status : response.job_statuses().statuses())
-            list.push_back(job_overview(status));
-        one.answer(std::move(list), &response);
+        one.answer(json_list(response.job_statuses().statuses(), job_overview), &response);
     });
 }
 

@@ -178,11 +178,10 @@ void validate(const Exchange& exchange, schema::Job job) {
     jobspec::ValidationLimits limits = host_rules();
     limits.priority_max = exchange.backend().config().server.job_max_priority;
     const jobspec::Validation validation = jobspec::review(job, limits);
-    JsonValue::Array errors;
-    for (const auto& error : validation.errors) errors.emplace_back(error);
+    JsonValue::Array errors(validation.errors.begin(), validation.errors.end());
     exchange.answer(JsonValue::Object{
         {"DriverConfigValidated", true},
-        {"ValidationErrors", errors.empty() ? JsonValue{} : JsonValue{std::move(errors)}},
+        {"ValidationErrors", null_if_empty(std::move(errors))},
         {"Error",
          validation.errors.empty() ? std::string{} : jobspec::error_text(validation.errors)},
         {"Warnings", jobspec::warning_text(validation.warnings)},
@@ -299,7 +298,7 @@ JsonValue annotations_json(const schema::PlanAnnotations& annotations) {
     }
     return JsonValue::Object{
         {"DesiredTGUpdates", schema::to_json_member(annotations, "DesiredTGUpdates")},
-        {"PreemptedAllocs", stubs.empty() ? JsonValue{} : JsonValue{std::move(stubs)}}};
+        {"PreemptedAllocs", null_if_empty(std::move(stubs))}};
 }
 
 // Go's zero time where there is none.
@@ -321,14 +320,12 @@ schema::Job admitted_form(const schema::JobPlanned& plan, const schema::Job& wri
 
 JsonValue planned_json(const schema::Response& response, bool diff, const schema::Job& planned) {
     const auto& plan = response.job_planned();
-    JsonValue::Array created;
-    for (const auto& evaluation : plan.created()) created.push_back(schema::to_json_value(evaluation));
     const JsonValue evaluation = schema::to_json_value(plan.evaluation());
     JsonValue json = JsonValue::Object{
         {"Annotations", annotations_json(plan.annotations())},
         {"FailedTGAllocs", *evaluation.find("FailedTGAllocs")},
         {"JobModifyIndex", plan.job_modify_index()},
-        {"CreatedEvals", created.empty() ? JsonValue{} : JsonValue{std::move(created)}},
+        {"CreatedEvals", null_if_empty(json_list(plan.created()))},
         {"Diff", JsonValue{}},
         {"NextPeriodicLaunch", next_launch_text(plan.next_periodic_launch_ns())},
         {"Warnings", plan.warnings()}};
@@ -371,10 +368,7 @@ void job_deployments(const ExchangePtr& exchange, const std::string& id) {
     request->mutable_query()->mutable_job_deployments()->set_job_id(id);
     request->mutable_query()->mutable_job_deployments()->set_all(*all);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array list;
-        for (const auto& deployment : response.deployments().deployments())
-            list.push_back(schema::to_json_value(deployment));
-        one.answer(std::move(list), &response);
+        one.answer(json_list(response.deployments().deployments()), &response);
     });
 }
 

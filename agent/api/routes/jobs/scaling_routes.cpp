@@ -86,11 +86,7 @@ void list_policies(const ExchangePtr& exchange) {
     wanted.set_job_id(exchange->text("job"));
     wanted.set_type(exchange->text("type"));
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array stubs;
-        for (const auto& policy : response.scaling_policies().policies()) {
-            stubs.push_back(policy_stub(policy));
-        }
-        one.answer(std::move(stubs), &response);
+        one.answer(json_list(response.scaling_policies().policies(), policy_stub), &response);
     });
 }
 
