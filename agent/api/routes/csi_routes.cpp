@@ -259,22 +259,14 @@ void answer_csi_list(Exchange& exchange, const schema::Response& response) {
     exchange.answer(std::move(list), &response);
 }
 
-void show_csi_volume(const ExchangePtr& exchange, const std::string& id) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_csi_volume(id);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(csi_volume_json(response.csi().volumes(0), response), &response);
-    });
+void answer_csi_volume(Exchange& one, const schema::Response& response) {
+    one.answer(csi_volume_json(response.csi().volumes(0), response), &response);
 }
 
-void show_csi_plugin(const ExchangePtr& exchange, const std::string& id) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_csi_plugin(id);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue json = schema::to_json_value(response.csi().plugins(0));
-        json.set("Allocations", csi_allocation_stubs(response));
-        one.answer(json, &response);
-    });
+void answer_csi_plugin(Exchange& one, const schema::Response& response) {
+    JsonValue json = schema::to_json_value(response.csi().plugins(0));
+    json.set("Allocations", csi_allocation_stubs(response));
+    one.answer(json, &response);
 }
 
 }  // namespace
@@ -300,7 +292,7 @@ Routes csi_routes() {
     return {
         {on_write, "/v1/volumes", run_csi_body<CsiRequest::REGISTER>, "csi-write-volume", free_form,
          volumes},
-        {on_get, "/v1/volume/csi/{id}", show_csi_volume, "csi-read-volume",
+        {on_get, "/v1/volume/csi/{id}", read_one<&schema::Query::mutable_csi_volume, answer_csi_volume>, "csi-read-volume",
          object_of<schema::CsiVolume>("Topologies ReadAllocs WriteAllocs Allocations")},
         {on_write, "/v1/volume/csi/{id}", run_csi_body<CsiRequest::REGISTER>, "csi-write-volume",
          free_form, volumes},
@@ -318,7 +310,7 @@ Routes csi_routes() {
         {on_write, "/v1/volumes/snapshot", run_csi_body<CsiRequest::CREATE_SNAPSHOT>,
          "csi-write-volume", snapshots, small_body(snapshots)},
         {on_delete, "/v1/volumes/snapshot", delete_csi_snapshot, "csi-write-volume", no_content},
-        {on_get, "/v1/plugin/csi/{id}/*", show_csi_plugin, "plugin:read",
+        {on_get, "/v1/plugin/csi/{id}/*", read_one<&schema::Query::mutable_csi_plugin, answer_csi_plugin>, "plugin:read",
          object_of<schema::CsiPlugin>("Allocations")},
     };
 }

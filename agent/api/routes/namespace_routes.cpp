@@ -22,12 +22,8 @@ JsonValue namespace_json(schema::Namespace row) {
     return json;
 }
 
-void show_namespace(const ExchangePtr& exchange, const std::string& name) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_namespace_(name);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(namespace_json(response.namespace_()), &response);
-    });
+void answer_namespace(Exchange& one, const schema::Response& response) {
+    one.answer(namespace_json(response.namespace_()), &response);
 }
 
 std::string ignored_namespace_fields(const JsonValue& body) {
@@ -73,18 +69,8 @@ void write_namespace(const ExchangePtr& exchange, const std::string& name) {
     exchange->ask(std::move(request), answer_without_body);
 }
 
-void list_namespaces(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_namespaces();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(json_list(response.namespaces().namespaces(), namespace_json), &response);
-    });
-}
-
-void delete_namespace(const ExchangePtr& exchange, const std::string& name) {
-    auto request = exchange->envelope();
-    request->set_delete_namespace(name);
-    exchange->ask(std::move(request), answer_without_body);
+void answer_namespaces(Exchange& one, const schema::Response& response) {
+    one.answer(json_list(response.namespaces().namespaces(), namespace_json), &response);
 }
 
 }  // namespace
@@ -92,12 +78,12 @@ void delete_namespace(const ExchangePtr& exchange, const std::string& name) {
 Routes namespace_routes() {
     const RouteBody body = replicated(large_body(object_of<schema::Namespace>()));
     return {
-        {on_get, "/v1/namespaces", list_namespaces, any_token, array_of<schema::Namespace>("Hash")},
+        {on_get, "/v1/namespaces", read_all<&schema::Query::mutable_list_namespaces, answer_namespaces>, any_token, array_of<schema::Namespace>("Hash")},
         {on_write, "/v1/namespace", write_namespace, "management", no_content, body},
-        {on_get, "/v1/namespace/{name}", show_namespace, by_content,
+        {on_get, "/v1/namespace/{name}", read_one<&schema::Query::mutable_namespace_, answer_namespace>, by_content,
          object_of<schema::Namespace>("Hash")},
         {on_write, "/v1/namespace/{name}", write_namespace, "management", no_content, body},
-        {on_delete, "/v1/namespace/{name}", delete_namespace, "management", no_content},
+        {on_delete, "/v1/namespace/{name}", write_one<&schema::Request::mutable_delete_namespace>, "management", no_content},
     };
 }
 

@@ -20,20 +20,12 @@ JsonValue pool_json(schema::NodePool pool) {
     return json;
 }
 
-void list_pools(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_node_pools();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(json_list(response.node_pools().pools(), pool_json), &response);
-    });
+void answer_pools(Exchange& one, const schema::Response& response) {
+    one.answer(json_list(response.node_pools().pools(), pool_json), &response);
 }
 
-void show_pool(const ExchangePtr& exchange, const std::string& name) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_node_pool(name);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(pool_json(response.node_pool()), &response);
-    });
+void answer_pool(Exchange& one, const schema::Response& response) {
+    one.answer(pool_json(response.node_pool()), &response);
 }
 
 // `name` is that of the path, where it has one.
@@ -48,12 +40,6 @@ void write_pool(const ExchangePtr& exchange, const std::string& name) {
     if (!name.empty() && pool.name() != name) {
         return exchange->fail(400, "Node pool name does not match request path");
     }
-    exchange->ask(std::move(request), answer_without_body);
-}
-
-void delete_pool(const ExchangePtr& exchange, const std::string& name) {
-    auto request = exchange->envelope();
-    request->set_delete_node_pool(name);
     exchange->ask(std::move(request), answer_without_body);
 }
 
@@ -83,13 +69,13 @@ void list_pool_jobs(const ExchangePtr& exchange, const std::string& name) {
 Routes node_pool_routes() {
     const RouteBody body = replicated(small_body(object_of<schema::NodePool>()));
     return {
-        {on_get, "/v1/node/pools", list_pools, any_token,
+        {on_get, "/v1/node/pools", read_all<&schema::Query::mutable_list_node_pools, answer_pools>, any_token,
          array_of<schema::NodePool>("Hash NodeIdentityTTL")},
         {on_write, "/v1/node/pools", write_pool, "node_pool:write", no_content, body},
-        {on_get, "/v1/node/pool/{name}", show_pool, "node_pool:read",
+        {on_get, "/v1/node/pool/{name}", read_one<&schema::Query::mutable_node_pool, answer_pool>, "node_pool:read",
          object_of<schema::NodePool>("Hash NodeIdentityTTL")},
         {on_write, "/v1/node/pool/{name}", write_pool, "node_pool:write", no_content, body},
-        {on_delete, "/v1/node/pool/{name}", delete_pool, "node_pool:delete", no_content},
+        {on_delete, "/v1/node/pool/{name}", write_one<&schema::Request::mutable_delete_node_pool>, "node_pool:delete", no_content},
         {on_get, "/v1/node/pool/{name}/nodes", list_pool_nodes, "node_pool:read"},
         {on_get, "/v1/node/pool/{name}/jobs", list_pool_jobs, "node_pool:read"},
     };

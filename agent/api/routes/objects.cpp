@@ -74,11 +74,7 @@ void update_drain(const ExchangePtr& exchange, const std::string& raw) {
     exchange->ask(std::move(request), answer_node_change);
 }
 
-template <std::string* (schema::Request::*order)()>
-void order_for_node(const ExchangePtr& exchange, const std::string& node) {
-    auto request = exchange->envelope();
-    *((*request).*order)() = node;
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+void answer_node_order(Exchange& one, const schema::Response& response) {
         auto ids = json_list(response.node_written().evaluation_ids(), id_text);
         const std::uint64_t created = ids.empty() ? 0 : response.index();
         JsonValue json = JsonValue::Object{
@@ -87,8 +83,7 @@ void order_for_node(const ExchangePtr& exchange, const std::string& node) {
             {"LeaderRPCAddr", ""},        {"NumNodes", 0},
             {"Servers", JsonValue{}}};
         add_query_meta(json, response);
-        one.answer(json, &response);
-    });
+    one.answer(json, &response);
 }
 
 void update_eligibility(const ExchangePtr& exchange, const std::string& raw) {
@@ -109,12 +104,8 @@ void list_nodes(const ExchangePtr& exchange) {
     query_nodes(exchange, std::move(request));
 }
 
-void show_node(const ExchangePtr& exchange, const std::string& raw) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_node(raw);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(whole_node(response.node()), &response);
-    });
+void answer_node(Exchange& one, const schema::Response& response) {
+    one.answer(whole_node(response.node()), &response);
 }
 
 void list_node_allocations(const ExchangePtr& exchange, const std::string& id) {
@@ -151,13 +142,9 @@ void answer_stop(Exchange& exchange, const schema::Response& response, bool want
     exchange.answer(std::move(answer), &response);
 }
 
-void show_allocation(const ExchangePtr& exchange, const std::string& raw) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_allocation(raw);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        const auto& allocation = response.allocation();
-        one.answer(whole_allocation(allocation, &allocation.job()), &response);
-    });
+void answer_allocation(Exchange& one, const schema::Response& response) {
+    const auto& allocation = response.allocation();
+    one.answer(whole_allocation(allocation, &allocation.job()), &response);
 }
 
 void stop_allocation(const ExchangePtr& exchange, const std::string& raw) {
@@ -256,12 +243,8 @@ void unblock_deployment(const ExchangePtr& exchange, const std::string& raw) {
     });
 }
 
-void show_deployment(const ExchangePtr& exchange, const std::string& raw) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_deployment(raw);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(schema::to_json_value(response.deployment()), &response);
-    });
+void answer_deployment(Exchange& one, const schema::Response& response) {
+    one.answer(schema::to_json_value(response.deployment()), &response);
 }
 
 void list_deployment_allocations(const ExchangePtr& exchange, const std::string& raw) {
@@ -305,25 +288,25 @@ Routes object_routes() {
     constexpr std::string_view legacy = "Resources SharedResources TaskResources";
     return {
         {on_get, "/v1/nodes", list_nodes, "node:read"},
-        {on_get, "/v1/node/{id:uuid}", show_node, "node:read",
+        {on_get, "/v1/node/{id:uuid}", read_one<&schema::Query::mutable_node, answer_node>, "node:read",
          object_of<schema::Node>("Drain IdentitySigningKeyID Resources Reserved")},
         {on_get, "/v1/node/{id}/allocations", list_node_allocations, "node:read",
          array_of<schema::Allocation>(legacy)},
         {on_write, "/v1/node/{id:uuid}/eligibility", update_eligibility, "node:write", free_form,
          large_body()},
         {on_write, "/v1/node/{id:uuid}/drain", update_drain, "node:write", free_form, large_body()},
-        {on_write, "/v1/node/{id:uuid}/purge", order_for_node<&schema::Request::mutable_purge_node>,
+        {on_write, "/v1/node/{id:uuid}/purge", write_one<&schema::Request::mutable_purge_node, answer_node_order>,
          "node:write"},
-        {on_write, "/v1/node/{id:uuid}/fence", order_for_node<&schema::Request::mutable_fence_node>,
+        {on_write, "/v1/node/{id:uuid}/fence", write_one<&schema::Request::mutable_fence_node, answer_node_order>,
          "node:write"},
         {on_write, "/v1/node/{id:uuid}/evaluate",
-         order_for_node<&schema::Request::mutable_evaluate_node>, "node:write"},
+         write_one<&schema::Request::mutable_evaluate_node, answer_node_order>, "node:write"},
         {on_get, "/v1/allocations", list_allocations, "read-job"},
-        {on_get, "/v1/allocation/{id:uuid}", show_allocation, "read-job",
+        {on_get, "/v1/allocation/{id:uuid}", read_one<&schema::Query::mutable_allocation, answer_allocation>, "read-job",
          object_of<schema::Allocation>(legacy)},
         {on_write, "/v1/allocation/{id:uuid}/stop", stop_allocation, "alloc-lifecycle"},
         {on_get, "/v1/deployments", list_deployments, "read-job", array_of<schema::Deployment>()},
-        {on_get, "/v1/deployment/{id:uuid}", show_deployment, "read-job",
+        {on_get, "/v1/deployment/{id:uuid}", read_one<&schema::Query::mutable_deployment, answer_deployment>, "read-job",
          object_of<schema::Deployment>()},
         {on_get, "/v1/deployment/allocations/{id:uuid}", list_deployment_allocations, "read-job"},
         {on_write, "/v1/deployment/fail/{id:uuid}", change_deployment<DeploymentUpdate::FAIL>,

@@ -10,16 +10,9 @@
 namespace drover::agent {
 namespace {
 
-template <schema::Nothing* (schema::Query::*choose)()>
-void list_quota_objects(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    (request->mutable_query()->*choose)();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        auto list = json_list(response.quotas().quotas());
-        for (const auto& row : response.quotas().usages())
-            list.push_back(schema::to_json_value(row));
-        one.answer(std::move(list), &response);
-    });
+void answer_quota_objects(Exchange& one, const schema::Response& response) {
+    const auto& usages = response.quotas().usages();
+    one.answer(usages.empty() ? json_list(response.quotas().quotas()) : json_list(usages), &response);
 }
 
 // `name` is that of the path, and may be empty.
@@ -77,22 +70,9 @@ void write_quota(const ExchangePtr& exchange, const std::string& name) {
     });
 }
 
-template <std::string* (schema::Query::*choose)()>
-void show_quota_object(const ExchangePtr& exchange, const std::string& name) {
-    auto request = exchange->envelope();
-    *(request->mutable_query()->*choose)() = name;
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        const auto& usages = response.quotas().usages();
-        one.answer(usages.empty() ? schema::to_json_value(response.quota())
-                                  : schema::to_json_value(usages[0]),
-                   &response);
-    });
-}
-
-void delete_quota(const ExchangePtr& exchange, const std::string& name) {
-    auto request = exchange->envelope();
-    request->set_delete_quota(name);
-    exchange->ask(std::move(request), answer_without_body);
+void answer_quota_object(Exchange& one, const schema::Response& response) {
+    const auto& usages = response.quotas().usages();
+    one.answer(usages.empty() ? schema::to_json_value(response.quota()) : schema::to_json_value(usages[0]), &response);
 }
 
 }  // namespace
@@ -101,16 +81,16 @@ Routes quota_routes() {
     using schema::Query;
     const RouteBody body = replicated(small_body(object_of<schema::QuotaSpec>()));
     return {
-        {on_get, "/v1/quotas", list_quota_objects<&Query::mutable_list_quotas>, any_token,
+        {on_get, "/v1/quotas", read_all<&Query::mutable_list_quotas, answer_quota_objects>, any_token,
          array_of<schema::QuotaSpec>()},
-        {on_get, "/v1/quota-usages", list_quota_objects<&Query::mutable_list_quota_usages>,
+        {on_get, "/v1/quota-usages", read_all<&Query::mutable_list_quota_usages, answer_quota_objects>,
          "quota:read", array_of<schema::QuotaUsage>()},
         {on_write, "/v1/quota", write_quota, "quota:write", no_content, body},
-        {on_get, "/v1/quota/{name}", show_quota_object<&Query::mutable_quota>, "quota:read",
+        {on_get, "/v1/quota/{name}", read_one<&Query::mutable_quota, answer_quota_object>, "quota:read",
          object_of<schema::QuotaSpec>()},
         {on_write, "/v1/quota/{name}", write_quota, "quota:write", no_content, body},
-        {on_delete, "/v1/quota/{name}", delete_quota, "quota:write", no_content},
-        {on_get, "/v1/quota/usage/{name}", show_quota_object<&Query::mutable_quota_usage>,
+        {on_delete, "/v1/quota/{name}", write_one<&schema::Request::mutable_delete_quota>, "quota:write", no_content},
+        {on_get, "/v1/quota/usage/{name}", read_one<&Query::mutable_quota_usage, answer_quota_object>,
          "quota:read", object_of<schema::QuotaUsage>()},
     };
 }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "agent/api/routing/route.hpp"
 
@@ -91,5 +92,41 @@ void answer_without_body(Exchange& exchange, const schema::Response& response);
 void query_nodes(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request);
 void query_jobs(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request);
 void query_allocations(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request);
+
+// ---- handlers that only select a field of the request, so that a row can name the field itself
+
+using AnswerFunction = void (*)(Exchange&, const schema::Response&);
+
+// Reads the object that the path's parameter names.
+template <std::string* (schema::Query::*key)(), AnswerFunction answer>
+void read_one(const ExchangePtr& exchange, const std::string& name) {
+    auto request = exchange->envelope();
+    *(request->mutable_query()->*key)() = name;
+    exchange->query(std::move(request), answer);
+}
+
+// Sends a query that has no arguments.
+template <auto kind, AnswerFunction answer>
+void read_all(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    (request->mutable_query()->*kind)();
+    exchange->query(std::move(request), answer);
+}
+
+// Sends a write about the object that the path's parameter names.
+template <std::string* (schema::Request::*key)(), AnswerFunction answer = answer_without_body>
+void write_one(const ExchangePtr& exchange, const std::string& name) {
+    auto request = exchange->envelope();
+    *((*request).*key)() = name;
+    exchange->ask(std::move(request), answer);
+}
+
+// Sends a write that has no arguments.
+template <auto kind, AnswerFunction answer = answer_without_body>
+void write_all(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    ((*request).*kind)();
+    exchange->ask(std::move(request), answer);
+}
 
 }  // namespace drover::agent

@@ -60,12 +60,8 @@ void delete_instance(const ExchangePtr& exchange, const std::string& name, const
     exchange->ask(std::move(request), answer_without_body);
 }
 
-void list_services(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_services();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(json_list(response.service_names().namespaces()), &response);
-    });
+void answer_services(Exchange& one, const schema::Response& response) {
+    one.answer(json_list(response.service_names().namespaces()), &response);
 }
 
 void list_job_services(const ExchangePtr& exchange, const std::string& id) {
@@ -87,7 +83,7 @@ void list_allocation_services(const ExchangePtr& exchange, const std::string& al
 Routes service_routes() {
     const Content instances = array_of<schema::ServiceRegistration>();
     return {
-        {on_get, "/v1/services", list_services, "read-job", array_of<schema::NamespaceServices>()},
+        {on_get, "/v1/services", read_all<&schema::Query::mutable_list_services, answer_services>, "read-job", array_of<schema::NamespaceServices>()},
         {on_get, "/v1/service/{name}", show_service, "read-job", instances},
         {on_delete, "/v1/service/{name}/{id}", delete_instance, "delete-service-registration",
          no_content},

@@ -1,6 +1,6 @@
 // A row of the API's route table, and the words in which rows are written:
 //
-//   {on_get, "/v1/quota/{name}", show_quota, "quota:read", object_of<schema::QuotaSpec>()}
+//   {on_get, "/v1/job/{id+}", whole_job, "read-job", object_of<schema::Job>()}
 //
 // The router (router.hpp) and the OpenAPI description (openapi.hpp) know routes only by their rows.
 #pragma once

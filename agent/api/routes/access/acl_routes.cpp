@@ -21,21 +21,13 @@ void list_acl_policies(const ExchangePtr& exchange) {
     });
 }
 
-void list_own_acl_policies(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_own_acl_policies();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(json_list(response.acl().policies(), policy_stub_json), &response);
-    });
+void answer_own_acl_policies(Exchange& one, const schema::Response& response) {
+    one.answer(json_list(response.acl().policies(), policy_stub_json), &response);
 }
 
-void show_acl_policy(const ExchangePtr& exchange, const std::string& name) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_acl_policy(name);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        if (response.acl().policies().empty()) return one.fail(404, "ACL policy not found");
-        one.answer(policy_json(response.acl().policies(0)), &response);
-    });
+void answer_acl_policy(Exchange& one, const schema::Response& response) {
+    if (response.acl().policies().empty()) return one.fail(404, "ACL policy not found");
+    one.answer(policy_json(response.acl().policies(0)), &response);
 }
 
 void write_acl_policy(const ExchangePtr& exchange, const std::string& name) {
@@ -85,12 +77,6 @@ void write_acl_role(const ExchangePtr& exchange, const std::string& id) {
     exchange->ask(std::move(request), answer_acl_role);
 }
 
-void show_acl_role_by_name(const ExchangePtr& exchange, const std::string& name) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_acl_role_by_name(name);
-    exchange->query(std::move(request), answer_acl_role);
-}
-
 // An id that is not a UUID is sent as one that matches no role, so that the servers still check the
 // caller's permission first.
 void show_acl_role(const ExchangePtr& exchange, const std::string& id) {
@@ -113,8 +99,8 @@ Routes acl_routes() {
     const RouteBody role_body = replicated(large_body(object_of<schema::AclRole>()));
     return {
         {on_get, "/v1/acl/policies", list_acl_policies, any_token, policies},
-        {on_get, "/v1/acl/policy/self", list_own_acl_policies, any_token, policies},
-        {on_get, "/v1/acl/policy/{name}", show_acl_policy, by_content,
+        {on_get, "/v1/acl/policy/self", read_all<&schema::Query::mutable_own_acl_policies, answer_own_acl_policies>, any_token, policies},
+        {on_get, "/v1/acl/policy/{name}", read_one<&schema::Query::mutable_acl_policy, answer_acl_policy>, by_content,
          object_of<schema::AclPolicy>("Hash RulesJSON")},
         {on_write, "/v1/acl/policy/{name}", write_acl_policy, "management", no_content,
          replicated(large_body(object_of<schema::AclPolicy>()))},
@@ -124,7 +110,7 @@ Routes acl_routes() {
         {on_get, "/v1/acl/role/{id}", show_acl_role, by_content, role},
         {on_write, "/v1/acl/role/{id}", write_acl_role, "management", role, role_body},
         {on_delete, "/v1/acl/role/{id}", delete_acl_role, "management", no_content},
-        {on_get, "/v1/acl/role/name/{name}", show_acl_role_by_name, by_content, role},
+        {on_get, "/v1/acl/role/name/{name}", read_one<&schema::Query::mutable_acl_role_by_name, answer_acl_role>, by_content, role},
     };
 }
 

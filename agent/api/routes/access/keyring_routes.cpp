@@ -23,15 +23,11 @@ JsonValue root_key_metadata(const schema::RootKey& key) {
                              {"PublishTime", key.publish_time()}};
 }
 
-void list_root_keyring(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_root_keys();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        std::vector<schema::RootKey> keys{response.root_keys().keys().begin(),
-                                          response.root_keys().keys().end()};
-        std::ranges::stable_sort(keys, {}, [](const auto& key) { return key.create_time(); });
-        one.answer(json_list(keys, root_key_metadata), &response);
-    });
+void answer_root_keyring(Exchange& one, const schema::Response& response) {
+    std::vector<schema::RootKey> keys{response.root_keys().keys().begin(),
+                                      response.root_keys().keys().end()};
+    std::ranges::stable_sort(keys, {}, [](const auto& key) { return key.create_time(); });
+    one.answer(json_list(keys, root_key_metadata), &response);
 }
 
 void rotate_root_keyring(const ExchangePtr& exchange) {
@@ -80,7 +76,7 @@ void remove_root_key(const ExchangePtr& exchange, const std::string& id) {
 
 Routes keyring_routes() {
     return {
-        {on_get, "/v1/operator/keyring/keys", list_root_keyring, "keyring-read"},
+        {on_get, "/v1/operator/keyring/keys", read_all<&schema::Query::mutable_list_root_keys, answer_root_keyring>, "keyring-read"},
         {on_write, "/v1/operator/keyring/rotate", rotate_root_keyring, "keyring-rotate"},
         {on_delete, "/v1/operator/keyring/key/{id}", remove_root_key, "keyring-delete"},
     };

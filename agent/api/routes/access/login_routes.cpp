@@ -52,18 +52,6 @@ void write_auth_method(const ExchangePtr& exchange, const std::string& name) {
     exchange->ask(std::move(request), answer_written_method);
 }
 
-void list_auth_methods(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_auth_methods();
-    exchange->query(std::move(request), answer_login_rows);
-}
-
-void show_auth_method(const ExchangePtr& exchange, const std::string& name) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_auth_method(name);
-    exchange->query(std::move(request), answer_login_row);
-}
-
 void delete_auth_method(const ExchangePtr& exchange, const std::string& name) {
     auto request = exchange->envelope();
     request->mutable_change_acl()->set_remove_auth_method(name);
@@ -81,12 +69,6 @@ void write_binding_rule(const ExchangePtr& exchange, const std::string& id) {
     if (!id.empty() && raw_id(id) != rule.id())
         return exchange->fail(400, "ACL binding rule ID does not match request path");
     exchange->ask(std::move(request), answer_login_row);
-}
-
-void list_binding_rules(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_binding_rules();
-    exchange->query(std::move(request), answer_login_rows);
 }
 
 void show_binding_rule(const ExchangePtr& exchange, const std::string& id) {
@@ -146,14 +128,14 @@ Routes login_routes() {
     const RouteBody rule_body = replicated(large_body(object_of<schema::AclBindingRule>()));
     const Content token = object_of<schema::AclToken>("Hash ExpirationTTL");
     return {
-        {on_get, "/v1/acl/auth-methods", list_auth_methods, anyone,
+        {on_get, "/v1/acl/auth-methods", read_all<&schema::Query::mutable_list_auth_methods, answer_login_rows>, anyone,
          array_of<schema::AclAuthMethod>("Hash")},
         {on_write, "/v1/acl/auth-method", write_auth_method, "management", method, method_body},
-        {on_get, "/v1/acl/auth-method/{name}", show_auth_method, "management", method},
+        {on_get, "/v1/acl/auth-method/{name}", read_one<&schema::Query::mutable_auth_method, answer_login_row>, "management", method},
         {on_write, "/v1/acl/auth-method/{name}", write_auth_method, "management", method,
          method_body},
         {on_delete, "/v1/acl/auth-method/{name}", delete_auth_method, "management", no_content},
-        {on_get, "/v1/acl/binding-rules", list_binding_rules, "management",
+        {on_get, "/v1/acl/binding-rules", read_all<&schema::Query::mutable_list_binding_rules, answer_login_rows>, "management",
          array_of<schema::AclBindingRule>("Hash")},
         {on_write, "/v1/acl/binding-rule", write_binding_rule, "management", rule, rule_body},
         {on_get, "/v1/acl/binding-rule/{id}", show_binding_rule, "management", rule},

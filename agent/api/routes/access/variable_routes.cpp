@@ -173,28 +173,20 @@ void change_variable_at(const ExchangePtr& exchange, const std::string& path) {
     });
 }
 
-void list_variables(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_variables();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(json_list(response.variables().variables(), variable_metadata), &response);
-    });
+void answer_variables(Exchange& one, const schema::Response& response) {
+    one.answer(json_list(response.variables().variables(), variable_metadata), &response);
 }
 
-void show_variable(const ExchangePtr& exchange, const std::string& path) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_variable(path);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(whole_variable(response.variable()), &response);
-    });
+void answer_variable(Exchange& one, const schema::Response& response) {
+    one.answer(whole_variable(response.variable()), &response);
 }
 
 }  // namespace
 
 Routes variable_routes() {
     return {
-        {on_get, "/v1/vars", list_variables, any_token},
-        {on_get, "/v1/var/{path+}", show_variable, "variable:read"},
+        {on_get, "/v1/vars", read_all<&schema::Query::mutable_list_variables, answer_variables>, any_token},
+        {on_get, "/v1/var/{path+}", read_one<&schema::Query::mutable_variable, answer_variable>, "variable:read"},
         {on_write, "/v1/var/{path+}", change_variable_at, "variable:write", free_form,
          small_body()},
         {on_delete, "/v1/var/{path+}", change_variable_at, "variable:destroy", no_content},

@@ -108,27 +108,23 @@ void run_job_action(const ExchangePtr& exchange, const std::string& job) {
                         });
 }
 
-void list_job_actions(const ExchangePtr& exchange, const std::string& job) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_job(job);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array actions;
-        for (const auto& group : response.job().task_groups()) {
-            for (const auto& task : group.tasks()) {
-                for (const auto& action : task.actions()) {
-                    const JsonValue::Array arguments(action.args().begin(), action.args().end());
-                    actions.push_back(JsonValue::Object{
-                        {"Name", action.name()},
-                        {"Command", action.command()},
-                        {"Args", null_if_empty(arguments)},
-                        {"TaskGroupName", group.name()},
-                        {"TaskName", task.name()},
-                        {"JobID", response.job().id()}});
-                }
+void answer_job_actions(Exchange& one, const schema::Response& response) {
+    JsonValue::Array actions;
+    for (const auto& group : response.job().task_groups()) {
+        for (const auto& task : group.tasks()) {
+            for (const auto& action : task.actions()) {
+                const JsonValue::Array arguments(action.args().begin(), action.args().end());
+                actions.push_back(JsonValue::Object{
+                    {"Name", action.name()},
+                    {"Command", action.command()},
+                    {"Args", null_if_empty(arguments)},
+                    {"TaskGroupName", group.name()},
+                    {"TaskName", task.name()},
+                    {"JobID", response.job().id()}});
             }
         }
-        one.answer(std::move(actions), &response);
-    });
+    }
+    one.answer(std::move(actions), &response);
 }
 
 void exec_in_task(const ExchangePtr& exchange, const std::string& allocation) {
@@ -158,7 +154,7 @@ Routes command_routes() {
     return {
         {on_get, "/v1/client/allocation/{id}/exec", exec_in_task, "alloc-exec", raw_bytes},
         {on_get, "/v1/job/{id+}/action", run_job_action, "alloc-exec", raw_bytes},
-        {on_get, "/v1/job/{id+}/actions", list_job_actions, "read-job"},
+        {on_get, "/v1/job/{id+}/actions", read_one<&schema::Query::mutable_job, answer_job_actions>, "read-job"},
     };
 }
 

@@ -372,14 +372,10 @@ void job_deployments(const ExchangePtr& exchange, const std::string& id) {
     });
 }
 
-void job_deployment(const ExchangePtr& exchange, const std::string& id) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_job_latest_deployment(id);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(
-            response.has_deployment() ? schema::to_json_value(response.deployment()) : JsonValue{},
-            &response);
-    });
+void answer_latest_deployment(Exchange& one, const schema::Response& response) {
+    one.answer(
+        response.has_deployment() ? schema::to_json_value(response.deployment()) : JsonValue{},
+        &response);
 }
 
 void job_submission(const ExchangePtr& exchange, const std::string& id) {
@@ -397,14 +393,10 @@ void job_submission(const ExchangePtr& exchange, const std::string& id) {
     });
 }
 
-void job_summary(const ExchangePtr& exchange, const std::string& id) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_job_summary(id);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        schema::JsonPrinter out;
-        print_summary(response.job_summary(), out);
-        one.answer_printed(out.take(), response);
-    });
+void answer_job_summary(Exchange& one, const schema::Response& response) {
+    schema::JsonPrinter out;
+    print_summary(response.job_summary(), out);
+    one.answer_printed(out.take(), response);
 }
 
 }  // namespace
@@ -442,11 +434,11 @@ Routes job_routes() {
          array_of<schema::Evaluation>()},
         {on_get, "/v1/job/{id+}/deployments", job_deployments, "read-job",
          array_of<schema::Deployment>()},
-        {on_get, "/v1/job/{id+}/deployment", job_deployment, "read-job",
+        {on_get, "/v1/job/{id+}/deployment", read_one<&schema::Query::mutable_job_latest_deployment, answer_latest_deployment>, "read-job",
          object_of<schema::Deployment>()},
         {on_get, "/v1/job/{id+}/submission", job_submission, "read-job",
          object_of<schema::JobSubmission>()},
-        {on_get, "/v1/job/{id+}/summary", job_summary, "read-job", object_of<schema::JobSummary>()},
+        {on_get, "/v1/job/{id+}/summary", read_one<&schema::Query::mutable_job_summary, answer_job_summary>, "read-job", object_of<schema::JobSummary>()},
     };
 }
 

@@ -121,18 +121,6 @@ void answer_null(Exchange& one, const schema::Response& response) {
     one.answer(JsonValue{}, &response);
 }
 
-void collect_garbage(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_collect_garbage();
-    exchange->ask(std::move(request), answer_null);
-}
-
-void reconcile_summaries(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_reconcile_summaries();
-    exchange->ask(std::move(request), answer_null);
-}
-
 }  // namespace
 
 Routes launch_routes() {
@@ -149,8 +137,8 @@ Routes launch_routes() {
         {on_write, "/v1/job/{id+}/versions/{name}/tag", tag_version, "tag-job-version", free_form,
          job_write_body()},
         {on_delete, "/v1/job/{id+}/versions/{name}/tag", tag_version, "tag-job-version"},
-        {on_write, "/v1/system/gc", collect_garbage, "management"},
-        {on_write, "/v1/system/reconcile/summaries", reconcile_summaries, "management"},
+        {on_write, "/v1/system/gc", write_all<&schema::Request::mutable_collect_garbage, answer_null>, "management"},
+        {on_write, "/v1/system/reconcile/summaries", write_all<&schema::Request::mutable_reconcile_summaries, answer_null>, "management"},
     };
 }
 

@@ -62,12 +62,8 @@ void scale(const ExchangePtr& exchange, const std::string& id) {
     });
 }
 
-void show_scale(const ExchangePtr& exchange, const std::string& id) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_job_scale(id);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(schema::to_json_value(response.job_scale()), &response);
-    });
+void answer_scale(Exchange& one, const schema::Response& response) {
+    one.answer(schema::to_json_value(response.job_scale()), &response);
 }
 
 // ---- policies
@@ -106,7 +102,7 @@ void show_policy(const ExchangePtr& exchange, const std::string& text) {
 
 Routes scaling_routes() {
     return {
-        {on_get, "/v1/job/{id+}/scale", show_scale, "read-job-scaling",
+        {on_get, "/v1/job/{id+}/scale", read_one<&schema::Query::mutable_job_scale, answer_scale>, "read-job-scaling",
          object_of<schema::JobScaleStatus>()},
         {on_write, "/v1/job/{id+}/scale", scale, "scale-job", free_form, job_write_body()},
         {on_get, "/v1/scaling/policies", list_policies, "list-scaling-policies",

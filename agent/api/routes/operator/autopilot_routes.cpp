@@ -59,26 +59,22 @@ Result<void> read_setting(const std::string& key, const JsonValue& value,
     return {};
 }
 
-void read_autopilot(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_autopilot_configuration();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        const schema::AutopilotConfiguration& settings = response.autopilot_configuration();
-        one.answer(
-            JsonValue::Object{{"CleanupDeadServers", settings.cleanup_dead_servers()},
-                              {"LastContactThreshold",
-                               duration_text(Duration{settings.last_contact_threshold_ns()})},
-                              {"MaxTrailingLogs", settings.max_trailing_logs()},
-                              {"MinQuorum", std::uint64_t{settings.min_quorum()}},
-                              {"ServerStabilizationTime",
-                               duration_text(Duration{settings.server_stabilization_time_ns()})},
-                              {"EnableRedundancyZones", false},
-                              {"DisableUpgradeMigration", false},
-                              {"EnableCustomUpgrades", false},
-                              {"CreateIndex", settings.create_index()},
-                              {"ModifyIndex", settings.modify_index()}},
-            &response);
-    });
+void answer_autopilot(Exchange& one, const schema::Response& response) {
+    const schema::AutopilotConfiguration& settings = response.autopilot_configuration();
+    one.answer(
+        JsonValue::Object{{"CleanupDeadServers", settings.cleanup_dead_servers()},
+                          {"LastContactThreshold",
+                           duration_text(Duration{settings.last_contact_threshold_ns()})},
+                          {"MaxTrailingLogs", settings.max_trailing_logs()},
+                          {"MinQuorum", std::uint64_t{settings.min_quorum()}},
+                          {"ServerStabilizationTime",
+                           duration_text(Duration{settings.server_stabilization_time_ns()})},
+                          {"EnableRedundancyZones", false},
+                          {"DisableUpgradeMigration", false},
+                          {"EnableCustomUpgrades", false},
+                          {"CreateIndex", settings.create_index()},
+                          {"ModifyIndex", settings.modify_index()}},
+        &response);
 }
 
 void write_autopilot(const ExchangePtr& exchange) {
@@ -176,7 +172,7 @@ JsonValue autopilot_health_json(const schema::AutopilotHealth& health) {
 
 Routes autopilot_routes() {
     return {
-        {on_get, "/v1/operator/autopilot/configuration", read_autopilot, "operator:read"},
+        {on_get, "/v1/operator/autopilot/configuration", read_all<&schema::Query::mutable_autopilot_configuration, answer_autopilot>, "operator:read"},
         {on_write, "/v1/operator/autopilot/configuration", write_autopilot, "operator:write",
          free_form, large_body()},
         {on_get, "/v1/operator/autopilot/health", show_autopilot_health, "operator:read"},

@@ -28,12 +28,6 @@ void show_rebalance_plan(const ExchangePtr& exchange) {
     exchange->query(std::move(request), answer_moves);
 }
 
-void show_rebalance(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_rebalance();
-    exchange->query(std::move(request), answer_moves);
-}
-
 void start_rebalance(const ExchangePtr& exchange) {
     const auto body = exchange->body();
     if (!body) return;
@@ -44,22 +38,16 @@ void start_rebalance(const ExchangePtr& exchange) {
     exchange->ask(std::move(request), answer_without_body);
 }
 
-void cancel_rebalance(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_cancel_rebalance();
-    exchange->ask(std::move(request), answer_without_body);
-}
-
 }  // namespace
 
 Routes rebalance_routes() {
     const Content moves = object_of<schema::Rebalance>();
     return {
         {on_get, "/v1/operator/rebalance/plan", show_rebalance_plan, "operator:read", moves},
-        {on_get, "/v1/operator/rebalance", show_rebalance, "operator:read", moves},
+        {on_get, "/v1/operator/rebalance", read_all<&schema::Query::mutable_rebalance, answer_moves>, "operator:read", moves},
         {on_write, "/v1/operator/rebalance", start_rebalance, "operator:write", no_content,
          large_body(moves)},
-        {on_delete, "/v1/operator/rebalance", cancel_rebalance, "operator:write", no_content},
+        {on_delete, "/v1/operator/rebalance", write_all<&schema::Request::mutable_cancel_rebalance>, "operator:write", no_content},
     };
 }
 

@@ -9,18 +9,14 @@ using schema::JsonValue;
 
 namespace {
 
-void read_configuration(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_scheduler_configuration();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(JsonValue::Object{{"SchedulerConfig",
-                                      schema::to_json_value(response.scheduler_configuration())},
-                                     {"Index", response.index()},
-                                     {"LastContact", response.last_contact_ns()},
-                                     {"KnownLeader", response.known_leader()},
-                                     {"NextToken", ""}},
-                   &response);
-    });
+void answer_scheduler_configuration(Exchange& one, const schema::Response& response) {
+    one.answer(JsonValue::Object{{"SchedulerConfig",
+                                  schema::to_json_value(response.scheduler_configuration())},
+                                 {"Index", response.index()},
+                                 {"LastContact", response.last_contact_ns()},
+                                 {"KnownLeader", response.known_leader()},
+                                 {"NextToken", ""}},
+               &response);
 }
 
 // The whole configuration is replaced. With `cas` only where it stands at that index.
@@ -51,7 +47,7 @@ void write_configuration(const ExchangePtr& exchange) {
 Routes scheduler_routes() {
     const Content configuration = object_of<schema::SchedulerConfiguration>();
     return {
-        {on_get, "/v1/operator/scheduler/configuration", read_configuration, "operator:read",
+        {on_get, "/v1/operator/scheduler/configuration", read_all<&schema::Query::mutable_scheduler_configuration, answer_scheduler_configuration>, "operator:read",
          in_member("SchedulerConfig", configuration)},
         {on_write, "/v1/operator/scheduler/configuration", write_configuration, "operator:write",
          free_form, large_body(configuration)},

@@ -12,14 +12,10 @@
 namespace drover::agent {
 namespace {
 
-void save(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_snapshot();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        const std::string& file = response.snapshot_file();
-        one.answer_file(file, {{"Digest", "sha-256=" + base64_encoded(login::sha256_of(file))}},
-                        response);
-    });
+void answer_snapshot(Exchange& one, const schema::Response& response) {
+    const std::string& file = response.snapshot_file();
+    one.answer_file(file, {{"Digest", "sha-256=" + base64_encoded(login::sha256_of(file))}},
+                    response);
 }
 
 void show_snapshot_schedule(const ExchangePtr& exchange) {
@@ -41,7 +37,7 @@ void restore(const ExchangePtr& exchange) {
 
 Routes snapshot_routes() {
     return {
-        {on_get, "/v1/operator/snapshot", save, "snapshot-save", raw_bytes},
+        {on_get, "/v1/operator/snapshot", read_all<&schema::Query::mutable_snapshot, answer_snapshot>, "snapshot-save", raw_bytes},
         {on_write, "/v1/operator/snapshot", restore, "management", free_form,
          RouteBody{snapshot_bytes_max, RouteBody::Sender::with_right, raw_bytes}},
         {on_get, "/v1/operator/snapshot/schedule", show_snapshot_schedule, "operator:read"},
