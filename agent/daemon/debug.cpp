@@ -15,6 +15,7 @@
 #include "agent/streams/node_request.hpp"
 #include "drivers/shared/fingerprint/fingerprint.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/strings.hpp"
 #include "io/net/address.hpp"
 #include "io/os/process.hpp"
 #include "io/runtime/clock.hpp"
@@ -302,13 +303,11 @@ struct AgentInspector : Inspector {
         JsonValue stats = JsonValue::Object{{"runtime", runtime_stats()}};
         if (agent.server) add_server_stats(stats);
         if (!client()) return stats;
-        std::string known;
-        for (const std::string& address : servers()) known += (known.empty() ? "" : ",") + address;
         const auto facts = client()->meter().facts();
         stats.set("client", JsonValue::Object{
                                 {"node_id", agent.node_id.text()},
                                 {"registered", truth_text(client()->registered())},
-                                {"known_servers", known},
+                                {"known_servers", joined(servers(), ",")},
                                 {"num_allocations", std::to_string(facts.allocations)},
                                 {"last_heartbeat", duration_text(io::now() - facts.last_heartbeat)},
                                 {"heartbeat_ttl", duration_text(facts.heartbeat_ttl)}});

@@ -312,15 +312,9 @@ void SerfPort::answer_regions_calls() {
     });
     front_end.on_call(
         region_status_call, [this](const server::RequestPtr& call, const auto& reply) {
-            schema::Request check;
-            check.set_consistency(schema::STALE);
-            check.mutable_query()->mutable_check_access()->set_need("operator:read");
-            server_->front_end().ask_on_behalf(
-                *call, std::move(check), [this, reply](const server::ResponsePtr& verdict) {
-                    if (verdict->has_failure())
-                        return reply(tl::unexpected{schema::error_in(*verdict)});
-                    reply(server_->regions().summaries(card()).SerializeAsString());
-                });
+            server_->front_end().answer_operator(*call, schema::STALE, reply, [this] {
+ return server_->regions().summaries(card()).SerializeAsString();
+ });
         });
 }
 

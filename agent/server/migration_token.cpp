@@ -12,7 +12,7 @@ namespace drover::agent {
 namespace data_proofs {
 namespace {
 
-using Reply = std::function<void(Result<std::string>)>;
+using Reply = FrontEnd::Reply;
 
 constexpr std::size_t id_size = 16, proof_size = 32;
 

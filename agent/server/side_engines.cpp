@@ -4,6 +4,7 @@
 
 #include "agent/log/log.hpp"
 #include "agent/rpc/snapshot_calls.hpp"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/state/view.hpp"
 #include "io/runtime/clock.hpp"
 
@@ -61,20 +62,17 @@ void SideEngines::carry_out_backup_effects(ServerEngines& engines) {
 void SideEngines::serve_snapshot_schedule(Peers& peers) {
     front_end_.on_call(snapshot_schedule_call,
                        [this, &peers](const server::RequestPtr& call,
-                                      const std::function<void(Result<std::string>)>& reply) {
+                                      const auto& reply) {
                            const std::uint64_t leader = peers.leader();
                            if (leader == peers.own_raft_id())
-                               return backups_.answer_call(*call, reply);
+                               return front_end_.answer_operator(*call, schema::DEFAULT, reply, [this] { return backups_.status_json(); });
                            if (leader == 0 || !call->host_call().payload().empty())
                                return reply(fail(Errc::no_leader, "No cluster leader"));
                            auto forwarded = std::make_shared<schema::Request>(*call);
                            forwarded->mutable_host_call()->set_payload("forwarded");
                            peers.ask(leader, std::move(forwarded),
                                      [reply](const server::ResponsePtr& response) {
-                                         if (!response->has_failure())
-                                             return reply(response->host_answer());
-                                         reply(fail(static_cast<Errc>(response->failure().code()),
-                                                    response->failure().message()));
+                                         reply(schema::host_answer_in(response.get(), {}));
                                      });
                        });
 }

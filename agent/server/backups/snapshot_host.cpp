@@ -92,16 +92,4 @@ std::string SnapshotHost::status_json() const {
                                   {"Error", known.error}});
 }
 
-void SnapshotHost::answer_call(const schema::Request& call,
-                               std::function<void(Result<std::string>)> reply) {
-    schema::Request check;
-    check.mutable_query()->mutable_check_access()->set_need("operator:read");
-    front_end_.ask_on_behalf(call, std::move(check),
-                             [this, reply = std::move(reply)](const server::ResponsePtr& response) {
-                                 if (!response->has_failure()) return reply(status_json());
-                                 reply(fail(static_cast<Errc>(response->failure().code()),
-                                            response->failure().message()));
-                             });
-}
-
 }  // namespace drover::agent

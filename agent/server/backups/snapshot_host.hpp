@@ -25,13 +25,12 @@ public:
 
     void publish(std::optional<control::SnapshotStatus> status);
     [[nodiscard]] std::optional<control::SnapshotStatus> status() const;
-    // Responds to snapshot_schedule_call, if its caller has the permission.
-    void answer_call(const schema::Request& call, std::function<void(Result<std::string>)> reply);
+    // Returns the answer to snapshot_schedule_call.
+    [[nodiscard]] std::string status_json() const;
 
 private:
     [[nodiscard]] Outcome perform(const control::SnapshotWork& work);
     [[nodiscard]] Result<void> save(const std::string& name);
-    [[nodiscard]] std::string status_json() const;
 
     const Config& config_;
     FrontEnd& front_end_;

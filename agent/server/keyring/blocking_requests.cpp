@@ -22,9 +22,7 @@ BlockingRequests::Answer BlockingRequests::on_behalf(const schema::Request& rece
 Result<void> BlockingRequests::require(const schema::Request& received, const std::string& need) {
     schema::Request outgoing;
     outgoing.mutable_query()->mutable_check_access()->set_need(need);
-    const auto answer = on_behalf(received, std::move(outgoing));
-    if (!answer) return tl::unexpected{answer.error()};
-    return {};
+    return on_behalf(received, std::move(outgoing)).map([](const auto&) {});
 }
 
 std::vector<BlockingRequests::Answer> BlockingRequests::of_servers(

@@ -221,7 +221,7 @@ FrontEnd::FrontEnd(const Config& config, Engine engine)
     : impl_{new Impl{config, std::move(engine)}} {
     for (const std::string& name : secrets::IdentityEndpoint::names()) {
         on_call(name, [this](const server::RequestPtr& call,
-                             const std::function<void(Result<std::string>)>& reply) {
+                             const Reply& reply) {
             if (!impl_->offer(
                     impl_->key_work,
                     [this, call, reply] { reply(impl_->identities.answer(*call)); },
@@ -230,7 +230,7 @@ FrontEnd::FrontEnd(const Config& config, Engine engine)
         });
     }
     on_call(secrets::key_file_call, [this](const server::RequestPtr&,
-                                           const std::function<void(Result<std::string>)>& reply) {
+                                           const Reply& reply) {
         const KeyProtection& file = impl_->config.security.keyring.protection;
         if (file.empty()) return reply(std::string{});
         const auto work = [file, reply] {
@@ -314,11 +314,17 @@ void FrontEnd::write_as_server(schema::Request request, OnResponse on_response) 
                               std::move(on_response));
 }
 
-RequestHandle FrontEnd::ask_on_behalf(const schema::Request& call, schema::Request outgoing,
-                                      OnResponse on_response) {
-    *outgoing.mutable_authentication() = call.authentication();
-    return impl_->engine.ask(std::make_shared<const schema::Request>(std::move(outgoing)),
-                             std::move(on_response), io::Wake::now);
+void FrontEnd::answer_operator(const schema::Request& call, schema::Consistency consistency,
+                               Reply reply, std::function<std::string()> answer) {
+    auto check = std::make_shared<schema::Request>();
+    *check->mutable_authentication() = call.authentication();
+    check->set_consistency(consistency);
+    check->mutable_query()->mutable_check_access()->set_need("operator:read");
+    const auto then = [reply = std::move(reply), answer = std::move(answer)](const server::ResponsePtr& verdict) {
+        if (verdict->has_failure()) return reply(tl::unexpected{error_in(*verdict)});
+        reply(answer());
+    };
+    impl_->engine.ask(std::move(check), then, io::Wake::now);
 }
 
 void FrontEnd::abandon(RequestHandle handle) {

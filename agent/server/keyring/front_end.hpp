@@ -28,10 +28,11 @@ public:
         // Passes this server's own request to the region gateway.
         std::function<void(server::RequestPtr, OnResponse)> ask_gateway{};
     };
+    using Reply = std::function<void(Result<std::string>)>;
     // Handles a Request.host_call, and must not block. The request is not authorised yet: a handler
     // that needs a permission must ask the engine with the request's credentials.
     using CallHandler =
-        std::function<void(const server::RequestPtr&, std::function<void(Result<std::string>)>)>;
+        std::function<void(const server::RequestPtr&, Reply)>;
 
     // `config` must outlive this object.
     FrontEnd(const Config& config, Engine engine);
@@ -51,9 +52,9 @@ public:
     RequestHandle ask_as_server(schema::Request request, OnResponse on_response);
     // The same for a write that may belong to the authoritative region.
     void write_as_server(schema::Request request, OnResponse on_response);
-    // Submits a handler's request with the credentials of the host call that it is handling.
-    RequestHandle ask_on_behalf(const schema::Request& call, schema::Request outgoing,
-                                OnResponse on_response);
+    // Replies to a host call with the result of `answer`, if its caller has operator:read.
+    void answer_operator(const schema::Request& call, schema::Consistency consistency, Reply reply,
+                         std::function<std::string()> answer);
     void abandon(RequestHandle handle);
 
     // Registers the handler of a host call; an empty handler unregisters it. Thread-safe.

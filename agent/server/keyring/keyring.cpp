@@ -29,16 +29,16 @@ KeySetPtr Keyring::cached() const {
     return cached_;
 }
 
-Result<KeySetPtr> Keyring::refresh(schema::Consistency consistency) {
+BlockingRequests::Answer Keyring::list_stored(schema::Consistency consistency) {
     schema::Request request;
     request.set_consistency(consistency);
-    return load(std::move(request));
+    request.mutable_query()->mutable_list_root_keys();
+    return requests_.as_server(std::move(request));
 }
 
-// Each load retries the keys that could not be unwrapped, because the key file may exist by now.
-Result<KeySetPtr> Keyring::load(schema::Request request) {
-    request.mutable_query()->mutable_list_root_keys();
-    const auto answer = requests_.as_server(std::move(request));
+// Each call retries the keys that could not be unwrapped, because the key file may exist by now.
+Result<KeySetPtr> Keyring::refresh(schema::Consistency consistency) {
+    const auto answer = list_stored(consistency);
     if (!answer) return tl::unexpected{answer.error()};
     const KeySetPtr before = cached();
     auto keys = std::make_shared<KeySet>();
@@ -162,9 +162,7 @@ Result<std::optional<schema::RootKey>> Keyring::rewrapped(const std::string& raw
     if (!is_possible) return tl::unexpected{is_possible.error()};
     if (!*is_possible) return std::optional<schema::RootKey>{};
     if (const auto fits = check_key_file(); !fits) return tl::unexpected{fits.error()};
-    schema::Request request;
-    request.mutable_query()->mutable_list_root_keys();
-    const auto answer = requests_.as_server(std::move(request));
+    const auto answer = list_stored(schema::DEFAULT);
     if (!answer) return tl::unexpected{answer.error()};
     for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
         if (stored.id() != raw_id) continue;
@@ -177,9 +175,7 @@ Result<std::optional<schema::RootKey>> Keyring::rewrapped(const std::string& raw
 
 // Unwraps the active key again, because the key file may have been replaced since it was last read.
 Result<void> Keyring::check_key_file() {
-    schema::Request request;
-    request.mutable_query()->mutable_list_root_keys();
-    const auto answer = requests_.as_server(std::move(request));
+    const auto answer = list_stored(schema::DEFAULT);
     if (!answer) return tl::unexpected{answer.error()};
     for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
         if (stored.state() != "active") continue;

@@ -69,7 +69,7 @@ public:
                                                    bool is_forced = false);
 
 private:
-    [[nodiscard]] Result<KeySetPtr> load(schema::Request request);
+    [[nodiscard]] BlockingRequests::Answer list_stored(schema::Consistency consistency);
     [[nodiscard]] Result<void> check_feature_level();
     [[nodiscard]] Result<void> check_key_file();
 

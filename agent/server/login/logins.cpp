@@ -3,16 +3,18 @@
 
 #include <array>
 #include <atomic>
-#include <future>
+#include <stop_token>
 #include <utility>
 
 #include "agent/log/log.hpp"
 #include "agent/rpc/identity_calls.hpp"
 #include "agent/rpc/login_calls.hpp"
+#include "agent/rpc/pending_response.hpp"
 #include "agent/server/keyring/front_end.hpp"
 #include "agent/server/keyring/method_secrets.hpp"
 #include "agent/server/login/attempt.hpp"
 #include "engine/control/keys/key_policy.hpp"
+#include "engine/schema/objects/failure.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/runtime/worker_pool.hpp"
@@ -71,6 +73,7 @@ public:
 
     void stop() {
         stopping_ = true;
+        stopped_.request_stop();
         pool_.stop();
     }
 
@@ -113,13 +116,10 @@ private:
                     "write the secret again with `drover acl auth-method update -config`");
     }
 
-    // No timeout is needed here: the engine times out every request itself, unless it is stopped.
+    // The engine times out every request itself, unless it is stopped.
     Result<server::ResponsePtr> ask(schema::Request request) {
-        const auto promise = std::make_shared<std::promise<server::ResponsePtr>>();
-        auto future = promise->get_future();
-        const auto keep = [promise](server::ResponsePtr response) {
-            promise->set_value(std::move(response));
-        };
+        PendingResponse pending;
+        const OnResponse keep = pending.callback();
         if (request.has_host_call()) {
             front_end_.ask(std::make_shared<const schema::Request>(std::move(request)), keep);
         } else if (request.has_change_acl()) {
@@ -127,17 +127,16 @@ private:
         } else {
             front_end_.ask_as_server(std::move(request), keep);
         }
-        while (future.wait_for(std::chrono::milliseconds{100}) != std::future_status::ready) {
-            if (stopping_) return fail(Errc::internal, "the server is stopping; log in again");
-        }
-        const server::ResponsePtr response = future.get();
+        const server::ResponsePtr response = pending.wait(std::chrono::hours{24}, stopped_.get_token());
+        if (!response) return fail(Errc::internal, "the server is stopping; log in again");
         if (!response->has_failure()) return response;
-        return fail(static_cast<Errc>(response->failure().code()), response->failure().message());
+        return tl::unexpected{error_in(*response)};
     }
 
     FrontEnd& front_end_;
     const KeyProtection protection_;
     std::atomic<bool> stopping_{false};
+    std::stop_source stopped_;
     std::atomic<bool> has_logged_sealed_secret_{false};
     Providers providers_{stopping_};
     io::WorkerPool pool_{{.threads = worker_count, .queue_bytes_max = queue_bytes}};
