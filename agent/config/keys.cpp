@@ -7,12 +7,11 @@
 #include <utility>
 
 #include "agent/config/consul_vault.hpp"
-#include "agent/config/dns_keys.hpp"
 #include "agent/config/driver_keys.hpp"
-#include "agent/config/flight_recorder_keys.hpp"
 #include "agent/config/task_files_keys.hpp"
 #include "agent/config/telemetry.hpp"
 #include "drivers/shared/plugin/driver_kind.hpp"
+#include "io/net/host_name.hpp"
 
 namespace drover::agent {
 namespace {
@@ -95,6 +94,52 @@ void read_addresses(ConfigBlock& block, Addresses& addresses) {
     block.read("rpc", addresses.rpc);
     block.read("serf", addresses.serf);
     block.finish();
+}
+
+// Setting a port or an address enables DNS.
+void read_dns_port(ConfigBlock& block, std::string_view key, DnsBlock& dns) {
+    block.read_number(key, dns.port, 1, UINT16_MAX);
+    if (block.has(key)) dns.enabled = true;
+}
+
+void read_dns_address(ConfigBlock& block, std::string_view key, DnsBlock& dns) {
+    block.read(key, dns.address);
+    if (block.has(key)) dns.enabled = true;
+}
+
+// Call this after reading `ports` and `addresses`, so that `enabled = false` takes precedence.
+void read_dns(ConfigBlock& root, DnsBlock& dns) {
+    auto block = root.block("dns");
+    if (!block) return;
+    read_dns_port(*block, "port", dns);
+    read_dns_address(*block, "address", dns);
+    block->read("enabled", dns.enabled);
+    block->read("domain", dns.domain);
+    constexpr std::size_t domain_bytes_max = 128;  // service names under it must fit into 255 bytes
+    if (!io::parse_host_name(dns.domain) || dns.domain.size() > domain_bytes_max) {
+        block->refuse("domain",
+                      "\"" + dns.domain +
+                          "\" is not a domain name of at most 128 characters; write one such as "
+                          "drover or cluster.internal");
+    }
+    block->read("ttl", dns.ttl);
+    if (dns.ttl < Duration{} || dns.ttl > std::chrono::hours{24} ||
+        dns.ttl % std::chrono::seconds{1} != Duration{})
+        block->refuse("ttl", "must be whole seconds from 0s to 24h");
+    block->finish();
+}
+
+// The block enables the recorder unless it says otherwise.
+void read_flight_recorder(ConfigBlock& root, FlightRecorderBlock& recorder) {
+    auto block = root.block("flight_recorder");
+    if (!block) return;
+    recorder.enabled = true;
+    block->read("enabled", recorder.enabled);
+    block->read("public_key_file", recorder.public_key_file);
+    block->read("dir", recorder.dir);
+    block->read_number("max_bytes", recorder.max_bytes, 1 << 20, std::int64_t{1} << 40);
+    block->read_number("max_files", recorder.max_files, 1, 10'000);
+    block->finish();
 }
 
 void read_join_keys(ConfigBlock& block, JoinBlock& join) {
