@@ -4,12 +4,9 @@
 
 #include "tests/agent/api/client_types.hpp"
 #include "tests/agent/api/dev_agent.hpp"
-#include "tests/agent/api/go_types.hpp"
 
 namespace drover::agent {
 namespace {
-
-using schema::JsonValue;
 
 const char* const job = R"({"Job":{"ID":"files","Type":"batch","TaskGroups":[{"Name":"g",
 "Tasks":[{"Name":"web","Driver":"mock_driver","Config":{"run_for":"1h"}}]}]}})";
@@ -18,13 +15,8 @@ class AllocFilesOverHttp : public testing::Test {
 protected:
     static void SetUpTestSuite() {
         agent_ = new DevAgent;
-        ASSERT_TRUE(agent_->await_node());
-        ASSERT_EQ(agent_->send("PUT", "/v1/jobs", job).status, 200U);
-        ASSERT_TRUE(agent_->await("/v1/allocations", [](const JsonValue& list) {
-            if (list.array()->empty()) return false;
-            id_ = text_at(list.array()->front(), "ID");
-            return text_at(list.array()->front(), "ClientStatus") == "running";
-        }));
+        id_ = agent_->run_allocation(job);
+        ASSERT_FALSE(id_.empty());
         const auto self = agent_->get("/v1/agent/self");
         directory_ = text_at(*self.find("config"), "DataDir") + "/alloc/" + id_;
         std::ofstream{directory_ / "alloc/data/page.html"} << "<script>alert(1)</script>";
@@ -44,18 +36,15 @@ protected:
 };
 
 TEST_F(AllocFilesOverHttp, listings_and_stat_match_the_go_client_types) {
-    const GoTypes types{client_types};
-    const auto all = schema::parse_json(ask("ls", "").body);
-    ASSERT_TRUE(all && all->array() != nullptr);
-    ASSERT_EQ(all->array()->size(), 2U);
-    EXPECT_EQ(text_at(all->array()->front(), "Name"), "alloc");
-    EXPECT_EQ(text_at(all->array()->back(), "Name"), "web");
-    EXPECT_TRUE(types.problems(*all, "[]AllocFileInfo").empty());
-    const auto one = schema::parse_json(ask("stat", "?path=alloc%2Fdata%2Fnumbers").body);
-    ASSERT_TRUE(one);
-    EXPECT_TRUE(types.problems(*one, "AllocFileInfo").empty());
-    EXPECT_EQ(*one->find("Size")->integer(), 10);
-    EXPECT_EQ(text_at(*one, "ContentType"), "text/plain; charset=utf-8");
+    const auto all = decoded(ask("ls", ""), "[]AllocFileInfo");
+    ASSERT_NE(all.array(), nullptr);
+    ASSERT_EQ(all.array()->size(), 2U);
+    EXPECT_EQ(text_at(all.array()->front(), "Name"), "alloc");
+    EXPECT_EQ(text_at(all.array()->back(), "Name"), "web");
+    const auto one = decoded(ask("stat", "?path=alloc%2Fdata%2Fnumbers"), "AllocFileInfo");
+    ASSERT_NE(one.object(), nullptr);
+    EXPECT_EQ(*one.find("Size")->integer(), 10);
+    EXPECT_EQ(text_at(one, "ContentType"), "text/plain; charset=utf-8");
 }
 
 TEST_F(AllocFilesOverHttp, a_listing_longer_than_one_chunk_is_complete) {

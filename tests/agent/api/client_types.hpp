@@ -2,6 +2,11 @@
 // and kinds. What is marked as required, its command line follows without looking.
 #pragma once
 
+#include <gtest/gtest.h>
+
+#include "io/http/http.hpp"
+#include "tests/agent/api/go_types.hpp"
+
 namespace drover::agent {
 
 inline constexpr const char* client_types = R"(
@@ -342,5 +347,16 @@ NodePool
 NodePoolSchedulerConfiguration
   SchedulerAlgorithm string! MemoryOversubscriptionEnabled bool
 )";
+
+// Expects a success whose body the client decodes as `kind`, and returns that body.
+inline schema::JsonValue decoded(const io::HttpResponse& response, const std::string& kind) {
+    static const GoTypes types{client_types};
+    EXPECT_EQ(response.status, 200U) << kind << ": " << response.body;
+    const auto json = schema::parse_json(response.body);
+    EXPECT_TRUE(json) << kind << ": " << response.body;
+    if (!json) return {};
+    for (const auto& problem : types.problems(*json, kind)) ADD_FAILURE() << kind << problem;
+    return *json;
+}
 
 }  // namespace drover::agent

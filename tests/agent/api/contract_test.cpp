@@ -6,7 +6,6 @@
 #include "engine/state/features.hpp"
 #include "tests/agent/api/client_types.hpp"
 #include "tests/agent/api/dev_agent.hpp"
-#include "tests/agent/api/go_types.hpp"
 
 namespace drover::agent {
 namespace {
@@ -53,13 +52,9 @@ class Contract : public testing::Test {
 protected:
     static void SetUpTestSuite() {
         agent_ = new DevAgent;
-        types_ = new GoTypes{client_types};
         ASSERT_TRUE(agent_->await_node());
     }
-    static void TearDownTestSuite() {
-        delete agent_;
-        delete types_;
-    }
+    static void TearDownTestSuite() { delete agent_; }
     // Only when nothing runs any more is the next test's job a new one in every respect.
     void TearDown() override {
         agent_->send("DELETE", "/v1/job/web?purge=true&global=false");
@@ -72,14 +67,10 @@ protected:
 
     static JsonValue decoded(const io::HttpResponse& response, const std::string& kind,
                              const std::string& what) {
-        EXPECT_EQ(response.status, 200U) << what << ": " << response.body;
-        const auto json = schema::parse_json(response.body);
-        EXPECT_TRUE(json) << what << ": " << response.body;
-        if (!json) return {};
-        EXPECT_FALSE(json->is_null()) << what;
-        for (const auto& problem : types_->problems(*json, kind))
-            ADD_FAILURE() << what << " as " << kind << problem;
-        return *json;
+        SCOPED_TRACE(what);
+        JsonValue json = agent::decoded(response, kind);
+        EXPECT_FALSE(json.is_null());
+        return json;
     }
     // A read of the replicated state: its answer tells where in time it stands.
     static JsonValue read(const std::string& target, const std::string& kind) {
@@ -129,7 +120,6 @@ protected:
     }
 
     static inline DevAgent* agent_ = nullptr;
-    static inline GoTypes* types_ = nullptr;
 };
 
 TEST_F(Contract, every_list_of_an_empty_cluster_is_a_list_with_an_index) {

@@ -2,7 +2,6 @@
 // shape in which that client reads it.
 #include "tests/agent/api/client_types.hpp"
 #include "tests/agent/api/dev_agent.hpp"
-#include "tests/agent/api/go_types.hpp"
 
 namespace drover::agent {
 namespace {
@@ -47,25 +46,14 @@ true,null]}},"Env":{"A":"1"},"Meta":{"t":"1"},"Leader":true,"KillTimeout":100000
 "PropagationMode":"private"}],"ScalingPolicies":[{"Type":"vertical_cpu","Min":0,"Max":1,
 "Enabled":true,"Policy":{}}]}]}]}})";
 
-schema::JsonValue checked(const GoTypes& types, const io::HttpResponse& response,
-                          const char* kind) {
-    EXPECT_EQ(response.status, 200U) << response.body;
-    auto json = schema::parse_json(response.body);
-    EXPECT_TRUE(json) << response.body;
-    if (!json) return {};
-    for (const auto& problem : types.problems(*json, kind)) ADD_FAILURE() << kind << problem;
-    return std::move(*json);
-}
-
 TEST(FullJob, is_taken_and_shown_again) {
     DevAgent agent;
-    const GoTypes types{client_types};
     const auto valid =
-        checked(types, agent.send("PUT", "/v1/validate/job", full_body), "JobValidateResponse");
+        decoded(agent.send("PUT", "/v1/validate/job", full_body), "JobValidateResponse");
     EXPECT_EQ(text_at(valid, "Error"), "");
     EXPECT_NE(text_at(valid, "Warnings"), "");
-    checked(types, agent.send("PUT", "/v1/jobs", full_body), "JobRegisterResponse");
-    const auto job = checked(types, agent.send("GET", "/v1/job/full"), "Job");
+    decoded(agent.send("PUT", "/v1/jobs", full_body), "JobRegisterResponse");
+    const auto job = decoded(agent.send("GET", "/v1/job/full"), "Job");
     const auto& group = job.find("TaskGroups")->array()->front();
     for (const char* name : {"Constraints", "Affinities", "Spreads", "Volumes", "Networks",
                              "Scaling", "Services", "Meta", "ReschedulePolicy", "ShutdownDelay"}) {
@@ -77,14 +65,12 @@ TEST(FullJob, is_taken_and_shown_again) {
         EXPECT_FALSE(task.find(name)->is_null()) << name;
     }
     // What is shown can be said again and changes nothing.
-    const auto again = checked(types,
-                               agent.send("PUT", "/v1/job/full/plan",
+    const auto again = decoded(agent.send("PUT", "/v1/job/full/plan",
                                           R"({"Diff":true,"Job":)" + schema::print_json(job) + "}"),
                                "JobPlanResponse");
     EXPECT_EQ(text_at(*again.find("Diff"), "Type"), "None")
         << schema::print_json(*again.find("Diff"));
-    const auto same = checked(types,
-                              agent.send("PUT", "/v1/job/full/plan",
+    const auto same = decoded(agent.send("PUT", "/v1/job/full/plan",
                                          R"({"Diff":true,)" + std::string{full_body}.substr(1)),
                               "JobPlanResponse");
     EXPECT_EQ(text_at(*same.find("Diff"), "Type"), "None")

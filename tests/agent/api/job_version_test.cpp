@@ -3,7 +3,6 @@
 
 #include "tests/agent/api/client_types.hpp"
 #include "tests/agent/api/dev_agent.hpp"
-#include "tests/agent/api/go_types.hpp"
 
 namespace drover::agent {
 namespace {
@@ -25,13 +24,7 @@ protected:
     JobVersions() { EXPECT_TRUE(agent_.await_node()); }
 
     JsonValue put(const std::string& target, const std::string& body, const std::string& kind) {
-        const auto response = agent_.send("PUT", target, body);
-        EXPECT_EQ(response.status, 200U) << target << ": " << response.body;
-        const auto json = schema::parse_json(response.body);
-        EXPECT_TRUE(json) << target << ": " << response.body;
-        if (!json) return {};
-        for (const auto& problem : types_.problems(*json, kind)) ADD_FAILURE() << target << problem;
-        return *json;
+        return decoded(agent_.send("PUT", target, body), kind);
     }
     // What is refused with this status names what is wrong.
     void refused(const std::string& target, const std::string& body, unsigned status,
@@ -64,14 +57,11 @@ protected:
                     ->boolean();
     }
     std::int64_t scale_fact(const char* name) {
-        const auto status = agent_.get("/v1/job/web/scale");
-        for (const auto& problem : types_.problems(status, "JobScaleStatusResponse"))
-            ADD_FAILURE() << problem;
+        const auto status = decoded(agent_.send("GET", "/v1/job/web/scale"), "JobScaleStatusResponse");
         return *status.find("TaskGroups")->find("g")->find(name)->integer();
     }
 
     DevAgent agent_;
-    GoTypes types_{client_types};
 };
 
 TEST_F(JobVersions, canaries_wait_for_promotion_and_a_failed_deployment_goes_back) {
@@ -184,9 +174,7 @@ TEST_F(JobVersions, what_was_said_of_a_count_is_told_with_it) {
         put(path, R"({"Message":"no metrics","Error":true,"Target":{"Job":"web","Group":"g"}})",
             "JobRegisterResponse");
     EXPECT_TRUE(text_at(noted, "EvalID").empty());
-    const auto status = agent_.get(path);
-    for (const auto& problem : types_.problems(status, "JobScaleStatusResponse"))
-        ADD_FAILURE() << problem;
+    const auto status = decoded(agent_.send("GET", path), "JobScaleStatusResponse");
     const auto& events = *status.find("TaskGroups")->find("g")->find("Events")->array();
     ASSERT_EQ(events.size(), 2U);
     EXPECT_EQ(text_at(events[0], "Message"), "no metrics");
@@ -203,9 +191,7 @@ TEST_F(JobVersions, what_was_said_of_a_count_is_told_with_it) {
 TEST_F(JobVersions, scaling_policies_are_those_of_the_jobs) {
     put("/v1/jobs", job_text("a", 0), "JobRegisterResponse");
     const auto list = [this](const std::string& parameters) {
-        const auto listed = agent_.get("/v1/scaling/policies" + parameters);
-        for (const auto& problem : types_.problems(listed, "[]ScalingPolicyListStub"))
-            ADD_FAILURE() << parameters << problem;
+        const auto listed = decoded(agent_.send("GET", "/v1/scaling/policies" + parameters), "[]ScalingPolicyListStub");
         return *listed.array();
     };
     EXPECT_EQ(list("?job=none").size(), 0U);
@@ -214,8 +200,7 @@ TEST_F(JobVersions, scaling_policies_are_those_of_the_jobs) {
     ASSERT_EQ(found.size(), 1U);
     const std::string id = text_at(found[0], "ID");
     EXPECT_EQ(list("?prefix=" + id.substr(0, 8)).size(), 1U);
-    const auto whole = agent_.get("/v1/scaling/policy/" + id);
-    for (const auto& problem : types_.problems(whole, "ScalingPolicy")) ADD_FAILURE() << problem;
+    const auto whole = decoded(agent_.send("GET", "/v1/scaling/policy/" + id), "ScalingPolicy");
     EXPECT_TRUE(*whole.find("Enabled")->boolean());
     EXPECT_EQ(*whole.find("Max")->integer(), 4);
     EXPECT_EQ(schema::print_json(*whole.find("Target")),

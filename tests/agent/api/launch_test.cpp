@@ -4,7 +4,6 @@
 
 #include "tests/agent/api/client_types.hpp"
 #include "tests/agent/api/dev_agent.hpp"
-#include "tests/agent/api/go_types.hpp"
 
 namespace drover::agent {
 namespace {
@@ -21,13 +20,7 @@ class Launches : public testing::Test {
 protected:
     JsonValue ask(const std::string& method, const std::string& target, const std::string& body,
                   const std::string& kind) {
-        const auto response = agent_.send(method, target, body);
-        EXPECT_EQ(response.status, 200U) << target << ": " << response.body;
-        const auto json = schema::parse_json(response.body);
-        EXPECT_TRUE(json) << target << ": " << response.body;
-        if (!json) return {};
-        for (const auto& problem : types_.problems(*json, kind)) ADD_FAILURE() << target << problem;
-        return *json;
+        return decoded(agent_.send(method, target, body), kind);
     }
     void refused(const std::string& target, const std::string& body, unsigned status,
                  const std::string& part) {
@@ -41,7 +34,6 @@ protected:
     }
 
     DevAgent agent_;
-    GoTypes types_{client_types};
 };
 
 TEST_F(Launches, a_dispatch_runs_a_job_of_its_own_and_a_token_dispatches_once) {

@@ -1,7 +1,6 @@
 // Node pools and namespaces over HTTP, as the Go client asks for them and decodes the answers.
 #include "tests/agent/api/client_types.hpp"
 #include "tests/agent/api/dev_agent.hpp"
-#include "tests/agent/api/go_types.hpp"
 
 namespace drover::agent {
 namespace {
@@ -12,19 +11,12 @@ class NamesApi : public testing::Test {
 protected:
     static void SetUpTestSuite() {
         agent_ = new DevAgent;
-        types_ = new GoTypes{client_types};
         ASSERT_TRUE(agent_->await_node());
     }
-    static void TearDownTestSuite() {
-        delete agent_;
-        delete types_;
-    }
+    static void TearDownTestSuite() { delete agent_; }
 
     static JsonValue get(const std::string& target, const std::string& kind) {
-        const JsonValue json = agent_->get(target);
-        for (const auto& problem : types_->problems(json, kind))
-            ADD_FAILURE() << target << " as " << kind << problem;
-        return json;
+        return decoded(agent_->send("GET", target), kind);
     }
     static void written(const std::string& method, const std::string& target,
                         const std::string& body = {}) {
@@ -46,7 +38,6 @@ protected:
     }
 
     static inline DevAgent* agent_ = nullptr;
-    static inline GoTypes* types_ = nullptr;
 };
 
 using Names = std::vector<std::string>;

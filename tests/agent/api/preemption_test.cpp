@@ -2,7 +2,6 @@
 // way is told before, and who did afterwards.
 #include "tests/agent/api/client_types.hpp"
 #include "tests/agent/api/dev_agent.hpp"
-#include "tests/agent/api/go_types.hpp"
 
 namespace drover::agent {
 namespace {
@@ -23,7 +22,6 @@ std::int64_t memory_of(const JsonValue& node) {
 
 TEST(Preemption, a_plan_tells_who_would_give_way_and_then_both_sides_tell_it) {
     DevAgent agent;
-    const GoTypes types{client_types};
     std::int64_t memory = 0;
     ASSERT_TRUE(agent.await("/v1/nodes?resources=true", [&](const JsonValue& nodes) {
         if (nodes.array()->empty() || text_at(nodes.array()->front(), "Status") != "ready")
@@ -50,8 +48,7 @@ TEST(Preemption, a_plan_tells_who_would_give_way_and_then_both_sides_tell_it) {
     const std::string greater = job_text("greater", 70, memory * 6 / 10);
     const auto response = agent.send("PUT", "/v1/job/greater/plan", greater);
     ASSERT_EQ(response.status, 200U) << response.body;
-    const auto plan = *schema::parse_json(response.body);
-    for (const auto& problem : types.problems(plan, "JobPlanResponse")) ADD_FAILURE() << problem;
+    const auto plan = decoded(response, "JobPlanResponse");
     const JsonValue* const preempted = plan.find("Annotations")->find("PreemptedAllocs");
     ASSERT_NE(preempted->array(), nullptr) << response.body;
     ASSERT_EQ(preempted->array()->size(), 1U);

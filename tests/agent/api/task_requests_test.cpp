@@ -14,13 +14,6 @@ const char* const job = R"({"Job":{"ID":"wishes","Type":"batch","TaskGroups":[{"
 class TaskRequests : public testing::Test {
 protected:
     void SetUp() override {
-        ASSERT_TRUE(agent_.await_node());
-        ASSERT_EQ(agent_.send("PUT", "/v1/jobs", job).status, 200U);
-        ASSERT_TRUE(agent_.await("/v1/allocations", [this](const JsonValue& list) {
-            if (list.array()->empty()) return false;
-            id_ = text_at(list.array()->front(), "ID");
-            return text_at(list.array()->front(), "ClientStatus") == "running";
-        }));
         ASSERT_TRUE(has_seen("web", "Started", 0) && has_seen("log", "Started", 0));
     }
 
@@ -40,7 +33,7 @@ protected:
     }
 
     DevAgent agent_;  // one for each test, because the tests count restarts
-    std::string id_;
+    const std::string id_ = agent_.run_allocation(job);
 };
 
 TEST_F(TaskRequests, a_signal_arrives_and_is_an_event) {
