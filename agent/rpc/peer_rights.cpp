@@ -79,7 +79,7 @@ Result<void> PeerRights::admit(const io::Peer& peer, AgentPort port, bool dialle
         return {};
     if (dialled) return check(peer, PeerAction::answer_dial);  // only servers listen
     if (port == AgentPort::serf) return check(peer, PeerAction::join);
-    // A peer that advertises an address is treated as a server (agent/server/host_peers.cpp).
+    // A peer that advertises an address is treated as a server (agent/server/peers.cpp).
     const bool poses = !peer.address.empty() || peer.lane == io::Lane::raft;
     return check(peer, poses ? PeerAction::connect_as_server : PeerAction::connect);
 }
