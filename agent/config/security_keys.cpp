@@ -4,6 +4,7 @@
 
 #include "agent/config/blocks/config_block.hpp"
 #include "agent/config/security.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::agent {
 namespace {
@@ -14,10 +15,7 @@ void read_word(ConfigBlock& block, std::string_view key, std::string& target,
                std::initializer_list<std::string_view> words) {
     block.read(key, target);
     if (std::ranges::find(words, target) != words.end()) return;
-    std::string valid_words;
-    for (const std::string_view word : words)
-        valid_words.append(valid_words.empty() ? "" : ", ").append(word);
-    block.refuse(key, "is \"" + target + "\"; write one of: " + valid_words);
+    block.refuse(key, "is \"" + target + "\"; write one of: " + joined(words, ", "));
 }
 
 void read_time(ConfigBlock& block, std::string_view key, Duration& target) {

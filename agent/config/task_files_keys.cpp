@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/config/blocks/byte_size.hpp"
+#include "engine/base/strings.hpp"
 #include "io/os/path.hpp"
 
 namespace drover::agent {
@@ -78,11 +79,8 @@ void read_artifacts(ConfigBlock& block, ArtifactRules& rules, std::vector<std::s
     block.read_number("decompression_file_count_limit", rules.unpacked_files_max, 1, 1'000'000'000);
     std::string names;
     block.read("set_environment_variables", names);
-    for (std::string_view rest = names; !rest.empty();) {
-        const std::size_t end = std::min(rest.find(','), rest.size());
-        if (end > 0) rules.environment.emplace_back(rest.substr(0, end));
-        rest.remove_prefix(std::min(end + 1, rest.size()));
-    }
+    for (const std::string_view name : split(names, ',', EmptyParts::skip))
+        rules.environment.emplace_back(name);
     block.accept({"gcs_timeout", "hg_timeout", "disable_artifact_inspection",
                   "disable_filesystem_isolation", "filesystem_isolation_extra_paths"},
                  ignored);

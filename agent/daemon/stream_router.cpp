@@ -62,9 +62,7 @@ std::unique_ptr<ExecStream> StreamRouter::run(const Uuid& node, ExecRequest task
     if (!task_request.region.empty()) {
         const auto to = rpc_.route_to_region(task_request.region, opening_for(node, task_request));
         if (to) return run_remotely(*to->transport, to->target, to->opening, std::move(receiver));
-        CommandOutput last;
-        last.failure = to.error();
-        receiver.on_output(std::move(last));
+        receiver.on_output({.failure = to.error()});
         return nullptr;
     }
     const auto begin = [&](CommandReceiver watched) {

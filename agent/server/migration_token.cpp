@@ -12,8 +12,6 @@ namespace drover::agent {
 namespace data_proofs {
 namespace {
 
-using Reply = FrontEnd::Reply;
-
 constexpr std::size_t id_size = 16, proof_size = 32;
 
 tl::unexpected<Error> not_proven() { return fail(Errc::permission_denied, "Permission denied"); }
@@ -28,7 +26,7 @@ Result<std::string> outcome_of(const schema::Response& response) {
 
 // Runs the engine's access check with the node's own credentials.
 void ask_as_node(FrontEnd& front_end, const schema::Node& node, const Uuid& allocation,
-                 const std::string& request_id, const Reply& reply) {
+                 const std::string& request_id, const FrontEnd::Reply& reply) {
     auto request = std::make_shared<schema::Request>();
     request->set_request_id(request_id);
     request->mutable_authentication()->set_node_id(node.id());
@@ -39,7 +37,7 @@ void ask_as_node(FrontEnd& front_end, const schema::Node& node, const Uuid& allo
                   [reply](const server::ResponsePtr& response) { reply(outcome_of(*response)); });
 }
 
-void answer(FrontEnd& front_end, const server::RequestPtr& call, const Reply& reply) {
+void answer(FrontEnd& front_end, const server::RequestPtr& call, const FrontEnd::Reply& reply) {
     const std::string& payload = call->host_call().payload();
     if (payload.size() != id_size + proof_size + id_size) return reply(not_proven());
     const Uuid allocation = Uuid::from_raw(payload.substr(0, id_size)).value_or(Uuid{});
@@ -63,7 +61,7 @@ void answer(FrontEnd& front_end, const server::RequestPtr& call, const Reply& re
 
 void serve_migration_token_checks(FrontEnd& front_end) {
     front_end.on_call(migration_token_call, [&front_end](const server::RequestPtr& call,
-                                                         const data_proofs::Reply& reply) {
+                                                         const FrontEnd::Reply& reply) {
         data_proofs::answer(front_end, call, reply);
     });
 }

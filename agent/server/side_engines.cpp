@@ -60,9 +60,7 @@ void SideEngines::carry_out_backup_effects(ServerEngines& engines) {
 }
 
 void SideEngines::serve_snapshot_schedule(Peers& peers) {
-    front_end_.on_call(snapshot_schedule_call,
-                       [this, &peers](const server::RequestPtr& call,
-                                      const auto& reply) {
+    const auto handle = [this, &peers](const server::RequestPtr& call, const FrontEnd::Reply& reply) {
                            const std::uint64_t leader = peers.leader();
                            if (leader == peers.own_raft_id())
                                return front_end_.answer_operator(*call, schema::DEFAULT, reply, [this] { return backups_.status_json(); });
@@ -73,8 +71,9 @@ void SideEngines::serve_snapshot_schedule(Peers& peers) {
                            peers.ask(leader, std::move(forwarded),
                                      [reply](const server::ResponsePtr& response) {
                                          reply(schema::host_answer_in(response.get(), {}));
-                                     });
-                       });
+});
+};
+front_end_.on_call(snapshot_schedule_call, handle);
 }
 
 void SideEngines::deliver_to_gateway(regions::Input input) {

@@ -78,10 +78,8 @@ public:
     }
     void end(const std::optional<Error>& error) {
         if (std::exchange(ended_, true)) return;
-        CommandOutput last;
-        last.failure = error.value_or(
-            Error{Errc::internal, "the task's node has ended the connection to the command"});
-        receiver_.on_output(std::move(last));
+        receiver_.on_output({.failure = error.value_or(
+            Error{Errc::internal, "the task's node has ended the connection to the command"})});
     }
     void has_room() const { receiver_.on_writable(); }
 

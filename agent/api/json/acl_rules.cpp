@@ -72,8 +72,7 @@ JsonValue scope_rule_json(const acl::Policy& policy, acl::Scope scope) {
 JsonValue policy_rules_json(const std::string& rules) {
     const auto policy = acl::parse_stored_policy(rules);
     if (!policy) return {};
-    auto namespaces = json_list(policy->namespaces, namespace_rule_json);
-    JsonValue json = JsonValue::Object{{"Namespaces", null_if_empty(std::move(namespaces))},
+    JsonValue json = JsonValue::Object{{"Namespaces", null_if_empty(json_list(policy->namespaces, namespace_rule_json))},
                                        {"NodePools", named_rules_json(policy->node_pools)},
                                        {"HostVolumes", named_rules_json(policy->host_volumes)}};
     for (const auto& [word, scope] : acl::scope_words) {

@@ -4,6 +4,7 @@
 
 #include "engine/base/near.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/json/field_plan.hpp"
 
 namespace drover::agent {
@@ -15,14 +16,11 @@ std::string remedy_for_json_key(std::string key, const schema::MessagePlan& plan
     if (const schema::FieldPlan* const meant = plan.find(key))
         return "did you mean " + drover::quoted(meant->json_name) + "?";
     std::vector<std::string> known;
-    std::string all;
     for (const schema::FieldPlan& field : plan.fields) {
-        if (field.hidden) continue;
-        known.push_back(field.json_name);
-        all += (all.empty() ? "" : ", ") + field.json_name;
+        if (!field.hidden) known.push_back(field.json_name);
     }
     const auto meant = closest(key, known);
-    return meant ? "did you mean " + drover::quoted(*meant) + "?" : "the keys are " + all;
+    return meant ? "did you mean " + drover::quoted(*meant) + "?" : "the keys are " + joined(known, ", ");
 }
 
 }  // namespace

@@ -4,7 +4,6 @@
 #include <sys/file.h>
 
 #include <algorithm>
-#include <future>
 
 #include "agent/client/disk/unclaimed_folders.hpp"
 #include "agent/client/network/task_network.hpp"
@@ -167,13 +166,7 @@ Result<void> adopt_node(const Config& config, const std::string& state, io::Rock
         return Takeover{config, clusters, *id, secret->text()}.run(*node);
     });
     if (!batch) return tl::unexpected{batch.error()};
-    const auto written = std::make_shared<std::promise<Result<void>>>();
-    auto outcome = written->get_future();
-    return store
-        .submit(std::move(*batch), io::Durability::synced,
-                [written](Result<void> done) { written->set_value(std::move(done)); })
-        .and_then([&] { return outcome.get(); })
-        .map([&] {
+    return store.write(std::move(*batch)).map([&] {
             log(LogLevel::info, "client.takeover",
                 "adopted " + std::to_string(node->allocations.size()) + " allocations from Nomad");
         });
