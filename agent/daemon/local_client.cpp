@@ -104,7 +104,8 @@ void LocalClient::execute(const TaskRequest& task_request, FileReceiver receiver
 
 std::unique_ptr<ExecStream> LocalClient::run(ExecRequest task_request, CommandReceiver receiver) {
     if (host_) return host_->run(std::move(task_request), std::move(receiver));
-    receiver.on_output({.failure = Error{Errc::not_found, "this agent runs no tasks yet; try again"}});
+    receiver.on_output(
+        {.failure = Error{Errc::not_found, "this agent runs no tasks yet; try again"}});
     return nullptr;
 }
 

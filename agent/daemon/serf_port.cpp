@@ -310,12 +310,12 @@ void SerfPort::answer_regions_calls() {
         }
         reply(std::move(lines));
     });
-    front_end.on_call(
-        region_status_call, [this](const server::RequestPtr& call, const auto& reply) {
-            server_->front_end().answer_operator(*call, schema::STALE, reply, [this] {
- return server_->regions().summaries(card()).SerializeAsString();
- });
-        });
+    front_end.on_call(region_status_call,
+                      [this](const server::RequestPtr& call, const auto& reply) {
+                          server_->front_end().answer_operator(*call, schema::STALE, reply, [this] {
+                              return server_->regions().summaries(card()).SerializeAsString();
+                          });
+                      });
 }
 
 std::vector<membership::RemoteServer> SerfPort::remote_servers() const {

@@ -60,10 +60,10 @@ void answer(FrontEnd& front_end, const server::RequestPtr& call, const FrontEnd:
 }  // namespace data_proofs
 
 void serve_migration_token_checks(FrontEnd& front_end) {
-    front_end.on_call(migration_token_call, [&front_end](const server::RequestPtr& call,
-                                                         const FrontEnd::Reply& reply) {
-        data_proofs::answer(front_end, call, reply);
-    });
+    front_end.on_call(migration_token_call,
+                      [&front_end](const server::RequestPtr& call, const FrontEnd::Reply& reply) {
+                          data_proofs::answer(front_end, call, reply);
+                      });
 }
 
 }  // namespace drover::agent

@@ -60,20 +60,21 @@ void SideEngines::carry_out_backup_effects(ServerEngines& engines) {
 }
 
 void SideEngines::serve_snapshot_schedule(Peers& peers) {
-    const auto handle = [this, &peers](const server::RequestPtr& call, const FrontEnd::Reply& reply) {
-                           const std::uint64_t leader = peers.leader();
-                           if (leader == peers.own_raft_id())
-                               return front_end_.answer_operator(*call, schema::DEFAULT, reply, [this] { return backups_.status_json(); });
-                           if (leader == 0 || !call->host_call().payload().empty())
-                               return reply(fail(Errc::no_leader, "No cluster leader"));
-                           auto forwarded = std::make_shared<schema::Request>(*call);
-                           forwarded->mutable_host_call()->set_payload("forwarded");
-                           peers.ask(leader, std::move(forwarded),
-                                     [reply](const server::ResponsePtr& response) {
-                                         reply(schema::host_answer_in(response.get(), {}));
-});
-};
-front_end_.on_call(snapshot_schedule_call, handle);
+    const auto handle = [this, &peers](const server::RequestPtr& call,
+                                       const FrontEnd::Reply& reply) {
+        const std::uint64_t leader = peers.leader();
+        if (leader == peers.own_raft_id())
+            return front_end_.answer_operator(*call, schema::DEFAULT, reply,
+                                              [this] { return backups_.status_json(); });
+        if (leader == 0 || !call->host_call().payload().empty())
+            return reply(fail(Errc::no_leader, "No cluster leader"));
+        auto forwarded = std::make_shared<schema::Request>(*call);
+        forwarded->mutable_host_call()->set_payload("forwarded");
+        peers.ask(leader, std::move(forwarded), [reply](const server::ResponsePtr& response) {
+            reply(schema::host_answer_in(response.get(), {}));
+        });
+    };
+    front_end_.on_call(snapshot_schedule_call, handle);
 }
 
 void SideEngines::deliver_to_gateway(regions::Input input) {

@@ -82,7 +82,8 @@ std::optional<TaskRequest> read_task_request(const Uuid& allocation,
     if (message.has_tell_checks()) return TaskRequest{allocation, Kind::tell_checks};
     if (message.has_measure_use()) {
         const wire::MeasureUse& use = message.measure_use();
-        return TaskRequest{allocation, use.of_node() ? Kind::measure_node : Kind::measure_allocation, use.task()};
+        return TaskRequest{
+            allocation, use.of_node() ? Kind::measure_node : Kind::measure_allocation, use.task()};
     }
     if (message.has_collect_garbage()) {
         const bool of_node = message.collect_garbage().of_node();

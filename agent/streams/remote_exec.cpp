@@ -78,8 +78,9 @@ public:
     }
     void end(const std::optional<Error>& error) {
         if (std::exchange(ended_, true)) return;
-        receiver_.on_output({.failure = error.value_or(
-            Error{Errc::internal, "the task's node has ended the connection to the command"})});
+        receiver_.on_output(
+            {.failure = error.value_or(Error{
+                 Errc::internal, "the task's node has ended the connection to the command"})});
     }
     void has_room() const { receiver_.on_writable(); }
 

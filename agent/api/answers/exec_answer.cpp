@@ -130,8 +130,8 @@ private:
             self->output_.add(std::move(output));
         };
         receiver.on_writable = [self = shared_from_this()] { self->input_.resume(); };
-        auto command = exchange_->backend().run(exec_target.node, std::move(exec_target.exec_request),
-                                       std::move(receiver));
+        auto command = exchange_->backend().run(
+            exec_target.node, std::move(exec_target.exec_request), std::move(receiver));
         {
             const std::lock_guard lock{mutex_};
             if (!has_left_) command_ = std::move(command);

@@ -173,7 +173,8 @@ void answer_task_request(const ExchangePtr& exchange, const Uuid& node, TaskRequ
     std::make_shared<FileAnswer>(exchange, form)
         ->start(
             [&](FileReceiver receiver) {
-                return exchange->backend().execute(node, std::move(task_request), std::move(receiver));
+                return exchange->backend().execute(node, std::move(task_request),
+                                                   std::move(receiver));
             },
             false);
 }
@@ -184,7 +185,8 @@ void ask_node_of_allocation(const ExchangePtr& exchange, const TaskRequest& task
                   [exchange, task_request](Exchange&, const schema::Response& response) {
                       const auto node = Uuid::from_raw(response.allocation().node_id());
                       if (node) return answer_task_request(exchange, *node, task_request);
-                      exchange->fail(404, "Unknown allocation \"" + task_request.allocation.text() + "\"");
+                      exchange->fail(
+                          404, "Unknown allocation \"" + task_request.allocation.text() + "\"");
                   });
 }
 

@@ -36,7 +36,9 @@ void Exchange::receive_body(BodyRule rule, std::function<void(const ExchangePtr&
     // If the check fails for another reason than permissions, a small body is still read. The route
     // then handles the error, and some routes work without a leader.
     const Then decide = [read, is_small](Exchange& one, const schema::Response& response) {
-        if (!response.has_failure() || (is_small && !has_failed_with(response, Errc::permission_denied))) return read(one);
+        if (!response.has_failure() ||
+            (is_small && !has_failed_with(response, Errc::permission_denied)))
+            return read(one);
         one.fail(response);
     };
     // A stale read needs no leader but may miss a new token, so a denial is confirmed by a

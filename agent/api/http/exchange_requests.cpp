@@ -173,7 +173,8 @@ void Exchange::query(std::shared_ptr<schema::Request> request, Then then) {
 
 void Exchange::require(const std::string& need, std::function<void(Exchange&)> then) {
     if (!checks_access()) return then(*this);
-    consult(access_check(need), unless_failed(
+    consult(access_check(need),
+            unless_failed(
                 [then = std::move(then)](Exchange& one, const schema::Response&) { then(one); }));
 }
 

@@ -72,9 +72,10 @@ JsonValue scope_rule_json(const acl::Policy& policy, acl::Scope scope) {
 JsonValue policy_rules_json(const std::string& rules) {
     const auto policy = acl::parse_stored_policy(rules);
     if (!policy) return {};
-    JsonValue json = JsonValue::Object{{"Namespaces", null_if_empty(json_list(policy->namespaces, namespace_rule_json))},
-                                       {"NodePools", named_rules_json(policy->node_pools)},
-                                       {"HostVolumes", named_rules_json(policy->host_volumes)}};
+    JsonValue json = JsonValue::Object{
+        {"Namespaces", null_if_empty(json_list(policy->namespaces, namespace_rule_json))},
+        {"NodePools", named_rules_json(policy->node_pools)},
+        {"HostVolumes", named_rules_json(policy->host_volumes)}};
     for (const auto& [word, scope] : acl::scope_words) {
         // Nomad shows its scopes even without a rule. Any other appears only with one.
         if (scope > acl::Scope::plugin && policy->level(scope) == acl::Level::none) continue;

@@ -20,7 +20,8 @@ std::string remedy_for_json_key(std::string key, const schema::MessagePlan& plan
         if (!field.hidden) known.push_back(field.json_name);
     }
     const auto meant = closest(key, known);
-    return meant ? "did you mean " + drover::quoted(*meant) + "?" : "the keys are " + joined(known, ", ");
+    return meant ? "did you mean " + drover::quoted(*meant) + "?"
+                 : "the keys are " + joined(known, ", ");
 }
 
 }  // namespace

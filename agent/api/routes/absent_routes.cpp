@@ -17,11 +17,11 @@ void reject_upgrade_check(const ExchangePtr& exchange) {
 // Tasks log in to Vault only with workload identities, so there is never anything to migrate.
 // The row reads the scheduler configuration, which needs the same permission.
 void answer_vault_identities(Exchange& one, const schema::Response& response) {
-        schema::JsonValue json = schema::JsonValue::Object{};
-        for (const char* list : {"JobsWithoutVaultIdentity", "OutdatedNodes", "VaultTokens"})
-            json.set(list, schema::JsonValue::Array{});
-        add_query_meta(json, response);
-        one.answer(json, &response);
+    schema::JsonValue json = schema::JsonValue::Object{};
+    for (const char* list : {"JobsWithoutVaultIdentity", "OutdatedNodes", "VaultTokens"})
+        json.set(list, schema::JsonValue::Array{});
+    add_query_meta(json, response);
+    one.answer(json, &response);
 }
 
 }  // namespace
@@ -34,7 +34,8 @@ Routes absent_routes() {
         {on_any, "/v1/recommendation/*", enterprise_only},
         {on_any, "/v1/recommendations/*", enterprise_only},
         {on_any, "/v1/sentinel/*", enterprise_only},
-        {on_get, "/v1/operator/upgrade-check/vault-workload-identity", read_all<&schema::Query::mutable_scheduler_configuration, answer_vault_identities>,
+        {on_get, "/v1/operator/upgrade-check/vault-workload-identity",
+         read_all<&schema::Query::mutable_scheduler_configuration, answer_vault_identities>,
          "operator:read"},
         {on_any, "/v1/operator/upgrade-check/*", reject_upgrade_check},
     };

@@ -292,7 +292,8 @@ Routes csi_routes() {
     return {
         {on_write, "/v1/volumes", run_csi_body<CsiRequest::REGISTER>, "csi-write-volume", free_form,
          volumes},
-        {on_get, "/v1/volume/csi/{id}", read_one<&schema::Query::mutable_csi_volume, answer_csi_volume>, "csi-read-volume",
+        {on_get, "/v1/volume/csi/{id}",
+         read_one<&schema::Query::mutable_csi_volume, answer_csi_volume>, "csi-read-volume",
          object_of<schema::CsiVolume>("Topologies ReadAllocs WriteAllocs Allocations")},
         {on_write, "/v1/volume/csi/{id}", run_csi_body<CsiRequest::REGISTER>, "csi-write-volume",
          free_form, volumes},
@@ -310,7 +311,8 @@ Routes csi_routes() {
         {on_write, "/v1/volumes/snapshot", run_csi_body<CsiRequest::CREATE_SNAPSHOT>,
          "csi-write-volume", snapshots, small_body(snapshots)},
         {on_delete, "/v1/volumes/snapshot", delete_csi_snapshot, "csi-write-volume", no_content},
-        {on_get, "/v1/plugin/csi/{id}/*", read_one<&schema::Query::mutable_csi_plugin, answer_csi_plugin>, "plugin:read",
+        {on_get, "/v1/plugin/csi/{id}/*",
+         read_one<&schema::Query::mutable_csi_plugin, answer_csi_plugin>, "plugin:read",
          object_of<schema::CsiPlugin>("Allocations")},
     };
 }

@@ -78,12 +78,16 @@ void answer_namespaces(Exchange& one, const schema::Response& response) {
 Routes namespace_routes() {
     const RouteBody body = replicated(large_body(object_of<schema::Namespace>()));
     return {
-        {on_get, "/v1/namespaces", read_all<&schema::Query::mutable_list_namespaces, answer_namespaces>, any_token, array_of<schema::Namespace>("Hash")},
+        {on_get, "/v1/namespaces",
+         read_all<&schema::Query::mutable_list_namespaces, answer_namespaces>, any_token,
+         array_of<schema::Namespace>("Hash")},
         {on_write, "/v1/namespace", write_namespace, "management", no_content, body},
-        {on_get, "/v1/namespace/{name}", read_one<&schema::Query::mutable_namespace_, answer_namespace>, by_content,
+        {on_get, "/v1/namespace/{name}",
+         read_one<&schema::Query::mutable_namespace_, answer_namespace>, by_content,
          object_of<schema::Namespace>("Hash")},
         {on_write, "/v1/namespace/{name}", write_namespace, "management", no_content, body},
-        {on_delete, "/v1/namespace/{name}", write_one<&schema::Request::mutable_delete_namespace>, "management", no_content},
+        {on_delete, "/v1/namespace/{name}", write_one<&schema::Request::mutable_delete_namespace>,
+         "management", no_content},
     };
 }
 

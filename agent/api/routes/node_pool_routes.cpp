@@ -69,13 +69,14 @@ void list_pool_jobs(const ExchangePtr& exchange, const std::string& name) {
 Routes node_pool_routes() {
     const RouteBody body = replicated(small_body(object_of<schema::NodePool>()));
     return {
-        {on_get, "/v1/node/pools", read_all<&schema::Query::mutable_list_node_pools, answer_pools>, any_token,
-         array_of<schema::NodePool>("Hash NodeIdentityTTL")},
+        {on_get, "/v1/node/pools", read_all<&schema::Query::mutable_list_node_pools, answer_pools>,
+         any_token, array_of<schema::NodePool>("Hash NodeIdentityTTL")},
         {on_write, "/v1/node/pools", write_pool, "node_pool:write", no_content, body},
-        {on_get, "/v1/node/pool/{name}", read_one<&schema::Query::mutable_node_pool, answer_pool>, "node_pool:read",
-         object_of<schema::NodePool>("Hash NodeIdentityTTL")},
+        {on_get, "/v1/node/pool/{name}", read_one<&schema::Query::mutable_node_pool, answer_pool>,
+         "node_pool:read", object_of<schema::NodePool>("Hash NodeIdentityTTL")},
         {on_write, "/v1/node/pool/{name}", write_pool, "node_pool:write", no_content, body},
-        {on_delete, "/v1/node/pool/{name}", write_one<&schema::Request::mutable_delete_node_pool>, "node_pool:delete", no_content},
+        {on_delete, "/v1/node/pool/{name}", write_one<&schema::Request::mutable_delete_node_pool>,
+         "node_pool:delete", no_content},
         {on_get, "/v1/node/pool/{name}/nodes", list_pool_nodes, "node_pool:read"},
         {on_get, "/v1/node/pool/{name}/jobs", list_pool_jobs, "node_pool:read"},
     };

@@ -16,13 +16,11 @@ using schema::JsonValue;
 void answer_node_change(Exchange& one, const schema::Response& response) {
     auto evaluations = json_list(response.node_written().evaluation_ids(), id_text);
     const std::uint64_t created = evaluations.empty() ? 0 : response.index();
-    one.answer(
-        JsonValue::Object{
-            {"NodeModifyIndex", response.index()},
-            {"EvalIDs", null_if_empty(std::move(evaluations))},
-            {"EvalCreateIndex", created},
-            {"Index", response.index()}},
-        &response);
+    one.answer(JsonValue::Object{{"NodeModifyIndex", response.index()},
+                                 {"EvalIDs", null_if_empty(std::move(evaluations))},
+                                 {"EvalCreateIndex", created},
+                                 {"Index", response.index()}},
+               &response);
 }
 
 // What the body says of a drain; an error names the member that is of another kind.
@@ -75,14 +73,14 @@ void update_drain(const ExchangePtr& exchange, const std::string& raw) {
 }
 
 void answer_node_order(Exchange& one, const schema::Response& response) {
-        auto ids = json_list(response.node_written().evaluation_ids(), id_text);
-        const std::uint64_t created = ids.empty() ? 0 : response.index();
-        JsonValue json = JsonValue::Object{
-            {"HeartbeatTTL", 0},          {"EvalIDs", null_if_empty(ids)},
-            {"EvalCreateIndex", created}, {"NodeModifyIndex", response.index()},
-            {"LeaderRPCAddr", ""},        {"NumNodes", 0},
-            {"Servers", JsonValue{}}};
-        add_query_meta(json, response);
+    auto ids = json_list(response.node_written().evaluation_ids(), id_text);
+    const std::uint64_t created = ids.empty() ? 0 : response.index();
+    JsonValue json =
+        JsonValue::Object{{"HeartbeatTTL", 0},          {"EvalIDs", null_if_empty(ids)},
+                          {"EvalCreateIndex", created}, {"NodeModifyIndex", response.index()},
+                          {"LeaderRPCAddr", ""},        {"NumNodes", 0},
+                          {"Servers", JsonValue{}}};
+    add_query_meta(json, response);
     one.answer(json, &response);
 }
 
@@ -288,25 +286,27 @@ Routes object_routes() {
     constexpr std::string_view legacy = "Resources SharedResources TaskResources";
     return {
         {on_get, "/v1/nodes", list_nodes, "node:read"},
-        {on_get, "/v1/node/{id:uuid}", read_one<&schema::Query::mutable_node, answer_node>, "node:read",
-         object_of<schema::Node>("Drain IdentitySigningKeyID Resources Reserved")},
+        {on_get, "/v1/node/{id:uuid}", read_one<&schema::Query::mutable_node, answer_node>,
+         "node:read", object_of<schema::Node>("Drain IdentitySigningKeyID Resources Reserved")},
         {on_get, "/v1/node/{id}/allocations", list_node_allocations, "node:read",
          array_of<schema::Allocation>(legacy)},
         {on_write, "/v1/node/{id:uuid}/eligibility", update_eligibility, "node:write", free_form,
          large_body()},
         {on_write, "/v1/node/{id:uuid}/drain", update_drain, "node:write", free_form, large_body()},
-        {on_write, "/v1/node/{id:uuid}/purge", write_one<&schema::Request::mutable_purge_node, answer_node_order>,
-         "node:write"},
-        {on_write, "/v1/node/{id:uuid}/fence", write_one<&schema::Request::mutable_fence_node, answer_node_order>,
-         "node:write"},
+        {on_write, "/v1/node/{id:uuid}/purge",
+         write_one<&schema::Request::mutable_purge_node, answer_node_order>, "node:write"},
+        {on_write, "/v1/node/{id:uuid}/fence",
+         write_one<&schema::Request::mutable_fence_node, answer_node_order>, "node:write"},
         {on_write, "/v1/node/{id:uuid}/evaluate",
          write_one<&schema::Request::mutable_evaluate_node, answer_node_order>, "node:write"},
         {on_get, "/v1/allocations", list_allocations, "read-job"},
-        {on_get, "/v1/allocation/{id:uuid}", read_one<&schema::Query::mutable_allocation, answer_allocation>, "read-job",
+        {on_get, "/v1/allocation/{id:uuid}",
+         read_one<&schema::Query::mutable_allocation, answer_allocation>, "read-job",
          object_of<schema::Allocation>(legacy)},
         {on_write, "/v1/allocation/{id:uuid}/stop", stop_allocation, "alloc-lifecycle"},
         {on_get, "/v1/deployments", list_deployments, "read-job", array_of<schema::Deployment>()},
-        {on_get, "/v1/deployment/{id:uuid}", read_one<&schema::Query::mutable_deployment, answer_deployment>, "read-job",
+        {on_get, "/v1/deployment/{id:uuid}",
+         read_one<&schema::Query::mutable_deployment, answer_deployment>, "read-job",
          object_of<schema::Deployment>()},
         {on_get, "/v1/deployment/allocations/{id:uuid}", list_deployment_allocations, "read-job"},
         {on_write, "/v1/deployment/fail/{id:uuid}", change_deployment<DeploymentUpdate::FAIL>,

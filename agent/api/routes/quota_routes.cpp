@@ -12,7 +12,8 @@ namespace {
 
 void answer_quota_objects(Exchange& one, const schema::Response& response) {
     const auto& usages = response.quotas().usages();
-    one.answer(usages.empty() ? json_list(response.quotas().quotas()) : json_list(usages), &response);
+    one.answer(usages.empty() ? json_list(response.quotas().quotas()) : json_list(usages),
+               &response);
 }
 
 // `name` is that of the path, and may be empty.
@@ -72,7 +73,9 @@ void write_quota(const ExchangePtr& exchange, const std::string& name) {
 
 void answer_quota_object(Exchange& one, const schema::Response& response) {
     const auto& usages = response.quotas().usages();
-    one.answer(usages.empty() ? schema::to_json_value(response.quota()) : schema::to_json_value(usages[0]), &response);
+    one.answer(
+        usages.empty() ? schema::to_json_value(response.quota()) : schema::to_json_value(usages[0]),
+        &response);
 }
 
 }  // namespace
@@ -81,17 +84,20 @@ Routes quota_routes() {
     using schema::Query;
     const RouteBody body = replicated(small_body(object_of<schema::QuotaSpec>()));
     return {
-        {on_get, "/v1/quotas", read_all<&Query::mutable_list_quotas, answer_quota_objects>, any_token,
-         array_of<schema::QuotaSpec>()},
-        {on_get, "/v1/quota-usages", read_all<&Query::mutable_list_quota_usages, answer_quota_objects>,
-         "quota:read", array_of<schema::QuotaUsage>()},
+        {on_get, "/v1/quotas", read_all<&Query::mutable_list_quotas, answer_quota_objects>,
+         any_token, array_of<schema::QuotaSpec>()},
+        {on_get, "/v1/quota-usages",
+         read_all<&Query::mutable_list_quota_usages, answer_quota_objects>, "quota:read",
+         array_of<schema::QuotaUsage>()},
         {on_write, "/v1/quota", write_quota, "quota:write", no_content, body},
-        {on_get, "/v1/quota/{name}", read_one<&Query::mutable_quota, answer_quota_object>, "quota:read",
-         object_of<schema::QuotaSpec>()},
+        {on_get, "/v1/quota/{name}", read_one<&Query::mutable_quota, answer_quota_object>,
+         "quota:read", object_of<schema::QuotaSpec>()},
         {on_write, "/v1/quota/{name}", write_quota, "quota:write", no_content, body},
-        {on_delete, "/v1/quota/{name}", write_one<&schema::Request::mutable_delete_quota>, "quota:write", no_content},
-        {on_get, "/v1/quota/usage/{name}", read_one<&Query::mutable_quota_usage, answer_quota_object>,
-         "quota:read", object_of<schema::QuotaUsage>()},
+        {on_delete, "/v1/quota/{name}", write_one<&schema::Request::mutable_delete_quota>,
+         "quota:write", no_content},
+        {on_get, "/v1/quota/usage/{name}",
+         read_one<&Query::mutable_quota_usage, answer_quota_object>, "quota:read",
+         object_of<schema::QuotaUsage>()},
     };
 }
 

@@ -62,17 +62,18 @@ namespace drover::agent {
 [[nodiscard]] Routes what_if_routes();
 
 inline constexpr std::array route_subjects{
-    absent_routes,      acl_routes,         acl_token_routes,    agent_part_routes,
-    agent_routes,       agent_self_routes,  autopilot_routes,    client_routes,
-    command_routes,     csi_routes,         evaluation_routes,   event_routes,
-    file_routes,        fuzzy_search_routes, gossip_keyring_routes,
-    host_volume_routes, identity_routes,    inspection_routes,   job_restart_routes,
-    job_routes,         job_status_routes,  job_version_routes,  keyring_routes,     launch_routes,      login_routes, membership_routes, namespace_routes,   node_pool_routes,   object_routes,       openapi_routes,
-    quota_routes,       rebalance_routes,   region_routes,       rejected_routes,
-    scaling_routes,     scheduler_routes,    search_routes,
-    service_routes,     snapshot_routes,    status_routes,       task_routes,
-    ui_routes,          upgrade_routes,     variable_routes,     view_routes,
-    volume_routes,      what_if_routes};
+    absent_routes,     acl_routes,          acl_token_routes,      agent_part_routes,
+    agent_routes,      agent_self_routes,   autopilot_routes,      client_routes,
+    command_routes,    csi_routes,          evaluation_routes,     event_routes,
+    file_routes,       fuzzy_search_routes, gossip_keyring_routes, host_volume_routes,
+    identity_routes,   inspection_routes,   job_restart_routes,    job_routes,
+    job_status_routes, job_version_routes,  keyring_routes,        launch_routes,
+    login_routes,      membership_routes,   namespace_routes,      node_pool_routes,
+    object_routes,     openapi_routes,      quota_routes,          rebalance_routes,
+    region_routes,     rejected_routes,     scaling_routes,        scheduler_routes,
+    search_routes,     service_routes,      snapshot_routes,       status_routes,
+    task_routes,       ui_routes,           upgrade_routes,        variable_routes,
+    view_routes,       volume_routes,       what_if_routes};
 
 [[nodiscard]] Routes all_routes();
 

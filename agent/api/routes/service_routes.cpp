@@ -83,7 +83,8 @@ void list_allocation_services(const ExchangePtr& exchange, const std::string& al
 Routes service_routes() {
     const Content instances = array_of<schema::ServiceRegistration>();
     return {
-        {on_get, "/v1/services", read_all<&schema::Query::mutable_list_services, answer_services>, "read-job", array_of<schema::NamespaceServices>()},
+        {on_get, "/v1/services", read_all<&schema::Query::mutable_list_services, answer_services>,
+         "read-job", array_of<schema::NamespaceServices>()},
         {on_get, "/v1/service/{name}", show_service, "read-job", instances},
         {on_delete, "/v1/service/{name}/{id}", delete_instance, "delete-service-registration",
          no_content},

@@ -28,10 +28,10 @@ void answer_page(const Exchange& exchange, std::string html) {
         for (const std::string& source : sources) policy += ' ' + source;
     }
     io::HttpFields headers{{"Content-Type", "text/html; charset=utf-8"},
-                  {"Content-Security-Policy", policy},
-                  {"Cache-Control", "no-store"},
-                  {"Referrer-Policy", "no-referrer"},
-                  {"X-Content-Type-Options", "nosniff"}};
+                           {"Content-Security-Policy", policy},
+                           {"Cache-Control", "no-store"},
+                           {"Referrer-Policy", "no-referrer"},
+                           {"X-Content-Type-Options", "nosniff"}};
     exchange.responder().respond({200, std::move(headers), std::move(html)});
 }
 

@@ -1,6 +1,6 @@
 // /v1/volumes and /v1/plugins, which list the objects of the type that a parameter names.
-#include "agent/api/routes/routes.hpp"
 #include "agent/api/routes/volume_routes.hpp"
+#include "agent/api/routes/routes.hpp"
 
 namespace drover::agent {
 namespace {

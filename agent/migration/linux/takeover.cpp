@@ -167,9 +167,9 @@ Result<void> adopt_node(const Config& config, const std::string& state, io::Rock
     });
     if (!batch) return tl::unexpected{batch.error()};
     return store.write(std::move(*batch)).map([&] {
-            log(LogLevel::info, "client.takeover",
-                "adopted " + std::to_string(node->allocations.size()) + " allocations from Nomad");
-        });
+        log(LogLevel::info, "client.takeover",
+            "adopted " + std::to_string(node->allocations.size()) + " allocations from Nomad");
+    });
 }
 
 Result<void> adopt_once(const Config& config, const std::string& state) {

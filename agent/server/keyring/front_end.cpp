@@ -220,8 +220,7 @@ struct FrontEnd::Impl {
 FrontEnd::FrontEnd(const Config& config, Engine engine)
     : impl_{new Impl{config, std::move(engine)}} {
     for (const std::string& name : secrets::IdentityEndpoint::names()) {
-        on_call(name, [this](const server::RequestPtr& call,
-                             const Reply& reply) {
+        on_call(name, [this](const server::RequestPtr& call, const Reply& reply) {
             if (!impl_->offer(
                     impl_->key_work,
                     [this, call, reply] { reply(impl_->identities.answer(*call)); },
@@ -229,8 +228,7 @@ FrontEnd::FrontEnd(const Config& config, Engine engine)
                 reply(tl::unexpected{too_much_key_work()});
         });
     }
-    on_call(secrets::key_file_call, [this](const server::RequestPtr&,
-                                           const Reply& reply) {
+    on_call(secrets::key_file_call, [this](const server::RequestPtr&, const Reply& reply) {
         const KeyProtection& file = impl_->config.security.keyring.protection;
         if (file.empty()) return reply(std::string{});
         const auto work = [file, reply] {
@@ -320,7 +318,8 @@ void FrontEnd::answer_operator(const schema::Request& call, schema::Consistency 
     *check->mutable_authentication() = call.authentication();
     check->set_consistency(consistency);
     check->mutable_query()->mutable_check_access()->set_need("operator:read");
-    const auto then = [reply = std::move(reply), answer = std::move(answer)](const server::ResponsePtr& verdict) {
+    const auto then = [reply = std::move(reply),
+                       answer = std::move(answer)](const server::ResponsePtr& verdict) {
         if (verdict->has_failure()) return reply(tl::unexpected{error_in(*verdict)});
         reply(answer());
     };

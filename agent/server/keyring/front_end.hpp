@@ -31,8 +31,7 @@ public:
     using Reply = std::function<void(Result<std::string>)>;
     // Handles a Request.host_call, and must not block. The request is not authorised yet: a handler
     // that needs a permission must ask the engine with the request's credentials.
-    using CallHandler =
-        std::function<void(const server::RequestPtr&, Reply)>;
+    using CallHandler = std::function<void(const server::RequestPtr&, Reply)>;
 
     // `config` must outlive this object.
     FrontEnd(const Config& config, Engine engine);

@@ -127,7 +127,8 @@ private:
         } else {
             front_end_.ask_as_server(std::move(request), keep);
         }
-        const server::ResponsePtr response = pending.wait(std::chrono::hours{24}, stopped_.get_token());
+        const server::ResponsePtr response =
+            pending.wait(std::chrono::hours{24}, stopped_.get_token());
         if (!response) return fail(Errc::internal, "the server is stopping; log in again");
         if (!response->has_failure()) return response;
         return tl::unexpected{error_in(*response)};

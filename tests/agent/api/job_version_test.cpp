@@ -57,7 +57,8 @@ protected:
                     ->boolean();
     }
     std::int64_t scale_fact(const char* name) {
-        const auto status = decoded(agent_.send("GET", "/v1/job/web/scale"), "JobScaleStatusResponse");
+        const auto status =
+            decoded(agent_.send("GET", "/v1/job/web/scale"), "JobScaleStatusResponse");
         return *status.find("TaskGroups")->find("g")->find(name)->integer();
     }
 
@@ -191,7 +192,8 @@ TEST_F(JobVersions, what_was_said_of_a_count_is_told_with_it) {
 TEST_F(JobVersions, scaling_policies_are_those_of_the_jobs) {
     put("/v1/jobs", job_text("a", 0), "JobRegisterResponse");
     const auto list = [this](const std::string& parameters) {
-        const auto listed = decoded(agent_.send("GET", "/v1/scaling/policies" + parameters), "[]ScalingPolicyListStub");
+        const auto listed = decoded(agent_.send("GET", "/v1/scaling/policies" + parameters),
+                                    "[]ScalingPolicyListStub");
         return *listed.array();
     };
     EXPECT_EQ(list("?job=none").size(), 0U);

@@ -99,8 +99,11 @@ Routes acl_routes() {
     const RouteBody role_body = replicated(large_body(object_of<schema::AclRole>()));
     return {
         {on_get, "/v1/acl/policies", list_acl_policies, any_token, policies},
-        {on_get, "/v1/acl/policy/self", read_all<&schema::Query::mutable_own_acl_policies, answer_own_acl_policies>, any_token, policies},
-        {on_get, "/v1/acl/policy/{name}", read_one<&schema::Query::mutable_acl_policy, answer_acl_policy>, by_content,
+        {on_get, "/v1/acl/policy/self",
+         read_all<&schema::Query::mutable_own_acl_policies, answer_own_acl_policies>, any_token,
+         policies},
+        {on_get, "/v1/acl/policy/{name}",
+         read_one<&schema::Query::mutable_acl_policy, answer_acl_policy>, by_content,
          object_of<schema::AclPolicy>("Hash RulesJSON")},
         {on_write, "/v1/acl/policy/{name}", write_acl_policy, "management", no_content,
          replicated(large_body(object_of<schema::AclPolicy>()))},
@@ -110,7 +113,8 @@ Routes acl_routes() {
         {on_get, "/v1/acl/role/{id}", show_acl_role, by_content, role},
         {on_write, "/v1/acl/role/{id}", write_acl_role, "management", role, role_body},
         {on_delete, "/v1/acl/role/{id}", delete_acl_role, "management", no_content},
-        {on_get, "/v1/acl/role/name/{name}", read_one<&schema::Query::mutable_acl_role_by_name, answer_acl_role>, by_content, role},
+        {on_get, "/v1/acl/role/name/{name}",
+         read_one<&schema::Query::mutable_acl_role_by_name, answer_acl_role>, by_content, role},
     };
 }
 

@@ -25,7 +25,10 @@ std::shared_ptr<schema::Request> identity_call(const Exchange& exchange, const c
 // A verifier may cache this response, so it does not know a key that was activated without
 // prepublishing until its cache expires.
 void answer_public_keys(Exchange& one, const schema::Response& response) {
-    one.responder().respond({200, {{"Content-Type", "application/json"}, {"Cache-Control", "max-age=900"}}, response.host_answer()});
+    one.responder().respond(
+        {200,
+         {{"Content-Type", "application/json"}, {"Cache-Control", "max-age=900"}},
+         response.host_answer()});
 }
 
 void answer_discovery(Exchange& one, const schema::Response& response) {

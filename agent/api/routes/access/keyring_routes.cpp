@@ -76,7 +76,8 @@ void remove_root_key(const ExchangePtr& exchange, const std::string& id) {
 
 Routes keyring_routes() {
     return {
-        {on_get, "/v1/operator/keyring/keys", read_all<&schema::Query::mutable_list_root_keys, answer_root_keyring>, "keyring-read"},
+        {on_get, "/v1/operator/keyring/keys",
+         read_all<&schema::Query::mutable_list_root_keys, answer_root_keyring>, "keyring-read"},
         {on_write, "/v1/operator/keyring/rotate", rotate_root_keyring, "keyring-rotate"},
         {on_delete, "/v1/operator/keyring/key/{id}", remove_root_key, "keyring-delete"},
     };

@@ -36,7 +36,9 @@ void answer_written_method(Exchange& one, const schema::Response& response) {
 
 void answer_login_rows(Exchange& one, const schema::Response& response) {
     const auto& methods = response.acl().auth_methods();
-    one.answer(methods.empty() ? json_list(response.acl().binding_rules(), binding_rule_stub_json) : json_list(methods, auth_method_stub_json), &response);
+    one.answer(methods.empty() ? json_list(response.acl().binding_rules(), binding_rule_stub_json)
+                               : json_list(methods, auth_method_stub_json),
+               &response);
 }
 
 // `name` comes from the path, and is empty if the path has none.
@@ -128,14 +130,17 @@ Routes login_routes() {
     const RouteBody rule_body = replicated(large_body(object_of<schema::AclBindingRule>()));
     const Content token = object_of<schema::AclToken>("Hash ExpirationTTL");
     return {
-        {on_get, "/v1/acl/auth-methods", read_all<&schema::Query::mutable_list_auth_methods, answer_login_rows>, anyone,
+        {on_get, "/v1/acl/auth-methods",
+         read_all<&schema::Query::mutable_list_auth_methods, answer_login_rows>, anyone,
          array_of<schema::AclAuthMethod>("Hash")},
         {on_write, "/v1/acl/auth-method", write_auth_method, "management", method, method_body},
-        {on_get, "/v1/acl/auth-method/{name}", read_one<&schema::Query::mutable_auth_method, answer_login_row>, "management", method},
+        {on_get, "/v1/acl/auth-method/{name}",
+         read_one<&schema::Query::mutable_auth_method, answer_login_row>, "management", method},
         {on_write, "/v1/acl/auth-method/{name}", write_auth_method, "management", method,
          method_body},
         {on_delete, "/v1/acl/auth-method/{name}", delete_auth_method, "management", no_content},
-        {on_get, "/v1/acl/binding-rules", read_all<&schema::Query::mutable_list_binding_rules, answer_login_rows>, "management",
+        {on_get, "/v1/acl/binding-rules",
+         read_all<&schema::Query::mutable_list_binding_rules, answer_login_rows>, "management",
          array_of<schema::AclBindingRule>("Hash")},
         {on_write, "/v1/acl/binding-rule", write_binding_rule, "management", rule, rule_body},
         {on_get, "/v1/acl/binding-rule/{id}", show_binding_rule, "management", rule},

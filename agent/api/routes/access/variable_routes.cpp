@@ -185,8 +185,10 @@ void answer_variable(Exchange& one, const schema::Response& response) {
 
 Routes variable_routes() {
     return {
-        {on_get, "/v1/vars", read_all<&schema::Query::mutable_list_variables, answer_variables>, any_token},
-        {on_get, "/v1/var/{path+}", read_one<&schema::Query::mutable_variable, answer_variable>, "variable:read"},
+        {on_get, "/v1/vars", read_all<&schema::Query::mutable_list_variables, answer_variables>,
+         any_token},
+        {on_get, "/v1/var/{path+}", read_one<&schema::Query::mutable_variable, answer_variable>,
+         "variable:read"},
         {on_write, "/v1/var/{path+}", change_variable_at, "variable:write", free_form,
          small_body()},
         {on_delete, "/v1/var/{path+}", change_variable_at, "variable:destroy", no_content},

@@ -114,13 +114,12 @@ void answer_job_actions(Exchange& one, const schema::Response& response) {
         for (const auto& task : group.tasks()) {
             for (const auto& action : task.actions()) {
                 const JsonValue::Array arguments(action.args().begin(), action.args().end());
-                actions.push_back(JsonValue::Object{
-                    {"Name", action.name()},
-                    {"Command", action.command()},
-                    {"Args", null_if_empty(arguments)},
-                    {"TaskGroupName", group.name()},
-                    {"TaskName", task.name()},
-                    {"JobID", response.job().id()}});
+                actions.push_back(JsonValue::Object{{"Name", action.name()},
+                                                    {"Command", action.command()},
+                                                    {"Args", null_if_empty(arguments)},
+                                                    {"TaskGroupName", group.name()},
+                                                    {"TaskName", task.name()},
+                                                    {"JobID", response.job().id()}});
             }
         }
     }
@@ -154,7 +153,8 @@ Routes command_routes() {
     return {
         {on_get, "/v1/client/allocation/{id}/exec", exec_in_task, "alloc-exec", raw_bytes},
         {on_get, "/v1/job/{id+}/action", run_job_action, "alloc-exec", raw_bytes},
-        {on_get, "/v1/job/{id+}/actions", read_one<&schema::Query::mutable_job, answer_job_actions>, "read-job"},
+        {on_get, "/v1/job/{id+}/actions", read_one<&schema::Query::mutable_job, answer_job_actions>,
+         "read-job"},
     };
 }
 

@@ -47,8 +47,8 @@ void force_leave(const ExchangePtr& exchange) {
             if (response.has_failure() && !schema::has_failed_with(response, Errc::not_found))
                 return one.fail(response);
             // Only this region's verdict allows this agent to act.
-            const bool is_remote = one.other_region().empty() &&
-                                   one.backend().spread_force_leave(node, *prune);
+            const bool is_remote =
+                one.other_region().empty() && one.backend().spread_force_leave(node, *prune);
             if (!response.has_failure()) return one.answer_empty(&response);
             if (is_remote) return one.answer_empty();
             // Nomad's clients expect a success even if no server has this name.

@@ -321,14 +321,14 @@ schema::Job admitted_form(const schema::JobPlanned& plan, const schema::Job& wri
 JsonValue planned_json(const schema::Response& response, bool diff, const schema::Job& planned) {
     const auto& plan = response.job_planned();
     const JsonValue evaluation = schema::to_json_value(plan.evaluation());
-    JsonValue json = JsonValue::Object{
-        {"Annotations", annotations_json(plan.annotations())},
-        {"FailedTGAllocs", *evaluation.find("FailedTGAllocs")},
-        {"JobModifyIndex", plan.job_modify_index()},
-        {"CreatedEvals", null_if_empty(json_list(plan.created()))},
-        {"Diff", JsonValue{}},
-        {"NextPeriodicLaunch", next_launch_text(plan.next_periodic_launch_ns())},
-        {"Warnings", plan.warnings()}};
+    JsonValue json =
+        JsonValue::Object{{"Annotations", annotations_json(plan.annotations())},
+                          {"FailedTGAllocs", *evaluation.find("FailedTGAllocs")},
+                          {"JobModifyIndex", plan.job_modify_index()},
+                          {"CreatedEvals", null_if_empty(json_list(plan.created()))},
+                          {"Diff", JsonValue{}},
+                          {"NextPeriodicLaunch", next_launch_text(plan.next_periodic_launch_ns())},
+                          {"Warnings", plan.warnings()}};
     if (diff) {
         const schema::Job canonical = admitted_form(plan, planned);
         schema::JobDiff difference =
@@ -434,11 +434,14 @@ Routes job_routes() {
          array_of<schema::Evaluation>()},
         {on_get, "/v1/job/{id+}/deployments", job_deployments, "read-job",
          array_of<schema::Deployment>()},
-        {on_get, "/v1/job/{id+}/deployment", read_one<&schema::Query::mutable_job_latest_deployment, answer_latest_deployment>, "read-job",
-         object_of<schema::Deployment>()},
+        {on_get, "/v1/job/{id+}/deployment",
+         read_one<&schema::Query::mutable_job_latest_deployment, answer_latest_deployment>,
+         "read-job", object_of<schema::Deployment>()},
         {on_get, "/v1/job/{id+}/submission", job_submission, "read-job",
          object_of<schema::JobSubmission>()},
-        {on_get, "/v1/job/{id+}/summary", read_one<&schema::Query::mutable_job_summary, answer_job_summary>, "read-job", object_of<schema::JobSummary>()},
+        {on_get, "/v1/job/{id+}/summary",
+         read_one<&schema::Query::mutable_job_summary, answer_job_summary>, "read-job",
+         object_of<schema::JobSummary>()},
     };
 }
 

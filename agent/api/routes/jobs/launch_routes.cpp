@@ -137,8 +137,10 @@ Routes launch_routes() {
         {on_write, "/v1/job/{id+}/versions/{name}/tag", tag_version, "tag-job-version", free_form,
          job_write_body()},
         {on_delete, "/v1/job/{id+}/versions/{name}/tag", tag_version, "tag-job-version"},
-        {on_write, "/v1/system/gc", write_all<&schema::Request::mutable_collect_garbage, answer_null>, "management"},
-        {on_write, "/v1/system/reconcile/summaries", write_all<&schema::Request::mutable_reconcile_summaries, answer_null>, "management"},
+        {on_write, "/v1/system/gc",
+         write_all<&schema::Request::mutable_collect_garbage, answer_null>, "management"},
+        {on_write, "/v1/system/reconcile/summaries",
+         write_all<&schema::Request::mutable_reconcile_summaries, answer_null>, "management"},
     };
 }
 

@@ -102,8 +102,8 @@ void show_policy(const ExchangePtr& exchange, const std::string& text) {
 
 Routes scaling_routes() {
     return {
-        {on_get, "/v1/job/{id+}/scale", read_one<&schema::Query::mutable_job_scale, answer_scale>, "read-job-scaling",
-         object_of<schema::JobScaleStatus>()},
+        {on_get, "/v1/job/{id+}/scale", read_one<&schema::Query::mutable_job_scale, answer_scale>,
+         "read-job-scaling", object_of<schema::JobScaleStatus>()},
         {on_write, "/v1/job/{id+}/scale", scale, "scale-job", free_form, job_write_body()},
         {on_get, "/v1/scaling/policies", list_policies, "list-scaling-policies",
          array_of<schema::ScalingPolicy>()},

@@ -61,20 +61,19 @@ Result<void> read_setting(const std::string& key, const JsonValue& value,
 
 void answer_autopilot(Exchange& one, const schema::Response& response) {
     const schema::AutopilotConfiguration& settings = response.autopilot_configuration();
-    one.answer(
-        JsonValue::Object{{"CleanupDeadServers", settings.cleanup_dead_servers()},
-                          {"LastContactThreshold",
-                           duration_text(Duration{settings.last_contact_threshold_ns()})},
-                          {"MaxTrailingLogs", settings.max_trailing_logs()},
-                          {"MinQuorum", std::uint64_t{settings.min_quorum()}},
-                          {"ServerStabilizationTime",
-                           duration_text(Duration{settings.server_stabilization_time_ns()})},
-                          {"EnableRedundancyZones", false},
-                          {"DisableUpgradeMigration", false},
-                          {"EnableCustomUpgrades", false},
-                          {"CreateIndex", settings.create_index()},
-                          {"ModifyIndex", settings.modify_index()}},
-        &response);
+    one.answer(JsonValue::Object{{"CleanupDeadServers", settings.cleanup_dead_servers()},
+                                 {"LastContactThreshold",
+                                  duration_text(Duration{settings.last_contact_threshold_ns()})},
+                                 {"MaxTrailingLogs", settings.max_trailing_logs()},
+                                 {"MinQuorum", std::uint64_t{settings.min_quorum()}},
+                                 {"ServerStabilizationTime",
+                                  duration_text(Duration{settings.server_stabilization_time_ns()})},
+                                 {"EnableRedundancyZones", false},
+                                 {"DisableUpgradeMigration", false},
+                                 {"EnableCustomUpgrades", false},
+                                 {"CreateIndex", settings.create_index()},
+                                 {"ModifyIndex", settings.modify_index()}},
+               &response);
 }
 
 void write_autopilot(const ExchangePtr& exchange) {
@@ -99,14 +98,13 @@ void write_autopilot(const ExchangePtr& exchange) {
         change.set_modify_index(*index);
     }
     const bool checks = change.enforce_index();
-    exchange->consult(
-        std::move(request), [checks](Exchange& one, const schema::Response& response) {
-            const bool has_lost =
-                has_failed_with(response, Errc::conflict);
-            if (response.has_failure() && !has_lost) return one.fail(response);
-            if (!checks) return one.answer_empty(&response);
-            one.answer(JsonValue{!has_lost}, &response);
-        });
+    exchange->consult(std::move(request),
+                      [checks](Exchange& one, const schema::Response& response) {
+                          const bool has_lost = has_failed_with(response, Errc::conflict);
+                          if (response.has_failure() && !has_lost) return one.fail(response);
+                          if (!checks) return one.answer_empty(&response);
+                          one.answer(JsonValue{!has_lost}, &response);
+                      });
 }
 
 // The names are those of /v1/agent/self.
@@ -172,7 +170,9 @@ JsonValue autopilot_health_json(const schema::AutopilotHealth& health) {
 
 Routes autopilot_routes() {
     return {
-        {on_get, "/v1/operator/autopilot/configuration", read_all<&schema::Query::mutable_autopilot_configuration, answer_autopilot>, "operator:read"},
+        {on_get, "/v1/operator/autopilot/configuration",
+         read_all<&schema::Query::mutable_autopilot_configuration, answer_autopilot>,
+         "operator:read"},
         {on_write, "/v1/operator/autopilot/configuration", write_autopilot, "operator:write",
          free_form, large_body()},
         {on_get, "/v1/operator/autopilot/health", show_autopilot_health, "operator:read"},

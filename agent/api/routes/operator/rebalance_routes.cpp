@@ -44,10 +44,12 @@ Routes rebalance_routes() {
     const Content moves = object_of<schema::Rebalance>();
     return {
         {on_get, "/v1/operator/rebalance/plan", show_rebalance_plan, "operator:read", moves},
-        {on_get, "/v1/operator/rebalance", read_all<&schema::Query::mutable_rebalance, answer_moves>, "operator:read", moves},
+        {on_get, "/v1/operator/rebalance",
+         read_all<&schema::Query::mutable_rebalance, answer_moves>, "operator:read", moves},
         {on_write, "/v1/operator/rebalance", start_rebalance, "operator:write", no_content,
          large_body(moves)},
-        {on_delete, "/v1/operator/rebalance", write_all<&schema::Request::mutable_cancel_rebalance>, "operator:write", no_content},
+        {on_delete, "/v1/operator/rebalance", write_all<&schema::Request::mutable_cancel_rebalance>,
+         "operator:write", no_content},
     };
 }
 

@@ -47,8 +47,9 @@ void write_configuration(const ExchangePtr& exchange) {
 Routes scheduler_routes() {
     const Content configuration = object_of<schema::SchedulerConfiguration>();
     return {
-        {on_get, "/v1/operator/scheduler/configuration", read_all<&schema::Query::mutable_scheduler_configuration, answer_scheduler_configuration>, "operator:read",
-         in_member("SchedulerConfig", configuration)},
+        {on_get, "/v1/operator/scheduler/configuration",
+         read_all<&schema::Query::mutable_scheduler_configuration, answer_scheduler_configuration>,
+         "operator:read", in_member("SchedulerConfig", configuration)},
         {on_write, "/v1/operator/scheduler/configuration", write_configuration, "operator:write",
          free_form, large_body(configuration)},
     };

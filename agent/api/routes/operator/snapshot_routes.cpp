@@ -37,7 +37,8 @@ void restore(const ExchangePtr& exchange) {
 
 Routes snapshot_routes() {
     return {
-        {on_get, "/v1/operator/snapshot", read_all<&schema::Query::mutable_snapshot, answer_snapshot>, "snapshot-save", raw_bytes},
+        {on_get, "/v1/operator/snapshot",
+         read_all<&schema::Query::mutable_snapshot, answer_snapshot>, "snapshot-save", raw_bytes},
         {on_write, "/v1/operator/snapshot", restore, "management", free_form,
          RouteBody{snapshot_bytes_max, RouteBody::Sender::with_right, raw_bytes}},
         {on_get, "/v1/operator/snapshot/schedule", show_snapshot_schedule, "operator:read"},

@@ -33,8 +33,7 @@ void status_peers(const ExchangePtr& exchange) {
     auto request = anonymous_request(*exchange);
     request->mutable_query()->mutable_raft_configuration();
     exchange->consult(std::move(request), [](Exchange& one, const schema::Response& response) {
-        if (has_failed_with(response, Errc::permission_denied))
-            return ask_for_public_peers(one);
+        if (has_failed_with(response, Errc::permission_denied)) return ask_for_public_peers(one);
         if (response.has_failure()) return one.fail(response);
         JsonValue::Array peers;
         for (const auto& peer : response.raft_configuration().servers())
