@@ -6,6 +6,7 @@
 #include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
+
 void Exchange::receive_body(BodyRule rule, std::function<void(const ExchangePtr&)> then) {
     const auto unread = gate_.responder_.unread_body();
     if (!unread) return then(shared_from_this());

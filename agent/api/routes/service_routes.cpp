@@ -1,6 +1,5 @@
 // The service catalogue: /v1/services, /v1/service/:name, and the services of a job or an
 // allocation.
-
 #include "agent/api/http/number_in.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"

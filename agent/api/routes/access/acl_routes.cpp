@@ -1,5 +1,4 @@
 // The routes of ACL policies and roles.
-
 #include <utility>
 
 #include "agent/api/answers/list_answer.hpp"

@@ -1,5 +1,4 @@
 // /v1/operator/upgrade: Drover's own, in the shape that Nomad's operator endpoints have.
-
 #include "agent/api/http/number_in.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
